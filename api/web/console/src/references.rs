@@ -41,17 +41,17 @@ pub(crate) struct DeletionNotice {
 impl DeletionNotice {
     /// Reads the referrers on behalf of a caller with this permission.
     pub(crate) async fn read(
-        visitor: &AuthenticatedRequest,
+        request: &AuthenticatedRequest,
         permission: Permission,
         targets: &[ReferenceTarget],
     ) -> Result<Self, PageError> {
-        let references = visitor.read(|view| {
-            let reader = visitor.authorize_read(view, permission)?;
+        let references = request.read(|view| {
+            let reader = request.authorize_read(view, permission)?;
             targets.iter().map(|target| reader.referrers(target)).collect::<Result<Vec<_>, _>>()
         });
         let (blocking, removed) =
             references.await?.into_iter().flatten().partition(|item| item.on_delete() == OnDelete::Restrict);
-        let lang = visitor.lang();
+        let lang = request.lang();
         let describe_references = |key, references: Vec<Reference>| {
             (!references.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &references).as_str()))
         };

@@ -29,7 +29,7 @@ pub(crate) const PATH: &str = "/rules";
 #[derive(Template)]
 #[template(path = "aup.html")]
 struct AupPage {
-    shell: PageLayout,
+    layout: PageLayout,
     error: Option<String>,
     aup: AupView,
     form: Option<SignAupForm>,
@@ -124,36 +124,36 @@ pub(crate) fn page_url(continuation: Option<&str>) -> String {
 
 /// Renders the page: with the form for a signed-in user, and otherwise with a sign-in link.
 pub(crate) async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     aup: &AcceptableUsePolicy,
     form: Result<SignAupForm, String>,
     status: StatusCode,
     error: Option<String>,
     redirects_to_client: bool,
 ) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let (form, sign_in) = match form {
         Ok(form) => (Some(form), None),
         Err(sign_in) => (None, Some(sign_in)),
     };
     Ok(page::render_redirecting(
         status,
-        &build_page(visit, shell, aup, form, sign_in, status, error),
+        &build_page(page_request, layout, aup, form, sign_in, status, error),
         redirects_to_client,
     ))
 }
 
 fn build_page(
-    visit: &PageRequest,
-    shell: PageLayout,
+    page_request: &PageRequest,
+    layout: PageLayout,
     aup: &AcceptableUsePolicy,
     form: Option<SignAupForm>,
     sign_in: Option<String>,
     status: StatusCode,
     error: Option<String>,
 ) -> AupPage {
-    let shell = PageLayout { failed: status.is_client_error(), ..shell };
-    AupPage { error, aup: AupView::new(visit.lang, aup), form, sign_in, shell }
+    let layout = PageLayout { failed: status.is_client_error(), ..layout };
+    AupPage { error, aup: AupView::new(page_request.lang, aup), form, sign_in, layout }
 }
 
 /// The state loaded for a request to this page.
@@ -164,14 +164,15 @@ struct AupPageContext {
     now: Timestamp,
 }
 
-async fn load_context(visit: &mut PageRequest) -> Result<AupPageContext, PageError> {
-    let text = visit.call.form.get("continue").or_else(|| visit.call.query.get("continue")).map(str::to_owned);
-    let context = visit
+async fn load_context(page_request: &mut PageRequest) -> Result<AupPageContext, PageError> {
+    let text =
+        page_request.call.form.get("continue").or_else(|| page_request.call.query.get("continue")).map(str::to_owned);
+    let context = page_request
         .view(Freshness::Linearizable, |view| {
-            let realm = &visit.call.realm;
+            let realm = &page_request.call.realm;
             let return_target = text.as_ref().map(|text| ReturnTarget::open(view, realm, text)).transpose()?;
             let aup = aup::get(view, &realm.key)?;
-            let session = visit.session(view)?;
+            let session = page_request.session(view)?;
             let is_stale = matches!(return_target, Some(None));
             Ok((!is_stale).then(|| AupPageContext {
                 rules: aup,
@@ -181,9 +182,9 @@ async fn load_context(visit: &mut PageRequest) -> Result<AupPageContext, PageErr
             }))
         })
         .await?;
-    let context = context.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
+    let context = context.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
     if let Some(return_target) = &context.next {
-        visit.set_language(return_target.ui_locales());
+        page_request.set_language(return_target.ui_locales());
     }
     Ok(context)
 }
@@ -193,13 +194,13 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    let context = load_context(&mut visit).await?;
-    respond(&visit, context, StatusCode::OK, None).await
+    let mut page_request = PageRequest::new(services, call);
+    let context = load_context(&mut page_request).await?;
+    respond(&page_request, context, StatusCode::OK, None).await
 }
 
 async fn respond(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     context: AupPageContext,
     status: StatusCode,
     error: Option<String>,
@@ -207,56 +208,72 @@ async fn respond(
     let AupPageContext { rules: aup, session, next: return_target, now } = context;
     let Some(aup) = aup else {
         // The policy was removed while the user was on the way here.
-        return return_target
-            .map_or_else(|| Err(visit.fail(PageErrorKind::NotFound)), |target| Ok(page::see_other(&target.url())));
+        return return_target.map_or_else(
+            || Err(page_request.fail(PageErrorKind::NotFound)),
+            |target| Ok(page::see_other(&target.url())),
+        );
     };
-    let realm = &visit.call.realm.key;
+    let realm = &page_request.call.realm.key;
     let redirects_to_client =
         return_target.as_ref().and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
     let continuation = return_target.as_ref().map(|return_target| return_target.continuation().to_owned());
     let form = if let Some(session) = &session {
-        let csrf = visit.view(Freshness::Local, |view| csrf::issue_token(view, realm, session.hash())).await?;
-        let form =
-            SignAupForm { csrf, continuation, ..SignAupForm::new(visit.lang, PATH, &session.user().row, &aup, now) };
+        let csrf = page_request.view(Freshness::Local, |view| csrf::issue_token(view, realm, session.hash())).await?;
+        let form = SignAupForm {
+            csrf,
+            continuation,
+            ..SignAupForm::new(page_request.lang, PATH, &session.user().row, &aup, now)
+        };
         if return_target.is_none() {
             // Nothing is waiting for the signature, so render this like the other account pages.
-            let shell = visit.view(Freshness::Linearizable, |view| layout_with_menu(visit, view, session)).await?;
-            let template = build_page(visit, shell, &aup, Some(form), None, status, error);
+            let layout = page_request
+                .view(Freshness::Linearizable, |view| layout_with_menu(page_request, view, session))
+                .await?;
+            let template = build_page(page_request, layout, &aup, Some(form), None, status, error);
             return Ok(page::render_console(status, &template));
         }
         Ok(form)
     } else {
-        let return_to =
-            visit.view(Freshness::Local, |view| login_continuation(view, visit, continuation.as_deref())).await?;
+        let return_to = page_request
+            .view(Freshness::Local, |view| login_continuation(view, page_request, continuation.as_deref()))
+            .await?;
         Err(format!("/login?continue={return_to}"))
     };
-    render(visit, &aup, form, status, error, redirects_to_client).await
+    render(page_request, &aup, form, status, error, redirects_to_client).await
 }
 
 /// Returns the page layout with the navigation menu.
-fn layout_with_menu(visit: &PageRequest, read: &impl Read, session: &LiveSession) -> Result<PageLayout, AbortError> {
-    let caller = visit.call.caller(Some(session));
-    let menu = Menu::for_session(read, &visit.call.realm.key, visit.lang, session, &caller, None)?;
-    Ok(PageLayout { menu: Some(menu), ..visit.layout(read)? })
+fn layout_with_menu(
+    page_request: &PageRequest,
+    read: &impl Read,
+    session: &LiveSession,
+) -> Result<PageLayout, AbortError> {
+    let caller = page_request.call.caller(Some(session));
+    let menu = Menu::for_session(read, &page_request.call.realm.key, page_request.lang, session, &caller, None)?;
+    Ok(PageLayout { menu: Some(menu), ..page_request.layout(read)? })
 }
 
 /// Returns the continuation for the sign-in page: the pending one if there is one, or else one that returns here.
-fn login_continuation(read: &impl Read, visit: &PageRequest, continuation: Option<&str>) -> Result<String, AbortError> {
+fn login_continuation(
+    read: &impl Read,
+    page_request: &PageRequest,
+    continuation: Option<&str>,
+) -> Result<String, AbortError> {
     continuation.map_or_else(
-        || ReturnTarget::create_page_continuation(read, &visit.call.realm.key, PATH),
+        || ReturnTarget::create_page_continuation(read, &page_request.call.realm.key, PATH),
         |text| Ok(text.to_owned()),
     )
 }
 
 /// Handles `POST /rules`.
 pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let context = load_context(&mut visit).await?;
-    let version = parse_version(&visit)?;
-    let signed = visit.transact(|tx| {
-        let Some(session) = visit.session(tx)? else { return Ok(TxDecision::NoWrite(None)) };
-        let caller = visit.call.caller(Some(&session));
-        let signed = aup::sign(tx, &visit.call.realm.key, session.user().key.1, Some(version), &caller)?;
+    let mut page_request = PageRequest::new(services, call);
+    let context = load_context(&mut page_request).await?;
+    let version = parse_version(&page_request)?;
+    let signed = page_request.transact(|tx| {
+        let Some(session) = page_request.session(tx)? else { return Ok(TxDecision::NoWrite(None)) };
+        let caller = page_request.call.caller(Some(&session));
+        let signed = aup::sign(tx, &page_request.call.realm.key, session.user().key.1, Some(version), &caller)?;
         Ok(signed.map(|signed| Some(signed.map(drop))))
     });
     let destination = context.next.as_ref().map_or_else(|| "/account?done=rules".to_owned(), ReturnTarget::url);
@@ -264,23 +281,26 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         // The user is no longer signed in: the page shows how to sign in.
         None => Ok(page::see_other(&page_url(context.next.as_ref().map(ReturnTarget::continuation)))),
         Some(Err(SignAupError::VersionChanged)) => {
-            let error = Some(visit.lang.text("aup-changed"));
+            let error = Some(page_request.lang.text("aup-changed"));
             let context = AupPageContext {
-                rules: visit.view(Freshness::Linearizable, |view| load_current(view, &visit)).await?,
+                rules: page_request.view(Freshness::Linearizable, |view| load_current(view, &page_request)).await?,
                 ..context
             };
-            respond(&visit, context, StatusCode::CONFLICT, error).await
+            respond(&page_request, context, StatusCode::CONFLICT, error).await
         }
         Some(_) => Ok(page::see_other(&destination)),
     }
 }
 
-pub(crate) fn load_current(read: &impl Read, visit: &PageRequest) -> Result<Option<AcceptableUsePolicy>, AbortError> {
-    aup::get(read, &visit.call.realm.key)
+pub(crate) fn load_current(
+    read: &impl Read,
+    page_request: &PageRequest,
+) -> Result<Option<AcceptableUsePolicy>, AbortError> {
+    aup::get(read, &page_request.call.realm.key)
 }
 
 /// Parses the policy version that the form was shown for.
-pub(crate) fn parse_version(visit: &PageRequest) -> Result<u64, PageError> {
-    let submitted = visit.call.form.get("version").and_then(|text| text.parse().ok());
-    submitted.ok_or_else(|| visit.fail(PageErrorKind::BadRequest))
+pub(crate) fn parse_version(page_request: &PageRequest) -> Result<u64, PageError> {
+    let submitted = page_request.call.form.get("version").and_then(|text| text.parse().ok());
+    submitted.ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))
 }

@@ -31,7 +31,7 @@ use crate::{aup, factor, language, page, scopes};
 #[derive(Template)]
 #[template(path = "consent.html")]
 struct ConsentPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: Safe<String>,
     csrf: String,
     other: SwitchUserForm,
@@ -67,46 +67,50 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    let continuation = visit.call.query.get("continue").unwrap_or_default().to_owned();
-    let pending = load_pending(&visit, &continuation).await?;
-    visit.set_language(pending.request.ui_locales());
-    let next = visit.view(Freshness::Linearizable, |view| next_step(&visit, view, &pending)).await?;
+    let mut page_request = PageRequest::new(services, call);
+    let continuation = page_request.call.query.get("continue").unwrap_or_default().to_owned();
+    let pending = load_pending(&page_request, &continuation).await?;
+    page_request.set_language(pending.request.ui_locales());
+    let next = page_request.view(Freshness::Linearizable, |view| next_step(&page_request, view, &pending)).await?;
     Ok(match next {
         ConsentStep::Show(template) => page::render_redirecting(StatusCode::OK, template.as_ref(), true),
         ConsentStep::Login => page::see_other(&pending.login_url()),
         ConsentStep::SecondFactor => page::see_other(&factor::step_up_url(&pending.text)),
         ConsentStep::Aup => page::see_other(&aup::page_url(Some(&pending.text))),
         ConsentStep::Authorize => page::see_other(&pending.authorize_url()),
-        ConsentStep::RedirectToClient(url) => redirect_to_client(&DefaultPageRenderer, &visit.call, &url),
-        ConsentStep::ErrorPage(error) => return Err(visit.fail(error)),
+        ConsentStep::RedirectToClient(url) => redirect_to_client(&DefaultPageRenderer, &page_request.call, &url),
+        ConsentStep::ErrorPage(error) => return Err(page_request.fail(error)),
     })
 }
 
 /// Loads the request from a continuation. A quorum is consulted before it is reported as stale, because it may have
 /// been pushed just now.
-async fn load_pending(visit: &PageRequest, continuation: &str) -> Result<PendingAuthorization, PageError> {
-    let browser_token = visit.call.pushed_request_binding();
+async fn load_pending(page_request: &PageRequest, continuation: &str) -> Result<PendingAuthorization, PageError> {
+    let browser_token = page_request.call.pushed_request_binding();
     for freshness in [Freshness::Local, Freshness::Linearizable] {
-        let resume_result = visit
+        let resume_result = page_request
             .view(freshness, |view| {
-                PendingAuthorization::resume(view, &visit.call.realm, continuation, browser_token.as_ref())
+                PendingAuthorization::resume(view, &page_request.call.realm, continuation, browser_token.as_ref())
             })
             .await?;
         if let Some(pending) = resume_result {
             return Ok(pending);
         }
     }
-    Err(visit.fail(PageErrorKind::Stale))
+    Err(page_request.fail(PageErrorKind::Stale))
 }
 
-fn next_step(visit: &PageRequest, read: &impl Read, pending: &PendingAuthorization) -> Result<ConsentStep, AbortError> {
-    let realm = &visit.call.realm;
-    let session = visit.session(read)?;
+fn next_step(
+    page_request: &PageRequest,
+    read: &impl Read,
+    pending: &PendingAuthorization,
+) -> Result<ConsentStep, AbortError> {
+    let realm = &page_request.call.realm;
+    let session = page_request.session(read)?;
     let evaluation = authorize::evaluate(read, realm, &pending.with_session(session.as_ref()))?;
     Ok(match (evaluation, session) {
         (AuthorizeDecision::Consent(prompt), Some(session)) => {
-            ConsentStep::Show(Box::new(build_page(visit, read, pending, &prompt, &session)?))
+            ConsentStep::Show(Box::new(build_page(page_request, read, pending, &prompt, &session)?))
         }
         (AuthorizeDecision::Consent(_) | AuthorizeDecision::Login(_), _) => ConsentStep::Login,
         (AuthorizeDecision::SecondFactor, _) => ConsentStep::SecondFactor,
@@ -121,30 +125,30 @@ fn next_step(visit: &PageRequest, read: &impl Read, pending: &PendingAuthorizati
 }
 
 fn build_page(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     read: &impl Read,
     pending: &PendingAuthorization,
     prompt: &ConsentPrompt,
     session: &LiveSession,
 ) -> Result<ConsentPage, AbortError> {
-    let lang = visit.lang;
-    let shell = visit.layout(read)?;
-    let descriptions = CustomScopeDescriptions::load(read, &visit.call.realm.key)?;
-    let client = ClientSummary::new(lang, &descriptions, &visit.call.realm.row, &prompt.client, &prompt.scopes)?;
+    let lang = page_request.lang;
+    let layout = page_request.layout(read)?;
+    let descriptions = CustomScopeDescriptions::load(read, &page_request.call.realm.key)?;
+    let client = ClientSummary::new(lang, &descriptions, &page_request.call.realm.row, &prompt.client, &prompt.scopes)?;
     let mut warnings: Vec<_> =
-        client_summary::render_warning(lang, &prompt.client, &shell.organisation).into_iter().collect();
+        client_summary::render_warning(lang, &prompt.client, &layout.organisation).into_iter().collect();
     if !prompt.can_be_remembered {
         warnings.push(Safe(escape_text(&lang.text("consent-warn-public"))));
     }
     Ok(ConsentPage {
         title: message_with_text(lang, "consent-allow-client", "client", client_summary::display_name(&prompt.client)),
-        csrf: csrf::issue_token(read, &visit.call.realm.key, session.hash())?,
+        csrf: csrf::issue_token(read, &page_request.call.realm.key, session.hash())?,
         other: SwitchUserForm::new(lang, session, pending.text.clone()),
         scope_list: prompt.scopes.to_string(),
         client,
         audiences: client_summary::render_audiences(
             read,
-            &visit.call.realm.key,
+            &page_request.call.realm.key,
             lang,
             &prompt.audience,
             &prompt.client.row.role_audiences,
@@ -153,7 +157,7 @@ fn build_page(
         may_remember: prompt.can_be_remembered,
         remember: remember_options(lang, &prompt.scopes),
         returns: message_with_text(lang, "consent-returns", "place", &describe_redirect_target(&prompt.redirect_uri)),
-        shell,
+        layout,
     })
 }
 
@@ -189,42 +193,42 @@ fn describe_redirect_target(redirect_uri: &str) -> String {
 
 /// Handles `POST /consent`. Everything is evaluated again, in the transaction that issues the code.
 pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let form = &visit.call.form;
+    let page_request = PageRequest::new(services, call);
+    let form = &page_request.call.form;
     let continuation = form.get("continue").unwrap_or_default();
-    let pending = load_pending(&visit, continuation).await?;
+    let pending = load_pending(&page_request, continuation).await?;
     if form.has("abort") {
-        return deny(&visit, &pending).await;
+        return deny(&page_request, &pending).await;
     }
     let displayed_scopes = ScopeList::parse(form.get("scope").unwrap_or_default());
-    let displayed_scopes = displayed_scopes.map_err(|_| visit.fail(PageErrorKind::BadRequest))?;
+    let displayed_scopes = displayed_scopes.map_err(|_| page_request.fail(PageErrorKind::BadRequest))?;
     let remember = match form.get("remember") {
         None => ConsentDuration::Once,
-        Some(name) => ConsentDuration::from_name(name).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?,
+        Some(name) => ConsentDuration::from_name(name).ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))?,
     };
     let approval = ConsentApproval { shown_scopes: displayed_scopes, remember };
-    let seed = CodeSeed { code: visit.random()?, grant: visit.random()? };
-    let approved = visit.transact(|tx| approve(&visit, tx, &pending, &approval, &seed)).await?;
+    let seed = CodeSeed { code: page_request.random()?, grant: page_request.random()? };
+    let approved = page_request.transact(|tx| approve(&page_request, tx, &pending, &approval, &seed)).await?;
     match approved {
-        Ok(url) => Ok(redirect_to_client(&DefaultPageRenderer, &visit.call, &url)),
-        Err(evaluation) => respond_without_code(&visit, &pending, *evaluation),
+        Ok(url) => Ok(redirect_to_client(&DefaultPageRenderer, &page_request.call, &url)),
+        Err(evaluation) => respond_without_code(&page_request, &pending, *evaluation),
     }
 }
 
 fn approve(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     tx: &mut raft_store_core::Tx<'_>,
     pending: &PendingAuthorization,
     approval: &ConsentApproval,
     seed: &CodeSeed,
 ) -> Result<TxDecision<Result<RedirectUrl, Box<AuthorizeDecision>>>, AbortError> {
-    let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
+    let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
         return Ok(TxDecision::NoWrite(Err(Box::new(AuthorizeDecision::ErrorPage(
             authorize::AuthorizePageError::ClientUnknown,
         )))));
     };
-    let session = visit.session(tx)?;
-    let caller = visit.call.caller(session.as_ref());
+    let session = page_request.session(tx)?;
+    let caller = page_request.call.caller(session.as_ref());
     authorize::approve(
         tx,
         &realm,
@@ -238,7 +242,7 @@ fn approve(
 /// Builds the response when no code was issued. If the user would have to be asked again, the scopes to be granted now
 /// differ from those that the page showed, so the page has expired.
 fn respond_without_code(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     pending: &PendingAuthorization,
     evaluation: AuthorizeDecision,
 ) -> Result<Response, PageError> {
@@ -248,22 +252,22 @@ fn respond_without_code(
         AuthorizeDecision::SignAup => Ok(page::see_other(&aup::page_url(Some(&pending.text)))),
         AuthorizeDecision::RedirectError { url, error } => {
             tracing::info!(client_id = pending.request.client_id(), %error, "authorization request rejected");
-            Ok(redirect_to_client(&DefaultPageRenderer, &visit.call, &url))
+            Ok(redirect_to_client(&DefaultPageRenderer, &page_request.call, &url))
         }
-        AuthorizeDecision::ErrorPage(failure) => Err(visit.fail(failure.into())),
-        AuthorizeDecision::Consent(_) | AuthorizeDecision::Grant(_) => Err(visit.fail(PageErrorKind::Stale)),
+        AuthorizeDecision::ErrorPage(failure) => Err(page_request.fail(failure.into())),
+        AuthorizeDecision::Consent(_) | AuthorizeDecision::Grant(_) => Err(page_request.fail(PageErrorKind::Stale)),
     }
 }
 
-async fn deny(visit: &PageRequest, pending: &PendingAuthorization) -> Result<Response, PageError> {
-    let denied = visit
+async fn deny(page_request: &PageRequest, pending: &PendingAuthorization) -> Result<Response, PageError> {
+    let denied = page_request
         .view(Freshness::Linearizable, |view| {
-            let Some(realm) = realm::get(view, &visit.call.realm.key)? else { return Ok(None) };
+            let Some(realm) = realm::get(view, &page_request.call.realm.key)? else { return Ok(None) };
             authorize::deny(view, &realm, &pending.request).map(Some)
         })
         .await?;
     denied.map_or_else(
-        || Err(visit.fail(PageErrorKind::Stale)),
-        |evaluation| respond_without_code(visit, pending, evaluation),
+        || Err(page_request.fail(PageErrorKind::Stale)),
+        |evaluation| respond_without_code(page_request, pending, evaluation),
     )
 }

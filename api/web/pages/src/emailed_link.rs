@@ -8,11 +8,11 @@ use crate::page_request::PageRequest;
 use crate::path::TokenPath;
 
 /// Returns the hash of the secret in the path. Guessing is throttled, as with passwords.
-pub(crate) fn token_hash(visit: &PageRequest, path: &TokenPath) -> Result<TokenHash, PageError> {
+pub(crate) fn token_hash(page_request: &PageRequest, path: &TokenPath) -> Result<TokenHash, PageError> {
     let text = path.token.as_str();
-    visit.services.check_throttle(&visit.call.context, "link", text).map_err(|throttled| {
-        let page = visit.error_page(PageErrorKind::Throttled);
+    page_request.services.check_throttle(&page_request.call.context, "link", text).map_err(|throttled| {
+        let page = page_request.error_page(PageErrorKind::Throttled);
         throttled.retry_after().map_or(page.clone(), |seconds| page.with_retry_after(seconds))
     })?;
-    TokenHash::from_presented(text).ok_or_else(|| visit.fail(PageErrorKind::InvalidLink))
+    TokenHash::from_presented(text).ok_or_else(|| page_request.fail(PageErrorKind::InvalidLink))
 }

@@ -30,7 +30,7 @@ const LOGIN: &str = "username";
 #[derive(Template)]
 #[template(path = "forgot_password.html")]
 struct ForgotPasswordPage {
-    shell: PageLayout,
+    layout: PageLayout,
     error: Option<String>,
     errors: FormErrors,
     csrf: String,
@@ -45,14 +45,14 @@ pub(crate) fn page_url(realm: &Realm, username: &str) -> Option<String> {
 }
 
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     username: &str,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let binding = visit.bind_csrf().await?;
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let binding = page_request.bind_csrf().await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let template = ForgotPasswordPage {
         error,
         errors,
@@ -60,9 +60,9 @@ async fn render(
         login: FormInput {
             value: username.to_owned(),
             max: 320,
-            ..FormInput::single_line(LOGIN, visit.lang.text("login-username"), "username")
+            ..FormInput::single_line(LOGIN, page_request.lang.text("login-username"), "username")
         },
-        shell: PageLayout { failed: !status.is_success(), ..shell },
+        layout: PageLayout { failed: !status.is_success(), ..layout },
     };
     let mut response = page::render(status, &template);
     if let Some(cookie) = binding.cookie {
@@ -76,15 +76,15 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    let lang = visit.lang;
-    let realm = &visit.call.realm;
+    let page_request = PageRequest::new(services, call);
+    let lang = page_request.lang;
+    let realm = &page_request.call.realm;
     if !forgotten_password::is_available(&realm.row) {
-        return Err(visit.fail(PageErrorKind::NotFound));
+        return Err(page_request.fail(PageErrorKind::NotFound));
     }
-    if !visit.call.query.has("done") {
-        let username = text::trim(visit.call.query.get(LOGIN).unwrap_or_default());
-        return render(&visit, username, StatusCode::OK, None, FormErrors::empty()).await;
+    if !page_request.call.query.has("done") {
+        let username = text::trim(page_request.call.query.get(LOGIN).unwrap_or_default());
+        return render(&page_request, username, StatusCode::OK, None, FormErrors::empty()).await;
     }
     let organisation = layout::organisation_name(realm);
     let no_email_hint =
@@ -94,35 +94,35 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         text: vec![plain(&lang.text("forgotten-sent")), no_email_hint],
         next: None,
     };
-    message::render(&visit, StatusCode::OK, message).await
+    message::render(&page_request, StatusCode::OK, message).await
 }
 
 /// Handles `POST /forgotten`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let lang = visit.lang;
-    let username = text::trim(visit.call.form.get(LOGIN).unwrap_or_default());
-    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
+    let page_request = PageRequest::new(services, call);
+    let lang = page_request.lang;
+    let username = text::trim(page_request.call.form.get(LOGIN).unwrap_or_default());
+    if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await? {
         let error = Some(lang.text("forgotten-expired"));
-        return render(&visit, username, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
+        return render(&page_request, username, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
     if username.is_empty() {
         let errors = FormErrors::single(LOGIN, lang.text("login-need-username"));
-        return render(&visit, username, StatusCode::BAD_REQUEST, None, errors).await;
+        return render(&page_request, username, StatusCode::BAD_REQUEST, None, errors).await;
     }
     let mut randomness = Vec::with_capacity(MAX_ACCOUNTS);
     while randomness.len() < MAX_ACCOUNTS {
-        randomness.push(LinkRandomness::new(visit.random()?, visit.random()?));
+        randomness.push(LinkRandomness::new(page_request.random()?, page_request.random()?));
     }
-    let ip = visit.call.context.client_ip();
-    let caller = visit.call.caller(None);
-    let result = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(()))) };
+    let ip = page_request.call.context.client_ip();
+    let caller = page_request.call.caller(None);
+    let result = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(()))) };
         forgotten_password::request_reset(tx, &realm, username, ip, &randomness, &caller)
     });
     if result.await?.is_err() {
-        let error = Some(lang.text("shell-busy"));
-        return render(&visit, username, StatusCode::SERVICE_UNAVAILABLE, error, FormErrors::empty()).await;
+        let error = Some(lang.text("common-busy"));
+        return render(&page_request, username, StatusCode::SERVICE_UNAVAILABLE, error, FormErrors::empty()).await;
     }
     Ok(page::see_other("/forgotten?done=sent"))
 }

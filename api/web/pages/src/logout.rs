@@ -36,7 +36,7 @@ const PARAMETERS: [&str; 4] = [ID_TOKEN_HINT, "client_id", "post_logout_redirect
 #[derive(Template)]
 #[template(path = "logout.html")]
 struct LogoutPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     carried: Vec<(&'static str, String)>,
     from: Option<Safe<String>>,
@@ -59,9 +59,10 @@ struct LogoutContext {
     session: Option<LiveSession>,
 }
 
-fn load_context(visit: &PageRequest, read: &impl Read, form: &Form) -> Result<LogoutContext, AbortError> {
-    let logout = logout::evaluate(read, &visit.call.realm, &visit.services.keys, &parse_logout_request(form))?;
-    Ok(LogoutContext { logout, session: visit.session_to_terminate(read)? })
+fn load_context(page_request: &PageRequest, read: &impl Read, form: &Form) -> Result<LogoutContext, AbortError> {
+    let logout =
+        logout::evaluate(read, &page_request.call.realm, &page_request.services.keys, &parse_logout_request(form))?;
+    Ok(LogoutContext { logout, session: page_request.session_to_terminate(read)? })
 }
 
 /// Handles `GET /logout`.
@@ -69,27 +70,29 @@ pub(crate) async fn show(services: Services, SessionlessCall(call): SessionlessC
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    let LogoutContext { logout, session } =
-        visit.view(Freshness::Linearizable, |view| load_context(&visit, view, &visit.call.query)).await?;
+    let page_request = PageRequest::new(services, call);
+    let LogoutContext { logout, session } = page_request
+        .view(Freshness::Linearizable, |view| load_context(&page_request, view, &page_request.call.query))
+        .await?;
     let Some(session) = session else { return Ok(clear_session_cookie(page::see_other(post_logout_url(&logout)))) };
     if logout.user == Some(session.user().key.1) {
-        return terminate_session(&visit, &session, post_logout_url(&logout)).await;
+        return terminate_session(&page_request, &session, post_logout_url(&logout)).await;
     }
-    let template = visit.view(Freshness::Local, |view| build_page(&visit, view, &logout, &session)).await?;
+    let template =
+        page_request.view(Freshness::Local, |view| build_page(&page_request, view, &logout, &session)).await?;
     Ok(page::render_redirecting(StatusCode::OK, &template, logout.redirect.is_some()))
 }
 
 fn build_page(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     read: &impl Read,
     logout: &ValidatedLogout,
     session: &LiveSession,
 ) -> Result<LogoutPage, AbortError> {
-    let lang = visit.lang;
-    let realm = &visit.call.realm.key;
-    let query = &visit.call.query;
-    let shell = visit.layout(read)?;
+    let lang = page_request.lang;
+    let realm = &page_request.call.realm.key;
+    let query = &page_request.call.query;
+    let layout = page_request.layout(read)?;
     let from = match &logout.client {
         Some(id) => client::load_name(read, realm, id)?.map(|name| if name.is_empty() { id.to_string() } else { name }),
         None => None,
@@ -99,48 +102,52 @@ fn build_page(
         csrf: csrf::issue_token(read, realm, session.hash())?,
         carried: carried.collect(),
         from: from.map(|name| message_with_text(lang, "logout-from", "client", &name)),
-        ask: message_with_text(lang, "logout-ask", "organisation", &shell.organisation),
+        ask: message_with_text(lang, "logout-ask", "organisation", &layout.organisation),
         signed_in: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name),
-        shell,
+        layout,
     })
 }
 
 /// Handles `POST /logout`, from one of our own forms or from a client. A client's request is redirected to `GET`,
 /// because a browser does not send the session cookie with a cross-site form post.
 pub(crate) async fn submit(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let form = &visit.call.form;
+    let page_request = PageRequest::new(services, call);
+    let form = &page_request.call.form;
     if !form.has(CSRF_FIELD) && PARAMETERS.into_iter().any(|name| form.has(name)) {
-        return redirect_to_get(&visit).await;
+        return redirect_to_get(&page_request).await;
     }
     let continuation = form.get("continue");
-    let (has_valid_csrf, LogoutContext { logout, session }, return_target) = visit
+    let (has_valid_csrf, LogoutContext { logout, session }, return_target) = page_request
         .view(Freshness::Linearizable, |view| {
             let return_target =
-                continuation.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?;
-            Ok((visit.call.has_valid_csrf(view)?, load_context(&visit, view, form)?, return_target.flatten()))
+                continuation.map(|text| ReturnTarget::open(view, &page_request.call.realm, text)).transpose()?;
+            Ok((
+                page_request.call.has_valid_csrf(view)?,
+                load_context(&page_request, view, form)?,
+                return_target.flatten(),
+            ))
         })
         .await?;
     if !has_valid_csrf {
-        return Err(visit.fail(PageErrorKind::CsrfFailure));
+        return Err(page_request.fail(PageErrorKind::CsrfFailure));
     }
     let next = return_target.map_or_else(|| post_logout_url(&logout).to_owned(), |return_target| return_target.url());
     match &session {
-        Some(session) => terminate_session(&visit, session, &next).await,
+        Some(session) => terminate_session(&page_request, session, &next).await,
         None => Ok(clear_session_cookie(page::see_other(&next))),
     }
 }
 
 /// Redirects to `GET /logout` with the same parameters. An ID token that is too long for a URL is replaced by a short
 /// reference to it.
-async fn redirect_to_get(visit: &PageRequest) -> Result<Response, PageError> {
-    let form = &visit.call.form;
+async fn redirect_to_get(page_request: &PageRequest) -> Result<Response, PageError> {
+    let form = &page_request.call.form;
     let long = form.get(ID_TOKEN_HINT).filter(|hint| hint.len() > MAX_HINT_BYTES_IN_URL);
     let short = match long {
         Some(hint) => {
-            let realm = &visit.call.realm;
-            let keys = &visit.services.keys;
-            Some(visit.view(Freshness::Local, |view| logout::create_short_hint(view, realm, keys, hint)).await?)
+            let realm = &page_request.call.realm;
+            let keys = &page_request.services.keys;
+            Some(page_request.view(Freshness::Local, |view| logout::create_short_hint(view, realm, keys, hint)).await?)
         }
         None => None,
     };
@@ -154,13 +161,17 @@ async fn redirect_to_get(visit: &PageRequest) -> Result<Response, PageError> {
 
 /// Terminates the session, unless that has already happened, and redirects to `next`: by way of its SAML IdP, if it
 /// began at one, and of its SAML applications.
-async fn terminate_session(visit: &PageRequest, session: &LiveSession, next: &str) -> Result<Response, PageError> {
-    let caller = visit.call.caller(Some(session));
-    let realm = &visit.call.realm.key;
-    let next = &visit.view(Freshness::Local, |view| front_channel_logout_url(view, session, next)).await?;
-    let _already_over = visit.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
+async fn terminate_session(
+    page_request: &PageRequest,
+    session: &LiveSession,
+    next: &str,
+) -> Result<Response, PageError> {
+    let caller = page_request.call.caller(Some(session));
+    let realm = &page_request.call.realm.key;
+    let next = &page_request.view(Freshness::Local, |view| front_channel_logout_url(view, session, next)).await?;
+    let _already_over = page_request.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
     Ok(clear_session_cookie(
-        saml::sp::redirect_to_idp_logout(visit, session, next).await?.unwrap_or_else(|| page::see_other(next)),
+        saml::sp::redirect_to_idp_logout(page_request, session, next).await?.unwrap_or_else(|| page::see_other(next)),
     ))
 }
 

@@ -27,7 +27,7 @@ const CONFIRM_PASSWORD: &str = "again";
 #[derive(Template)]
 #[template(path = "new_password.html")]
 struct NewPasswordPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     text: Safe<String>,
     error: Option<String>,
@@ -52,26 +52,26 @@ pub(crate) struct PasswordPrompt<'a> {
 
 /// Renders the page, with the errors of the previous submission.
 pub(crate) async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     prompt: PasswordPrompt<'_>,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let binding = match prompt.sign_in {
-        Some(token) => visit.bind_csrf_to(token).await?,
-        None => visit.bind_csrf().await?,
+        Some(token) => page_request.bind_csrf_to(token).await?,
+        None => page_request.bind_csrf().await?,
     };
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let template = NewPasswordPage {
-        title: visit.lang.text(prompt.title),
+        title: page_request.lang.text(prompt.title),
         text: prompt.text,
         error,
         errors,
         csrf: binding.token,
         user_name: prompt.user_name.to_owned(),
-        hint: hint(visit.lang, &visit.call.realm.row),
-        shell: PageLayout { failed: status.is_client_error(), ..shell },
+        hint: hint(page_request.lang, &page_request.call.realm.row),
+        layout: PageLayout { failed: status.is_client_error(), ..layout },
     };
     let mut response = page::render_redirecting(status, &template, prompt.redirects_to_client);
     if let Some(cookie) = binding.cookie {
@@ -87,18 +87,18 @@ pub(crate) fn hint(lang: Lang, realm: &Realm) -> String {
 
 /// Reads the new password from the form and validates it for this user.
 pub(crate) fn validate_form(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     user: &User,
     mut errors: FormErrors,
 ) -> Result<Zeroizing<String>, FormErrors> {
-    let lang = visit.lang;
-    let form = &visit.call.form;
+    let lang = page_request.lang;
+    let form = &page_request.call.form;
     let new = form.get(NEW_PASSWORD).unwrap_or_default();
     let again = form.get(CONFIRM_PASSWORD).unwrap_or_default();
     if new.is_empty() {
         errors.push(NEW_PASSWORD, lang.text("password-need-new"));
-    } else if let Err(error) = password::check_policy(&visit.call.realm.row, user, new) {
-        errors.push(NEW_PASSWORD, policy_error_message(visit, error));
+    } else if let Err(error) = password::check_policy(&page_request.call.realm.row, user, new) {
+        errors.push(NEW_PASSWORD, policy_error_message(page_request, error));
     }
     if again.is_empty() {
         errors.push(CONFIRM_PASSWORD, lang.text("password-need-again"));
@@ -110,25 +110,30 @@ pub(crate) fn validate_form(
 
 /// Returns an error if the new password equals the temporary one, which someone else knows; `None` if it differs.
 pub(crate) async fn check_differs_from_temporary(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     temporary: PasswordHash,
     new: &Zeroizing<String>,
 ) -> Result<Option<FormErrors>, PageError> {
-    let verification =
-        visit.services.passwords.verify(temporary, new.clone()).await.map_err(|error| visit.unavailable(error))?;
-    Ok(verification.matches.then(|| FormErrors::single(NEW_PASSWORD, visit.lang.text("password-temporary"))))
+    let verification = page_request
+        .services
+        .passwords
+        .verify(temporary, new.clone())
+        .await
+        .map_err(|error| page_request.unavailable(error))?;
+    Ok(verification.matches.then(|| FormErrors::single(NEW_PASSWORD, page_request.lang.text("password-temporary"))))
 }
 
 /// Hashes the password on the hashing pool.
-pub(crate) async fn hash(visit: &PageRequest, new: Zeroizing<String>) -> Result<PasswordHash, PageError> {
-    let salt = visit.random()?;
-    let hashed = visit.services.passwords.hash(new, salt).await.map_err(|error| visit.unavailable(error))?;
+pub(crate) async fn hash(page_request: &PageRequest, new: Zeroizing<String>) -> Result<PasswordHash, PageError> {
+    let salt = page_request.random()?;
+    let hashed =
+        page_request.services.passwords.hash(new, salt).await.map_err(|error| page_request.unavailable(error))?;
     // The password has already been validated, so hashing can only fail for lack of memory.
-    hashed.map_err(|_| visit.fail(PageErrorKind::Unavailable))
+    hashed.map_err(|_| page_request.fail(PageErrorKind::Unavailable))
 }
 
-fn policy_error_message(visit: &PageRequest, error: PasswordError) -> String {
-    let lang = visit.lang;
+fn policy_error_message(page_request: &PageRequest, error: PasswordError) -> String {
+    let lang = page_request.lang;
     match error {
         PasswordError::TooShort(minimum) => lang.with("password-short", "minimum", minimum),
         PasswordError::TooLong => lang.text("password-long"),
@@ -136,8 +141,8 @@ fn policy_error_message(visit: &PageRequest, error: PasswordError) -> String {
         PasswordError::TooCommon => lang.text("password-common"),
         PasswordError::BasedOnPersonalData => lang.text("password-personal"),
         PasswordError::PatternMismatch => {
-            lang.with("password-pattern", "organisation", layout::organisation_name(&visit.call.realm))
+            lang.with("password-pattern", "organisation", layout::organisation_name(&page_request.call.realm))
         }
-        PasswordError::HashingFailed => lang.text("shell-busy"),
+        PasswordError::HashingFailed => lang.text("common-busy"),
     }
 }

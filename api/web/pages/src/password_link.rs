@@ -20,33 +20,39 @@ use crate::path::TokenPath;
 use crate::{emailed_link, language, layout, login, new_password, page};
 
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     link: &LiveLink,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let user_name = &link.user.row.user_name;
-    let organisation = layout::organisation_name(&visit.call.realm);
+    let organisation = layout::organisation_name(&page_request.call.realm);
     let prompt = PasswordPrompt {
         title: match link.kind {
             LinkKind::FirstAdministrator => "link-title-administrator",
             LinkKind::SetPassword | LinkKind::NewAccount | LinkKind::ForgottenPassword => "link-title-password",
         },
-        text: message_with_two_texts(visit.lang, "link-text", ("user", user_name), ("organisation", &organisation)),
+        text: message_with_two_texts(
+            page_request.lang,
+            "link-text",
+            ("user", user_name),
+            ("organisation", &organisation),
+        ),
         user_name,
         redirects_to_client: false,
         sign_in: None,
     };
-    new_password::render(visit, prompt, status, error, errors).await
+    new_password::render(page_request, prompt, status, error, errors).await
 }
 
 /// Loads the link in the path, if it is still valid.
-async fn load_link(visit: &PageRequest, path: &TokenPath) -> Result<(TokenHash, LiveLink), PageError> {
-    let hash = emailed_link::token_hash(visit, path)?;
-    let lookup =
-        visit.view(Freshness::Linearizable, |view| one_time_link::validate(view, &visit.call.realm.key, &hash)).await?;
-    lookup.map(|link| (hash, link)).map_err(|_| visit.fail(PageErrorKind::InvalidLink))
+async fn load_link(page_request: &PageRequest, path: &TokenPath) -> Result<(TokenHash, LiveLink), PageError> {
+    let hash = emailed_link::token_hash(page_request, path)?;
+    let lookup = page_request
+        .view(Freshness::Linearizable, |view| one_time_link::validate(view, &page_request.call.realm.key, &hash))
+        .await?;
+    lookup.map(|link| (hash, link)).map_err(|_| page_request.fail(PageErrorKind::InvalidLink))
 }
 
 /// Handles `GET /link/{token}`.
@@ -57,9 +63,9 @@ pub(crate) async fn show(
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    let (_, link) = load_link(&visit, &path).await?;
-    render(&visit, &link, StatusCode::OK, None, FormErrors::empty()).await
+    let page_request = PageRequest::new(services, call);
+    let (_, link) = load_link(&page_request, &path).await?;
+    render(&page_request, &link, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /link/{token}`. The link is consumed only when the password is set.
@@ -67,29 +73,29 @@ pub(crate) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, TokenPath>,
 ) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let (hash, link) = load_link(&visit, &path).await?;
-    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
-        let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &link, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
+    let page_request = PageRequest::new(services, call);
+    let (hash, link) = load_link(&page_request, &path).await?;
+    if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await? {
+        let error = Some(page_request.lang.text("common-expired"));
+        return render(&page_request, &link, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
-    let new = match new_password::validate_form(&visit, &link.user.row, FormErrors::empty()) {
+    let new = match new_password::validate_form(&page_request, &link.user.row, FormErrors::empty()) {
         Ok(new) => new,
-        Err(errors) => return render(&visit, &link, StatusCode::BAD_REQUEST, None, errors).await,
+        Err(errors) => return render(&page_request, &link, StatusCode::BAD_REQUEST, None, errors).await,
     };
-    let realm = &visit.call.realm.key;
+    let realm = &page_request.call.realm.key;
     let user = link.user.key.1;
     // Setting a temporary password in the meantime invalidates the link.
     let temporary =
-        visit.view(Freshness::Linearizable, |view| password::load_temporary_hash(view, realm, user)).await?;
+        page_request.view(Freshness::Linearizable, |view| password::load_temporary_hash(view, realm, user)).await?;
     if let Some(temporary) = temporary
-        && let Some(errors) = new_password::check_differs_from_temporary(&visit, temporary, &new).await?
+        && let Some(errors) = new_password::check_differs_from_temporary(&page_request, temporary, &new).await?
     {
-        return render(&visit, &link, StatusCode::BAD_REQUEST, None, errors).await;
+        return render(&page_request, &link, StatusCode::BAD_REQUEST, None, errors).await;
     }
-    let new = new_password::hash(&visit, new).await?;
-    let caller = visit.call.caller(None);
-    let redeemed = visit.transact(|tx| one_time_link::redeem(tx, realm, &hash, &new, &caller)).await?;
-    redeemed.map_err(|_| visit.fail(PageErrorKind::InvalidLink))?;
+    let new = new_password::hash(&page_request, new).await?;
+    let caller = page_request.call.caller(None);
+    let redeemed = page_request.transact(|tx| one_time_link::redeem(tx, realm, &hash, &new, &caller)).await?;
+    redeemed.map_err(|_| page_request.fail(PageErrorKind::InvalidLink))?;
     Ok(page::see_other(&login::url_after_password_change(&link.user.row.user_name)))
 }

@@ -21,7 +21,7 @@ use crate::page_request::{CsrfBinding, PageRequest};
 #[derive(Template)]
 #[template(path = "profile.html")]
 struct ProfileFormPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     text: Safe<String>,
     error: Option<String>,
@@ -44,7 +44,7 @@ pub(crate) struct ProfilePageContent {
 }
 
 impl ProfilePageContent {
-    fn into_page(self, lang: Lang, shell: PageLayout, csrf: String) -> ProfileFormPage {
+    fn into_page(self, lang: Lang, layout: PageLayout, csrf: String) -> ProfileFormPage {
         ProfileFormPage {
             title: lang.text(self.title),
             submit: lang.text(self.submit),
@@ -54,7 +54,7 @@ impl ProfilePageContent {
             csrf,
             by: None,
             inputs: self.inputs,
-            shell,
+            layout,
         }
     }
 }
@@ -62,7 +62,7 @@ impl ProfilePageContent {
 /// Renders the page during a sign-in, with the errors of the previous submission. `redirects_to_client` is set if the
 /// response to its form may redirect to a client.
 pub(crate) async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     page: ProfilePageContent,
     binding: CsrfBinding,
     redirects_to_client: bool,
@@ -70,9 +70,9 @@ pub(crate) async fn render(
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
-    let shell = PageLayout { failed: status.is_client_error(), ..shell };
-    let template = ProfileFormPage { error, errors, ..page.into_page(visit.lang, shell, binding.token) };
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
+    let layout = PageLayout { failed: status.is_client_error(), ..layout };
+    let template = ProfileFormPage { error, errors, ..page.into_page(page_request.lang, layout, binding.token) };
     let mut response = page::render_redirecting(status, &template, redirects_to_client);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
@@ -82,16 +82,16 @@ pub(crate) async fn render(
 
 /// Renders the page for a signed-in user's account, with the errors of the previous submission.
 pub(crate) async fn render_for_account(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     page: ProfilePageContent,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let shell = visitor.read(|view| visitor.layout(view, MenuSection::Account)).await?;
-    let shell = PageLayout { failed: status.is_client_error(), ..shell };
-    let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-    let user_id = Some(visitor.user_id().to_string());
-    let template = ProfileFormPage { error, errors, by: user_id, ..page.into_page(visitor.lang(), shell, csrf) };
+    let layout = request.read(|view| request.layout(view, MenuSection::Account)).await?;
+    let layout = PageLayout { failed: status.is_client_error(), ..layout };
+    let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+    let user_id = Some(request.user_id().to_string());
+    let template = ProfileFormPage { error, errors, by: user_id, ..page.into_page(request.lang(), layout, csrf) };
     Ok(page::render_console(status, &template))
 }

@@ -40,14 +40,14 @@ impl AuthenticatedRequest {
         if let Some(switched) = language::handle_switch(&call) {
             return Err(PageError::from_response(switched));
         }
-        let visit = PageRequest::new(services, call);
-        if let Some(hash) = visit.call.session {
-            let realm = &visit.call.realm;
+        let page_request = PageRequest::new(services, call);
+        if let Some(hash) = page_request.call.session {
+            let realm = &page_request.call.realm;
             // The session's validity is checked below.
-            let _ = visit.transact(|tx| session::touch(tx, realm, &hash)).await?;
+            let _ = page_request.transact(|tx| session::touch(tx, realm, &hash)).await?;
         }
-        match login_redirect::require_session(&visit).await? {
-            Ok(session) => Ok(Self::new(visit, session)),
+        match login_redirect::require_session(&page_request).await? {
+            Ok(session) => Ok(Self::new(page_request, session)),
             Err(redirect) => Err(PageError::from_response(redirect)),
         }
     }
@@ -59,23 +59,23 @@ impl AuthenticatedRequest {
     /// # Errors
     /// The response to send instead.
     pub async fn for_form(services: Services, call: PageCall) -> Result<Self, PageError> {
-        let visit = PageRequest::new(services, call);
-        let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
-        let is_own_form = visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await?;
-        let is_same_origin = visit.call.is_same_origin();
+        let page_request = PageRequest::new(services, call);
+        let session = page_request.view(Freshness::Linearizable, |view| page_request.session(view)).await?;
+        let is_own_form = page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await?;
+        let is_same_origin = page_request.call.is_same_origin();
         match session {
             Some(session)
-                if is_own_form || (is_same_origin && visit.call.form.has(preserved_form::PRESERVED_FIELD)) =>
+                if is_own_form || (is_same_origin && page_request.call.form.has(preserved_form::PRESERVED_FIELD)) =>
             {
-                Ok(Self::new(visit, session).discard_foreign_input())
+                Ok(Self::new(page_request, session).discard_foreign_input())
             }
-            _ if is_same_origin => Err(PageError::from_response(preserved_form::render(&visit).await?)),
-            _ => Err(visit.fail(PageErrorKind::CsrfFailure)),
+            _ if is_same_origin => Err(PageError::from_response(preserved_form::render(&page_request).await?)),
+            _ => Err(page_request.fail(PageErrorKind::CsrfFailure)),
         }
     }
 
-    fn new(visit: PageRequest, session: LiveSession) -> Self {
-        Self { caller: visit.call.caller(Some(&session)), page: visit, session }
+    fn new(page_request: PageRequest, session: LiveSession) -> Self {
+        Self { caller: page_request.call.caller(Some(&session)), page: page_request, session }
     }
 
     /// Discards preserved form input that a different user entered.

@@ -44,7 +44,7 @@ pub struct ConfirmationPrompt {
 #[derive(Template)]
 #[template(path = "confirmation.html")]
 struct ConfirmationPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     /// The ID of the user who is asked.
     by: String,
@@ -61,11 +61,11 @@ impl AuthenticatedRequest {
         section: MenuSection,
         question: ConfirmationPrompt,
     ) -> Result<Response, PageError> {
-        let shell = self.read(|view| self.layout(view, section)).await?;
-        let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+        let layout = self.read(|view| self.layout(view, section)).await?;
+        let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let failed = !question.errors.is_empty();
         let by = self.user_id().to_string();
-        let template = ConfirmationPage { shell: PageLayout { failed, ..shell }, csrf, by, question };
+        let template = ConfirmationPage { layout: PageLayout { failed, ..layout }, csrf, by, question };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 

@@ -24,7 +24,7 @@ pub struct DefaultPageRenderer;
 #[derive(Template)]
 #[template(path = "error.html")]
 struct ErrorMessagePage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     text: String,
     detail: Option<String>,
@@ -50,7 +50,7 @@ impl PageRenderer for DefaultPageRenderer {
             detail,
             next: build_next_link(lang, page),
             reference: shorten_reference(&page.reference).to_owned(),
-            shell: PageLayout::minimal(lang, page.realm.as_ref()),
+            layout: PageLayout::minimal(lang, page.realm.as_ref()),
         };
         page::render(page.kind.status(), &template)
     }

@@ -12,11 +12,11 @@ use crate::{locale, page};
 #[derive(Template)]
 #[template(path = "form_post.html")]
 struct FormPostPage<'a> {
-    shell: PageLayout,
+    layout: PageLayout,
     form: &'a FormPostResponse,
 }
 
 pub(crate) fn render(call: &PageCall, form: &FormPostResponse) -> Response {
-    let shell = PageLayout::minimal(locale::negotiate(&call.parts.headers, None), Some(&call.realm));
-    page::render_with_script(StatusCode::OK, &FormPostPage { shell, form }, true)
+    let layout = PageLayout::minimal(locale::negotiate(&call.parts.headers, None), Some(&call.realm));
+    page::render_with_script(StatusCode::OK, &FormPostPage { layout, form }, true)
 }

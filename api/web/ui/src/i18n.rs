@@ -22,7 +22,7 @@ pub enum Lang {
 macro_rules! message_files {
     ($language:literal) => {
         &[
-            include_str!(concat!("../messages/", $language, "/shell.ftl")),
+            include_str!(concat!("../messages/", $language, "/common.ftl")),
             include_str!(concat!("../messages/", $language, "/menu.ftl")),
             include_str!(concat!("../messages/", $language, "/login.ftl")),
             include_str!(concat!("../messages/", $language, "/certificate.ftl")),

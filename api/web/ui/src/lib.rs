@@ -1,7 +1,7 @@
 //! The shared parts of all user-facing pages: the page layout and navigation, localised messages, form fields, error
 //! pages, confirmation pages and flash messages.
 //!
-//! A page is a template that extends `shell.html`: one card, with the navigation beside it if the page has one. Its
+//! A page is a template that extends `layout.html`: one card, with the navigation beside it if the page has one. Its
 //! messages are in `messages/` and its styles in `assets/style.css`.
 
 // Templates refer to this crate by name, including the crate's own templates.

@@ -24,7 +24,7 @@ pub struct PageMessage {
 #[derive(Template)]
 #[template(path = "message.html")]
 struct MessagePage {
-    shell: PageLayout,
+    layout: PageLayout,
     message: PageMessage,
 }
 
@@ -33,6 +33,6 @@ struct MessagePage {
 /// # Errors
 /// When the store is unavailable.
 pub async fn render(request: &PageRequest, status: StatusCode, message: PageMessage) -> Result<Response, PageError> {
-    let shell = request.view(Freshness::Local, |view| request.layout(view)).await?;
-    Ok(page::render(status, &MessagePage { shell, message }))
+    let layout = request.view(Freshness::Local, |view| request.layout(view)).await?;
+    Ok(page::render(status, &MessagePage { layout, message }))
 }

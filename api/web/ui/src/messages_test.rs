@@ -98,7 +98,7 @@ fn every_message_is_used_and_every_used_message_exists() {
         ".with(\"",
         ".format(\"",
         "message_with_text(lang,\"",
-        "message_with_text(shell.lang,\"",
+        "message_with_text(layout.lang,\"",
     ] {
         for after in compact.split(called).skip(1) {
             let key = after.split('"').next().unwrap();

@@ -19,7 +19,7 @@ pub(crate) const SUBMITTER_FIELD: &str = "by";
 #[derive(Template)]
 #[template(path = "preserved_form.html")]
 struct PreservedFormPage {
-    shell: PageLayout,
+    layout: PageLayout,
     /// The URL of the sign-in page.
     login: String,
     action: String,
@@ -36,10 +36,10 @@ fn is_excluded(name: &str) -> bool {
 /// Renders the page that says that nothing was saved and preserves the other fields.
 pub(crate) async fn render(request: &PageRequest) -> Result<Response, PageError> {
     let continuation = login_redirect::create_continuation(request, "/home?done=tab").await?;
-    let shell = request.view(Freshness::Local, |view| request.layout(view)).await?;
+    let layout = request.view(Freshness::Local, |view| request.layout(view)).await?;
     let fields = request.call.form.parameters().iter().filter(|(name, _)| !is_excluded(name)).cloned();
     let template = PreservedFormPage {
-        shell: PageLayout { languages: Vec::new(), ..shell },
+        layout: PageLayout { languages: Vec::new(), ..layout },
         login: format!("/login?continue={continuation}"),
         action: request.call.parts.uri.path().to_owned(),
         fields: fields.chain([(PRESERVED_FIELD.to_owned(), "true".to_owned())]).collect(),

@@ -105,17 +105,19 @@ pub async fn serve_icon(_: Services, call: AssetCall) -> Response {
 /// # Errors
 /// When the store is unavailable.
 pub async fn serve_logo(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let realm = &visit.call.realm.key;
-    let parts = &visit.call.parts;
-    let logo = visit.view(Freshness::Local, |view| match visit.call.query.get("organisation").map(GroupId::parse) {
-        None => Ok(realm::get_logo(view, realm)?.map(|logo| (logo.row.png, logo.revision))),
-        Some(Ok(group)) => Ok(organisation::get(view, realm, group)?
-            .map(|organisation_record| (organisation_record.row.logo, organisation_record.revision))),
-        Some(Err(_)) => Ok(None),
+    let page_request = PageRequest::new(services, call);
+    let realm = &page_request.call.realm.key;
+    let parts = &page_request.call.parts;
+    let logo = page_request.view(Freshness::Local, |view| {
+        match page_request.call.query.get("organisation").map(GroupId::parse) {
+            None => Ok(realm::get_logo(view, realm)?.map(|logo| (logo.row.png, logo.revision))),
+            Some(Ok(group)) => Ok(organisation::get(view, realm, group)?
+                .map(|organisation_record| (organisation_record.row.logo, organisation_record.revision))),
+            Some(Err(_)) => Ok(None),
+        }
     });
     let (png, revision) =
-        logo.await?.filter(|(png, _)| !png.is_empty()).ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
+        logo.await?.filter(|(png, _)| !png.is_empty()).ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     Ok(serve_file(&parts.uri, &parts.headers, "image/png", &png, &revision.0.to_string()))
 }
 

@@ -37,6 +37,6 @@ pub fn contact_message(lang: Lang, realm: &Realm, organisation: &str, key: &str,
     match (mailto_url(realm), realm.support_url.as_str()) {
         (Some(href), _) => message_with_link(lang, key, "contact", &href, &realm.support_mail),
         (None, "") => message_with_text(lang, fallback_key, "organisation", organisation),
-        (None, href) => message_with_link(lang, key, "contact", href, &lang.text("shell-support")),
+        (None, href) => message_with_link(lang, key, "contact", href, &lang.text("common-support")),
     }
 }

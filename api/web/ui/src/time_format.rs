@@ -59,7 +59,7 @@ pub fn format_duration(lang: Lang, seconds: u64) -> String {
 /// Returns the message shown after too many attempts.
 #[must_use]
 pub fn try_later_message(lang: Lang, retry_after: std::time::Duration) -> String {
-    lang.with("shell-try-later", "duration", format_duration(lang, page::retry_after_seconds(retry_after)))
+    lang.with("common-try-later", "duration", format_duration(lang, page::retry_after_seconds(retry_after)))
 }
 
 #[cfg(test)]

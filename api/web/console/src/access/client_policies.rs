@@ -47,10 +47,10 @@ fn is_editable(stored: &PolicySetFiles) -> bool {
     edited == stored.files.len() && stored.files.values().map(String::len).sum::<usize>() <= MAX_EDITABLE_BYTES
 }
 
-async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+async fn render_list(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
     let mut parts =
-        match panel::query(visitor, |view| policy::list_applications(view, visitor.realm(), &visitor.caller)).await? {
+        match panel::query(request, |view| policy::list_applications(view, request.realm(), &request.caller)).await? {
             Ok(policy_sets) => {
                 let rows = policy_sets.iter().map(|(id, version)| {
                     vec![TableCell::link(id.as_str(), href(id.as_str())), version.to_string().into()]
@@ -61,7 +61,7 @@ async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resu
         };
     parts.push(PanelPart::Form(PanelForm::get(
         lang,
-        vec![required_input(lang, "application", ["panel-application", ""], visitor.query_param("application"))],
+        vec![required_input(lang, "application", ["panel-application", ""], request.query_param("application"))],
         "panel-show",
     )));
     let title = lang.text("app-policies-title");
@@ -75,29 +75,29 @@ async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resu
         errors,
         ..Panel::default()
     }
-    .render(visitor, MenuSection::Access)
+    .render(request, MenuSection::Access)
     .await
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: &str,
     trial_result: Option<ReportTable>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let query_result = panel::query(visitor, |view| {
+    let lang = request.lang();
+    let realm = request.realm();
+    let caller = &request.caller;
+    let query_result = panel::query(request, |view| {
         Ok((PolicySetFiles::read(view, realm, id, None, caller)?, policy::list_versions(view, realm, id, caller)?))
     });
     let (stored, versions) = match query_result.await? {
         Ok(query_result) => query_result,
         Err(error) => {
-            return render_list(visitor, FormErrors::single("application", panel::error_message(lang, &error))).await;
+            return render_list(request, FormErrors::single("application", panel::error_message(lang, &error))).await;
         }
     };
-    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
+    let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
     let mut parts = Vec::new();
     if let Some(trial_result) = trial_result {
         parts.extend([PanelPart::Heading(lang.text("app-policies-tried"))].into_iter().chain(panel::render_table(
@@ -108,7 +108,7 @@ async fn render(
         )));
     }
     // After a dry run, the form stays based on the version that was originally edited.
-    let base = visitor.form().get("version").map_or_else(|| stored.version.to_string(), str::to_owned);
+    let base = request.form().get("version").map_or_else(|| stored.version.to_string(), str::to_owned);
     if can_manage && is_editable(&stored) {
         let texts = FILES.map(|(suffix, _, field, keys)| {
             optional_input(lang, field, keys, find_file(&stored, suffix).map_or("", |(_, text)| text))
@@ -116,7 +116,7 @@ async fn render(
         let form_inputs =
             texts.into_iter().chain([checkbox_input(lang, "dry-run", ["app-policies-dry-run", ""], false)]).collect();
         parts.push(PanelPart::Form(
-            PanelForm::post(visitor, "save", form_inputs, "panel-save")
+            PanelForm::post(request, "save", form_inputs, "panel-save")
                 .with_hidden("name", id)
                 .with_hidden("version", base),
         ));
@@ -153,28 +153,28 @@ async fn render(
     )));
     let back = Some((PATH, lang.text("app-policies-title")));
     Panel { title: id.to_owned(), back, action: PATH.to_owned(), parts, errors, ..Panel::default() }
-        .render(visitor, MenuSection::Access)
+        .render(request, MenuSection::Access)
         .await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    match visitor.query_param("application") {
-        "" => render_list(&visitor, FormErrors::empty()).await,
-        id => render(&visitor, id, None, FormErrors::empty()).await,
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    match request.query_param("application") {
+        "" => render_list(&request, FormErrors::empty()).await,
+        id => render(&request, id, None, FormErrors::empty()).await,
     }
 }
 
 /// Saves the submitted policies, or runs them as a dry run.
 async fn apply(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: &str,
 ) -> Result<Result<Option<ReportTable>, DomainError>, PageError> {
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let number_field = |name| field_value(visitor, name).parse().ok();
-    let loaded = panel::query(visitor, |view| {
-        visitor.authorize_read(view, Permission::Administer)?;
+    let realm = request.realm();
+    let caller = &request.caller;
+    let number_field = |name| field_value(request, name).parse().ok();
+    let loaded = panel::query(request, |view| {
+        request.authorize_read(view, Permission::Administer)?;
         let mut change = PolicyChange {
             if_version: number_field("version").or(Some(0)),
             from_version: number_field("to"),
@@ -183,7 +183,7 @@ async fn apply(
         let before = PolicySetFiles::read_for_change(view, realm, id, &change, caller)?;
         for (suffix, default_name, field, _) in FILES.iter().filter(|_| change.from_version.is_none()) {
             let name = find_file(&before[0], suffix).map_or(*default_name, |(name, _)| name);
-            change.files.insert(name.to_owned(), panel::optional_value(visitor, field).map(|text| text + "\n"));
+            change.files.insert(name.to_owned(), panel::optional_value(request, field).map(|text| text + "\n"));
         }
         Ok((change, before))
     });
@@ -191,31 +191,31 @@ async fn apply(
         Ok(checked) => checked,
         Err(error) => return Ok(Err(error)),
     };
-    if !visitor.form().has("dry-run") {
-        return Ok(panel::transact(visitor, |tx| policy::save(tx, realm, id, &checked, caller)).await?.map(|_| None));
+    if !request.form().has("dry-run") {
+        return Ok(panel::transact(request, |tx| policy::save(tx, realm, id, &checked, caller)).await?.map(|_| None));
     }
-    if let Err(error) = panel::query(visitor, |view| checked.validate_entities(view, realm, id)).await? {
+    if let Err(error) = panel::query(request, |view| checked.validate_entities(view, realm, id)).await? {
         return Ok(Err(error));
     }
     match run_blocking(|| PolicySimulation::new(checked, &[])) {
-        Ok(trial) => Ok(panel::complete_report(visitor, trial.start(realm, id, None, caller)).await?.map(Some)),
+        Ok(trial) => Ok(panel::complete_report(request, trial.start(realm, id, None, caller)).await?.map(Some)),
         Err(error) => Ok(Err(error.into())),
     }
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = field_value(&visitor, "name");
-    let action = panel::submitted_action(&visitor);
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = field_value(&request, "name");
+    let action = panel::submitted_action(&request);
     if !matches!(action, "save" | "rollback") {
-        return render(&visitor, id, None, FormErrors::empty()).await;
+        return render(&request, id, None, FormErrors::empty()).await;
     }
-    match apply(&visitor, id).await? {
-        Ok(None) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
-        Ok(trial_result) => render(&visitor, id, trial_result, FormErrors::empty()).await,
+    match apply(&request, id).await? {
+        Ok(None) => request.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
+        Ok(trial_result) => render(&request, id, trial_result, FormErrors::empty()).await,
         Err(error) if action == "rollback" => {
-            visitor.redirect_with_outcome(&href(id), panel::to_outcome(lang, Err(error))).await
+            request.redirect_with_outcome(&href(id), panel::to_outcome(lang, Err(error))).await
         }
         Err(error) => {
             // An error message starts with the name of the file that caused it.
@@ -223,7 +223,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let matching_file =
                 FILES.iter().find(|(suffix, ..)| text.split(':').next().is_some_and(|name| name.ends_with(suffix)));
             let field = matching_file.map_or("lines-policies", |(_, _, field, _)| field);
-            render(&visitor, id, None, FormErrors::single(field, panel::error_message(lang, &error))).await
+            render(&request, id, None, FormErrors::single(field, panel::error_message(lang, &error))).await
         }
     }
 }

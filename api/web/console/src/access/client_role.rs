@@ -26,20 +26,20 @@ use crate::references::DeletionNotice;
 
 const PATH: &str = "/access/role";
 
-async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let query_result = panel::query(visitor, |view| {
+async fn render(request: &AuthenticatedRequest, name: &str, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let query_result = panel::query(request, |view| {
         let role_name = role::parse_name(name)?;
-        Ok(role::list(view, visitor.realm(), Some(role_name.application()), &visitor.caller)?
+        Ok(role::list(view, request.realm(), Some(role_name.application()), &request.caller)?
             .into_iter()
             .find(|role_view| role_view.role == role_name.to_string()))
     });
     // Check the permission first, so that a caller who may not see roles learns nothing about them.
-    visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
-    let role_view = query_result.await?.ok().flatten().ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-    let holders = panel::run_report(visitor, "assignments", &[("role", name)].into_iter().collect()).await?;
-    let holders = holders.map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?;
-    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
+    request.read(|view| request.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
+    let role_view = query_result.await?.ok().flatten().ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
+    let holders = panel::run_report(request, "assignments", &[("role", name)].into_iter().collect()).await?;
+    let holders = holders.map_err(|_| request.page.fail(PageErrorKind::NotFound))?;
+    let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
     let mut parts = vec![PanelPart::Heading(lang.text("app-roles-given"))];
     {
         let revoke_button = |row: &[Value]| {
@@ -62,10 +62,10 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
         ];
         parts.extend([
             PanelPart::Heading(lang.text("app-roles-give")),
-            PanelPart::Form(PanelForm::post(visitor, "grant", grantee, "app-roles-give").with_hidden("name", name)),
+            PanelPart::Form(PanelForm::post(request, "grant", grantee, "app-roles-give").with_hidden("name", name)),
             PanelPart::Heading(lang.text("panel-settings")),
             PanelPart::Form(
-                PanelForm::post(visitor, "define", build_inputs(lang, &role_view.fields), "panel-save")
+                PanelForm::post(request, "define", build_inputs(lang, &role_view.fields), "panel-save")
                     .with_hidden("name", name),
             ),
             PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", name)]),
@@ -74,26 +74,26 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
     let back = Some((LIST_PATH, lang.text("app-roles-title")));
     let notes = [role_view.fields.description].into_iter().filter(|text| !text.is_empty()).collect();
     Panel { title: role_view.role, back, notes, action: PATH.to_owned(), parts, errors, ..Panel::default() }
-        .render(visitor, MenuSection::Access)
+        .render(request, MenuSection::Access)
         .await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, visitor.query_param("name"), FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, request.query_param("name"), FormErrors::empty()).await
 }
 
-async fn grant(visitor: &AuthenticatedRequest, name: &str) -> Result<Result<FlashMessage, FormErrors>, PageError> {
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let period = match (panel::parse_day_end(visitor, "starts"), panel::parse_day_end(visitor, "ends")) {
+async fn grant(request: &AuthenticatedRequest, name: &str) -> Result<Result<FlashMessage, FormErrors>, PageError> {
+    let lang = request.lang();
+    let realm = request.realm();
+    let caller = &request.caller;
+    let period = match (panel::parse_day_end(request, "starts"), panel::parse_day_end(request, "ends")) {
         (Ok(first), Ok(ends_ms)) => MembershipPeriod { starts_ms: first.saturating_sub(DAY_MS), ends_ms },
         (Err(errors), _) | (_, Err(errors)) => return Ok(Err(errors)),
     };
-    let user = optional_value(visitor, "user");
-    let group = optional_value(visitor, "group");
-    let result = panel::transact(visitor, |tx| {
+    let user = optional_value(request, "user");
+    let group = optional_value(request, "group");
+    let result = panel::transact(request, |tx| {
         let grantee = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), caller)?;
         role::grant(tx, realm, &role::parse_name(name)?, grantee, period, caller)
     });
@@ -108,16 +108,16 @@ async fn grant(visitor: &AuthenticatedRequest, name: &str) -> Result<Result<Flas
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let name = field_value(&visitor, "name");
-    let result = match panel::submitted_action(&visitor) {
-        "grant" => grant(&visitor, name).await?,
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let realm = request.realm();
+    let caller = &request.caller;
+    let name = field_value(&request, "name");
+    let result = match panel::submitted_action(&request) {
+        "grant" => grant(&request, name).await?,
         "define" => {
-            match panel::transact(&visitor, |tx| {
-                role::define(tx, realm, &role::parse_name(name)?, &parse_fields(&visitor), caller)
+            match panel::transact(&request, |tx| {
+                role::define(tx, realm, &role::parse_name(name)?, &parse_fields(&request), caller)
             })
             .await?
             {
@@ -126,32 +126,32 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             }
         }
         "withdraw" => {
-            let result = panel::transact(&visitor, |tx| {
+            let result = panel::transact(&request, |tx| {
                 let grantee =
-                    resolve_holder(tx, realm, visitor.form().get("user"), visitor.form().get("group"), caller)?;
+                    resolve_holder(tx, realm, request.form().get("user"), request.form().get("group"), caller)?;
                 role::revoke(tx, realm, &role::parse_name(name)?, grantee, caller)
             });
             Ok(panel::to_outcome(lang, result.await?))
         }
-        "delete" if visitor.has_confirmed(name) => {
+        "delete" if request.has_confirmed(name) => {
             let result =
-                panel::transact(&visitor, |tx| role::delete(tx, realm, &role::parse_name(name)?, caller)).await?;
-            return visitor.redirect_with_outcome(LIST_PATH, panel::to_outcome(lang, result)).await;
+                panel::transact(&request, |tx| role::delete(tx, realm, &role::parse_name(name)?, caller)).await?;
+            return request.redirect_with_outcome(LIST_PATH, panel::to_outcome(lang, result)).await;
         }
         "delete" => {
             let targets = Vec::from_iter(role::parse_name(name).ok().map(ReferenceTarget::Role));
-            let notice = DeletionNotice::read(&visitor, Permission::ReadRealm, &targets).await?;
+            let notice = DeletionNotice::read(&request, Permission::ReadRealm, &targets).await?;
             if let Some(rejection) = notice.error {
-                return visitor.redirect_with_outcome(&href(name), FlashMessage::failure(rejection)).await;
+                return request.redirect_with_outcome(&href(name), FlashMessage::failure(rejection)).await;
             }
             let effects: Vec<String> = [lang.text("app-roles-delete-text")].into_iter().chain(notice.cascade).collect();
             let message = [lang.with("panel-delete-title", "name", name), lang.text("panel-delete")];
-            return panel::confirm(&visitor, MenuSection::Access, PATH, href(name), message, &effects, name).await;
+            return panel::confirm(&request, MenuSection::Access, PATH, href(name), message, &effects, name).await;
         }
         _ => Err(FormErrors::empty()),
     };
     match result {
-        Ok(outcome) => visitor.redirect_with_outcome(&href(name), outcome).await,
-        Err(errors) => render(&visitor, name, errors).await,
+        Ok(outcome) => request.redirect_with_outcome(&href(name), outcome).await,
+        Err(errors) => render(&request, name, errors).await,
     }
 }

@@ -43,10 +43,10 @@ pub(super) fn build_inputs(lang: Lang, fields: &RoleSettings) -> Vec<FormInput> 
 }
 
 /// Parses the role definition from the submitted form.
-pub(super) fn parse_fields(visitor: &AuthenticatedRequest) -> RoleSettings {
-    let description = field_value(visitor, "description").to_owned();
-    let includes = panel::field_lines(visitor, "lines-includes");
-    RoleSettings { description, includes, needs_approval: visitor.form().has("approval") }
+pub(super) fn parse_fields(request: &AuthenticatedRequest) -> RoleSettings {
+    let description = field_value(request, "description").to_owned();
+    let includes = panel::field_lines(request, "lines-includes");
+    RoleSettings { description, includes, needs_approval: request.form().has("approval") }
 }
 
 fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<TableCell> {
@@ -70,15 +70,15 @@ fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<Ta
     ]
 }
 
-async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let client_filter = visitor.query_param("application");
-    let query_result = panel::query(visitor, |view| {
-        let roles = role::list(view, realm, Some(client_filter).filter(|id| !id.is_empty()), &visitor.caller)?;
-        Ok((roles, role::list_proposals(view, realm, &visitor.caller)?))
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let realm = request.realm();
+    let client_filter = request.query_param("application");
+    let query_result = panel::query(request, |view| {
+        let roles = role::list(view, realm, Some(client_filter).filter(|id| !id.is_empty()), &request.caller)?;
+        Ok((roles, role::list_proposals(view, realm, &request.caller)?))
     });
-    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
+    let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
     let mut parts = Vec::new();
     match query_result.await? {
         Ok((roles, proposals)) => {
@@ -124,7 +124,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         let form_inputs = [name].into_iter().chain(build_inputs(lang, &RoleSettings::default())).collect();
         parts.extend([
             PanelPart::Heading(lang.text("app-roles-new")),
-            PanelPart::Form(PanelForm::post(visitor, "new", form_inputs, "panel-save")),
+            PanelPart::Form(PanelForm::post(request, "new", form_inputs, "panel-save")),
         ]);
     }
     let title = lang.text("app-roles-title");
@@ -138,49 +138,49 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         errors,
         ..Panel::default()
     }
-    .render(visitor, MenuSection::Access)
+    .render(request, MenuSection::Access)
     .await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, FormErrors::empty()).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let name = field_value(&visitor, "name");
-    let action = panel::submitted_action(&visitor);
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let realm = request.realm();
+    let caller = &request.caller;
+    let name = field_value(&request, "name");
+    let action = panel::submitted_action(&request);
     if action == "new" {
-        let created = panel::transact(&visitor, |tx| {
+        let created = panel::transact(&request, |tx| {
             let role_name = role::parse_name(name)?;
             let is_new = !role::is_assigned(tx, realm, &role_name, None, caller)?;
-            is_new.then(|| role::define(tx, realm, &role_name, &parse_fields(&visitor), caller)).transpose()
+            is_new.then(|| role::define(tx, realm, &role_name, &parse_fields(&request), caller)).transpose()
         });
         return match created.await? {
             Ok(Some(())) => {
-                visitor.redirect_with_outcome(&href(name), FlashMessage::success(lang.text("panel-saved"))).await
+                request.redirect_with_outcome(&href(name), FlashMessage::success(lang.text("panel-saved"))).await
             }
-            Ok(None) => render(&visitor, FormErrors::single("name", lang.text("panel-exists"))).await,
-            Err(error) => render(&visitor, FormErrors::single("name", panel::error_message(lang, &error))).await,
+            Ok(None) => render(&request, FormErrors::single("name", lang.text("panel-exists"))).await,
+            Err(error) => render(&request, FormErrors::single("name", panel::error_message(lang, &error))).await,
         };
     }
     if !matches!(action, "approve" | "turn-down") {
-        return render(&visitor, FormErrors::empty()).await;
+        return render(&request, FormErrors::empty()).await;
     }
-    let result = panel::transact(&visitor, |tx| {
+    let result = panel::transact(&request, |tx| {
         let role_name = role::parse_name(name)?;
-        let grantee = resolve_holder(tx, realm, Some(field_value(&visitor, "user")), None, caller)?;
+        let grantee = resolve_holder(tx, realm, Some(field_value(&request, "user")), None, caller)?;
         // Approve only the proposal that the approver was shown.
-        let proposal_expiry = Some(field_value(&visitor, "seen").parse().unwrap_or_default());
+        let proposal_expiry = Some(field_value(&request, "seen").parse().unwrap_or_default());
         if action == "approve" {
             role::approve(tx, realm, &role_name, grantee, proposal_expiry, caller)
         } else {
             role::reject(tx, realm, &role_name, grantee, caller)
         }
     });
-    visitor.redirect_with_outcome(LIST_PATH, panel::to_outcome(lang, result.await?)).await
+    request.redirect_with_outcome(LIST_PATH, panel::to_outcome(lang, result.await?)).await
 }

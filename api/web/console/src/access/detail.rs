@@ -48,7 +48,7 @@ pub(super) struct DetailView {
 #[derive(Template)]
 #[template(path = "access_detail.html")]
 struct AccessDetailPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     sheet: DetailView,
@@ -58,29 +58,29 @@ struct AccessDetailPage {
 }
 
 /// Returns the submitted form for redisplay. It is empty if nothing was submitted or another user filled it in.
-pub(super) fn submitted_form(visitor: &AuthenticatedRequest) -> Form {
-    let form = visitor.form();
-    if visitor.is_redisplay() && !form.has("by") { Form::default() } else { form.clone() }
+pub(super) fn submitted_form(request: &AuthenticatedRequest) -> Form {
+    let form = request.form();
+    if request.is_redisplay() && !form.has("by") { Form::default() } else { form.clone() }
 }
 
 /// Renders the page. `detail` builds its content, given whether the caller may edit, and returns `None` if the object
 /// does not exist.
 pub(super) async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     errors: FormErrors,
     detail: impl Fn(&View<'_>, bool) -> Result<Option<DetailView>, AbortError> + Send + Sync,
 ) -> Result<Response, PageError> {
-    let read = visitor.read(|view| {
-        let detail = detail(view, visitor.has_permission(view, Permission::Administer)?)?;
-        Ok((visitor.layout(view, MenuSection::Access)?, detail))
+    let read = request.read(|view| {
+        let detail = detail(view, request.has_permission(view, Permission::Administer)?)?;
+        Ok((request.layout(view, MenuSection::Access)?, detail))
     });
-    let (shell, detail) = read.await?;
-    let mut detail = detail.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+    let (layout, detail) = read.await?;
+    let mut detail = detail.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let template = AccessDetailPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
-        shell: PageLayout { failed: !errors.is_empty(), ..shell },
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
+        layout: PageLayout { failed: !errors.is_empty(), ..layout },
         heading: Safe(std::mem::take(&mut detail.heading)),
         notes: std::mem::take(&mut detail.notes).into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
         sheet: detail,

@@ -119,7 +119,7 @@ fn build_row(
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
     let load_entries = |_: &View<'_>, reader: ReadAccess<'_, View<'_>>| {
         let parse_policy = |stored: StoredRecord<ExchangePolicies>| Ok((stored.key.1, stored.row.to_fields()?));
         let mut policies =
@@ -127,8 +127,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         policies.sort_by_key(|(id, _)| Reverse(*id));
         Ok(policies)
     };
-    list::show(&visitor, &LIST_CONFIG, load_entries, |reader, (id, fields), _| {
-        build_row(visitor.lang(), reader, id, &fields)
+    list::show(&request, &LIST_CONFIG, load_entries, |reader, (id, fields), _| {
+        build_row(request.lang(), reader, id, &fields)
     })
     .await
 }

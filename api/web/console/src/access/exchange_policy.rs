@@ -86,11 +86,11 @@ fn parse_scope_rules(form: &Form) -> Vec<ScopeRule> {
 /// Resolves the clients that one side of the form selects. The inner `Err` holds the candidates if the input is
 /// ambiguous.
 async fn resolve_clients(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     by_id: &str,
     by_scope: &str,
 ) -> Result<Result<ClientSelector, Vec<InputChoice>>, PageError> {
-    let form = visitor.form();
+    let form = request.form();
     if let Some(scope) = form.get(by_scope).and_then(|scope| Scope::parse(scope).ok()) {
         return Ok(Ok(ClientSelector::ByScope(scope)));
     }
@@ -98,7 +98,7 @@ async fn resolve_clients(
     if query.is_empty() {
         return Ok(Ok(ClientSelector::Any));
     }
-    Ok(match lookup::resolve_client(visitor, query).await? {
+    Ok(match lookup::resolve_client(request, query).await? {
         NameMatch::Unique(client) => Ok(ClientSelector::ById(client.key.1)),
         NameMatch::Candidates(choices) => Err(choices),
     })
@@ -106,12 +106,12 @@ async fn resolve_clients(
 
 /// Parses the policy from the form, or returns the errors for each side.
 async fn parse_form(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
 ) -> Result<Result<ExchangePolicyFields, [PolicyFormError; 2]>, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let to = resolve_clients(visitor, TO, TO_SCOPE).await?;
-    let from = resolve_clients(visitor, FROM, FROM_SCOPE).await?;
+    let lang = request.lang();
+    let form = request.form();
+    let to = resolve_clients(request, TO, TO_SCOPE).await?;
+    let from = resolve_clients(request, FROM, FROM_SCOPE).await?;
     let rule = form.get(RULE).and_then(PolicyRule::from_name);
     if let (Some(rule), Ok(destination), Ok(origin)) = (rule, &to, &from) {
         return Ok(Ok(ExchangePolicyFields {
@@ -177,14 +177,14 @@ fn build_inputs(lang: Lang, form: &Form, [to, from]: ClientCandidates) -> Vec<Fo
 }
 
 async fn render_new(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     errors: FormErrors,
     choices: ClientCandidates,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = submitted_form(visitor);
+    let lang = request.lang();
+    let form = submitted_form(request);
     let build_detail = |view: &View<'_>, _| {
-        visitor.authorize_read(view, Permission::Administer)?;
+        request.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
             title: lang.text("policy-exchange-new-title"),
             heading: escape_text(&lang.text("policy-exchange-new-title")),
@@ -195,30 +195,30 @@ async fn render_new(
             ..DetailView::default()
         }))
     };
-    detail::render(visitor, errors, build_detail).await
+    detail::render(request, errors, build_detail).await
 }
 
 /// A policy's description as HTML, its revision and its fields.
 type LoadedPolicy = (String, String, ExchangePolicyFields);
 
-async fn load_policy(visitor: &AuthenticatedRequest, id: ExchangePolicyId) -> Result<Option<LoadedPolicy>, PageError> {
-    let read = visitor.read(|view| {
-        let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
+async fn load_policy(request: &AuthenticatedRequest, id: ExchangePolicyId) -> Result<Option<LoadedPolicy>, PageError> {
+    let read = request.read(|view| {
+        let reader = request.authorize_read(view, Permission::ReadRealm)?;
         let Some(stored) = reader.exchange_policies()?.into_iter().find(|policy| policy.key.1 == id) else {
             return Ok(None);
         };
         let fields = stored.row.to_fields()?;
-        Ok(Some((describe(visitor.lang(), reader, &fields)?, stored.revision.0.to_string(), fields)))
+        Ok(Some((describe(request.lang(), reader, &fields)?, stored.revision.0.to_string(), fields)))
     });
     read.await
 }
 
-fn path_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<ExchangePolicyId, PageError> {
-    path.id.parse().map(ExchangePolicyId).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_id(request: &AuthenticatedRequest, path: &IdPath) -> Result<ExchangePolicyId, PageError> {
+    path.id.parse().map(ExchangePolicyId).map_err(|_| request.page.fail(PageErrorKind::NotFound))
 }
 
-async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("policy-gone"))).await
+async fn redirect_not_found(request: &AuthenticatedRequest) -> Result<Response, PageError> {
+    request.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(request.lang().text("policy-gone"))).await
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -227,31 +227,31 @@ pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Respo
 }
 
 pub(super) async fn create(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render_new(&visitor, FormErrors::empty(), ClientCandidates::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render_new(&request, FormErrors::empty(), ClientCandidates::default()).await;
     }
-    let lang = visitor.lang();
-    let fields = match parse_form(&visitor).await? {
+    let lang = request.lang();
+    let fields = match parse_form(&request).await? {
         Ok(fields) => fields,
         Err([to, from]) => {
             let mut errors = to.errors;
             from.errors.iter().for_each(|error| errors.push(error.field.clone(), error.text.clone()));
-            return render_new(&visitor, errors, [to.choices, from.choices]).await;
+            return render_new(&request, errors, [to.choices, from.choices]).await;
         }
     };
-    let created = visitor.transact(|tx| policy::create(tx, visitor.realm(), &fields, &visitor.caller)).await?;
+    let created = request.transact(|tx| policy::create(tx, request.realm(), &fields, &request.caller)).await?;
     let id = match created {
         Ok((id, _)) => id,
         Err(error) => {
-            return render_new(&visitor, to_form_errors(lang, &fields, &error), ClientCandidates::default()).await;
+            return render_new(&request, to_form_errors(lang, &fields, &error), ClientCandidates::default()).await;
         }
     };
-    let Some((sentence, revision, _)) = load_policy(&visitor, id).await? else {
-        return redirect_not_found(&visitor).await;
+    let Some((sentence, revision, _)) = load_policy(&request, id).await? else {
+        return redirect_not_found(&request).await;
     };
     let outcome = FlashMessage::success(lang.with("policy-done", "rule", strip_html(&sentence)));
-    visitor
+    request
         .redirect_with_outcome(
             LIST_LINK.0,
             with_undo_fields(outcome, &href(id), &[("act", "delete".to_owned()), ("sure", revision)]),
@@ -263,10 +263,10 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let id = path_id(&visitor, &path)?;
-    let lang = visitor.lang();
-    let found = load_policy(&visitor, id).await?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let id = path_id(&request, &path)?;
+    let lang = request.lang();
+    let found = load_policy(&request, id).await?;
     let build_detail = |_: &View<'_>, can_edit: bool| {
         Ok(found.as_ref().map(|(sentence, _, fields)| DetailView {
             title: strip_html(sentence),
@@ -278,7 +278,7 @@ pub(super) async fn show(
             ..DetailView::default()
         }))
     };
-    detail::render(&visitor, FormErrors::empty(), build_detail).await
+    detail::render(&request, FormErrors::empty(), build_detail).await
 }
 
 /// Deletes a policy after confirmation.
@@ -286,13 +286,13 @@ pub(super) async fn delete(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let id = path_id(&visitor, &path)?;
-    let lang = visitor.lang();
-    let Some((sentence, confirmation, fields)) = load_policy(&visitor, id).await? else {
-        return redirect_not_found(&visitor).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let id = path_id(&request, &path)?;
+    let lang = request.lang();
+    let Some((sentence, confirmation, fields)) = load_policy(&request, id).await? else {
+        return redirect_not_found(&request).await;
     };
-    if visitor.is_redisplay() || !visitor.has_confirmed(&confirmation) {
+    if request.is_redisplay() || !request.has_confirmed(&confirmation) {
         let effect = match fields.rule {
             PolicyRule::Permit => "policy-exchange-delete-may",
             PolicyRule::Deny => "policy-exchange-delete-not",
@@ -306,12 +306,12 @@ pub(super) async fn delete(
             back: href(id),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(MenuSection::Access, prompt).await;
+        return request.render_confirmation(MenuSection::Access, prompt).await;
     }
-    let deleted = visitor.transact(|tx| policy::delete(tx, visitor.realm(), id, &visitor.caller)).await?;
+    let deleted = request.transact(|tx| policy::delete(tx, request.realm(), id, &request.caller)).await?;
     if deleted.is_err() {
-        return redirect_not_found(&visitor).await;
+        return redirect_not_found(&request).await;
     }
     let outcome = FlashMessage::success(lang.with("policy-done-deleted", "rule", strip_html(&sentence)));
-    visitor.redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, NEW_PATH, &to_form_fields(&fields))).await
+    request.redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, NEW_PATH, &to_form_fields(&fields))).await
 }

@@ -43,7 +43,7 @@ const SCOPES: &str = "scopes";
 #[derive(Template)]
 #[template(path = "access_explain.html")]
 struct ExplainPage {
-    shell: PageLayout,
+    layout: PageLayout,
     tabs: Vec<TabLink>,
     errors: FormErrors,
     inputs: Vec<FormInput>,
@@ -142,18 +142,18 @@ fn describe_verdict(
 }
 
 fn build_decision(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     query: &ExplainQuery,
 ) -> Result<Option<DecisionView>, AbortError> {
-    let lang = visitor.lang();
-    let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
-    let Some(realm) = realm::get(view, visitor.realm())? else { return Ok(None) };
+    let lang = request.lang();
+    let reader = request.authorize_read(view, Permission::ReadRealm)?;
+    let Some(realm) = realm::get(view, request.realm())? else { return Ok(None) };
     let ExplainQuery { user: user_id, client, scopes } = query;
     let grant = default_grant(&client.row, user_id.is_some());
     let user = user_id.as_ref().map(|user_id| user_id.key.1);
-    let request = PreviewRequest { client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
-    let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &request)?;
+    let preview = PreviewRequest { client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
+    let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &preview)?;
     let name = user_id.as_ref().map_or_else(
         || client_summary::display_name(client).to_owned(),
         |user_id| policy_text::user_label(&user_id.row),
@@ -177,14 +177,14 @@ type CandidateLists = [Vec<InputChoice>; 2];
 /// The parsed query string, or its errors and candidates.
 type QueryResult = Result<ExplainQuery, (FormErrors, CandidateLists)>;
 
-async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, PageError> {
-    let lang = visitor.lang();
-    let [user_id, client_name] = [USER, CLIENT].map(|id| lookup::submitted_name(&visitor.page.call.query, id));
+async fn parse_query(request: &AuthenticatedRequest) -> Result<QueryResult, PageError> {
+    let lang = request.lang();
+    let [user_id, client_name] = [USER, CLIENT].map(|id| lookup::submitted_name(&request.page.call.query, id));
     let user = if user_id.is_empty() {
         None
     } else {
         Some(
-            visitor
+            request
                 .read_listings(Permission::ReadRealm, |reader, lists| lookup::resolve_user(reader, lists, user_id))
                 .await?,
         )
@@ -192,7 +192,7 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
     let client = if client_name.is_empty() {
         NameMatch::Candidates(Vec::new())
     } else {
-        lookup::resolve_client(visitor, client_name).await?
+        lookup::resolve_client(request, client_name).await?
     };
     let mut errors = FormErrors::empty();
     let mut choices = CandidateLists::default();
@@ -215,7 +215,7 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
             None
         }
     };
-    let scope_text = visitor.query_param(SCOPES).split_whitespace().collect::<Vec<_>>().join(" ");
+    let scope_text = request.query_param(SCOPES).split_whitespace().collect::<Vec<_>>().join(" ");
     let scopes = ScopeList::parse(&scope_text);
     if scopes.is_err() {
         errors.push(SCOPES, lang.text("policy-scope-bad-value"));
@@ -228,10 +228,10 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
     })
 }
 
-fn build_inputs(visitor: &AuthenticatedRequest, [users, clients]: CandidateLists) -> Vec<FormInput> {
-    let lang = visitor.lang();
+fn build_inputs(request: &AuthenticatedRequest, [users, clients]: CandidateLists) -> Vec<FormInput> {
+    let lang = request.lang();
     let text_input = |id: &str, label: &str, hint: &str, required: bool| FormInput {
-        value: lookup::submitted_name(&visitor.page.call.query, id).to_owned(),
+        value: lookup::submitted_name(&request.page.call.query, id).to_owned(),
         hint: lang.text(hint),
         required,
         ..FormInput::single_line(id, lang.text(label), "off")
@@ -245,25 +245,25 @@ fn build_inputs(visitor: &AuthenticatedRequest, [users, clients]: CandidateLists
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
-    let has_query = [USER, CLIENT, SCOPES].iter().any(|name| visitor.page.call.query.has(name));
-    let parsed = if has_query { Some(parse_query(&visitor).await?) } else { None };
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
+    let has_query = [USER, CLIENT, SCOPES].iter().any(|name| request.page.call.query.has(name));
+    let parsed = if has_query { Some(parse_query(&request).await?) } else { None };
     let (query, errors, choices) = match parsed {
         None => (None, FormErrors::empty(), CandidateLists::default()),
         Some(Ok(query)) => (Some(query), FormErrors::empty(), CandidateLists::default()),
         Some(Err((errors, choices))) => (None, errors, choices),
     };
-    let read = visitor.read(|view| {
-        visitor.authorize_read(view, Permission::ReadRealm)?;
-        let decision = query.as_ref().map(|query| build_decision(&visitor, view, query)).transpose()?;
-        Ok((visitor.layout(view, MenuSection::Access)?, decision.flatten()))
+    let read = request.read(|view| {
+        request.authorize_read(view, Permission::ReadRealm)?;
+        let decision = query.as_ref().map(|query| build_decision(&request, view, query)).transpose()?;
+        Ok((request.layout(view, MenuSection::Access)?, decision.flatten()))
     });
-    let (shell, decision) = read.await?;
+    let (layout, decision) = read.await?;
     if query.is_some() && decision.is_none() {
-        return Err(visitor.page.fail(PageErrorKind::NotFound));
+        return Err(request.page.fail(PageErrorKind::NotFound));
     }
-    let mut inputs = build_inputs(&visitor, choices);
+    let mut inputs = build_inputs(&request, choices);
     // Show the resolved values: the URL may identify the user by ID, and a client may have been chosen after typing
     // only part of its name.
     if let Some(ExplainQuery { user, client, .. }) = query {
@@ -275,9 +275,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         }
     }
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let shell = PageLayout { failed: !errors.is_empty(), ..shell };
+    let layout = PageLayout { failed: !errors.is_empty(), ..layout };
     Ok(page::render_console(
         status,
-        &ExplainPage { shell, tabs: tabs(lang, AccessTab::Explain), errors, inputs, decision },
+        &ExplainPage { layout, tabs: tabs(lang, AccessTab::Explain), errors, inputs, decision },
     ))
 }

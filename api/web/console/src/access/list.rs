@@ -89,7 +89,7 @@ pub(super) struct ListConfig {
 #[derive(Template)]
 #[template(path = "access_list.html")]
 struct AccessListPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     intro: String,
     tabs: Vec<TabLink>,
@@ -136,19 +136,19 @@ fn disambiguate_links(lines: &mut [ListRow]) {
 /// Renders a list, or returns it as CSV. `entries` loads all entries in display order. `line` builds the row for one
 /// entry, given whether the caller may edit.
 pub(super) async fn show<T>(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     config: &ListConfig,
     entries: impl Fn(&View<'_>, ReadAccess<'_, View<'_>>) -> Result<Vec<T>, AbortError> + Send + Sync,
     line: impl Fn(ReadAccess<'_, View<'_>>, T, bool) -> Result<ListRow, AbortError> + Send + Sync,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let call = &visitor.page.call;
-    let search = visitor.query_param("search");
-    let is_csv = visitor.query_param("as") == "csv";
+    let lang = request.lang();
+    let call = &request.page.call;
+    let search = request.query_param("search");
+    let is_csv = request.query_param("as") == "csv";
     let range = if is_csv { 0..usize::MAX } else { pagination::row_range(call) };
-    let read = visitor.read(|view| {
-        let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
-        let can_edit = visitor.has_permission(view, Permission::Administer)?;
+    let read = request.read(|view| {
+        let reader = request.authorize_read(view, Permission::ReadRealm)?;
+        let can_edit = request.has_permission(view, Permission::Administer)?;
         let all_entries = entries(view, reader)?;
         let is_long = all_entries.len() >= SEARCH_THRESHOLD;
         let mut total = all_entries.len();
@@ -166,9 +166,9 @@ pub(super) async fn show<T>(
             total = lines.len();
             lines = lines.into_iter().take(page_range.end).skip(page_range.start).collect();
         }
-        Ok((visitor.layout(view, MenuSection::Access)?, can_edit, is_long, total, lines))
+        Ok((request.layout(view, MenuSection::Access)?, can_edit, is_long, total, lines))
     });
-    let (shell, can_edit, is_long, total, mut lines) = read.await?;
+    let (layout, can_edit, is_long, total, mut lines) = read.await?;
     if is_csv {
         let rows = lines.into_iter().map(|line| csv::format_row(line.cells));
         let rows: String = std::iter::once(csv::format_header(config.heads)).chain(rows).collect();
@@ -180,7 +180,7 @@ pub(super) async fn show<T>(
     count.set("number", lang.format_number(total));
     let paging = Pagination::new(lang, call, total);
     let template = AccessListPage {
-        shell,
+        layout,
         title: lang.text(config.title),
         intro: lang.text(config.intro),
         tabs: tabs(lang, config.tab),

@@ -74,11 +74,11 @@ pub(super) fn resolve_group(
 
 /// Resolves a client by ID. Anyone may register a client under any name, so a name only ever yields candidates.
 pub(super) async fn resolve_client(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     text: &str,
 ) -> Result<NameMatch<StoredRecord<Clients>>, PageError> {
     if let Ok(id) = ClientId::parse(text) {
-        let client = visitor.read(|view| visitor.authorize_read(view, Permission::ReadClients)?.client(&id)).await?;
+        let client = request.read(|view| request.authorize_read(view, Permission::ReadClients)?.client(&id)).await?;
         if let Some(client) = client {
             return Ok(NameMatch::Unique(client));
         }
@@ -87,7 +87,7 @@ pub(super) async fn resolve_client(
         let id = client.key.1.to_string();
         Ok(InputChoice::new(id.clone(), format!("{} ({id})", client_summary::display_name(client))))
     };
-    let found = search_clients(visitor, text, ClientFilter::All, to_choice).await?.unwrap_or_default();
+    let found = search_clients(request, text, ClientFilter::All, to_choice).await?.unwrap_or_default();
     Ok(NameMatch::Candidates(found.into_iter().take(MAX_CANDIDATES).map(|item| item.item).collect()))
 }
 

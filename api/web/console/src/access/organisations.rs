@@ -53,12 +53,12 @@ fn build_inputs(lang: Lang, item: Option<&OrganisationView>) -> Vec<FormInput> {
     ]
 }
 
-async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
-    let organisations = panel::query(visitor, |view| organisation::list(view, visitor.realm(), &visitor.caller))
+async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
+    let organisations = panel::query(request, |view| organisation::list(view, request.realm(), &request.caller))
         .await?
         .unwrap_or_default();
-    let lang = visitor.lang();
-    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
+    let lang = request.lang();
+    let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
     let title = lang.text("organisations-title");
     let panel = if id.is_empty() {
         let build_row = |item: &OrganisationView| {
@@ -80,7 +80,7 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
                 .collect();
             parts.extend([
                 PanelPart::Heading(lang.text("organisations-new")),
-                PanelPart::Form(PanelForm::post(visitor, "new", form_inputs, "panel-save")),
+                PanelPart::Form(PanelForm::post(request, "new", form_inputs, "panel-save")),
             ]);
         }
         Panel {
@@ -94,41 +94,41 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         let item = organisations
             .iter()
             .find(|item| item.id == id)
-            .ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+            .ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
         let mut parts = vec![PanelPart::Links(vec![(
             format!("/groups/{id}"),
             lang.with("organisations-members", "group", item.group.as_str()),
         )])];
         if can_manage {
             parts.push(PanelPart::Form(
-                PanelForm::post(visitor, "set", build_inputs(lang, Some(item)), "panel-save").with_hidden("name", id),
+                PanelForm::post(request, "set", build_inputs(lang, Some(item)), "panel-save").with_hidden("name", id),
             ));
             parts.push(PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", id)]));
         }
         Panel { title: item.name.clone(), back: Some((PATH, title)), parts, ..Panel::default() }
     };
-    Panel { action: PATH.to_owned(), errors, ..panel }.render(visitor, MenuSection::Access).await
+    Panel { action: PATH.to_owned(), errors, ..panel }.render(request, MenuSection::Access).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, visitor.query_param("name"), FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, request.query_param("name"), FormErrors::empty()).await
 }
 
 /// Lists the users who would be left unable to sign in, and deletes the organisation once the caller has confirmed that
 /// number.
-async fn delete(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let stranded = match panel::run_report(visitor, "stranded", &[("group", id)].into_iter().collect()).await? {
+async fn delete(request: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let stranded = match panel::run_report(request, "stranded", &[("group", id)].into_iter().collect()).await? {
         Ok(stranded) => stranded,
-        Err(error) => return visitor.redirect_with_outcome(PATH, panel::to_outcome(lang, Err(error))).await,
+        Err(error) => return request.redirect_with_outcome(PATH, panel::to_outcome(lang, Err(error))).await,
     };
     let count = stranded.rows.len();
-    if visitor.has_confirmed(&count.to_string()) {
+    if request.has_confirmed(&count.to_string()) {
         let result =
-            panel::transact(visitor, |tx| organisation::delete(tx, visitor.realm(), id, false, &visitor.caller))
+            panel::transact(request, |tx| organisation::delete(tx, request.realm(), id, false, &request.caller))
                 .await?;
-        return visitor.redirect_with_outcome(PATH, panel::to_outcome(lang, result)).await;
+        return request.redirect_with_outcome(PATH, panel::to_outcome(lang, result)).await;
     }
     let mut names: Vec<String> =
         stranded.rows.iter().take(MAX_LISTED_USERS).map(|row| cell_text(&stranded, row, "user_name")).collect();
@@ -138,7 +138,7 @@ async fn delete(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
         [lang.text("organisations-delete-text"), lang.with(key, "total", lang.format_number(count)), names.join(", ")];
     let paragraphs: Vec<String> = paragraphs.into_iter().filter(|paragraphs| !paragraphs.is_empty()).collect();
     panel::confirm(
-        visitor,
+        request,
         MenuSection::Access,
         PATH,
         href(id),
@@ -150,37 +150,37 @@ async fn delete(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let group = field_value(&visitor, "name");
-    let page_id = if field_value(&visitor, panel::ACTION) == "new" { "" } else { group };
-    match panel::submitted_action(&visitor) {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let group = field_value(&request, "name");
+    let page_id = if field_value(&request, panel::ACTION) == "new" { "" } else { group };
+    match panel::submitted_action(&request) {
         "new" | "set" => {
-            let name = field_value(&visitor, "called").to_owned();
-            let domains = panel::field_lines(&visitor, "lines-domains");
+            let name = field_value(&request, "called").to_owned();
+            let domains = panel::field_lines(&request, "lines-domains");
             let fields = SetOrganisationRequest {
                 name,
                 domains,
-                identity_manager: optional_value(&visitor, "manager"),
+                identity_manager: optional_value(&request, "manager"),
                 logo: None,
             };
-            match panel::transact(&visitor, |tx| {
-                organisation::set(tx, visitor.realm(), group, &fields, &visitor.caller)
+            match panel::transact(&request, |tx| {
+                organisation::set(tx, request.realm(), group, &fields, &request.caller)
             })
             .await?
             {
-                Ok(()) => visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("panel-saved"))).await,
+                Ok(()) => request.redirect_with_outcome(PATH, FlashMessage::success(lang.text("panel-saved"))).await,
                 Err(error) => {
                     let field = match error.code {
                         "no-such-group" if page_id.is_empty() => "name",
                         "no-such-identity-manager" => "manager",
                         _ => "lines-domains",
                     };
-                    render(&visitor, page_id, FormErrors::single(field, panel::error_message(lang, &error))).await
+                    render(&request, page_id, FormErrors::single(field, panel::error_message(lang, &error))).await
                 }
             }
         }
-        "delete" => delete(&visitor, group).await,
-        _ => render(&visitor, page_id, FormErrors::empty()).await,
+        "delete" => delete(&request, group).await,
+        _ => render(&request, page_id, FormErrors::empty()).await,
     }
 }

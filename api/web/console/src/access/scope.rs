@@ -114,11 +114,11 @@ fn summarise_flags(lang: Lang, current: &NewRealmScope) -> String {
     if flags.is_empty() { lang.text("policy-scope-plain") } else { flags.join(" ") }
 }
 
-async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = submitted_form(visitor);
+async fn render_new(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let form = submitted_form(request);
     let build_detail = |view: &View<'_>, _| {
-        visitor.authorize_read(view, Permission::Administer)?;
+        request.authorize_read(view, Permission::Administer)?;
         let (inputs, more) = build_inputs(lang, &form, None);
         Ok(Some(DetailView {
             title: lang.text("policy-scope-new-title"),
@@ -132,7 +132,7 @@ async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resul
             ..DetailView::default()
         }))
     };
-    detail::render(visitor, errors, build_detail).await
+    detail::render(request, errors, build_detail).await
 }
 
 /// Returns the URL of a scope's page.
@@ -142,17 +142,17 @@ fn href(entry: &ScopeEntry) -> String {
 
 /// Renders the page of an existing scope. `concurrent_value` is the description that another user saved meanwhile.
 async fn render_existing(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     path: &ScopePath,
     errors: FormErrors,
     concurrent_value: Option<String>,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = submitted_form(visitor);
+    let lang = request.lang();
+    let form = submitted_form(request);
     let build_detail = |view: &View<'_>, _| {
-        visitor.authorize_read(view, Permission::Administer)?;
+        request.authorize_read(view, Permission::Administer)?;
         let is_requested = |entry: &ScopeEntry| entry.key() == path.scope && entry.can_change();
-        let Some(entry) = list_scopes(view, visitor.realm())?.into_iter().find(is_requested) else { return Ok(None) };
+        let Some(entry) = list_scopes(view, request.realm())?.into_iter().find(is_requested) else { return Ok(None) };
         let (mut inputs, more) = build_inputs(lang, &form, Some(&entry));
         if let Some(description) = inputs.iter_mut().find(|input| input.id == DESCRIPTION && concurrent_value.is_some())
         {
@@ -172,11 +172,11 @@ async fn render_existing(
             ..DetailView::default()
         }))
     };
-    detail::render(visitor, errors, build_detail).await
+    detail::render(request, errors, build_detail).await
 }
 
-async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("policy-gone"))).await
+async fn redirect_not_found(request: &AuthenticatedRequest) -> Result<Response, PageError> {
+    request.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(request.lang().text("policy-gone"))).await
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -184,13 +184,13 @@ pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Respo
 }
 
 pub(super) async fn create(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render_new(&visitor, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render_new(&request, FormErrors::empty()).await;
     }
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let realm = visitor.realm();
+    let lang = request.lang();
+    let form = request.form();
+    let realm = request.realm();
     let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
     let value = field_value(SCOPE);
     let before_path = value.strip_suffix(":/");
@@ -201,23 +201,23 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
         default: form.has(DEFAULT),
         path: form.has(PATH) || before_path.is_some(),
     };
-    let created = visitor.transact(|tx| {
-        visitor.authorize_read(tx, Permission::Administer)?;
+    let created = request.transact(|tx| {
+        request.authorize_read(tx, Permission::Administer)?;
         // An existing scope is edited on its own page.
         if list_scopes(tx, realm)?.iter().any(|entry| entry.fields().value == new.value) {
             return Ok(TxDecision::NoWrite(Err(InvalidRealmScopeError::Reserved.into())));
         }
-        realm_scope::create(tx, realm, &new, &visitor.caller)
+        realm_scope::create(tx, realm, &new, &request.caller)
     });
     match created.await? {
         Ok(id) => {
             let outcome = FlashMessage::success(lang.with("policy-scope-done", "scope", new.value.as_str()));
             let undo = [("act", "delete".to_owned()), ("sure", new.value)];
-            visitor
+            request
                 .redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, &format!("{}/{id}", LIST_LINK.0), &undo))
                 .await
         }
-        Err(error) => render_new(&visitor, to_form_errors(lang, error)).await,
+        Err(error) => render_new(&request, to_form_errors(lang, error)).await,
     }
 }
 
@@ -232,23 +232,23 @@ pub(super) async fn update(
     services: Services,
     WithPath(call, path): WithPath<PageCall, ScopePath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render_existing(&visitor, &path, FormErrors::empty(), None).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render_existing(&request, &path, FormErrors::empty(), None).await;
     }
-    if visitor.form().get("act") == Some("delete") {
-        delete(&visitor, &path).await
+    if request.form().get("act") == Some("delete") {
+        delete(&request, &path).await
     } else {
-        save(&visitor, &path).await
+        save(&request, &path).await
     }
 }
 
-async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let realm = visitor.realm();
-    let saved = visitor.transact(|tx| {
-        visitor.authorize_read(tx, Permission::Administer)?;
+async fn save(request: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let form = request.form();
+    let realm = request.realm();
+    let saved = request.transact(|tx| {
+        request.authorize_read(tx, Permission::Administer)?;
         let Some(entry) = list_scopes(tx, realm)?.into_iter().find(|entry| entry.key() == path.scope) else {
             return Ok(TxDecision::NoWrite(Err(SaveScopeError::NotFound)));
         };
@@ -272,7 +272,7 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
             default: checkbox_state(DEFAULT, old.default),
             path: checkbox_state(PATH, old.path),
         };
-        let described = realm_scope::upsert(tx, realm, &new, &visitor.caller)?;
+        let described = realm_scope::upsert(tx, realm, &new, &request.caller)?;
         Ok(described.map(|described| described.map(|()| (href(&entry), old, new)).map_err(SaveScopeError::Rejected)))
     });
     match saved.await? {
@@ -280,29 +280,29 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
             let outcome = FlashMessage::success(lang.with("policy-scope-done", "scope", new.value.as_str()));
             let outcome =
                 if old == new { outcome } else { with_undo_fields(outcome, &href, &to_update_fields(&old, &new)) };
-            visitor.redirect_with_outcome(LIST_LINK.0, outcome).await
+            request.redirect_with_outcome(LIST_LINK.0, outcome).await
         }
-        Err(SaveScopeError::NotFound) => redirect_not_found(visitor).await,
+        Err(SaveScopeError::NotFound) => redirect_not_found(request).await,
         Err(SaveScopeError::Conflict(concurrent_value)) => {
             let errors = FormErrors::single(DESCRIPTION, lang.with("field-clash", "theirs", concurrent_value.as_str()));
-            render_existing(visitor, path, errors, Some(concurrent_value)).await
+            render_existing(request, path, errors, Some(concurrent_value)).await
         }
-        Err(SaveScopeError::Rejected(error)) => render_existing(visitor, path, to_form_errors(lang, error), None).await,
+        Err(SaveScopeError::Rejected(error)) => render_existing(request, path, to_form_errors(lang, error), None).await,
     }
 }
 
 /// Deletes the realm's definition of a scope. A built-in scope remains, with its default description.
-async fn delete(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let scope_entry = visitor.read(|view| {
-        visitor.authorize_read(view, Permission::Administer)?;
+async fn delete(request: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let realm = request.realm();
+    let scope_entry = request.read(|view| {
+        request.authorize_read(view, Permission::Administer)?;
         Ok(list_scopes(view, realm)?.into_iter().find(|entry| entry.key() == path.scope))
     });
-    let Some(entry) = scope_entry.await? else { return redirect_not_found(visitor).await };
-    let Some(custom) = &entry.custom else { return redirect_not_found(visitor).await };
+    let Some(entry) = scope_entry.await? else { return redirect_not_found(request).await };
+    let Some(custom) = &entry.custom else { return redirect_not_found(request).await };
     let old = entry.fields();
-    if entry.system.is_none() && !visitor.has_confirmed(&old.value) {
+    if entry.system.is_none() && !request.has_confirmed(&old.value) {
         let prompt = ConfirmationPrompt {
             title: lang.with("policy-scope-delete-title", "scope", old.value.as_str()),
             text: vec![Safe(escape_text(&lang.text("policy-scope-delete-text")))],
@@ -313,11 +313,11 @@ async fn delete(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Resp
             back: href(&entry),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(MenuSection::Access, prompt).await;
+        return request.render_confirmation(MenuSection::Access, prompt).await;
     }
-    let deleted = visitor.transact(|tx| realm_scope::delete(tx, realm, custom.key.1, &visitor.caller));
+    let deleted = request.transact(|tx| realm_scope::delete(tx, realm, custom.key.1, &request.caller));
     if deleted.await?.is_err() {
-        return redirect_not_found(visitor).await;
+        return redirect_not_found(request).await;
     }
     let message = lang.with("policy-scope-done-deleted", "scope", old.value.as_str());
     let (action, fields) = match entry.system {
@@ -331,5 +331,5 @@ async fn delete(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Resp
             (href(&entry), to_update_fields(&old, &defaults))
         }
     };
-    visitor.redirect_with_outcome(LIST_LINK.0, with_undo_fields(FlashMessage::success(message), &action, &fields)).await
+    request.redirect_with_outcome(LIST_LINK.0, with_undo_fields(FlashMessage::success(message), &action, &fields)).await
 }

@@ -74,20 +74,20 @@ fn describe_effect(
 }
 
 /// Deletes a policy after confirmation. If the policy has changed since it was confirmed, asks again.
-pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+pub(super) async fn delete(request: &AuthenticatedRequest, id: PolicyId) -> Result<Response, PageError> {
+    let lang = request.lang();
     loop {
-        let page_data = visitor.read_listings(Permission::Administer, |reader, lists| {
+        let page_data = request.read_listings(Permission::Administer, |reader, lists| {
             let Some(stored) = reader.policy(id)? else { return Ok(None) };
             let fields = stored.row.to_fields()?;
             let effect = describe_effect(lang, reader, lists, id, &fields)?;
             Ok(Some((policy_text::describe_policy(lang, reader, &fields)?, effect, stored.revision, fields)))
         });
         let Some((sentence, effect, revision, fields)) = page_data.await? else {
-            return redirect_not_found(visitor).await;
+            return redirect_not_found(request).await;
         };
         let confirmation = revision.0.to_string();
-        if !visitor.has_confirmed(&confirmation) {
+        if !request.has_confirmed(&confirmation) {
             let prompt = ConfirmationPrompt {
                 title: lang.text("policy-delete-title"),
                 text: vec![Safe(sentence), Safe(escape_text(&effect))],
@@ -98,21 +98,21 @@ pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Resu
                 back: href(id),
                 ..ConfirmationPrompt::default()
             };
-            return visitor.render_confirmation(MenuSection::Access, prompt).await;
+            return request.render_confirmation(MenuSection::Access, prompt).await;
         }
         let deleted =
-            visitor.transact(|tx| scope_policy::delete(tx, visitor.realm(), id, Some(revision), &visitor.caller));
+            request.transact(|tx| scope_policy::delete(tx, request.realm(), id, Some(revision), &request.caller));
         match deleted.await? {
             Ok(()) => {
                 let outcome = FlashMessage::success(lang.with("policy-done-deleted", "rule", strip_html(&sentence)));
-                return visitor
+                return request
                     .redirect_with_outcome(
                         "/access",
                         with_undo_fields(outcome, "/access/rules/new", &scope_policy_edit::to_form_fields(&fields)),
                     )
                     .await;
             }
-            Err(DeletePolicyError::NotFound) => return redirect_not_found(visitor).await,
+            Err(DeletePolicyError::NotFound) => return redirect_not_found(request).await,
             Err(DeletePolicyError::RevisionMismatch) => {}
         }
     }

@@ -29,8 +29,8 @@ const LIST_LINK: (&str, &str) = ("/access", "policy-back");
 const REVISION: &str = "revision";
 
 /// Parses the policy ID from the path.
-fn path_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<PolicyId, PageError> {
-    path.id.parse().map(PolicyId).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_id(request: &AuthenticatedRequest, path: &IdPath) -> Result<PolicyId, PageError> {
+    path.id.parse().map(PolicyId).map_err(|_| request.page.fail(PageErrorKind::NotFound))
 }
 
 /// Returns the username or group name that the form shows for a policy's selector.
@@ -61,12 +61,12 @@ pub(super) fn to_form_fields(fields: &PolicyFields) -> Vec<(&'static str, String
     ]
 }
 
-async fn render_new(visitor: &AuthenticatedRequest, invalid: PolicyFormError) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = submitted_form(visitor);
+async fn render_new(request: &AuthenticatedRequest, invalid: PolicyFormError) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let form = submitted_form(request);
     let PolicyFormError { errors, choices } = invalid;
     let build_detail = |view: &View<'_>, _| {
-        visitor.authorize_read(view, Permission::Administer)?;
+        request.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
             title: lang.text("policy-new-title"),
             heading: escape_text(&lang.text("policy-new-title")),
@@ -77,21 +77,21 @@ async fn render_new(visitor: &AuthenticatedRequest, invalid: PolicyFormError) ->
             ..DetailView::default()
         }))
     };
-    detail::render(visitor, errors, build_detail).await
+    detail::render(request, errors, build_detail).await
 }
 
 /// Renders a policy's page. After an edit conflict, the form is rebased on the stored revision.
 async fn render_existing(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: PolicyId,
     invalid: PolicyFormError,
     conflict: bool,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = submitted_form(visitor);
+    let lang = request.lang();
+    let form = submitted_form(request);
     let PolicyFormError { errors, choices } = invalid;
     let build_detail = |view: &View<'_>, can_edit: bool| {
-        let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
+        let reader = request.authorize_read(view, Permission::ReadRealm)?;
         let Some(stored) = reader.policy(id)? else { return Ok(None) };
         let fields = stored.row.to_fields()?;
         let sentence = policy_text::describe_policy(lang, reader, &fields)?;
@@ -129,25 +129,25 @@ async fn render_existing(
         detail.delete = Some("policy-delete");
         Ok(Some(detail))
     };
-    detail::render(visitor, errors, build_detail).await
+    detail::render(request, errors, build_detail).await
 }
 
 /// Loads a policy's current description as plain text, and its record.
 async fn load_policy(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: PolicyId,
 ) -> Result<Option<(String, StoredRecord<ScopePolicies>)>, PageError> {
-    let read = visitor.read(|view| {
-        let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
+    let read = request.read(|view| {
+        let reader = request.authorize_read(view, Permission::ReadRealm)?;
         let Some(stored) = reader.policy(id)? else { return Ok(None) };
-        Ok(Some((strip_html(&policy_text::describe_policy(visitor.lang(), reader, &stored.row.to_fields()?)?), stored)))
+        Ok(Some((strip_html(&policy_text::describe_policy(request.lang(), reader, &stored.row.to_fields()?)?), stored)))
     });
     read.await
 }
 
 /// Redirects to the list with a message that the policy no longer exists.
-pub(super) async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("policy-gone"))).await
+pub(super) async fn redirect_not_found(request: &AuthenticatedRequest) -> Result<Response, PageError> {
+    request.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(request.lang().text("policy-gone"))).await
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -155,26 +155,26 @@ pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Respo
 }
 
 pub(super) async fn create(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render_new(&visitor, PolicyFormError::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render_new(&request, PolicyFormError::default()).await;
     }
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let fields = match scope_policy_form::parse(&visitor).await? {
+    let lang = request.lang();
+    let realm = request.realm();
+    let fields = match scope_policy_form::parse(&request).await? {
         Ok(fields) => fields,
-        Err(invalid) => return render_new(&visitor, invalid).await,
+        Err(invalid) => return render_new(&request, invalid).await,
     };
-    let created = visitor.transact(|tx| scope_policy::create(tx, realm, &fields, &visitor.caller)).await?;
+    let created = request.transact(|tx| scope_policy::create(tx, realm, &fields, &request.caller)).await?;
     let id = match created {
         Ok((id, _)) => id,
         Err(error) => {
-            return render_new(&visitor, scope_policy_form::to_form_errors(lang, &fields, &error).into()).await;
+            return render_new(&request, scope_policy_form::to_form_errors(lang, &fields, &error).into()).await;
         }
     };
-    let Some((sentence, stored)) = load_policy(&visitor, id).await? else { return redirect_not_found(&visitor).await };
+    let Some((sentence, stored)) = load_policy(&request, id).await? else { return redirect_not_found(&request).await };
     let outcome = FlashMessage::success(lang.with("policy-done", "rule", sentence));
-    visitor
+    request
         .redirect_with_outcome(
             LIST_LINK.0,
             with_undo_fields(outcome, &href(id), &scope_policy_delete::to_form_fields(&stored)),
@@ -186,44 +186,44 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render_existing(&visitor, path_id(&visitor, &path)?, PolicyFormError::default(), false).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render_existing(&request, path_id(&request, &path)?, PolicyFormError::default(), false).await
 }
 
 pub(super) async fn update(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let id = path_id(&visitor, &path)?;
-    if visitor.is_redisplay() {
-        return render_existing(&visitor, id, PolicyFormError::default(), false).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let id = path_id(&request, &path)?;
+    if request.is_redisplay() {
+        return render_existing(&request, id, PolicyFormError::default(), false).await;
     }
-    if visitor.form().get("act") == Some("delete") {
-        return scope_policy_delete::delete(&visitor, id).await;
+    if request.form().get("act") == Some("delete") {
+        return scope_policy_delete::delete(&request, id).await;
     }
-    match scope_policy_form::parse(&visitor).await? {
-        Ok(fields) => save(&visitor, id, fields).await,
-        Err(invalid) => render_existing(&visitor, id, invalid, false).await,
+    match scope_policy_form::parse(&request).await? {
+        Ok(fields) => save(&request, id, fields).await,
+        Err(invalid) => render_existing(&request, id, invalid, false).await,
     }
 }
 
-async fn save(visitor: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+async fn save(request: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let form = request.form();
     let revision = Revision(form.get(REVISION).and_then(|revision| revision.parse().ok()).unwrap_or(0));
-    let saved = visitor.transact(|tx| {
-        let Some(old) = visitor.authorize_read(tx, Permission::ReadRealm)?.policy(id)? else {
+    let saved = request.transact(|tx| {
+        let Some(old) = request.authorize_read(tx, Permission::ReadRealm)?.policy(id)? else {
             return Ok(TxDecision::NoWrite(Err(UpdatePolicyError::NotFound)));
         };
         let old = old.row.to_fields()?;
         let note = FieldChange::from_form(form, NOTE, &old.description).new_value();
         let new = PolicyFields { description: note.unwrap_or_else(|| old.description.clone()), ..fields.clone() };
-        let saved = scope_policy::update(tx, visitor.realm(), id, &new, Some(revision), &visitor.caller)?;
+        let saved = scope_policy::update(tx, request.realm(), id, &new, Some(revision), &request.caller)?;
         Ok(saved.map(|saved| saved.map(|row| (old, row))))
     });
     let saved = saved.await?;
-    let Some((sentence, stored)) = load_policy(visitor, id).await? else { return redirect_not_found(visitor).await };
+    let Some((sentence, stored)) = load_policy(request, id).await? else { return redirect_not_found(request).await };
     match saved {
         Ok((old, row)) => {
             let outcome = FlashMessage::success(lang.with("policy-done", "rule", sentence));
@@ -235,15 +235,15 @@ async fn save(visitor: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields
             } else {
                 outcome
             };
-            visitor.redirect_with_outcome(LIST_LINK.0, outcome).await
+            request.redirect_with_outcome(LIST_LINK.0, outcome).await
         }
-        Err(UpdatePolicyError::NotFound) => redirect_not_found(visitor).await,
+        Err(UpdatePolicyError::NotFound) => redirect_not_found(request).await,
         Err(UpdatePolicyError::RevisionMismatch) => {
             let errors = FormErrors::single(RULE, lang.with("policy-clash", "rule", sentence));
-            render_existing(visitor, id, errors.into(), true).await
+            render_existing(request, id, errors.into(), true).await
         }
         Err(UpdatePolicyError::Invalid(error)) => {
-            render_existing(visitor, id, scope_policy_form::to_form_errors(lang, &fields, &error).into(), false).await
+            render_existing(request, id, scope_policy_form::to_form_errors(lang, &fields, &error).into(), false).await
         }
     }
 }

@@ -158,9 +158,9 @@ pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy) -> Option<Vec<
 }
 
 /// Resolves the user or group to which the submitted policy applies.
-async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSelector, PolicyFormError>, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+async fn parse_selector(request: &AuthenticatedRequest) -> Result<Result<UserSelector, PolicyFormError>, PageError> {
+    let lang = request.lang();
+    let form = request.form();
     let invalid = |field: &'static str, key: &str| Err(FormErrors::single(field, lang.text(key)).into());
     let subject_name = lookup::submitted_name(form, SUBJECT);
     let is_group = match (form.get(FOR), subject_name) {
@@ -171,7 +171,7 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
         (Some("person"), _) => false,
         _ => return Ok(invalid(FOR, "policy-choose")),
     };
-    let name_match = visitor.read_listings(Permission::Administer, |reader, lists| {
+    let name_match = request.read_listings(Permission::Administer, |reader, lists| {
         Ok(if is_group {
             match lookup::resolve_group(reader, lists, subject_name)? {
                 NameMatch::Unique(group) => Ok(UserSelector::Group(group.key.1)),
@@ -194,12 +194,12 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
 }
 
 /// Parses the policy from the submitted form.
-pub(super) async fn parse(visitor: &AuthenticatedRequest) -> Result<Result<PolicyFields, PolicyFormError>, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+pub(super) async fn parse(request: &AuthenticatedRequest) -> Result<Result<PolicyFields, PolicyFormError>, PageError> {
+    let lang = request.lang();
+    let form = request.form();
     let rule = form.get(RULE).and_then(PolicyRule::from_name);
     let matching = form.get(MATCHING).and_then(MatchingPolicy::from_name);
-    let (selector, mut invalid) = match parse_selector(visitor).await? {
+    let (selector, mut invalid) = match parse_selector(request).await? {
         Ok(selector) => (Some(selector), PolicyFormError::default()),
         Err(invalid) => (None, invalid),
     };

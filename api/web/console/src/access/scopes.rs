@@ -88,15 +88,15 @@ pub(super) fn list_scopes(read: &impl Read, realm: &RealmId) -> Result<Vec<Scope
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
     let load_entries = |view: &View<'_>, _: ReadAccess<'_, View<'_>>| {
-        let custom = CustomScopeDescriptions::load(view, visitor.realm())?;
+        let custom = CustomScopeDescriptions::load(view, request.realm())?;
         let with_description = |entry: ScopeEntry| {
             let description = describe(lang, &custom, &entry.scope.value).text.0;
             (entry, message_with_html(lang, "can", &[("what", description)]).0)
         };
-        Ok(list_scopes(view, visitor.realm())?.into_iter().map(with_description).collect())
+        Ok(list_scopes(view, request.realm())?.into_iter().map(with_description).collect())
     };
     let build_row = |_: ReadAccess<'_, View<'_>>, (entry, description): (ScopeEntry, String), can_edit: bool| {
         let flags = describe_flags(lang, &entry.fields()).join(" ");
@@ -108,5 +108,5 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             forbids: false,
         })
     };
-    list::show(&visitor, &LIST_CONFIG, load_entries, build_row).await
+    list::show(&request, &LIST_CONFIG, load_entries, build_row).await
 }

@@ -90,8 +90,8 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
     form_inputs.into_iter().flatten().collect()
 }
 
-fn list_panel(visitor: &AuthenticatedRequest, subscriptions: &[SubscriptionView], can_manage: bool) -> Panel {
-    let lang = visitor.lang();
+fn list_panel(request: &AuthenticatedRequest, subscriptions: &[SubscriptionView], can_manage: bool) -> Panel {
+    let lang = request.lang();
     let build_row = |subscription: &SubscriptionView| {
         vec![
             TableCell::link(&subscription.id, href(&subscription.id)),
@@ -117,7 +117,7 @@ fn list_panel(visitor: &AuthenticatedRequest, subscriptions: &[SubscriptionView]
             .collect();
         parts.extend([
             PanelPart::Heading(lang.text("subscriptions-new")),
-            PanelPart::Form(PanelForm::post(visitor, "new", form_inputs, "panel-save")),
+            PanelPart::Form(PanelForm::post(request, "new", form_inputs, "panel-save")),
         ]);
     }
     Panel {
@@ -129,8 +129,8 @@ fn list_panel(visitor: &AuthenticatedRequest, subscriptions: &[SubscriptionView]
     }
 }
 
-fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView, can_manage: bool) -> Panel {
-    let lang = visitor.lang();
+fn detail_panel(request: &AuthenticatedRequest, subscription: &SubscriptionView, can_manage: bool) -> Panel {
+    let lang = request.lang();
     let id = subscription.id.as_str();
     let delivered = subscription
         .delivered_ms
@@ -167,10 +167,10 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
         let off = matches!(subscription.state, "on" | "failing")
             .then(|| ActionButton::new(lang.text("subscriptions-disable"), "off", id));
         parts.extend([
-            PanelPart::Form(PanelForm::post(visitor, "on", resume, "subscriptions-resume").with_hidden("name", id)),
+            PanelPart::Form(PanelForm::post(request, "on", resume, "subscriptions-resume").with_hidden("name", id)),
             PanelPart::Heading(lang.text("panel-settings")),
             PanelPart::Form(
-                PanelForm::post(visitor, "set", build_inputs(lang, Some(subscription)), "panel-save")
+                PanelForm::post(request, "set", build_inputs(lang, Some(subscription)), "panel-save")
                     .with_hidden("name", id)
                     .with_hidden("kind", subscription.kind.name()),
             ),
@@ -190,53 +190,53 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: &str,
     key: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let subscriptions = panel::query(visitor, |view| woad_events::list(view, visitor.realm(), &visitor.caller))
+    let subscriptions = panel::query(request, |view| woad_events::list(view, request.realm(), &request.caller))
         .await?
         .unwrap_or_default();
-    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
+    let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
     let panel = match subscriptions.iter().find(|subscription| subscription.id == id) {
-        Some(subscription) => detail_panel(visitor, subscription, can_manage),
-        None if id.is_empty() => list_panel(visitor, &subscriptions, can_manage),
-        None => return Err(visitor.page.fail(PageErrorKind::NotFound)),
+        Some(subscription) => detail_panel(request, subscription, can_manage),
+        None if id.is_empty() => list_panel(request, &subscriptions, can_manage),
+        None => return Err(request.page.fail(PageErrorKind::NotFound)),
     };
-    let once = key.map(|key| (visitor.lang().text("subscriptions-key-once"), key));
-    Panel { action: PATH.to_owned(), once, errors, ..panel }.render(visitor, MenuSection::Access).await
+    let once = key.map(|key| (request.lang().text("subscriptions-key-once"), key));
+    Panel { action: PATH.to_owned(), once, errors, ..panel }.render(request, MenuSection::Access).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, visitor.query_param("name"), None, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, request.query_param("name"), None, FormErrors::empty()).await
 }
 
-async fn save(visitor: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let random = visitor.page.random()?;
+async fn save(request: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let realm = request.realm();
+    let caller = &request.caller;
+    let random = request.page.random()?;
     let fields = SetSubscriptionRequest {
-        kind: SubscriptionKind::from_name(field_value(visitor, "kind")).unwrap_or_default(),
-        url: field_value(visitor, "url").to_owned(),
-        events: panel::field_lines(visitor, "lines-events"),
-        application: optional_value(visitor, "application"),
-        groups: panel::field_lines(visitor, "lines-groups"),
-        secret: optional_value(visitor, "secret"),
-        new_key: visitor.form().has("new-key"),
+        kind: SubscriptionKind::from_name(field_value(request, "kind")).unwrap_or_default(),
+        url: field_value(request, "url").to_owned(),
+        events: panel::field_lines(request, "lines-events"),
+        application: optional_value(request, "application"),
+        groups: panel::field_lines(request, "lines-groups"),
+        secret: optional_value(request, "secret"),
+        new_key: request.form().has("new-key"),
     };
-    let subscriptions = panel::query(visitor, |view| woad_events::list(view, realm, caller)).await?.unwrap_or_default();
+    let subscriptions = panel::query(request, |view| woad_events::list(view, realm, caller)).await?.unwrap_or_default();
     if is_new && subscriptions.iter().any(|subscription| subscription.id == id) {
-        return render(visitor, "", None, FormErrors::single("name", lang.text("panel-exists"))).await;
+        return render(request, "", None, FormErrors::single("name", lang.text("panel-exists"))).await;
     }
-    match panel::transact(visitor, |tx| woad_events::set(tx, realm, id, &fields, &random, caller)).await? {
-        Ok(None) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
-        Ok(Some(key)) => render(visitor, id, Some(key.to_string()), FormErrors::empty()).await,
+    match panel::transact(request, |tx| woad_events::set(tx, realm, id, &fields, &random, caller)).await? {
+        Ok(None) => request.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
+        Ok(Some(key)) => render(request, id, Some(key.to_string()), FormErrors::empty()).await,
         Err(error) => {
             render(
-                visitor,
+                request,
                 if is_new { "" } else { id },
                 None,
                 FormErrors::single("url", panel::error_message(lang, &error)),
@@ -247,30 +247,30 @@ async fn save(visitor: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let id = field_value(&visitor, "name");
-    let result = match panel::submitted_action(&visitor) {
-        action @ ("new" | "set") => return save(&visitor, id, action == "new").await,
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let realm = request.realm();
+    let caller = &request.caller;
+    let id = field_value(&request, "name");
+    let result = match panel::submitted_action(&request) {
+        action @ ("new" | "set") => return save(&request, id, action == "new").await,
         "on" => {
-            let Ok(after) = optional_value(&visitor, "after").map(|text| text.parse()).transpose() else {
-                return render(&visitor, id, None, FormErrors::single("after", lang.text("subscriptions-after-hint")))
+            let Ok(after) = optional_value(&request, "after").map(|text| text.parse()).transpose() else {
+                return render(&request, id, None, FormErrors::single("after", lang.text("subscriptions-after-hint")))
                     .await;
             };
-            let options = EnableSubscriptionRequest { after, reconcile: visitor.form().has("reconcile") };
-            panel::transact(&visitor, |tx| woad_events::enable(tx, realm, id, options, caller)).await?
+            let options = EnableSubscriptionRequest { after, reconcile: request.form().has("reconcile") };
+            panel::transact(&request, |tx| woad_events::enable(tx, realm, id, options, caller)).await?
         }
-        "off" => panel::transact(&visitor, |tx| woad_events::disable(tx, realm, id, caller)).await?,
-        "delete" if visitor.has_confirmed(id) => {
-            let result = panel::transact(&visitor, |tx| woad_events::delete(tx, realm, id, caller)).await?;
-            return visitor.redirect_with_outcome(PATH, panel::to_outcome(lang, result)).await;
+        "off" => panel::transact(&request, |tx| woad_events::disable(tx, realm, id, caller)).await?,
+        "delete" if request.has_confirmed(id) => {
+            let result = panel::transact(&request, |tx| woad_events::delete(tx, realm, id, caller)).await?;
+            return request.redirect_with_outcome(PATH, panel::to_outcome(lang, result)).await;
         }
         "delete" => {
             let message = [lang.with("panel-delete-title", "name", id), lang.text("panel-delete")];
             return panel::confirm(
-                &visitor,
+                &request,
                 MenuSection::Access,
                 PATH,
                 href(id),
@@ -282,13 +282,13 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         _ => {
             return render(
-                &visitor,
-                if field_value(&visitor, panel::ACTION) == "new" { "" } else { id },
+                &request,
+                if field_value(&request, panel::ACTION) == "new" { "" } else { id },
                 None,
                 FormErrors::empty(),
             )
             .await;
         }
     };
-    visitor.redirect_with_outcome(&href(id), panel::to_outcome(lang, result)).await
+    request.redirect_with_outcome(&href(id), panel::to_outcome(lang, result)).await
 }

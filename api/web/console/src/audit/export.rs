@@ -39,16 +39,16 @@ fn csv_row(
 }
 
 /// Streams all events that match the filter.
-pub(super) async fn download(visitor: AuthenticatedRequest, filter: AuditFilterForm) -> Result<Response, PageError> {
+pub(super) async fn download(request: AuthenticatedRequest, filter: AuditFilterForm) -> Result<Response, PageError> {
     // Read the first batch now, so that a storage failure yields an error page instead of a broken file.
-    let EventBatch { rows, next } = scan_events(&visitor, &filter, None, BATCH_SIZE, csv_row).await?;
-    let rest = stream::try_unfold((visitor, filter, next), |(visitor, filter, next)| async move {
+    let EventBatch { rows, next } = scan_events(&request, &filter, None, BATCH_SIZE, csv_row).await?;
+    let rest = stream::try_unfold((request, filter, next), |(request, filter, next)| async move {
         if next.is_none() {
             return Ok(None);
         }
-        let found = scan_events(&visitor, &filter, next, BATCH_SIZE, csv_row).await;
+        let found = scan_events(&request, &filter, next, BATCH_SIZE, csv_row).await;
         let EventBatch { rows, next } = found.map_err(|_| io::Error::other("the store is unavailable"))?;
-        Ok(Some((rows.concat(), (visitor, filter, next))))
+        Ok(Some((rows.concat(), (request, filter, next))))
     });
     let first = stream::once(ready(Ok::<_, io::Error>(csv::format_header(CSV_HEADERS) + &rows.concat())));
     Ok(csv::download("history", Body::from_stream(first.chain(rest))))

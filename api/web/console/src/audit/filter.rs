@@ -52,17 +52,17 @@ impl AuditFilterForm {
     ///
     /// # Errors
     /// Returns an error page if the caller may not read the audit log or the event name is invalid.
-    pub(super) async fn from_query(visitor: &AuthenticatedRequest) -> Result<Self, PageError> {
-        let lang = visitor.lang();
-        let event = match visitor.query_param(KIND) {
+    pub(super) async fn from_query(request: &AuthenticatedRequest) -> Result<Self, PageError> {
+        let lang = request.lang();
+        let event = match request.query_param(KIND) {
             "" => None,
-            name => Some(EventName::parse(name).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?),
+            name => Some(EventName::parse(name).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?),
         };
-        let filter = visitor.read(|view| {
-            let reader = visitor.authorize_read(view, Permission::ReadAudit)?;
+        let filter = request.read(|view| {
+            let reader = request.authorize_read(view, Permission::ReadAudit)?;
             let mut filter = Self { event: event.clone(), ..Self::default() };
-            let user = visitor.query_param(USER);
-            let actor = visitor.query_param(ACTOR);
+            let user = request.query_param(USER);
+            let actor = request.query_param(ACTOR);
             if !user.is_empty() {
                 filter.user = resolve_user(reader, user)?;
                 if filter.user.is_none() {
@@ -77,7 +77,7 @@ impl AuditFilterForm {
         });
         let mut filter = filter.await?;
         let mut parse_day = |name: &'static str, before: u64| {
-            let text = visitor.query_param(name);
+            let text = request.query_param(name);
             let end = parse_end_of_day(text);
             if end.is_none() && !text.is_empty() {
                 filter.errors.push(name, lang.text("audit-no-day"));
@@ -105,9 +105,9 @@ impl AuditFilterForm {
 }
 
 /// Builds the inputs of the filter form.
-pub(super) fn build_inputs(lang: Lang, visitor: &AuthenticatedRequest) -> Vec<FormInput> {
+pub(super) fn build_inputs(lang: Lang, request: &AuthenticatedRequest) -> Vec<FormInput> {
     let filter_input = |id: &str, label: &str, hint: &str| FormInput {
-        value: visitor.query_param(id).to_owned(),
+        value: request.query_param(id).to_owned(),
         hint: if hint.is_empty() { String::new() } else { lang.text(hint) },
         required: false,
         ..FormInput::single_line(id, lang.text(label), "off")

@@ -30,17 +30,17 @@ pub(crate) struct RecentChange {
 /// if the caller may not read the audit log.
 pub(crate) fn recent_changes(
     view: &View<'_>,
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     count: usize,
 ) -> Result<Vec<RecentChange>, AbortError> {
-    if !visitor.has_permission(view, Permission::ReadAudit)? {
+    if !request.has_permission(view, Permission::ReadAudit)? {
         return Ok(Vec::new());
     }
-    let lang = visitor.lang();
+    let lang = request.lang();
     let formatter = EventFormatter {
-        reader: visitor.authorize_read(view, Permission::ReadAudit)?,
+        reader: request.authorize_read(view, Permission::ReadAudit)?,
         lang,
-        viewer: visitor.user_id(),
+        viewer: request.user_id(),
     };
     let mut changes = Vec::new();
     let mut before = None;

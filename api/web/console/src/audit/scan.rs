@@ -18,18 +18,18 @@ pub(super) struct EventBatch<T> {
 /// Runs one scan for at most `limit` matching events. `row` maps each, given the formatter, the timestamp and the event
 /// body.
 pub(super) async fn scan_events<T: Send>(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     filter: &AuditFilterForm,
     before: Option<u64>,
     limit: usize,
     row: impl Fn(&EventFormatter<'_, '_>, u64, Option<&AuditEventBody<'_>>) -> Result<T, AbortError> + Send + Sync,
 ) -> Result<EventBatch<T>, PageError> {
     let read_batch = |view: &View<'_>| {
-        let reader = visitor.authorize_read(view, Permission::ReadAudit)?;
-        let formatter = EventFormatter { reader, lang: visitor.lang(), viewer: visitor.user_id() };
+        let reader = request.authorize_read(view, Permission::ReadAudit)?;
+        let formatter = EventFormatter { reader, lang: request.lang(), viewer: request.user_id() };
         let batch = reader.audit_events(&filter.to_search(before, limit))?;
         let rows = batch.events.iter().map(|event| row(&formatter, event.timestamp.0, parse_body(event).as_ref()));
         Ok(EventBatch { rows: rows.collect::<Result<_, _>>()?, next: batch.next })
     };
-    visitor.read(read_batch).await
+    request.read(read_batch).await
 }

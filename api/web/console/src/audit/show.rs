@@ -39,7 +39,7 @@ const KINDS: [(&str, &str); 6] = [
 #[derive(Template)]
 #[template(path = "audit_log.html")]
 struct AuditLogPage {
-    shell: PageLayout,
+    layout: PageLayout,
     kinds: Vec<(String, String, bool)>,
     /// The inputs for the other filter criteria.
     inputs: Vec<FormInput>,
@@ -77,20 +77,20 @@ impl AuditEventRow {
 
 /// Renders one page of the audit log, or returns all matching events as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let filter = AuditFilterForm::from_query(&visitor).await?;
-    if visitor.query_param("as") == "csv" && filter.errors.is_empty() {
-        return export::download(visitor, filter).await;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let filter = AuditFilterForm::from_query(&request).await?;
+    if request.query_param("as") == "csv" && filter.errors.is_empty() {
+        return export::download(request, filter).await;
     }
-    let lang = visitor.lang();
-    let call = &visitor.page.call;
+    let lang = request.lang();
+    let call = &request.page.call;
     let page_size = pagination::page_size(call);
     let mut rows = Vec::new();
-    let mut next = visitor.query_param("after").parse().ok();
+    let mut next = request.query_param("after").parse().ok();
     if filter.errors.is_empty() {
         for _ in 0..MAX_SCANS {
             let batch =
-                scan_events(&visitor, &filter, next, page_size.saturating_sub(rows.len()), AuditEventRow::from_event)
+                scan_events(&request, &filter, next, page_size.saturating_sub(rows.len()), AuditEventRow::from_event)
                     .await?;
             rows.extend(batch.rows);
             next = batch.next;
@@ -106,14 +106,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         Some(_) => Some(lang.text("audit-not-yet")),
         None => Some(lang.text("audit-nothing")),
     };
-    let kind = visitor.query_param(KIND);
+    let kind = request.query_param(KIND);
     let paging = Pagination::from_cursor(call, next.map(|next| next.to_string()).as_deref());
     let template = AuditLogPage {
-        shell: visitor.read(|view| visitor.layout(view, MenuSection::Audit)).await?,
+        layout: request.read(|view| request.layout(view, MenuSection::Audit)).await?,
         kinds: KINDS
             .map(|(name, key)| (urls::with_parameters(call, &[(KIND, name)]), lang.text(key), kind == name))
             .into(),
-        inputs: build_inputs(lang, &visitor),
+        inputs: build_inputs(lang, &request),
         kind: kind.to_owned(),
         paging: if rows.is_empty() { paging } else { paging.with_sizes(call, rows.len()).with_csv(call) },
         errors: filter.errors,

@@ -10,7 +10,7 @@ use woad_ui::layout::PageLayout;
 #[template(path = "client_credentials.html")]
 pub(crate) struct ClientCredentialsPage {
     /// The page layout. Its outcome message reports what was done.
-    pub(crate) shell: PageLayout,
+    pub(crate) layout: PageLayout,
     /// The browser title.
     pub(crate) title: String,
     /// The page heading.

@@ -39,7 +39,7 @@ const INITIAL_SETTINGS: [&str; 3] = [APPROVED, "scope-offline_access", "lines-po
 #[derive(Template)]
 #[template(path = "client_create.html")]
 struct CreateClientPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     id: String,
@@ -53,8 +53,8 @@ struct CreateClientPage {
 
 /// `GET /applications/new`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, FormErrors::empty()).await
 }
 
 /// Returns the checkboxes and text fields that this page has in addition to the [`ClientFormInputs`].
@@ -65,29 +65,29 @@ fn extra_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetti
     (claim_settings(profile).collect(), initial.chain([other_scopes_setting()]).collect())
 }
 
-async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let id = match visitor.form().get(ID).map(ClientId::parse) {
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let id = match request.form().get(ID).map(ClientId::parse) {
         Some(Ok(id)) => id,
-        _ => ClientId::from_random(visitor.page.random()?),
+        _ => ClientId::from_random(request.page.random()?),
     };
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let template = visitor.read(|view| build_page(visitor, view, &id, errors.clone())).await?;
+    let template = request.read(|view| build_page(request, view, &id, errors.clone())).await?;
     Ok(page::render_console(status, &template))
 }
 
 fn build_page(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     id: &ClientId,
     errors: FormErrors,
 ) -> Result<CreateClientPage, AbortError> {
-    access::authorize(view, visitor.realm(), &visitor.caller, Permission::ManageClients)?;
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let realm = &visitor.page.call.realm.row;
+    access::authorize(view, request.realm(), &request.caller, Permission::ManageClients)?;
+    let lang = request.lang();
+    let form = request.form();
+    let realm = &request.page.call.realm.row;
     let profile = realm.default_profile()?;
     let can_preapprove =
-        view.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(view, Permission::Administer)?;
+        view.level() >= ClusterLevel::RELEASE_0_3 && request.has_permission(view, Permission::Administer)?;
     let (learns, more) = extra_settings(profile, can_preapprove);
     let defaults = ClientTemplate::Web.default_fields();
     let build_input = |setting: ClientSetting| {
@@ -98,18 +98,18 @@ fn build_page(
     let mut more: Vec<FormInput> = more.into_iter().map(build_input).collect();
     more.extend(client_form_inputs.more.into_iter().filter(|input| input.id != SCOPE));
     if form.parameters().is_empty() {
-        let own_email = visitor.session.user().row.primary_email().map(|email| email.value.clone()).unwrap_or_default();
+        let own_email = request.session.user().row.primary_email().map(|email| email.value.clone()).unwrap_or_default();
         let contacts = more.iter_mut().find(|input| input.id == client_form::CONTACTS);
         if let Some(input) = contacts {
             input.value = own_email;
         }
     }
-    let shell = PageLayout { failed: !errors.is_empty(), ..visitor.layout(view, MenuSection::Applications)? };
+    let layout = PageLayout { failed: !errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
     let lifetime = time_format::format_duration(lang, u64::from(realm.refresh_token_seconds));
     Ok(CreateClientPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        shell,
-        by: visitor.user_id().to_string(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        layout,
+        by: request.user_id().to_string(),
         id: id.to_string(),
         first: client_form_inputs.first,
         learns: learns.into_iter().map(build_input).collect(),
@@ -146,36 +146,36 @@ fn parse_fields(form: &Form, profile: JwtProfile) -> ClientJson {
 
 /// `POST /applications/new`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let form = visitor.form();
-    if visitor.is_redisplay() {
-        return render(&visitor, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let form = request.form();
+    if request.is_redisplay() {
+        return render(&request, FormErrors::empty()).await;
     }
-    let profile = visitor.read(|_| visitor.page.call.realm.row.default_profile()).await?;
+    let profile = request.read(|_| request.page.call.realm.row.default_profile()).await?;
     let id = match form.get(ID).map(ClientId::parse) {
         Some(Ok(id)) => id,
-        _ => ClientId::from_random(visitor.page.random()?),
+        _ => ClientId::from_random(request.page.random()?),
     };
     let fields: ClientPatch = match serde_json::from_value(Value::Object(parse_fields(form, profile))) {
         Ok(fields) => fields,
         Err(error) => {
             let message = lang.with("client-form-wrong", "what", error.to_string());
-            return render(&visitor, FormErrors::single(FORM, message)).await;
+            return render(&request, FormErrors::single(FORM, message)).await;
         }
     };
     let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
-    let secret = ClientSecret::from_random(&visitor.page.random()?);
-    let result = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+    let secret = ClientSecret::from_random(&request.page.random()?);
+    let result = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return Ok(TxDecision::NoWrite(Err(CreateClientError::AlreadyExists)));
         };
-        client::create(tx, &realm, &new, &secret, &visitor.caller)
+        client::create(tx, &realm, &new, &secret, &request.caller)
     });
     match result.await? {
-        Ok(created) => render_credentials(&visitor, &id, &created, secret).await,
+        Ok(created) => render_credentials(&request, &id, &created, secret).await,
         Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
-            visitor
+            request
                 .redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("clients-created-before")))
                 .await
         }
@@ -184,29 +184,29 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 "scope" => FormErrors::single(other_scopes_setting().id(), lang.text("client-form-wrong-scope")),
                 _ => client_form::to_form_errors(lang, form, &invalid),
             };
-            render(&visitor, errors).await
+            render(&request, errors).await
         }
     }
 }
 
 /// Renders the page with the new client's ID and secret.
 async fn render_credentials(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: &ClientId,
     created: &CreatedClient,
     secret: ClientSecret,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let realm = &visitor.page.call.realm.row;
+    let lang = request.lang();
+    let realm = &request.page.call.realm.row;
     let name = &created.client.client_name;
-    let next = visitor.read(|view| {
+    let next = request.read(|view| {
         let next = ClientKind::from_client(&created.client)?
             .next_step(lang, &format!("{}{DISCOVERY_PATH}", realm.issuer.trim_end_matches('/')));
-        Ok((next, visitor.layout(view, MenuSection::Applications)?))
+        Ok((next, request.layout(view, MenuSection::Applications)?))
     });
-    let (next, shell) = next.await?;
+    let (next, layout) = next.await?;
     let credentials = ClientCredentialsPage {
-        shell: PageLayout { outcome: Some(FlashMessage::success(next)), languages: Vec::new(), ..shell },
+        layout: PageLayout { outcome: Some(FlashMessage::success(next)), languages: Vec::new(), ..layout },
         title: lang.text("clients-created-title"),
         heading: message_with_text(lang, "clients-created", "name", name),
         id: id.to_string(),

@@ -31,7 +31,7 @@ use crate::client_form::FORM;
 #[derive(Template)]
 #[template(path = "client_create_saml.html")]
 struct CreateSamlClientPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     id: String,
@@ -44,41 +44,41 @@ struct CreateSamlClientPage {
 }
 
 /// Returns the new client's ID. It is carried in the form, so that submitting the form twice creates only one client.
-fn new_client_id(visitor: &AuthenticatedRequest) -> Result<ClientId, PageError> {
-    match visitor.form().get("id").map(ClientId::parse) {
+fn new_client_id(request: &AuthenticatedRequest) -> Result<ClientId, PageError> {
+    match request.form().get("id").map(ClientId::parse) {
         Some(Ok(id)) => Ok(id),
-        _ => Ok(ClientId::from_random(visitor.page.random()?)),
+        _ => Ok(ClientId::from_random(request.page.random()?)),
     }
 }
 
 fn load_settings(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
 ) -> Result<(JwtProfile, Vec<ClientSetting>, Vec<ClientSetting>), AbortError> {
-    access::authorize(view, visitor.realm(), &visitor.caller, Permission::ManageClients)?;
-    let profile = visitor.page.call.realm.row.default_profile()?;
-    let (first, more) = saml_settings(profile, visitor.has_permission(view, Permission::Administer)?);
+    access::authorize(view, request.realm(), &request.caller, Permission::ManageClients)?;
+    let profile = request.page.call.realm.row.default_profile()?;
+    let (first, more) = saml_settings(profile, request.has_permission(view, Permission::Administer)?);
     Ok((profile, first, more))
 }
 
-async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let id = new_client_id(visitor)?;
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let id = new_client_id(request)?;
     let defaults = ClientTemplate::Web.default_fields();
-    let template = visitor.read(|view| {
-        let (profile, first, more) = load_settings(visitor, view)?;
+    let template = request.read(|view| {
+        let (profile, first, more) = load_settings(request, view)?;
         let (learns, first) = first.into_iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
         let build_input = |setting: ClientSetting| {
-            let input = setting.input(visitor.lang(), &setting.value(&defaults, profile));
+            let input = setting.input(request.lang(), &setting.value(&defaults, profile));
             FormInput { was: None, required: input.required || setting.matches_field("saml_metadata"), ..input }
-                .with_submitted(visitor.form())
+                .with_submitted(request.form())
         };
         let [first, learns, more] = [first, learns, more].map(|all: Vec<_>| all.into_iter().map(build_input).collect());
-        let shell = PageLayout { failed: !errors.is_empty(), ..visitor.layout(view, MenuSection::Applications)? };
-        let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let by = visitor.user_id().to_string();
-        let metadata_url = endpoint_url(&visitor.page.call.realm.row.issuer, METADATA_PATH);
+        let layout = PageLayout { failed: !errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
+        let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+        let by = request.user_id().to_string();
+        let metadata_url = endpoint_url(&request.page.call.realm.row.issuer, METADATA_PATH);
         Ok(CreateSamlClientPage {
-            shell,
+            layout,
             csrf,
             by,
             id: id.to_string(),
@@ -99,27 +99,27 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 
 /// `POST /applications/new/saml`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render(&request, FormErrors::empty()).await;
     }
-    let (profile, first, more) = visitor.read(|view| load_settings(&visitor, view)).await?;
-    let lang = visitor.lang();
+    let (profile, first, more) = request.read(|view| load_settings(&request, view)).await?;
+    let lang = request.lang();
     let settings = [first, more].concat();
     let mut fields = ClientJson::from_iter([("scope".to_owned(), "openid".into())]);
     for setting in &settings {
         if setting
-            .write(visitor.form().get(&setting.id()).unwrap_or_default(), &mut fields, &ClientJson::new(), profile)
+            .write(request.form().get(&setting.id()).unwrap_or_default(), &mut fields, &ClientJson::new(), profile)
             .is_none()
         {
-            return render(&visitor, FormErrors::single(setting.id(), lang.text(setting.parse_error_key()))).await;
+            return render(&request, FormErrors::single(setting.id(), lang.text(setting.parse_error_key()))).await;
         }
     }
     let fields =
-        serde_json::from_value(Value::Object(fields)).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let new = NewClient { id: new_client_id(&visitor)?, fields, dynamically_registered: false };
-    let unused = ClientSecret::from_random(&visitor.page.random()?);
-    let result = visitor.transact(|tx| client::create(tx, &visitor.page.call.realm, &new, &unused, &visitor.caller));
+        serde_json::from_value(Value::Object(fields)).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
+    let new = NewClient { id: new_client_id(&request)?, fields, dynamically_registered: false };
+    let unused = ClientSecret::from_random(&request.page.random()?);
+    let result = request.transact(|tx| client::create(tx, &request.page.call.realm, &new, &unused, &request.caller));
     let message_key = match result.await? {
         Ok(_) => "clients-saml-created",
         Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => "clients-created-before",
@@ -129,11 +129,11 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 .find(|setting| setting.matches_field(invalid.field))
                 .map_or_else(|| FORM.to_owned(), ClientSetting::id);
             return render(
-                &visitor,
+                &request,
                 FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string())),
             )
             .await;
         }
     };
-    visitor.redirect_with_outcome(&href(&new.id, ""), FlashMessage::success(lang.text(message_key))).await
+    request.redirect_with_outcome(&href(&new.id, ""), FlashMessage::success(lang.text(message_key))).await
 }

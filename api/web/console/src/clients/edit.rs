@@ -37,7 +37,7 @@ const SECTION: &str = "part";
 #[derive(Template)]
 #[template(path = "client_edit.html")]
 struct EditClientPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     title: String,
@@ -74,16 +74,16 @@ struct EditableClient {
 
 impl EditableClient {
     fn load(
-        visitor: &AuthenticatedRequest,
+        request: &AuthenticatedRequest,
         read: &impl Read,
         id: &ClientId,
         section: SettingsSection,
     ) -> Result<Option<Self>, AbortError> {
-        let Some(client) = find_client(visitor, read, id)? else { return Ok(None) };
+        let Some(client) = find_client(request, read, id)? else { return Ok(None) };
         let Ok(Value::Object(fields)) = serde_json::to_value(to_object(id, &client.row)?) else { return Ok(None) };
-        let profile = JwtProfile::choose(&client.row.scopes()?, visitor.page.call.realm.row.default_profile()?);
+        let profile = JwtProfile::choose(&client.row.scopes()?, request.page.call.realm.row.default_profile()?);
         let can_preapprove =
-            read.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(read, Permission::Administer)?;
+            read.level() >= ClusterLevel::RELEASE_0_3 && request.has_permission(read, Permission::Administer)?;
         let (mut first, mut more) = if client.row.saml.is_some() {
             saml_settings(profile, can_preapprove)
         } else {
@@ -99,9 +99,9 @@ impl EditableClient {
     }
 
     /// Returns the fields that the submitted form changes.
-    fn changed_fields(&self, visitor: &AuthenticatedRequest) -> Result<ClientJson, ClientFormError> {
-        let lang = visitor.lang();
-        let form = visitor.form();
+    fn changed_fields(&self, request: &AuthenticatedRequest) -> Result<ClientJson, ClientFormError> {
+        let lang = request.lang();
+        let form = request.form();
         let mut changed = ClientJson::new();
         let mut form_error = ClientFormError::default();
         for setting in self.settings() {
@@ -149,37 +149,37 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let section = SettingsSection::from_name(visitor.query_param(SECTION));
-    render(&visitor, &path_client_id(&visitor, &path)?, section, &ClientFormError::default()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let section = SettingsSection::from_name(request.query_param(SECTION));
+    render(&request, &path_client_id(&request, &path)?, section, &ClientFormError::default()).await
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: &ClientId,
     section: SettingsSection,
     form_error: &ClientFormError,
 ) -> Result<Response, PageError> {
     let status = if form_error.errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let template = visitor.read(|view| build_page(visitor, view, id, section, form_error)).await?;
-    Ok(page::render_console(status, &template.ok_or_else(|| not_found_error(visitor))?))
+    let template = request.read(|view| build_page(request, view, id, section, form_error)).await?;
+    Ok(page::render_console(status, &template.ok_or_else(|| not_found_error(request))?))
 }
 
 fn build_page(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     id: &ClientId,
     section: SettingsSection,
     form_error: &ClientFormError,
 ) -> Result<Option<EditClientPage>, AbortError> {
-    let Some(editable) = EditableClient::load(visitor, view, id, section)? else { return Ok(None) };
-    if !can_manage_client(view, visitor.realm(), &visitor.caller, id)? {
+    let Some(editable) = EditableClient::load(request, view, id, section)? else { return Ok(None) };
+    if !can_manage_client(view, request.realm(), &request.caller, id)? {
         return Err(AbortError::denied(PermissionDenial::Outranked));
     }
-    let lang = visitor.lang();
+    let lang = request.lang();
     let build_input = |setting: &ClientSetting| {
         let mut input =
-            setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(visitor.form());
+            setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(request.form());
         // A user who saves again has seen the conflicting value and may overwrite it.
         if let Some((_, concurrent_value)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
             input.was = Some(concurrent_value.clone());
@@ -187,8 +187,8 @@ fn build_page(
         input
     };
     let is_scope = |setting: &&ClientSetting| matches!(setting.target, SettingTarget::Scope(_));
-    let shell =
-        PageLayout { failed: !form_error.errors.is_empty(), ..visitor.layout(view, MenuSection::Applications)? };
+    let layout =
+        PageLayout { failed: !form_error.errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
     let others = SettingsSection::OTHERS
         .into_iter()
         .filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
@@ -196,9 +196,9 @@ fn build_page(
         (href(id, &format!("/change?{SECTION}={name}")), lang.text(message))
     };
     Ok(Some(EditClientPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        shell,
-        by: visitor.user_id().to_string(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        layout,
+        by: request.user_id().to_string(),
         title: lang.text(section.title()),
         name: client_summary::display_name(&editable.client).to_owned(),
         back: href(id, ""),
@@ -216,19 +216,19 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = path_client_id(&visitor, &path)?;
-    let section = SettingsSection::from_name(visitor.form().get(SECTION).unwrap_or_default());
-    if visitor.is_redisplay() {
-        return render(&visitor, &id, section, &ClientFormError::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = path_client_id(&request, &path)?;
+    let section = SettingsSection::from_name(request.form().get(SECTION).unwrap_or_default());
+    if request.is_redisplay() {
+        return render(&request, &id, section, &ClientFormError::default()).await;
     }
     let reject = |form_error: ClientFormError| Ok(TxDecision::NoWrite(Err(form_error)));
     let not_found = || ClientFormError { not_found: true, ..ClientFormError::default() };
-    let result = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return reject(not_found()) };
-        let Some(editable) = EditableClient::load(&visitor, tx, &id, section)? else { return reject(not_found()) };
-        let changed = match editable.changed_fields(&visitor) {
+    let result = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else { return reject(not_found()) };
+        let Some(editable) = EditableClient::load(&request, tx, &id, section)? else { return reject(not_found()) };
+        let changed = match editable.changed_fields(&request) {
             Ok(changed) => changed,
             Err(form_error) => return reject(form_error),
         };
@@ -242,7 +242,7 @@ pub(super) async fn submit(
                 });
             }
         };
-        let result = client::update(tx, &realm, &id, &patch, &visitor.caller)?;
+        let result = client::update(tx, &realm, &id, &patch, &request.caller)?;
         Ok(result.map(|result| {
             result.map(drop).map_err(|form_error| match form_error {
                 ClientOperationError::NotFound => not_found(),
@@ -252,9 +252,9 @@ pub(super) async fn submit(
     });
     match result.await? {
         Ok(()) => {
-            visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("clients-saved"))).await
+            request.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("clients-saved"))).await
         }
-        Err(form_error) if form_error.not_found => Err(not_found_error(&visitor)),
-        Err(form_error) => render(&visitor, &id, section, &form_error).await,
+        Err(form_error) if form_error.not_found => Err(not_found_error(&request)),
+        Err(form_error) => render(&request, &id, section, &form_error).await,
     }
 }

@@ -27,7 +27,7 @@ use super::search::{ClientFilter, ClientMatch, search_clients};
 #[derive(Template)]
 #[template(path = "clients.html")]
 struct ClientListPage {
-    shell: PageLayout,
+    layout: PageLayout,
     /// The number of matching clients, as a sentence.
     count: String,
     search: String,
@@ -89,20 +89,20 @@ fn offset_after<T>(matches: &[ClientMatch<T>], cursor: &str) -> usize {
 
 /// Renders the client list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
-    let call = &visitor.page.call;
-    let text = visitor.query_param("search");
-    let client_filter = ClientFilter::from_name(visitor.query_param("only"));
-    if visitor.query_param("as") == "csv" {
-        return download_csv(&visitor, text, client_filter).await;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
+    let call = &request.page.call;
+    let text = request.query_param("search");
+    let client_filter = ClientFilter::from_name(request.query_param("only"));
+    if request.query_param("as") == "csv" {
+        return download_csv(&request, text, client_filter).await;
     }
-    let found = search_clients(&visitor, text, client_filter, |client| ClientRow::from_client(lang, client)).await?;
-    let (shell, can_create) = visitor
+    let found = search_clients(&request, text, client_filter, |client| ClientRow::from_client(lang, client)).await?;
+    let (layout, can_create) = request
         .read(|view| {
             Ok((
-                visitor.layout(view, MenuSection::Applications)?,
-                visitor.has_permission(view, Permission::ManageClients)?,
+                request.layout(view, MenuSection::Applications)?,
+                request.has_permission(view, Permission::ManageClients)?,
             ))
         })
         .await?;
@@ -123,7 +123,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         (urls::with_parameters(call, &[("only", name)]), lang.text(key), item == client_filter)
     };
     let template = ClientListPage {
-        shell,
+        layout,
         count,
         search: text.to_owned(),
         filters: ClientFilter::ALL.map(filter_tab).into(),
@@ -149,7 +149,7 @@ fn format_count(lang: Lang, client_filter: ClientFilter, count: usize) -> String
 
 /// Returns the list as CSV, with the details of each client. The columns have INDIGO IAM's names.
 async fn download_csv(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     text: &str,
     client_filter: ClientFilter,
 ) -> Result<Response, PageError> {
@@ -168,7 +168,7 @@ async fn download_csv(
             &format_day(row.last_used_ms),
         ]))
     };
-    let rows = search_clients(visitor, text, client_filter, to_csv_row).await?.unwrap_or_default();
+    let rows = search_clients(request, text, client_filter, to_csv_row).await?.unwrap_or_default();
     let head = csv::format_header([
         "client_id",
         "client_name",

@@ -67,22 +67,22 @@ pub(crate) fn href(id: &ClientId, suffix: &str) -> String {
 }
 
 /// Parses the client ID from the path.
-fn path_client_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<ClientId, PageError> {
-    ClientId::parse(&path.id).map_err(|_| not_found_error(visitor))
+fn path_client_id(request: &AuthenticatedRequest, path: &IdPath) -> Result<ClientId, PageError> {
+    ClientId::parse(&path.id).map_err(|_| not_found_error(request))
 }
 
 /// Returns the error for a client that does not exist.
-fn not_found_error(visitor: &AuthenticatedRequest) -> PageError {
-    visitor.page.fail(PageErrorKind::NotFound)
+fn not_found_error(request: &AuthenticatedRequest) -> PageError {
+    request.page.fail(PageErrorKind::NotFound)
 }
 
 /// Loads a client for a caller who may read all clients. Returns `None` if no client has this ID.
 fn find_client(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     read: &impl Read,
     id: &ClientId,
 ) -> Result<Option<StoredRecord<Clients>>, AbortError> {
-    visitor.authorize_read(read, Permission::ReadClients)?.client(id)
+    request.authorize_read(read, Permission::ReadClients)?.client(id)
 }
 
 /// The facts that a confirmation page shows before an action on a client.
@@ -120,17 +120,17 @@ impl ClientImpact {
         }
     }
 
-    fn load(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId) -> Result<Option<Self>, AbortError> {
-        let reader = visitor.authorize_read(view, Permission::ReadClients)?;
+    fn load(request: &AuthenticatedRequest, view: &View<'_>, id: &ClientId) -> Result<Option<Self>, AbortError> {
+        let reader = request.authorize_read(view, Permission::ReadClients)?;
         let Some(client) = reader.client(id)? else { return Ok(None) };
         Ok(Some(Self { name: client_summary::display_name(&client).to_owned(), users: reader.count_client_users(id)? }))
     }
 }
 
 /// Loads the facts for a confirmation page.
-async fn load_impact(visitor: &AuthenticatedRequest, id: &ClientId) -> Result<ClientImpact, PageError> {
-    let found = visitor.read(|view| ClientImpact::load(visitor, view, id)).await?;
-    found.ok_or_else(|| not_found_error(visitor))
+async fn load_impact(request: &AuthenticatedRequest, id: &ClientId) -> Result<ClientImpact, PageError> {
+    let found = request.read(|view| ClientImpact::load(request, view, id)).await?;
+    found.ok_or_else(|| not_found_error(request))
 }
 
 /// Formats the number of a client's users as a sentence.

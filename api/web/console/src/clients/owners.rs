@@ -25,11 +25,11 @@ const RESTORE: &str = "again-id";
 
 /// Finds a user by username, or by an email address that only one user has.
 fn resolve_user(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     tx: &Tx<'_>,
     text: &str,
 ) -> Result<Option<StoredRecord<Users>>, AbortError> {
-    let reader = visitor.authorize_read(tx, Permission::ManageClients)?;
+    let reader = request.authorize_read(tx, Permission::ManageClients)?;
     if let Some(found) = reader.user_by_name(text)? {
         return Ok(Some(found));
     }
@@ -49,18 +49,18 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = path_client_id(&visitor, &path)?;
-    let form = visitor.form();
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = path_client_id(&request, &path)?;
+    let form = request.form();
     let back = href(&id, "");
     let action_url = href(&id, "/owners");
     let user_id_field = |field: &str| form.get(field).and_then(|id| UserId::parse(id).ok());
     if let Some(user) = user_id_field(REMOVE) {
-        let result = visitor.transact(|tx| registration::remove_owner(tx, visitor.realm(), &id, user, &visitor.caller));
-        result.await?.map_err(|_| not_found_error(&visitor))?;
+        let result = request.transact(|tx| registration::remove_owner(tx, request.realm(), &id, user, &request.caller));
+        result.await?.map_err(|_| not_found_error(&request))?;
         let outcome = FlashMessage::success(lang.text("clients-owner-removed"));
-        return visitor
+        return request
             .redirect_with_outcome(&back, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())]))
             .await;
     }
@@ -68,19 +68,19 @@ pub(super) async fn submit(
     let text = trim(form.get(USER).unwrap_or_default());
     let add = |tx: &mut Tx<'_>| -> TxResult<(UserId, String), OwnerError> {
         let owner = match restored_id {
-            Some(user) => visitor.authorize_read(tx, Permission::ManageClients)?.user(user)?,
-            None => resolve_user(&visitor, tx, text)?,
+            Some(user) => request.authorize_read(tx, Permission::ManageClients)?.user(user)?,
+            None => resolve_user(&request, tx, text)?,
         };
         let Some(user) = owner else { return Ok(TxDecision::NoWrite(Err(OwnerError::UserNotFound))) };
-        let result = registration::add_owner(tx, visitor.realm(), &id, user.key.1, &visitor.caller)?;
+        let result = registration::add_owner(tx, request.realm(), &id, user.key.1, &request.caller)?;
         Ok(result.map(|result| result.map(|()| (user.key.1, display_name(&user)))))
     };
-    let outcome = match visitor.transact(add).await? {
+    let outcome = match request.transact(add).await? {
         Ok((user, name)) => {
             let message = lang.with("clients-owner-added", "name", name);
             FlashMessage::success(message).with_undo(action_url, &[(REMOVE, &user.to_string())])
         }
-        Err(OwnerError::ClientNotFound(_)) => return Err(not_found_error(&visitor)),
+        Err(OwnerError::ClientNotFound(_)) => return Err(not_found_error(&request)),
         Err(OwnerError::UserNotFound) => FlashMessage::failure(lang.with("clients-owner-unknown", "text", text)),
         Err(OwnerError::TooManyOwners) => FlashMessage::failure(lang.with("clients-owners-many", "count", MAX_OWNERS)),
         Err(OwnerError::TooManyClients) => {
@@ -88,5 +88,5 @@ pub(super) async fn submit(
         }
         Err(OwnerError::UpgradeNotFinalised) => FlashMessage::failure(lang.text("clients-owners-early")),
     };
-    visitor.redirect_with_outcome(&back, outcome).await
+    request.redirect_with_outcome(&back, outcome).await
 }

@@ -17,17 +17,17 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = path_client_id(&visitor, &path)?;
-    let impact = load_impact(&visitor, &id).await?;
-    if !visitor.has_confirmed(&impact.confirmation_token()) {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = path_client_id(&request, &path)?;
+    let impact = load_impact(&request, &id).await?;
+    if !request.has_confirmed(&impact.confirmation_token()) {
         let keys = ["clients-end-tokens-title", "clients-end-tokens-text", "clients-end-tokens"];
         let prompt = impact.build_prompt(lang, &id, "/end-tokens", keys);
-        return visitor.render_confirmation(MenuSection::Applications, prompt).await;
+        return request.render_confirmation(MenuSection::Applications, prompt).await;
     }
-    let result = visitor.transact(|tx| client::revoke_tokens(tx, visitor.realm(), &id, &visitor.caller)).await?;
-    result.map_err(|_| not_found_error(&visitor))?;
+    let result = request.transact(|tx| client::revoke_tokens(tx, request.realm(), &id, &request.caller)).await?;
+    result.map_err(|_| not_found_error(&request))?;
     let outcome = FlashMessage::success(lang.with("clients-tokens-ended", "name", impact.name.as_str()));
-    visitor.redirect_with_outcome(&href(&id, ""), outcome).await
+    request.redirect_with_outcome(&href(&id, ""), outcome).await
 }

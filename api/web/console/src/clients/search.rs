@@ -65,14 +65,14 @@ pub(crate) struct ClientMatch<T> {
 /// Returns all clients whose name, ID or one of whose URLs contains `text`, each mapped by `to_item`. Returns `None` if
 /// there are too many clients to scan.
 pub(crate) async fn search_clients<T: Send>(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     text: &str,
     filter: ClientFilter,
     to_item: impl Fn(&StoredRecord<Clients>) -> Result<T, AbortError> + Send + Sync,
 ) -> Result<Option<Vec<ClientMatch<T>>>, PageError> {
     let search =
         ClientSearch { text: text.to_owned(), field: SearchField::NameOrRedirectUri, ..ClientSearch::default() };
-    let now_ms = visitor.read(|view| Ok(view.now().0)).await?;
+    let now_ms = request.read(|view| Ok(view.now().0)).await?;
     let load_page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
         reader.clients(after.map(|(_, id)| id), MAX_PAGE)
     };
@@ -84,13 +84,13 @@ pub(crate) async fn search_clients<T: Send>(
             let item = to_item(&client)?;
             Ok(Some(ClientMatch { place: (client.row.client_name.to_lowercase(), client.key.1), item }))
         };
-    let services = &visitor.page.services;
-    let request = visitor.page.call.context.store_request();
+    let services = &request.page.services;
+    let store_request = request.page.call.context.store_request();
     let check =
-        PermissionCheck { realm: visitor.realm(), caller: &visitor.caller, permission: Permission::ReadClients };
+        PermissionCheck { realm: request.realm(), caller: &request.caller, permission: Permission::ReadClients };
     let matches =
-        scan_table::<Clients, _>(&services.store, &request, check, MAX_SCANNED, load_page, match_client).await;
-    let mut matches = matches.map_err(|error| visitor.page.store_error(error))?;
+        scan_table::<Clients, _>(&services.store, &store_request, check, MAX_SCANNED, load_page, match_client).await;
+    let mut matches = matches.map_err(|error| request.page.store_error(error))?;
     if let Some(matches) = &mut matches {
         matches.sort_by(|left, right| left.place.cmp(&right.place));
     }

@@ -27,11 +27,11 @@ const LEAKED: &str = "leaked";
 /// Returns the client's name and the creation time of its secret. The user confirms that time, so submitting the form
 /// twice replaces the secret only once.
 fn load_name_and_secret_time(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     read: &impl raft_store_core::Read,
     id: &ClientId,
 ) -> Result<Option<(String, String)>, AbortError> {
-    let Some(client) = find_client(visitor, read, id)? else { return Ok(None) };
+    let Some(client) = find_client(request, read, id)? else { return Ok(None) };
     let created_ms = client.row.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or_default();
     Ok(Some((client_summary::display_name(&client).to_owned(), created_ms.to_string())))
 }
@@ -41,12 +41,12 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = path_client_id(&visitor, &path)?;
-    let found = visitor.read(|view| load_name_and_secret_time(&visitor, view, &id)).await?;
-    let (name, confirmation) = found.ok_or_else(|| not_found_error(&visitor))?;
-    if !visitor.has_confirmed(&confirmation) {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = path_client_id(&request, &path)?;
+    let found = request.read(|view| load_name_and_secret_time(&request, view, &id)).await?;
+    let (name, confirmation) = found.ok_or_else(|| not_found_error(&request))?;
+    if !request.has_confirmed(&confirmation) {
         let leaked = FormInput {
             typed: InputKind::Checkbox,
             hint: lang.text("clients-leaked-hint"),
@@ -62,31 +62,31 @@ pub(super) async fn submit(
             back: href(&id, ""),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(MenuSection::Applications, prompt).await;
+        return request.render_confirmation(MenuSection::Applications, prompt).await;
     }
     let revocation =
-        if visitor.form().has(LEAKED) { RevocationScope::IncludingTokens } else { RevocationScope::SecretOnly };
-    let secret = ClientSecret::from_random(&visitor.page.random()?);
-    let result = visitor
-        .transact(|tx| client::rotate_secret(tx, visitor.realm(), &id, &secret, revocation, &visitor.caller))
+        if request.form().has(LEAKED) { RevocationScope::IncludingTokens } else { RevocationScope::SecretOnly };
+    let secret = ClientSecret::from_random(&request.page.random()?);
+    let result = request
+        .transact(|tx| client::rotate_secret(tx, request.realm(), &id, &secret, revocation, &request.caller))
         .await?;
     match result {
         Ok(_) => {}
-        Err(ClientOperationError::NotFound) => return Err(not_found_error(&visitor)),
+        Err(ClientOperationError::NotFound) => return Err(not_found_error(&request)),
         Err(ClientOperationError::Other(_)) => {
-            return visitor
+            return request
                 .redirect_with_outcome(&href(&id, ""), FlashMessage::failure(lang.text("clients-no-secret")))
                 .await;
         }
     }
-    let shell = visitor.read(|view| visitor.layout(view, MenuSection::Applications)).await?;
+    let layout = request.read(|view| request.layout(view, MenuSection::Applications)).await?;
     let credentials = ClientCredentialsPage {
-        shell: PageLayout { languages: Vec::new(), ..shell },
+        layout: PageLayout { languages: Vec::new(), ..layout },
         title: lang.text("clients-secret-new"),
         heading: message_with_text(lang, "clients-secret-of", "name", &name),
         id: id.to_string(),
         secret: Some(secret),
-        issuer: visitor.page.call.realm.row.issuer.clone(),
+        issuer: request.page.call.realm.row.issuer.clone(),
         next: href(&id, ""),
     };
     Ok(page::render_console(StatusCode::OK, &credentials))

@@ -32,7 +32,7 @@ use crate::path::IdPath;
 #[expect(clippy::struct_excessive_bools, reason = "each flag shows or hides a part of the page")]
 #[template(path = "client.html")]
 struct ClientPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     name: String,
     description: String,
@@ -96,24 +96,24 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let id = path_client_id(&visitor, &path)?;
-    let template = visitor.read(|view| build_page(&visitor, view, &id)).await?;
-    Ok(page::render_console(StatusCode::OK, &template.ok_or_else(|| not_found_error(&visitor))?))
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let id = path_client_id(&request, &path)?;
+    let template = request.read(|view| build_page(&request, view, &id)).await?;
+    Ok(page::render_console(StatusCode::OK, &template.ok_or_else(|| not_found_error(&request))?))
 }
 
 fn build_page(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     id: &ClientId,
 ) -> Result<Option<ClientPage>, AbortError> {
-    let lang = visitor.lang();
-    let realm = &visitor.page.call.realm;
-    let reader = visitor.authorize_read(view, Permission::ReadClients)?;
+    let lang = request.lang();
+    let realm = &request.page.call.realm;
+    let reader = request.authorize_read(view, Permission::ReadClients)?;
     let Some(client) = reader.client(id)? else { return Ok(None) };
-    let shell = visitor.layout(view, MenuSection::Applications)?;
-    let can_manage = can_manage_client(view, &realm.key, &visitor.caller, id)?;
-    let owners = load_owners(visitor, view, reader, &client)?;
+    let layout = request.layout(view, MenuSection::Applications)?;
+    let can_manage = can_manage_client(view, &realm.key, &request.caller, id)?;
+    let owners = load_owners(request, view, reader, &client)?;
     let row = &client.row;
     let method = client.row.auth_method()?;
     let registration = reader.registration(id)?;
@@ -121,8 +121,8 @@ fn build_page(
     let uses_secret = method.needs_secret() && row.saml.is_none();
     let can_try = row.active && row.saml.is_none() && row.allows_grant(GrantType::AuthorizationCode);
     Ok(Some(ClientPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        shell,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        layout,
         name: client_summary::display_name(&client).to_owned(),
         description: row.client_description.clone(),
         at: href(id, ""),
@@ -138,7 +138,7 @@ fn build_page(
         ends: registration
             .filter(|row| row.expires_at_ms != 0)
             .map(|row| time_format::format_date(lang, row.expires_at_ms)),
-        summary: describe_client(lang, &scope_descriptions, visitor, &client)?,
+        summary: describe_client(lang, &scope_descriptions, request, &client)?,
         id: id.to_string(),
         role_audiences: if row.has_all_role_audiences() {
             lang.text("consent-any-application")
@@ -162,20 +162,20 @@ fn build_page(
 fn describe_client(
     lang: Lang,
     scope_descriptions: &CustomScopeDescriptions,
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     client: &StoredRecord<Clients>,
 ) -> Result<ClientSummary, AbortError> {
-    ClientSummary::new(lang, scope_descriptions, &visitor.page.call.realm.row, client, &client.row.scopes()?)
+    ClientSummary::new(lang, scope_descriptions, &request.page.call.realm.row, client, &client.row.scopes()?)
 }
 
 fn load_owners(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     reader: ReadAccess<'_, View<'_>>,
     client: &StoredRecord<Clients>,
 ) -> Result<Vec<OwnerView>, AbortError> {
     let can_read_users =
-        access::check_permissions(view, visitor.realm(), &visitor.caller, &[Permission::ReadUsers])? == [true];
+        access::check_permissions(view, request.realm(), &request.caller, &[Permission::ReadUsers])? == [true];
     let blocked = reader.blocked_owners(client)?;
     let load_owner =
         |id: UserId| Ok(OwnerView::new(id, reader.user(id)?.as_ref(), can_read_users, blocked.contains(&id)));

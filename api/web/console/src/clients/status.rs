@@ -20,19 +20,19 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = path_client_id(&visitor, &path)?;
-    let active = visitor.form().has(ACTIVE);
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = path_client_id(&request, &path)?;
+    let active = request.form().has(ACTIVE);
     let action_url = href(&id, "/status");
-    let impact = load_impact(&visitor, &id).await?;
-    if !active && !visitor.has_confirmed(&impact.confirmation_token()) {
+    let impact = load_impact(&request, &id).await?;
+    if !active && !request.has_confirmed(&impact.confirmation_token()) {
         let keys = ["clients-suspend-title", "clients-suspend-text", "clients-suspend"];
         let prompt = impact.build_prompt(lang, &id, "/status", keys);
-        return visitor.render_confirmation(MenuSection::Applications, prompt).await;
+        return request.render_confirmation(MenuSection::Applications, prompt).await;
     }
-    let result = visitor.transact(|tx| client::set_active(tx, visitor.realm(), &id, active, &visitor.caller)).await?;
-    result.map_err(|_| not_found_error(&visitor))?;
+    let result = request.transact(|tx| client::set_active(tx, request.realm(), &id, active, &request.caller)).await?;
+    result.map_err(|_| not_found_error(&request))?;
     let name = impact.name.as_str();
     let outcome = if active {
         FlashMessage::success(lang.with("clients-resumed", "name", name))
@@ -40,5 +40,5 @@ pub(super) async fn submit(
         FlashMessage::success(lang.with("clients-suspended-now", "name", name))
             .with_undo(action_url, &[(ACTIVE, "true")])
     };
-    visitor.redirect_with_outcome(&href(&id, ""), outcome).await
+    request.redirect_with_outcome(&href(&id, ""), outcome).await
 }

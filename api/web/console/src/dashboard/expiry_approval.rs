@@ -37,7 +37,7 @@ const MAX_LISTED: usize = 100;
 #[derive(Template)]
 #[template(path = "expiry_approval.html")]
 struct ExpiryApprovalPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     title: String,
     /// The fingerprint of the list that the user confirms.
@@ -91,13 +91,13 @@ fn parse_subject(value: &str) -> Option<LifecycleSubject> {
 }
 
 /// Lists all expiries that await approval.
-async fn list_pending(visitor: &AuthenticatedRequest) -> Result<Vec<ExpiryListEntry>, PageError> {
+async fn list_pending(request: &AuthenticatedRequest) -> Result<Vec<ExpiryListEntry>, PageError> {
     let mut all = Vec::new();
     let mut after = None;
     for _ in 0..MAX_BATCHES {
-        let read = visitor.read(|view| {
-            visitor.authorize_read(view, Permission::Administer)?;
-            lifecycle::list(view, visitor.realm(), after.as_ref(), BATCH_SIZE, &visitor.caller)
+        let read = request.read(|view| {
+            request.authorize_read(view, Permission::Administer)?;
+            lifecycle::list(view, request.realm(), after.as_ref(), BATCH_SIZE, &request.caller)
         });
         let batch = read.await?;
         after = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.subject.clone());
@@ -119,16 +119,16 @@ fn fingerprint(entries: &[ExpiryListEntry]) -> String {
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     entries: &[ExpiryListEntry],
     changed: bool,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let shell = visitor.read(|view| visitor.layout(view, MenuSection::Overview)).await?;
+    let lang = request.lang();
+    let layout = request.read(|view| request.layout(view, MenuSection::Overview)).await?;
     let more = entries.len().saturating_sub(MAX_LISTED);
     let template = ExpiryApprovalPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        shell,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        layout,
         title: lang.with("overview-ends-title", "count", entries.len()),
         sure: fingerprint(entries),
         changed,
@@ -139,48 +139,48 @@ async fn render(
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let entries = list_pending(&visitor).await?;
-    render(&visitor, &entries, false).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let entries = list_pending(&request).await?;
+    render(&request, &entries, false).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let entries = list_pending(&visitor).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &entries, false).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let entries = list_pending(&request).await?;
+    if request.is_redisplay() {
+        return render(&request, &entries, false).await;
     }
-    if let Some(subject) = visitor.form().get(EXEMPT_FIELD).and_then(parse_subject) {
-        return exempt(&visitor, &entries, &subject).await;
+    if let Some(subject) = request.form().get(EXEMPT_FIELD).and_then(parse_subject) {
+        return exempt(&request, &entries, &subject).await;
     }
-    if !visitor.has_confirmed(&fingerprint(&entries)) {
-        return render(&visitor, &entries, true).await;
+    if !request.has_confirmed(&fingerprint(&entries)) {
+        return render(&request, &entries, true).await;
     }
     let expiries: Vec<(LifecycleSubject, ExpiryStage)> =
         entries.into_iter().map(|entry| (entry.subject, entry.stage)).collect();
     let mut approved = 0;
     for batch in expiries.chunks(BATCH_SIZE) {
-        approved += visitor.transact(|tx| lifecycle::approve(tx, visitor.realm(), batch, &visitor.caller)).await?;
+        approved += request.transact(|tx| lifecycle::approve(tx, request.realm(), batch, &request.caller)).await?;
     }
-    visitor
+    request
         .redirect_with_outcome(
             "/overview",
-            FlashMessage::success(visitor.lang().with("overview-agreed", "count", approved)),
+            FlashMessage::success(request.lang().with("overview-agreed", "count", approved)),
         )
         .await
 }
 
 /// Exempts an account or a client from the pending expiry.
 async fn exempt(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     entries: &[ExpiryListEntry],
     subject: &LifecycleSubject,
 ) -> Result<Response, PageError> {
-    let result = visitor.transact(|tx| match realm::get(tx, visitor.realm())? {
-        Some(realm) => lifecycle::exempt(tx, &realm, subject, &visitor.caller),
+    let result = request.transact(|tx| match realm::get(tx, request.realm())? {
+        Some(realm) => lifecycle::exempt(tx, &realm, subject, &request.caller),
         None => Ok(TxDecision::NoWrite(Err(ExemptError::ClientNotFound))),
     });
-    let lang = visitor.lang();
+    let lang = request.lang();
     let entry = entries.iter().find(|entry| entry.subject == *subject);
     let name = entry.map_or_else(|| subject.to_string(), |entry| entry.name.clone());
     let outcome = match result.await? {
@@ -188,5 +188,5 @@ async fn exempt(
         Err(ExemptError::EndTimePassed) => FlashMessage::failure(lang.with("overview-not-kept-ended", "name", name)),
         Err(_) => FlashMessage::failure(lang.with("overview-not-kept", "name", name)),
     };
-    visitor.redirect_with_outcome(PATH, outcome).await
+    request.redirect_with_outcome(PATH, outcome).await
 }

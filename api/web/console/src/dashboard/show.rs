@@ -30,7 +30,7 @@ const RELATIVE_TIME_MS: u64 = 36 * 3_600_000;
 #[derive(Template)]
 #[template(path = "dashboard.html")]
 struct DashboardPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     needs: Vec<AdminTask>,
     figures: Vec<StatView>,
@@ -48,7 +48,7 @@ struct ChangeRow {
 
 /// The dashboard's data, read from one view.
 struct DashboardData {
-    shell: PageLayout,
+    layout: PageLayout,
     now: u64,
     needs: Vec<AdminTask>,
     usage: UsageStats,
@@ -58,32 +58,32 @@ struct DashboardData {
     user_permissions: (bool, bool),
 }
 
-fn load_dashboard(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<DashboardData, AbortError> {
-    let lang = visitor.lang();
+fn load_dashboard(view: &View<'_>, request: &AuthenticatedRequest) -> Result<DashboardData, AbortError> {
+    let lang = request.lang();
     let now = view.now().0;
-    let realm = &visitor.page.call.realm;
-    if !access::check_permissions(view, &realm.key, &visitor.caller, MenuSection::Overview.permissions())?
+    let realm = &request.page.call.realm;
+    if !access::check_permissions(view, &realm.key, &request.caller, MenuSection::Overview.permissions())?
         .contains(&true)
     {
-        visitor.authorize_read(view, Permission::ReadRegistrations)?;
+        request.authorize_read(view, Permission::ReadRegistrations)?;
     }
-    let mut tasks = tasks::pending_decisions(view, visitor)?;
-    tasks.extend(tasks::administrator_tasks(view, visitor)?);
-    let changes = recent_changes(view, visitor, MAX_CHANGES)?.into_iter().map(|line| ChangeRow {
+    let mut tasks = tasks::pending_decisions(view, request)?;
+    tasks.extend(tasks::administrator_tasks(view, request)?);
+    let changes = recent_changes(view, request, MAX_CHANGES)?.into_iter().map(|line| ChangeRow {
         description: line.description,
         by: line.by,
         when: FormattedTime { text: format_relative_time(lang, now, line.at_ms), ..line.when },
     });
     Ok(DashboardData {
-        shell: visitor.layout(view, MenuSection::Overview)?,
+        layout: request.layout(view, MenuSection::Overview)?,
         now,
         needs: tasks,
-        usage: load_usage(view, &realm.key, &visitor.caller)?,
+        usage: load_usage(view, &realm.key, &request.caller)?,
         changes: changes.collect(),
-        health: health::summarise(lang, &realm.row, &visitor.page.services, now),
+        health: health::summarise(lang, &realm.row, &request.page.services, now),
         user_permissions: (
-            visitor.has_permission(view, Permission::ReadUsers)?,
-            visitor.has_permission(view, Permission::Provision)?,
+            request.has_permission(view, Permission::ReadUsers)?,
+            request.has_permission(view, Permission::Provision)?,
         ),
     })
 }
@@ -99,12 +99,12 @@ fn format_relative_time(lang: Lang, now: u64, at: u64) -> String {
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let data = visitor.read(|view| load_dashboard(view, &visitor)).await?;
-    let lang = visitor.lang();
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let data = request.read(|view| load_dashboard(view, &request)).await?;
+    let lang = request.lang();
     let (can_read_users, can_provision) = data.user_permissions;
     let (user_count, expiring) = if can_read_users {
-        let read = visitor.read_listings(Permission::ReadUsers, |reader, lists| {
+        let read = request.read_listings(Permission::ReadUsers, |reader, lists| {
             let expiring = if can_provision { tasks::expiring_accounts(lang, data.now, reader, lists)? } else { None };
             Ok((Some(lists.users.len()), expiring))
         });
@@ -114,7 +114,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     };
     let tasks: Vec<AdminTask> = data.needs.into_iter().chain(expiring).collect();
     let template = DashboardPage {
-        shell: data.shell,
+        layout: data.layout,
         title: lang.with("overview-title", "count", tasks.len()),
         needs: tasks,
         figures: stats::build(lang, &data.usage, user_count),

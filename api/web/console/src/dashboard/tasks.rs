@@ -41,10 +41,10 @@ impl AdminTask {
 }
 
 /// Lists the requests that await the caller's decision.
-pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<Vec<AdminTask>, AbortError> {
-    let lang = visitor.lang();
+pub(super) fn pending_decisions(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Vec<AdminTask>, AbortError> {
+    let lang = request.lang();
     let now = view.now().0;
-    let waiting = PendingCounts::count(view, &visitor.page.call.realm, &visitor.caller)?;
+    let waiting = PendingCounts::count(view, &request.page.call.realm, &request.caller)?;
     let describe_wait = |count: usize, first: Option<u64>| {
         let mut args = FluentArgs::new();
         args.set("count", count);
@@ -75,13 +75,13 @@ pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest)
 /// Lists the tasks that only administrators can resolve.
 pub(super) fn administrator_tasks(
     view: &View<'_>,
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
 ) -> Result<Vec<AdminTask>, AbortError> {
-    if !visitor.has_permission(view, Permission::Administer)? {
+    if !request.has_permission(view, Permission::Administer)? {
         return Ok(Vec::new());
     }
-    let lang = visitor.lang();
-    let realm = &visitor.page.call.realm;
+    let lang = request.lang();
+    let realm = &request.page.call.realm;
     let mut tasks = Vec::new();
     if last_use::get(view, &realm.key, TimestampKey::ApprovalRequested)?.is_some() {
         let detail = lang.text("overview-ends-detail");
@@ -92,7 +92,7 @@ pub(super) fn administrator_tasks(
             lang.text("overview-look-through"),
         ));
     }
-    let reviews = match woad_authorization::review::list(view, &realm.key, &visitor.caller) {
+    let reviews = match woad_authorization::review::list(view, &realm.key, &request.caller) {
         Ok(reviews) => reviews,
         Err(OperationError::Rejected(_)) => Vec::new(),
         Err(OperationError::Abort(abort)) => return Err(abort),
@@ -111,7 +111,7 @@ pub(super) fn administrator_tasks(
         let button = support::contact_href(&realm.row).map(|href| (href, lang.text("overview-ask")));
         tasks.push(AdminTask { text: lang.text("overview-email"), detail: lang.text("overview-email-detail"), button });
     }
-    for source in woad_identity_sources::list_source_views(view, realm, &visitor.caller)? {
+    for source in woad_identity_sources::list_source_views(view, realm, &request.caller)? {
         let href = identity_sources::href(&source.id);
         let detail = identity_sources::format_warnings(lang, &source).join(" ");
         if !detail.is_empty() {

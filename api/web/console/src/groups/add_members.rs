@@ -50,12 +50,12 @@ struct ResolvedUsers {
     unknown: Vec<String>,
 }
 
-async fn resolve_users(visitor: &AuthenticatedRequest, names: &[&str]) -> Result<ResolvedUsers, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+async fn resolve_users(request: &AuthenticatedRequest, names: &[&str]) -> Result<ResolvedUsers, PageError> {
+    let lang = request.lang();
+    let form = request.form();
     let selected = form.parameters().iter().filter(|(name, _)| name.starts_with(CHOICE_PREFIX));
     let selected: BTreeSet<UserId> = selected.filter_map(|(_, id)| UserId::parse(id).ok()).collect();
-    let resolved = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
+    let resolved = request.read_listings(Permission::SearchUsers, |reader, lists| {
         let mut resolved = ResolvedUsers::default();
         for name in names {
             match user_lookup::resolve(reader, lists, name)? {
@@ -83,13 +83,13 @@ async fn resolve_users(visitor: &AuthenticatedRequest, names: &[&str]) -> Result
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     prompts: Vec<FormInput>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let lang = request.lang();
+    let form = request.form();
     let users = FormInput {
         typed: InputKind::TextArea,
         hint: lang.text("group-page-add-hint"),
@@ -116,7 +116,7 @@ async fn render(
         back: context.href(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/add`.
@@ -124,9 +124,9 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
-    render(&visitor, &context, Vec::new(), FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&request, &path, Permission::ManageGroup).await?;
+    render(&request, &context, Vec::new(), FormErrors::empty()).await
 }
 
 /// `POST /groups/{id}/add`. No user is added until every name is resolved.
@@ -134,13 +134,13 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &context, Vec::new(), FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&request, &path, Permission::ManageGroup).await?;
+    if request.is_redisplay() {
+        return render(&request, &context, Vec::new(), FormErrors::empty()).await;
     }
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let lang = request.lang();
+    let form = request.form();
     let names = split_names(form.get(USERS).unwrap_or_default());
     let mut errors = FormErrors::empty();
     if names.is_empty() {
@@ -160,9 +160,9 @@ pub(super) async fn submit(
         }
     };
     if !errors.is_empty() {
-        return render(&visitor, &context, Vec::new(), errors).await;
+        return render(&request, &context, Vec::new(), errors).await;
     }
-    let resolved = resolve_users(&visitor, &names).await?;
+    let resolved = resolve_users(&request, &names).await?;
     if !resolved.unknown.is_empty() {
         errors.push(USERS, lang.with("group-page-add-unknown", "names", resolved.unknown.join(", ")));
     }
@@ -170,12 +170,12 @@ pub(super) async fn submit(
         errors.push(prompt.id.clone(), prompt.label.clone());
     }
     if !errors.is_empty() {
-        return render(&visitor, &context, resolved.questions, errors).await;
+        return render(&request, &context, resolved.questions, errors).await;
     }
     let users: Vec<UserId> = resolved.users.into_iter().collect();
-    let summary = apply_to_all(&visitor, &context, &users, MemberAction::Add(ends_ms)).await?;
+    let summary = apply_to_all(&request, &context, &users, MemberAction::Add(ends_ms)).await?;
     let outcome = summary.into_outcome(lang, &context, "group-page-added", "group-page-was-in");
-    visitor.redirect_with_outcome(&context.href(), outcome).await
+    request.redirect_with_outcome(&context.href(), outcome).await
 }
 
 #[cfg(test)]

@@ -24,20 +24,20 @@ const PARENT: &str = "parent";
 /// The form field with the new group's ID, so that submitting the form twice creates only one group.
 const ID: &str = "id";
 
-async fn render(visitor: &AuthenticatedRequest, scope: &GroupScope, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let parent_hint = GroupId::parse(visitor.query_param("below")).ok();
-    let (nav, parent_hint) = visitor
+async fn render(request: &AuthenticatedRequest, scope: &GroupScope, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let form = request.form();
+    let parent_hint = GroupId::parse(request.query_param("below")).ok();
+    let (nav, parent_hint) = request
         .read(|view| {
-            let reader = visitor.authorize_read(view, Permission::CreateSubgroups)?;
+            let reader = request.authorize_read(view, Permission::CreateSubgroups)?;
             let parent_hint = parent_hint.map(|parent_hint| reader.full_name(parent_hint)).transpose()?.flatten();
-            Ok((nav_entry(visitor, view)?, parent_hint))
+            Ok((nav_entry(request, view)?, parent_hint))
         })
         .await?;
     let id = match form.get(ID).and_then(|id| GroupId::parse(id).ok()) {
         Some(id) => id,
-        None => GroupId::from_random(visitor.page.random()?),
+        None => GroupId::from_random(request.page.random()?),
     };
     let parent = FormInput {
         value: parent_hint.unwrap_or_default(),
@@ -46,7 +46,7 @@ async fn render(visitor: &AuthenticatedRequest, scope: &GroupScope, errors: Form
         ..FormInput::single_line(PARENT, lang.text("group-page-parent"), "off")
     };
     let mut inputs = vec![FormInput { was: None, ..name_input(lang, "") }.with_submitted(form)];
-    inputs.extend(picker::build_inputs(visitor, parent, scope).await?);
+    inputs.extend(picker::build_inputs(request, parent, scope).await?);
     inputs.push(FormInput { was: None, ..description_input(lang, "") }.with_submitted(form));
     let prompt = ConfirmationPrompt {
         title: lang.text("tree-new-title"),
@@ -58,14 +58,14 @@ async fn render(visitor: &AuthenticatedRequest, scope: &GroupScope, errors: Form
         back: "/groups".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(nav, prompt).await
+    request.render_confirmation(nav, prompt).await
 }
 
 /// `GET /groups/new`. The `below` parameter preselects the parent group.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let scope = GroupScope::managed(&visitor).await?;
-    render(&visitor, &scope, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let scope = GroupScope::managed(&request).await?;
+    render(&request, &scope, FormErrors::empty()).await
 }
 
 /// Returns the form field that caused an error, and the message key.
@@ -83,31 +83,31 @@ fn field_error(error: CreateGroupError) -> (&'static str, &'static str) {
 
 /// `POST /groups/new`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let scope = GroupScope::managed(&visitor).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &scope, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let scope = GroupScope::managed(&request).await?;
+    if request.is_redisplay() {
+        return render(&request, &scope, FormErrors::empty()).await;
     }
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let parent = match picker::parse_selection(&visitor, PARENT, &scope).await? {
+    let lang = request.lang();
+    let form = request.form();
+    let parent = match picker::parse_selection(&request, PARENT, &scope).await? {
         GroupSelection::Group { id, .. } => Some(id),
         GroupSelection::Empty if scope == GroupScope::All => None,
         GroupSelection::Empty | GroupSelection::Unknown => {
-            return render(&visitor, &scope, FormErrors::single(PARENT, lang.text("tree-unknown"))).await;
+            return render(&request, &scope, FormErrors::single(PARENT, lang.text("tree-unknown"))).await;
         }
     };
     let id = form.get(ID).and_then(|id| GroupId::parse(id).ok());
     let new = NewGroup {
-        id: id.map_or_else(|| visitor.page.random().map(GroupId::from_random), Ok)?,
+        id: id.map_or_else(|| request.page.random().map(GroupId::from_random), Ok)?,
         name: trim(form.get(NAME).unwrap_or_default()).to_owned(),
         parent,
         description: join_lines(form.get(DESCRIPTION).unwrap_or_default()),
         ..NewGroup::default()
     };
-    let result = visitor.transact(|tx| {
-        let result = create(tx, visitor.realm(), &new, &visitor.caller)?;
-        let existing = visitor.authorize_read(tx, Permission::ReadGroups)?.group(new.id)?;
+    let result = request.transact(|tx| {
+        let result = create(tx, request.realm(), &new, &request.caller)?;
+        let existing = request.authorize_read(tx, Permission::ReadGroups)?.group(new.id)?;
         // The form was submitted twice.
         let is_same =
             existing.is_some_and(|existing| existing.row.name == new.name && existing.row.parent() == new.parent);
@@ -118,8 +118,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     });
     if let Err(error) = result.await? {
         let (field, key) = field_error(error);
-        return render(&visitor, &scope, FormErrors::single(field, lang.text(key))).await;
+        return render(&request, &scope, FormErrors::single(field, lang.text(key))).await;
     }
     let outcome = FlashMessage::success(lang.with("tree-new-done", "group", new.name.as_str()));
-    visitor.redirect_with_outcome(&href(new.id), outcome).await
+    request.redirect_with_outcome(&href(new.id), outcome).await
 }

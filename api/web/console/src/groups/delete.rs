@@ -41,8 +41,8 @@ struct DeletionImpact {
 }
 
 impl DeletionImpact {
-    async fn load(visitor: &AuthenticatedRequest, context: &GroupContext) -> Result<Self, PageError> {
-        let impact = visitor.read_listings(Permission::ManageGroup(context.id), |reader, lists| {
+    async fn load(request: &AuthenticatedRequest, context: &GroupContext) -> Result<Self, PageError> {
+        let impact = request.read_listings(Permission::ManageGroup(context.id), |reader, lists| {
             let subgroups: Vec<GroupId> =
                 lists.descendant_groups(&context.id.0, 0..MAX_SUBGROUPS + 1).ids.into_iter().map(GroupId).collect();
             let subtree: BTreeSet<GroupId> = subgroups.iter().copied().chain([context.id]).collect();
@@ -93,12 +93,12 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
-    let lang = visitor.lang();
-    let impact = DeletionImpact::load(&visitor, &context).await?;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&request, &path, Permission::ManageGroup).await?;
+    let lang = request.lang();
+    let impact = DeletionImpact::load(&request, &context).await?;
     if impact.below.len() > MAX_SUBGROUPS {
-        return visitor
+        return request
             .redirect_with_outcome(
                 &context.href(),
                 FlashMessage::failure(lang.format_count("group-page-delete-first", MAX_SUBGROUPS)),
@@ -107,12 +107,12 @@ pub(super) async fn submit(
     }
     let targets: Vec<ReferenceTarget> =
         impact.below.iter().copied().chain([context.id]).map(ReferenceTarget::Group).collect();
-    let notice = DeletionNotice::read(&visitor, Permission::ManageGroup(context.id), &targets).await?;
+    let notice = DeletionNotice::read(&request, Permission::ManageGroup(context.id), &targets).await?;
     if let Some(error) = notice.error {
-        return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(error)).await;
+        return request.redirect_with_outcome(&context.href(), FlashMessage::failure(error)).await;
     }
     let confirmation = impact.confirmation_token();
-    if visitor.is_redisplay() || !visitor.has_confirmed(&confirmation) {
+    if request.is_redisplay() || !request.has_confirmed(&confirmation) {
         let prompt = ConfirmationPrompt {
             title: lang.with("group-page-delete-title", "group", context.full_name.as_str()),
             text: impact.paragraphs(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
@@ -122,25 +122,25 @@ pub(super) async fn submit(
             back: context.href(),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(context.here, prompt).await;
+        return request.render_confirmation(context.here, prompt).await;
     }
     // Deepest first: a group that has subgroups cannot be deleted.
     for group in impact.below.into_iter().rev().chain([context.id]) {
-        let deleted = visitor.transact(|tx| match delete_with_members(tx, visitor.realm(), group, &visitor.caller) {
+        let deleted = request.transact(|tx| match delete_with_members(tx, request.realm(), group, &request.caller) {
             Err(abort) if abort.denial() == Some(PermissionDenial::Outranked) => Ok(TxDecision::NoWrite(false)),
             decided => Ok(decided?.map(|result| result.is_ok())),
         });
         if !deleted.await? {
-            return visitor
+            return request
                 .redirect_with_outcome(&context.href(), FlashMessage::failure(lang.text("group-page-not-deleted")))
                 .await;
         }
     }
     let outcome = FlashMessage::success(lang.with("group-page-deleted", "group", context.full_name.as_str()));
     let parent = context.row.parent();
-    let parent = visitor.read(|view| {
+    let parent = request.read(|view| {
         let can_read =
-            parent.map_or(Ok(false), |parent| visitor.has_permission(view, Permission::ReadGroup(parent)))?;
+            parent.map_or(Ok(false), |parent| request.has_permission(view, Permission::ReadGroup(parent)))?;
         Ok(parent.filter(|_| can_read))
     });
     let next = match parent.await? {
@@ -149,5 +149,5 @@ pub(super) async fn submit(
         _ if context.here == MenuSection::OwnGroups => MenuSection::OwnGroups.href().to_owned(),
         _ => MenuSection::Groups.href().to_owned(),
     };
-    visitor.redirect_with_outcome(&next, outcome).await
+    request.redirect_with_outcome(&next, outcome).await
 }

@@ -36,7 +36,7 @@ const SEARCH_THRESHOLD: usize = 11;
 #[derive(Template)]
 #[template(path = "group.html")]
 struct GroupPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     /// The ID of the signed-in user.
     by: String,
@@ -128,12 +128,12 @@ struct GroupListing {
 }
 
 fn member_row(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     reader: ReadAccess<'_, View<'_>>,
     now: u64,
     membership: &StoredRecord<Memberships>,
 ) -> Result<Option<MemberRow>, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = membership.key.1;
     let Some(user) = reader.user(id)?.map(|user| user.row) else { return Ok(None) };
     Ok(Some(MemberRow {
@@ -142,21 +142,21 @@ fn member_row(
         from: (membership.row.starts_ms > now).then(|| time_format::format_date(lang, membership.row.starts_ms)),
         // An expiry at midnight is shown as the day before.
         until: (membership.row.ends_ms != 0).then(|| time_format::format_date(lang, membership.row.ends_ms - 1)),
-        ticked: visitor.form().has(&format!("{USER_PREFIX}{id}")),
+        ticked: request.form().has(&format!("{USER_PREFIX}{id}")),
         id: id.to_string(),
     }))
 }
 
 async fn load_listing(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     query: MemberQuery<'_>,
 ) -> Result<GroupListing, PageError> {
-    let listing = visitor.read_listings(Permission::ReadGroup(context.id), |reader, lists| {
+    let listing = request.read_listings(Permission::ReadGroup(context.id), |reader, lists| {
         let batch = query.find(reader, lists, context.id)?;
         let mut members = Vec::with_capacity(batch.rows.len());
         for membership in &batch.rows {
-            members.extend(member_row(visitor, reader, query.now, membership)?);
+            members.extend(member_row(request, reader, query.now, membership)?);
         }
         let below = lists.child_groups(Some(&context.id.0), 0..MAX_LISTED_SUBGROUPS);
         let mut links = Vec::with_capacity(below.ids.len());
@@ -181,58 +181,58 @@ fn format_count(lang: Lang, batch: &MemberBatch, is_filtered: bool) -> String {
 
 /// Returns the URL and count of the group's pending membership requests that the caller can decide on.
 fn pending_requests_link(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     context: &GroupContext,
 ) -> Result<Option<(String, String)>, AbortError> {
     let mut count = 0;
-    for request in list_pending(view, &visitor.page.call.realm, &visitor.caller)? {
-        count += usize::from(request.row.group()? == context.id);
+    for pending in list_pending(view, &request.page.call.realm, &request.caller)? {
+        count += usize::from(pending.row.group()? == context.id);
     }
     let requests_url = || urls::build("/requests/groups", &[("search", &context.full_name)]);
-    Ok((count > 0).then(|| (requests_url(), visitor.lang().format_count("group-page-waiting", count))))
+    Ok((count > 0).then(|| (requests_url(), request.lang().format_count("group-page-waiting", count))))
 }
 
 /// Renders a group's page.
 pub(super) async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     form_errors: GroupFormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let call = &visitor.page.call;
-    let text = visitor.query_param("search");
-    let soon = visitor.query_param("only") == "soon";
-    let now = visitor.read(|view| Ok(view.now().0)).await?;
-    let query = MemberQuery { text, soon, after: visitor.query_param("after"), now };
-    let GroupListing { found, members, below, all_below } = load_listing(visitor, context, query).await?;
+    let lang = request.lang();
+    let call = &request.page.call;
+    let text = request.query_param("search");
+    let soon = request.query_param("only") == "soon";
+    let now = request.read(|view| Ok(view.now().0)).await?;
+    let query = MemberQuery { text, soon, after: request.query_param("after"), now };
+    let GroupListing { found, members, below, all_below } = load_listing(request, context, query).await?;
     let is_filtered = soon || !text.is_empty();
-    let frame = visitor.read(|view| {
+    let frame = request.read(|view| {
         let permissions = GroupPermissions {
-            manage: visitor.has_permission(view, Permission::ManageGroup(context.id))?,
-            place: visitor.has_permission(view, Permission::Provision)?,
-            administer: visitor.has_permission(view, Permission::Administer)?,
+            manage: request.has_permission(view, Permission::ManageGroup(context.id))?,
+            place: request.has_permission(view, Permission::Provision)?,
+            administer: request.has_permission(view, Permission::Administer)?,
         };
-        let waiting = if permissions.manage { pending_requests_link(visitor, view, context)? } else { None };
-        let managers = list_managers(visitor, view, context.id)?;
+        let waiting = if permissions.manage { pending_requests_link(request, view, context)? } else { None };
+        let managers = list_managers(request, view, context.id)?;
         Ok((
-            visitor.layout(view, context.here)?,
-            load_ancestors(visitor, view, context.row.parent())?,
+            request.layout(view, context.here)?,
+            load_ancestors(request, view, context.row.parent())?,
             permissions,
             waiting,
             managers,
         ))
     });
-    let (shell, ancestors, permissions, waiting, managers) = frame.await?;
+    let (layout, ancestors, permissions, waiting, managers) = frame.await?;
     let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
     let filter_tab = |only: &str, key: &str| {
         (urls::with_parameters(call, &[("only", only)]), lang.text(key), soon != only.is_empty())
     };
     let paging = Pagination::from_cursor(call, found.next.as_deref());
     let template = GroupPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        shell: PageLayout { failed, ..shell },
-        by: visitor.user_id().to_string(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        layout: PageLayout { failed, ..layout },
+        by: request.user_id().to_string(),
         id: context.id,
         name: context.row.name.clone(),
         full_name: context.full_name.clone(),
@@ -258,7 +258,7 @@ pub(super) async fn render(
             max: 20,
             ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
         }
-        .with_submitted(visitor.form()),
+        .with_submitted(request.form()),
         managers,
         all_below: (all_below > below.len())
             .then(|| (level_href(context.id), lang.format_count("group-page-all-below", all_below))),
@@ -276,10 +276,10 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, Permission::ReadGroup).await?;
-    if visitor.query_param("as") == "csv" {
-        return Ok(members::download(visitor, context));
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&request, &path, Permission::ReadGroup).await?;
+    if request.query_param("as") == "csv" {
+        return Ok(members::download(request, context));
     }
-    render(&visitor, &context, GroupFormErrors::default()).await
+    render(&request, &context, GroupFormErrors::default()).await
 }

@@ -87,16 +87,16 @@ pub(super) fn field_error(error: UpdateGroupError) -> (&'static str, &'static st
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     failure: Option<EditGroupError>,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let can_rename = visitor.read(|view| visitor.has_permission(view, Permission::Provision)).await?;
+    let lang = request.lang();
+    let can_rename = request.read(|view| request.has_permission(view, Permission::Provision)).await?;
     let name = can_rename.then(|| name_input(lang, &context.row.name));
     let description = description_input(lang, &context.row.description);
     let mut inputs: Vec<FormInput> =
-        name.into_iter().chain([description]).map(|input| input.with_submitted(visitor.form())).collect();
+        name.into_iter().chain([description]).map(|input| input.with_submitted(request.form())).collect();
     let mut errors = FormErrors::empty();
     match failure {
         None => {}
@@ -122,7 +122,7 @@ async fn render(
         back: context.href(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/change`.
@@ -130,9 +130,9 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
-    render(&visitor, &context, None).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&request, &path, Permission::ManageGroup).await?;
+    render(&request, &context, None).await
 }
 
 /// `POST /groups/{id}/change`.
@@ -140,26 +140,26 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &context, None).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&request, &path, Permission::ManageGroup).await?;
+    if request.is_redisplay() {
+        return render(&request, &context, None).await;
     }
-    let result = visitor.transact(|tx| {
+    let result = request.transact(|tx| {
         let reject = |reason| Ok(TxDecision::NoWrite(Err(reason)));
-        let Some(old) = visitor.authorize_read(tx, Permission::ManageGroup(context.id))?.group(context.id)? else {
+        let Some(old) = request.authorize_read(tx, Permission::ManageGroup(context.id))?.group(context.id)? else {
             return reject(EditGroupError::Domain(UpdateGroupError::NotFound));
         };
-        let patch = match build_patch(visitor.form(), &old.row) {
+        let patch = match build_patch(request.form(), &old.row) {
             Ok(patch) => patch,
             Err(conflicts) => return reject(EditGroupError::Conflict(conflicts)),
         };
-        let result = update(tx, visitor.realm(), context.id, &patch, None, &visitor.caller)?;
+        let result = update(tx, request.realm(), context.id, &patch, None, &request.caller)?;
         Ok(result.map(|result| result.map(|new| (old.row, new.row)).map_err(EditGroupError::Domain)))
     });
     let (old, new) = match result.await? {
         Ok(rows) => rows,
-        Err(failure) => return render(&visitor, &context, Some(failure)).await,
+        Err(failure) => return render(&request, &context, Some(failure)).await,
     };
     let mut undo_fields: Vec<(String, &str)> = Vec::new();
     for (field, old, new) in [(NAME, &old.name, &new.name), (DESCRIPTION, &old.description, &new.description)] {
@@ -168,8 +168,8 @@ pub(super) async fn submit(
         }
     }
     let undo_fields: Vec<(&str, &str)> = undo_fields.iter().map(|(name, value)| (name.as_str(), *value)).collect();
-    let outcome = FlashMessage::success(visitor.lang().text("group-page-saved"));
+    let outcome = FlashMessage::success(request.lang().text("group-page-saved"));
     let action = format!("{}/change", context.href());
     let outcome = if undo_fields.is_empty() { outcome } else { with_undo_fields(outcome, &action, &undo_fields) };
-    visitor.redirect_with_outcome(&context.href(), outcome).await
+    request.redirect_with_outcome(&context.href(), outcome).await
 }

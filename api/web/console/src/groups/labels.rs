@@ -53,18 +53,18 @@ enum EditLabelsError {
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     failure: Option<EditLabelsError>,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let mut labels = FormInput {
         typed: InputKind::TextArea,
         hint: lang.text("group-page-labels-hint"),
         max: 10_000,
         ..FormInput::from_stored(LABELS, lang.text("group-page-labels"), &format_labels(&context.row.labels))
     }
-    .with_submitted(visitor.form());
+    .with_submitted(request.form());
     let errors = match failure {
         None => FormErrors::empty(),
         Some(EditLabelsError::Conflict(concurrent_value)) => {
@@ -83,7 +83,7 @@ async fn render(
         back: context.href(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/labels`.
@@ -91,9 +91,9 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, |_| Permission::Administer).await?;
-    render(&visitor, &context, None).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&request, &path, |_| Permission::Administer).await?;
+    render(&request, &context, None).await
 }
 
 /// `POST /groups/{id}/labels`.
@@ -101,41 +101,41 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, |_| Permission::Administer).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &context, None).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&request, &path, |_| Permission::Administer).await?;
+    if request.is_redisplay() {
+        return render(&request, &context, None).await;
     }
-    let result = visitor.transact(|tx| {
+    let result = request.transact(|tx| {
         let reject = |reason| Ok(TxDecision::NoWrite(Err(reason)));
-        let Some(group) = visitor.authorize_read(tx, Permission::Administer)?.group(context.id)? else {
+        let Some(group) = request.authorize_read(tx, Permission::Administer)?.group(context.id)? else {
             return reject(EditLabelsError::Invalid);
         };
         let old = format_labels(&group.row.labels);
-        let new = match FieldChange::from_form(visitor.form(), LABELS, &old) {
+        let new = match FieldChange::from_form(request.form(), LABELS, &old) {
             FieldChange::Unchanged => return Ok(TxDecision::NoWrite(Ok(None))),
             FieldChange::Conflict(concurrent_value) => return reject(EditLabelsError::Conflict(concurrent_value)),
             FieldChange::Updated(new) => new,
         };
         let patch = GroupPatch { labels: Some(parse_labels(&new)), ..GroupPatch::default() };
-        let result = update(tx, visitor.realm(), context.id, &patch, None, &visitor.caller)?;
+        let result = update(tx, request.realm(), context.id, &patch, None, &request.caller)?;
         Ok(result.map(|result| match result {
             Ok(group) => Ok(Some((old, format_labels(&group.row.labels)))),
             Err(_) => Err(EditLabelsError::Invalid),
         }))
     });
-    let outcome = FlashMessage::success(visitor.lang().text("group-page-saved"));
+    let outcome = FlashMessage::success(request.lang().text("group-page-saved"));
     match result.await? {
-        Ok(None) => visitor.redirect_with_outcome(&context.href(), outcome).await,
+        Ok(None) => request.redirect_with_outcome(&context.href(), outcome).await,
         Ok(Some((old, new))) => {
             let action = format!("{}/labels", context.href());
-            visitor
+            request
                 .redirect_with_outcome(
                     &context.href(),
                     with_undo_fields(outcome, &action, &[(LABELS, &old), (PREVIOUS_LABELS, &new)]),
                 )
                 .await
         }
-        Err(failure) => render(&visitor, &context, Some(failure)).await,
+        Err(failure) => render(&request, &context, Some(failure)).await,
     }
 }

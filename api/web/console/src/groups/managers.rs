@@ -60,33 +60,33 @@ fn parse_holder(text: &str) -> Option<RoleHolder> {
 /// Returns a holder's display name; for a group, a phrase for all of its members. Returns `None` if the holder was
 /// deleted.
 fn holder_name(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &impl Read,
     holder: RoleHolder,
 ) -> Result<Option<String>, AbortError> {
-    let reader = visitor.authorize_read(view, Permission::ReadGroups)?;
+    let reader = request.authorize_read(view, Permission::ReadGroups)?;
     Ok(match holder {
         RoleHolder::User(id) => reader.user(id)?.map(|user| display_name(&user.row)),
         RoleHolder::Group(id) => {
-            reader.full_name(id)?.map(|group| visitor.lang().with("group-page-all-members", "group", group))
+            reader.full_name(id)?.map(|group| request.lang().with("group-page-all-members", "group", group))
         }
     })
 }
 
 /// Lists a group's managers, sorted by name.
 pub(super) fn list_managers(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &impl Read,
     group: GroupId,
 ) -> Result<Vec<GroupManagerView>, AbortError> {
-    let reader = visitor.authorize_read(view, Permission::ReadGroup(group))?;
+    let reader = request.authorize_read(view, Permission::ReadGroup(group))?;
     let mut holders: Vec<(RoleHolder, u64)> =
         reader.managers(group)?.into_iter().map(|entry| (RoleHolder::User(entry.key.2), 0)).collect();
     holders.extend(reader.assigned_managers(group)?.into_iter().map(|entry| (entry.key.1, entry.row.ends_ms)));
     let mut managers = Vec::with_capacity(holders.len());
     for (holder, ends_ms) in holders {
-        let until = (ends_ms != 0).then(|| time_format::format_date(visitor.lang(), ends_ms - 1));
-        managers.extend(holder_name(visitor, view, holder)?.map(|name| GroupManagerView {
+        let until = (ends_ms != 0).then(|| time_format::format_date(request.lang(), ends_ms - 1));
+        managers.extend(holder_name(request, view, holder)?.map(|name| GroupManagerView {
             name,
             until,
             holder: format_holder(holder),
@@ -97,12 +97,12 @@ pub(super) fn list_managers(
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     choice: Option<FormInput>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let user_input = FormInput {
         hint: lang.text("group-page-manager-hint"),
         ..FormInput::single_line(USER_QUERY, lang.text("group-page-manager-who"), "off")
@@ -110,14 +110,14 @@ async fn render(
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-manager-title", "group", context.row.name.as_str()),
         text: vec![plain(&lang.text("group-page-manager-text"))],
-        inputs: [user_input.with_submitted(visitor.form())].into_iter().chain(choice).collect(),
+        inputs: [user_input.with_submitted(request.form())].into_iter().chain(choice).collect(),
         errors,
         submit: lang.text("group-page-manager-submit"),
         action: format!("{}/managers", context.href()),
         back: context.href(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/managers`.
@@ -125,18 +125,18 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, |_| Permission::Administer).await?;
-    render(&visitor, &context, None, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&request, &path, |_| Permission::Administer).await?;
+    render(&request, &context, None, FormErrors::empty()).await
 }
 
 /// Resolves the submitted manager. The inner `Err` is the form page, shown again if the name is unknown or ambiguous.
 async fn resolve_holder(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
 ) -> Result<Result<RoleHolder, Response>, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let lang = request.lang();
+    let form = request.form();
     if let Some(holder) = form.get(HOLDER).and_then(parse_holder) {
         return Ok(Ok(holder));
     }
@@ -144,7 +144,7 @@ async fn resolve_holder(
         return Ok(Ok(RoleHolder::User(user)));
     }
     let text = trim(form.get(USER_QUERY).unwrap_or_default());
-    let user_match = visitor
+    let user_match = request
         .read_listings(Permission::SearchUsers, |reader, lists| user_lookup::resolve(reader, lists, text))
         .await?;
     let (choice, errors) = match user_match {
@@ -158,7 +158,7 @@ async fn resolve_holder(
             (None, FormErrors::single(USER_QUERY, lang.with("group-page-add-unknown", "names", text)))
         }
     };
-    render(visitor, context, choice, errors).await.map(Err)
+    render(request, context, choice, errors).await.map(Err)
 }
 
 fn error_message(lang: Lang, error: RoleError, name: &str) -> String {
@@ -182,27 +182,27 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, |_| Permission::Administer).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &context, None, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&request, &path, |_| Permission::Administer).await?;
+    if request.is_redisplay() {
+        return render(&request, &context, None, FormErrors::empty()).await;
     }
-    let holder = match resolve_holder(&visitor, &context).await? {
+    let holder = match resolve_holder(&request, &context).await? {
         Ok(holder) => holder,
         Err(page) => return Ok(page),
     };
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let name = visitor.read(|view| holder_name(&visitor, view, holder)).await?;
-    let name = name.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
+    let lang = request.lang();
+    let form = request.form();
+    let name = request.read(|view| holder_name(&request, view, holder)).await?;
+    let name = name.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
+    let realm = request.realm();
+    let caller = &request.caller;
     let role = Role::Manager(context.id);
     let is_removal = form.get("act") == Some("remove");
     let ends_ms = form.get(EXPIRY_FIELD).and_then(|ends| ends.parse().ok());
-    let result = visitor.transact(|tx| {
+    let result = request.transact(|tx| {
         // Read the current expiry, which undo needs.
-        let grants = visitor.authorize_read(tx, Permission::Administer)?.assigned_managers(context.id)?;
+        let grants = request.authorize_read(tx, Permission::Administer)?.assigned_managers(context.id)?;
         let ended_ms = grants.iter().find(|entry| entry.key.1 == holder).map_or(0, |entry| entry.row.ends_ms);
         let decided = if is_removal {
             admin_role::revoke(tx, realm, role, holder, caller)?
@@ -215,7 +215,7 @@ pub(super) async fn submit(
     let (ended_ms, is_new) = match result.await? {
         Ok(result) => result,
         Err(error) => {
-            return visitor
+            return request
                 .redirect_with_outcome(&context.href(), FlashMessage::failure(error_message(lang, error, &name)))
                 .await;
         }
@@ -232,5 +232,5 @@ pub(super) async fn submit(
     } else {
         FlashMessage::success(lang.with("group-page-manager-is", "name", name))
     };
-    visitor.redirect_with_outcome(&context.href(), outcome).await
+    request.redirect_with_outcome(&context.href(), outcome).await
 }

@@ -147,14 +147,14 @@ impl MemberActionSummary {
 
 fn apply(
     tx: &mut Tx<'_>,
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     user: UserId,
     action: MemberAction,
 ) -> TxResult<(), SkipReason> {
-    let realm = visitor.realm();
+    let realm = request.realm();
     let group = context.id;
-    let caller = &visitor.caller;
+    let caller = &request.caller;
     let add = |tx: &mut Tx<'_>, period| -> TxResult<(), SkipReason> {
         let result = add_member(tx, realm, user, group, period, Provenance::Administrator, caller)?;
         Ok(result.map(|result| result.map(drop).map_err(SkipReason::from)))
@@ -168,7 +168,7 @@ fn apply(
         }
         MemberAction::SetExpiry(ends_ms) => ends_ms,
     };
-    let membership = visitor.authorize_read(tx, Permission::ManageGroup(group))?.membership(user, group)?;
+    let membership = request.authorize_read(tx, Permission::ManageGroup(group))?.membership(user, group)?;
     let Some(membership) = membership.map(|membership| membership.row) else {
         return Ok(TxDecision::NoWrite(Err(SkipReason::MemberNotFound)));
     };
@@ -188,22 +188,22 @@ fn apply(
 
 /// Applies an action to one user, or in a dry run only computes the change. Returns the memberships before and after.
 async fn apply_to_user(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     user: UserId,
     action: MemberAction,
     dry_run: bool,
 ) -> Result<Result<(MembershipPeriods, MembershipPeriods), SkipReason>, PageError> {
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
+    let realm = request.realm();
+    let caller = &request.caller;
     let try_apply = |tx: &mut Tx<'_>| -> TxResult<(MembershipPeriods, MembershipPeriods), SkipReason> {
         let before = load_memberships(tx, realm, user, caller)?;
-        let decision = apply(tx, visitor, context, user, action)?;
+        let decision = apply(tx, request, context, user, action)?;
         let after = load_memberships(tx, realm, user, caller)?;
         let decision = decision.map(|result| result.map(|()| (before, after)));
         Ok(if dry_run { TxDecision::NoWrite(decision.into_inner()) } else { decision })
     };
-    let result = visitor.transact(|tx| match try_apply(tx) {
+    let result = request.transact(|tx| match try_apply(tx) {
         Err(abort) => match abort.denial() {
             // The denial concerns only this user: the caller's permission to manage the group was checked earlier.
             Some(PermissionDenial::MissingPermission(_)) => Ok(TxDecision::NoWrite(Err(SkipReason::NotInParent))),
@@ -217,13 +217,13 @@ async fn apply_to_user(
 
 /// Applies an action to several users independently, so that a failure for one does not block the others.
 pub(super) async fn apply_to_all(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     users: &[UserId],
     action: MemberAction,
 ) -> Result<MemberActionSummary, PageError> {
-    let names = visitor.read(|view| {
-        let reader = visitor.authorize_read(view, Permission::ManageGroup(context.id))?;
+    let names = request.read(|view| {
+        let reader = request.authorize_read(view, Permission::ManageGroup(context.id))?;
         users
             .iter()
             .map(|user_id| {
@@ -236,13 +236,13 @@ pub(super) async fn apply_to_all(
     for (user_id, name) in users.iter().zip(names) {
         // A user who has been deleted in the meantime has no name to report.
         let Some(name) = name else { continue };
-        match apply_to_user(visitor, context, *user_id, action, false).await? {
+        match apply_to_user(request, context, *user_id, action, false).await? {
             Ok((before, after)) if before == after => summary.unchanged.push(name),
             Ok((before, after)) => {
                 summary.before.record(*user_id, &before, &after);
                 summary.changed.push(name);
             }
-            Err(reason) => summary.rejected.push(reason.message(visitor.lang(), name)),
+            Err(reason) => summary.rejected.push(reason.message(request.lang(), name)),
         }
     }
     Ok(summary)
@@ -256,20 +256,20 @@ pub(super) fn return_url(call: &PageCall) -> String {
 
 /// Builds the confirmation for removing users. It is needed only if the undo data does not fit into a URL.
 async fn removal_prompt(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     users: &[UserId],
 ) -> Result<Option<ConfirmationPrompt>, PageError> {
     let mut before = MembershipUndo::default();
     for user in users {
-        if let Ok((previous, current)) = apply_to_user(visitor, context, *user, MemberAction::Remove, true).await? {
+        if let Ok((previous, current)) = apply_to_user(request, context, *user, MemberAction::Remove, true).await? {
             before.record(*user, &previous, &current);
         }
     }
-    let lang = visitor.lang();
+    let lang = request.lang();
     let subgroups = before.group_count().saturating_sub(1);
     let confirmation = format!("{} {subgroups}", users.len());
-    if before.encode().is_some() || visitor.has_confirmed(&confirmation) {
+    if before.encode().is_some() || request.has_confirmed(&confirmation) {
         return Ok(None);
     }
     let mut fields = vec![(ACTION.to_owned(), "remove".to_owned())];
@@ -278,23 +278,23 @@ async fn removal_prompt(
         title: lang.format_count("group-page-remove-title", users.len()),
         text: vec![plain(&lang.format_count("group-page-remove-below", subgroups))],
         submit: lang.with("group-page-remove", "group", context.row.name.as_str()),
-        action: return_url(&visitor.page.call),
+        action: return_url(&request.page.call),
         fields,
         sure: confirmation,
-        back: return_url(&visitor.page.call),
+        back: return_url(&request.page.call),
         ..ConfirmationPrompt::default()
     }))
 }
 
 /// Restores memberships to their state before an action.
-async fn undo_changes(visitor: &AuthenticatedRequest, context: &GroupContext) -> Result<Response, PageError> {
-    let before = MembershipUndo::parse(visitor.form().get(PREVIOUS).unwrap_or_default());
-    let before = before.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
+async fn undo_changes(request: &AuthenticatedRequest, context: &GroupContext) -> Result<Response, PageError> {
+    let before = MembershipUndo::parse(request.form().get(PREVIOUS).unwrap_or_default());
+    let before = before.ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+    let realm = request.realm();
+    let caller = &request.caller;
     let mut failures = 0;
     for (user, previous) in before.by_user() {
-        let result = visitor.transact(|tx| match restore_memberships(tx, realm, user, &previous, caller) {
+        let result = request.transact(|tx| match restore_memberships(tx, realm, user, &previous, caller) {
             Err(abort)
                 if matches!(
                     abort.denial(),
@@ -307,12 +307,12 @@ async fn undo_changes(visitor: &AuthenticatedRequest, context: &GroupContext) ->
         });
         failures += usize::from(!result.await?);
     }
-    let lang = visitor.lang();
+    let lang = request.lang();
     let outcome = match failures {
         0 => FlashMessage::success(lang.text("group-page-back")),
         count => FlashMessage::failure(lang.format_count("group-page-not-back", count)),
     };
-    visitor.redirect_with_outcome(&context.href(), outcome).await
+    request.redirect_with_outcome(&context.href(), outcome).await
 }
 
 /// `POST /groups/{id}`.
@@ -320,26 +320,26 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
-    if visitor.is_redisplay() {
-        return detail::render(&visitor, &context, GroupFormErrors::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&request, &path, Permission::ManageGroup).await?;
+    if request.is_redisplay() {
+        return detail::render(&request, &context, GroupFormErrors::default()).await;
     }
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let lang = request.lang();
+    let form = request.form();
     let action = form.get(ACTION).unwrap_or_default();
     if action == "back" {
-        return undo_changes(&visitor, &context).await;
+        return undo_changes(&request, &context).await;
     }
     let selected = form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(USER_PREFIX)?).ok());
     let selected: Vec<UserId> = selected.take(PAGE_SIZE).collect();
     if selected.is_empty() {
-        return detail::render(&visitor, &context, GroupFormErrors::general(lang.text("group-page-no-users"))).await;
+        return detail::render(&request, &context, GroupFormErrors::general(lang.text("group-page-no-users"))).await;
     }
     let (action, changed, unchanged) = match action {
         "remove" => {
-            if let Some(prompt) = removal_prompt(&visitor, &context, &selected).await? {
-                return visitor.render_confirmation(context.here, prompt).await;
+            if let Some(prompt) = removal_prompt(&request, &context, &selected).await? {
+                return request.render_confirmation(context.here, prompt).await;
             }
             (MemberAction::Remove, "group-page-removed", "group-page-was-out")
         }
@@ -349,7 +349,7 @@ pub(super) async fn submit(
                 Some(ends_ms) => (MemberAction::SetExpiry(ends_ms), "group-page-ends", "group-page-was-ending"),
                 None => {
                     return detail::render(
-                        &visitor,
+                        &request,
                         &context,
                         GroupFormErrors::for_field(EXPIRY_FIELD, lang.text("group-requests-no-day")),
                     )
@@ -357,9 +357,9 @@ pub(super) async fn submit(
                 }
             },
         },
-        _ => return Err(visitor.page.fail(PageErrorKind::BadRequest)),
+        _ => return Err(request.page.fail(PageErrorKind::BadRequest)),
     };
     let outcome =
-        apply_to_all(&visitor, &context, &selected, action).await?.into_outcome(lang, &context, changed, unchanged);
-    visitor.redirect_with_outcome(&return_url(&visitor.page.call), outcome).await
+        apply_to_all(&request, &context, &selected, action).await?.into_outcome(lang, &context, changed, unchanged);
+    request.redirect_with_outcome(&return_url(&request.page.call), outcome).await
 }

@@ -173,7 +173,7 @@ impl MemberQuery<'_> {
 
 /// The state of a CSV download in progress.
 struct CsvExport {
-    visitor: AuthenticatedRequest,
+    request: AuthenticatedRequest,
     group: GroupId,
     group_name: String,
     text: String,
@@ -186,9 +186,9 @@ struct CsvExport {
 impl CsvExport {
     /// Returns the next rows, and the member after whom to continue.
     async fn next_rows(&self) -> Result<(String, Option<UserId>), PageError> {
-        let now = self.visitor.read(|view| Ok(view.now().0)).await?;
+        let now = self.request.read(|view| Ok(view.now().0)).await?;
         let member_query = MemberQuery { text: &self.text, soon: self.soon, after: "", now };
-        let rows = self.visitor.read_listings(Permission::ReadGroup(self.group), |reader, lists| {
+        let rows = self.request.read_listings(Permission::ReadGroup(self.group), |reader, lists| {
             let batch = reader.members(self.group, self.after, BATCH_SIZE)?;
             let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.key.1);
             let mut by_user: BTreeMap<ResourceId, u64> = batch
@@ -217,11 +217,11 @@ impl CsvExport {
 }
 
 /// Returns all members who match the search and filter as CSV, read and streamed in batches.
-pub(super) fn download(visitor: AuthenticatedRequest, context: GroupContext) -> Response {
+pub(super) fn download(request: AuthenticatedRequest, context: GroupContext) -> Response {
     let export = CsvExport {
-        text: visitor.query_param("search").to_owned(),
-        soon: visitor.query_param("only") == "soon",
-        visitor,
+        text: request.query_param("search").to_owned(),
+        soon: request.query_param("only") == "soon",
+        request,
         group: context.id,
         group_name: context.full_name,
         after: None,

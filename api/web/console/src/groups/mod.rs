@@ -63,8 +63,8 @@ fn href(id: GroupId) -> String {
 }
 
 /// Returns the navigation entry for group pages: all groups, or "own groups" for a caller who sees only those.
-fn nav_entry(visitor: &AuthenticatedRequest, read: &impl Read) -> Result<MenuSection, AbortError> {
-    Ok(if visitor.has_permission(read, Permission::ReadUsers)? { MenuSection::Groups } else { MenuSection::OwnGroups })
+fn nav_entry(request: &AuthenticatedRequest, read: &impl Read) -> Result<MenuSection, AbortError> {
+    Ok(if request.has_permission(read, Permission::ReadUsers)? { MenuSection::Groups } else { MenuSection::OwnGroups })
 }
 
 /// The group that a page concerns.
@@ -79,17 +79,17 @@ struct GroupContext {
 impl GroupContext {
     /// Loads the group named in the path, checking that the caller has the given permission on it.
     async fn load(
-        visitor: &AuthenticatedRequest,
+        request: &AuthenticatedRequest,
         path: &IdPath,
         permission: fn(GroupId) -> Permission,
     ) -> Result<Self, PageError> {
-        let not_found = || visitor.page.fail(PageErrorKind::NotFound);
+        let not_found = || request.page.fail(PageErrorKind::NotFound);
         let id = GroupId::parse(&path.id).map_err(|_| not_found())?;
-        let group_context = visitor.read(|view| {
-            let reader = visitor.authorize_read(view, permission(id))?;
+        let group_context = request.read(|view| {
+            let reader = request.authorize_read(view, permission(id))?;
             let Some(group) = reader.group(id)? else { return Ok(None) };
             let full_name = reader.full_name(id)?.unwrap_or_default();
-            Ok(Some(Self { id, row: group.row, full_name, here: nav_entry(visitor, view)? }))
+            Ok(Some(Self { id, row: group.row, full_name, here: nav_entry(request, view)? }))
         });
         group_context.await?.ok_or_else(not_found)
     }
@@ -108,11 +108,11 @@ struct AncestorLink {
 
 /// Loads a group's ancestors, starting at the root.
 fn load_ancestors(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     read: &impl Read,
     parent: Option<GroupId>,
 ) -> Result<Vec<AncestorLink>, AbortError> {
-    let reader = visitor.authorize_read(read, Permission::ReadGroups)?;
+    let reader = request.authorize_read(read, Permission::ReadGroups)?;
     let mut ancestors = Vec::new();
     let mut next = parent;
     while let Some(id) = next.filter(|_| ancestors.len() < MAX_DEPTH) {
@@ -122,7 +122,7 @@ fn load_ancestors(
     }
     ancestors.reverse();
     let permissions: Vec<Permission> = ancestors.iter().map(|(id, _)| Permission::ReadGroup(*id)).collect();
-    let allowed = access::check_permissions(read, visitor.realm(), &visitor.caller, &permissions)?;
+    let allowed = access::check_permissions(read, request.realm(), &request.caller, &permissions)?;
     let ancestors = ancestors.into_iter().zip(allowed);
     Ok(ancestors.map(|((id, name), allowed)| AncestorLink { href: allowed.then(|| href(id)), name }).collect())
 }

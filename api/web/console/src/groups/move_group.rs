@@ -28,11 +28,11 @@ fn form_url(context: &GroupContext) -> String {
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     context: &GroupContext,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let current_parent = context.full_name.rsplit_once('/').map_or("", |(current_parent, _)| current_parent);
     let parent = FormInput {
         value: current_parent.to_owned(),
@@ -42,14 +42,14 @@ async fn render(
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-move-title", "group", context.row.name.as_str()),
         text: vec![plain(&lang.text("group-page-move-text"))],
-        inputs: picker::build_inputs(visitor, parent, &GroupScope::All).await?,
+        inputs: picker::build_inputs(request, parent, &GroupScope::All).await?,
         errors,
         submit: lang.text("group-page-move"),
         action: form_url(context),
         back: context.href(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/move`.
@@ -57,9 +57,9 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, |_| Permission::Provision).await?;
-    render(&visitor, &context, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&request, &path, |_| Permission::Provision).await?;
+    render(&request, &context, FormErrors::empty()).await
 }
 
 fn error_key(error: MoveGroupError) -> &'static str {
@@ -81,28 +81,28 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, &path, |_| Permission::Provision).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &context, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&request, &path, |_| Permission::Provision).await?;
+    if request.is_redisplay() {
+        return render(&request, &context, FormErrors::empty()).await;
     }
-    let lang = visitor.lang();
+    let lang = request.lang();
     let current_parent = context.row.parent();
     let (parent, name): (Option<GroupId>, String) =
-        match picker::parse_selection(&visitor, PARENT, &GroupScope::All).await? {
+        match picker::parse_selection(&request, PARENT, &GroupScope::All).await? {
             GroupSelection::Empty => (None, String::new()),
             GroupSelection::Group { id, full_name } => (Some(id), full_name),
             GroupSelection::Unknown => {
-                return render(&visitor, &context, FormErrors::single(PARENT, lang.text("tree-unknown"))).await;
+                return render(&request, &context, FormErrors::single(PARENT, lang.text("tree-unknown"))).await;
             }
         };
     if parent == current_parent {
-        return visitor
+        return request
             .redirect_with_outcome(&context.href(), FlashMessage::success(lang.text("group-page-move-is")))
             .await;
     }
-    let members = visitor.read(|view| {
-        let members = visitor.authorize_read(view, Permission::ReadGroup(context.id))?.members(
+    let members = request.read(|view| {
+        let members = request.authorize_read(view, Permission::ReadGroup(context.id))?.members(
             context.id,
             None,
             MAX_MOVED_MEMBERS + 1,
@@ -111,7 +111,7 @@ pub(super) async fn submit(
     });
     let members = if parent.is_some() { members.await? } else { 0 };
     let confirmation = format!("{name}:{members}");
-    if members > 0 && members <= MAX_MOVED_MEMBERS && !visitor.has_confirmed(&confirmation) {
+    if members > 0 && members <= MAX_MOVED_MEMBERS && !request.has_confirmed(&confirmation) {
         let mut args = FluentArgs::new();
         args.set("count", members);
         args.set("group", name.as_str());
@@ -125,13 +125,13 @@ pub(super) async fn submit(
             back: context.href(),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(context.here, prompt).await;
+        return request.render_confirmation(context.here, prompt).await;
     }
-    let moved = visitor.transact(|tx| {
-        Ok(set_parent(tx, visitor.realm(), context.id, parent, &visitor.caller)?.map(|result| result.map(drop)))
+    let moved = request.transact(|tx| {
+        Ok(set_parent(tx, request.realm(), context.id, parent, &request.caller)?.map(|result| result.map(drop)))
     });
     if let Err(error) = moved.await? {
-        return render(&visitor, &context, FormErrors::single(PARENT, lang.text(error_key(error)))).await;
+        return render(&request, &context, FormErrors::single(PARENT, lang.text(error_key(error)))).await;
     }
     let outcome = FlashMessage::success(lang.text("group-page-moved"));
     // Offer undo only if no members were added to new ancestors, because they would stay there.
@@ -141,5 +141,5 @@ pub(super) async fn submit(
     } else {
         outcome
     };
-    visitor.redirect_with_outcome(&context.href(), outcome).await
+    request.redirect_with_outcome(&context.href(), outcome).await
 }

@@ -37,23 +37,23 @@ pub(crate) enum GroupSelection {
 }
 
 /// Returns the text submitted for the field `id`.
-fn submitted_text<'a>(visitor: &'a AuthenticatedRequest, id: &str) -> &'a str {
-    let form = visitor.form();
+fn submitted_text<'a>(request: &'a AuthenticatedRequest, id: &str) -> &'a str {
+    let form = request.form();
     let candidates = format!("{id}{CANDIDATE_SUFFIX}");
     trim(form.get(&candidates).or_else(|| form.get(id)).unwrap_or_default()).trim_matches('/')
 }
 
 /// Parses the field `id`, accepting only the groups in `scope`.
 pub(crate) async fn parse_selection(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: &str,
     scope: &GroupScope,
 ) -> Result<GroupSelection, PageError> {
-    let text = submitted_text(visitor, id);
+    let text = submitted_text(request, id);
     if text.is_empty() {
         return Ok(GroupSelection::Empty);
     }
-    let selection = visitor.read_listings(Permission::ReadGroups, |reader, lists| {
+    let selection = request.read_listings(Permission::ReadGroups, |reader, lists| {
         let group = reader.group_by_full_name(text)?.map(|group| group.key.1).filter(|id| scope.contains(lists, *id));
         Ok(group.and_then(|id| Some(GroupSelection::Group { id, full_name: lists.group_name(&id.0)? })))
     });
@@ -63,17 +63,17 @@ pub(crate) async fn parse_selection(
 /// Builds the picker's inputs, with the submitted text and any candidate groups. `field` is a text input whose value is
 /// a full group name.
 pub(crate) async fn build_inputs(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     field: FormInput,
     scope: &GroupScope,
 ) -> Result<Vec<FormInput>, PageError> {
-    let lang = visitor.lang();
-    let is_submitted = !visitor.form().parameters().is_empty();
-    let text = if is_submitted { submitted_text(visitor, &field.id).to_owned() } else { field.value.clone() };
+    let lang = request.lang();
+    let is_submitted = !request.form().parameters().is_empty();
+    let text = if is_submitted { submitted_text(request, &field.id).to_owned() } else { field.value.clone() };
     let group_names = |lists: &RealmLists, results: &SearchResults| -> Vec<String> {
         results.ids.iter().filter_map(|id| lists.group_name(id)).collect()
     };
-    let (options, is_known, candidates, total) = visitor
+    let (options, is_known, candidates, total) = request
         .read_listings(Permission::ReadGroups, |reader, lists| {
             let all = scope.search(lists, "", 0..MAX_OPTIONS);
             if all.total <= MAX_OPTIONS {

@@ -33,7 +33,7 @@ const SEARCH_THRESHOLD: usize = 11;
 #[derive(Template)]
 #[template(path = "group_tree.html")]
 struct GroupTreePage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     above: Vec<AncestorLink>,
     /// The URL for creating a group; `None` if the caller may not create one here.
@@ -116,27 +116,27 @@ fn build_row(
 
 /// `GET /groups`. The `below` parameter selects the group whose children are shown.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visitor = AuthenticatedRequest::for_page(services, call).await?;
-    if !visitor.page.call.query.has("rows") {
-        let mut query = visitor.page.call.query.parameters().to_vec();
+    let mut request = AuthenticatedRequest::for_page(services, call).await?;
+    if !request.page.call.query.has("rows") {
+        let mut query = request.page.call.query.parameters().to_vec();
         query.push(("rows".to_owned(), DEFAULT_PAGE_SIZE.to_owned()));
-        visitor.page.call.query = Form::from_pairs_unchecked(query);
+        request.page.call.query = Form::from_pairs_unchecked(query);
     }
-    let level = match visitor.query_param("below") {
+    let level = match request.query_param("below") {
         "" => None,
-        id => Some(GroupId::parse(id).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?),
+        id => Some(GroupId::parse(id).map_err(|_| request.page.fail(PageErrorKind::NotFound))?),
     };
     let tree_query = GroupTreeQuery {
-        scope: GroupScope::readable(&visitor).await?,
+        scope: GroupScope::readable(&request).await?,
         parent: level,
-        text: visitor.query_param("search"),
+        text: request.query_param("search"),
     };
-    if visitor.query_param("as") == "csv" {
-        return download(&visitor, &tree_query).await;
+    if request.query_param("as") == "csv" {
+        return download(&request, &tree_query).await;
     }
-    let lang = visitor.lang();
-    let call = &visitor.page.call;
-    let results = visitor.read_listings(tree_query.permission(), |reader, lists| {
+    let lang = request.lang();
+    let call = &request.page.call;
+    let results = request.read_listings(tree_query.permission(), |reader, lists| {
         let results = tree_query.find(lists, pagination::row_range(call));
         let mut lines = Vec::with_capacity(results.ids.len());
         for id in results.ids {
@@ -146,27 +146,27 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         Ok((results.total, lines, title))
     });
     let (total, lines, title) = results.await?;
-    let frame = visitor.read(|view| {
-        let can_add = visitor
+    let frame = request.read(|view| {
+        let can_add = request
             .has_permission(view, tree_query.parent.map_or(Permission::CreateSubgroups, Permission::ManageGroup))?;
         Ok((
-            visitor.layout(view, nav_entry(&visitor, view)?)?,
-            load_ancestors(&visitor, view, tree_query.parent)?,
+            request.layout(view, nav_entry(&request, view)?)?,
+            load_ancestors(&request, view, tree_query.parent)?,
             can_add,
         ))
     });
-    let (shell, ancestors, can_add) = frame.await?;
+    let (layout, ancestors, can_add) = frame.await?;
     let is_search = !tree_query.text.is_empty();
     let can_search = is_search || total >= SEARCH_THRESHOLD || lines.iter().any(|line| line.below.is_some());
     let paging = Pagination::new(lang, call, total).with_sizes(call, lines.len());
     let template = GroupTreePage {
-        shell,
+        layout,
         title: match title {
             Some(name) if !is_search => lang.with("tree-below-title", "group", name),
             _ => lang.text("tree-title"),
         },
         above: ancestors,
-        add: can_add.then(|| urls::build("/groups/new", &[("below", visitor.query_param("below"))])),
+        add: can_add.then(|| urls::build("/groups/new", &[("below", request.query_param("below"))])),
         search: can_search.then(|| tree_query.text.to_owned()),
         count: lang.format_count(if is_search { "tree-found" } else { "tree-count" }, total),
         lines,
@@ -176,8 +176,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 /// Returns the whole list as CSV.
-async fn download(visitor: &AuthenticatedRequest, tree_query: &GroupTreeQuery<'_>) -> Result<Response, PageError> {
-    let rows = visitor.read_listings(tree_query.permission(), |_, lists| {
+async fn download(request: &AuthenticatedRequest, tree_query: &GroupTreeQuery<'_>) -> Result<Response, PageError> {
+    let rows = request.read_listings(tree_query.permission(), |_, lists| {
         let found = tree_query.find(lists, 0..usize::MAX).ids;
         Ok(found
             .iter()

@@ -19,24 +19,24 @@ pub(crate) enum GroupScope {
 
 impl GroupScope {
     /// Returns the groups whose pages the caller may open.
-    pub(crate) async fn readable(visitor: &AuthenticatedRequest) -> Result<Self, PageError> {
-        Self::for_permission(visitor, Permission::ReadUsers).await
+    pub(crate) async fn readable(request: &AuthenticatedRequest) -> Result<Self, PageError> {
+        Self::for_permission(request, Permission::ReadUsers).await
     }
 
     /// Returns the groups whose members the caller may change and in which they may create subgroups.
-    pub(crate) async fn managed(visitor: &AuthenticatedRequest) -> Result<Self, PageError> {
-        Self::for_permission(visitor, Permission::Provision).await
+    pub(crate) async fn managed(request: &AuthenticatedRequest) -> Result<Self, PageError> {
+        Self::for_permission(request, Permission::Provision).await
     }
 
     /// Returns all groups if the caller has the given permission, otherwise those that they manage.
-    async fn for_permission(visitor: &AuthenticatedRequest, global_permission: Permission) -> Result<Self, PageError> {
-        let scope = visitor.read(|view| {
-            if visitor.has_permission(view, global_permission)? {
+    async fn for_permission(request: &AuthenticatedRequest, global_permission: Permission) -> Result<Self, PageError> {
+        let scope = request.read(|view| {
+            if request.has_permission(view, global_permission)? {
                 return Ok(Self::All);
             }
-            let managed = visitor
-                .authorize_read(view, Permission::ReadUserGroups(visitor.user_id()))?
-                .managed_groups(visitor.user_id())?;
+            let managed = request
+                .authorize_read(view, Permission::ReadUserGroups(request.user_id()))?
+                .managed_groups(request.user_id())?;
             Ok(Self::Subtrees(managed.into_iter().map(|GroupId(id)| id).collect()))
         });
         scope.await

@@ -20,7 +20,7 @@ use super::tasks::{self, UserTask};
 #[derive(Template)]
 #[template(path = "home.html")]
 struct HomePage {
-    shell: PageLayout,
+    layout: PageLayout,
     heading: String,
     /// The text below the heading; may be empty.
     text: String,
@@ -31,29 +31,29 @@ struct HomePage {
 
 /// Renders the start page. With `done=tab`, it says only that the form in the other tab can now be submitted.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
-    let call = &visitor.page.call;
-    let other_tab = visitor.query_param("done") == "tab";
-    let after = ClientId::parse(visitor.query_param("after")).ok();
-    let template = visitor.read(|view| {
-        let shell = visitor.layout(view, MenuSection::Home)?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
+    let call = &request.page.call;
+    let other_tab = request.query_param("done") == "tab";
+    let after = ClientId::parse(request.query_param("after")).ok();
+    let template = request.read(|view| {
+        let layout = request.layout(view, MenuSection::Home)?;
         if other_tab {
             let heading = lang.text("home-tab");
             let message = lang.text("home-tab-text");
             let paging = Pagination::from_cursor(call, None);
-            return Ok(HomePage { shell, heading, text: message, needs: Vec::new(), links: Vec::new(), paging });
+            return Ok(HomePage { layout, heading, text: message, needs: Vec::new(), links: Vec::new(), paging });
         }
-        let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
-        let client_links = clients::list_links(reader, visitor.user_id(), after.as_ref())?;
-        let tasks = if after.is_none() { tasks::list(&visitor, view)? } else { Vec::new() };
+        let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
+        let client_links = clients::list_links(reader, request.user_id(), after.as_ref())?;
+        let tasks = if after.is_none() { tasks::list(&request, view)? } else { Vec::new() };
         let (heading, message) = match (tasks.len(), client_links.all.is_empty()) {
             (0, true) => (lang.text("home-nothing"), lang.text("home-nothing-text")),
             (0, false) => (lang.text("home-where"), String::new()),
             (count, _) => (lang.with("overview-title", "count", count), String::new()),
         };
         let paging = Pagination::from_cursor(call, client_links.next.as_ref().map(ClientId::as_str));
-        Ok(HomePage { shell, heading, text: message, needs: tasks, links: client_links.all, paging })
+        Ok(HomePage { layout, heading, text: message, needs: tasks, links: client_links.all, paging })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))
 }

@@ -31,11 +31,11 @@ fn format_last_day(lang: Lang, ends_ms: u64) -> String {
 }
 
 /// Lists the caller's pending tasks, most urgent first.
-pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Vec<UserTask>, AbortError> {
-    let lang = visitor.lang();
-    let realm = &visitor.page.call.realm;
-    let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
-    let user = &visitor.session.user().row;
+pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Vec<UserTask>, AbortError> {
+    let lang = request.lang();
+    let realm = &request.page.call.realm;
+    let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
+    let user = &request.session.user().row;
     let soon = view.now().plus_ms(u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)).0;
     let mut tasks = Vec::new();
     let terms = aup::get(view, &realm.key)?.map(|rules| rules.terms);
@@ -53,9 +53,9 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         let title = lang.with("home-end", "day", format_last_day(lang, user.end_time_ms));
         tasks.push(UserTask { title, text: lang.text("home-end-text"), next: support_link });
     }
-    tasks.extend(expiring_memberships_task(visitor, reader, soon)?);
+    tasks.extend(expiring_memberships_task(request, reader, soon)?);
     let PendingCounts { registrations, group_requests, claims, .. } =
-        PendingCounts::count(view, realm, &visitor.caller)?;
+        PendingCounts::count(view, realm, &request.caller)?;
     for (count, key, message, href, button) in [
         (registrations, "home-registrations", "home-registrations-text", "/requests", "home-registrations-go"),
         (group_requests, "home-requests", "home-requests-text", "/requests/groups", "home-requests-go"),
@@ -71,12 +71,12 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
 /// Builds one task for all memberships that expire soon. A membership that expires together with its parent group's is
 /// not listed.
 fn expiring_memberships_task(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     reader: ReadAccess<'_, View<'_>>,
     soon: u64,
 ) -> Result<Option<UserTask>, AbortError> {
-    let lang = visitor.lang();
-    let memberships = reader.user_memberships(visitor.user_id())?;
+    let lang = request.lang();
+    let memberships = reader.user_memberships(request.user_id())?;
     let expiring: BTreeMap<_, _> = memberships
         .iter()
         .map(|member| (member.key.2, member.row.ends_ms))

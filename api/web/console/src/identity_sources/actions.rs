@@ -28,17 +28,17 @@ const KEY: &str = "key";
 /// Shows a confirmation page with a title, a description of the effect and a button label. `confirmation` is the value
 /// that the user confirms.
 async fn confirm(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     source: &SourceView,
     [title, texts, submit]: [String; 3],
     confirmation: &str,
 ) -> Result<Response, PageError> {
     let fields =
-        [ACTION, KEY].map(|name| (name.to_owned(), visitor.form().get(name).unwrap_or_default().to_owned())).into();
+        [ACTION, KEY].map(|name| (name.to_owned(), request.form().get(name).unwrap_or_default().to_owned())).into();
     let action = href(&source.id);
     let back = href(&source.id);
     let texts = vec![plain(&texts)];
-    visitor
+    request
         .render_confirmation(
             MenuSection::IdentitySources,
             ConfirmationPrompt {
@@ -56,18 +56,18 @@ async fn confirm(
 }
 
 async fn request_sync(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: &SourceId,
     dry_run: bool,
     approved_suspensions: u64,
 ) -> Result<FlashMessage, PageError> {
-    let requested = visitor
-        .transact(|tx| sync_runs::request_sync(tx, visitor.realm(), id, dry_run, approved_suspensions, &visitor.caller))
+    let requested = request
+        .transact(|tx| sync_runs::request_sync(tx, request.realm(), id, dry_run, approved_suspensions, &request.caller))
         .await?;
     Ok(if requested.is_ok() {
-        FlashMessage::success(visitor.lang().text("source-reading"))
+        FlashMessage::success(request.lang().text("source-reading"))
     } else {
-        FlashMessage::failure(visitor.lang().text("source-off"))
+        FlashMessage::failure(request.lang().text("source-off"))
     })
 }
 
@@ -75,49 +75,49 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (id, source) = load_source(&visitor, &path).await?;
-    let lang = visitor.lang();
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let field_value = |name: &str| visitor.form().get(name).unwrap_or_default();
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let (id, source) = load_source(&request, &path).await?;
+    let lang = request.lang();
+    let realm = request.realm();
+    let caller = &request.caller;
+    let field_value = |name: &str| request.form().get(name).unwrap_or_default();
     let waiting = source.sync.as_ref().map_or(0, |sync| sync.waiting);
-    let outcome = match if visitor.is_redisplay() { "" } else { field_value(ACTION) } {
-        "sync" => request_sync(&visitor, &id, false, 0).await?,
-        "dry-run" => request_sync(&visitor, &id, true, 0).await?,
-        "agree" if visitor.has_confirmed(&waiting.to_string()) => request_sync(&visitor, &id, false, waiting).await?,
+    let outcome = match if request.is_redisplay() { "" } else { field_value(ACTION) } {
+        "sync" => request_sync(&request, &id, false, 0).await?,
+        "dry-run" => request_sync(&request, &id, true, 0).await?,
+        "agree" if request.has_confirmed(&waiting.to_string()) => request_sync(&request, &id, false, waiting).await?,
         "agree" => {
             let texts = [
                 lang.with("source-agree-title", "count", waiting),
                 lang.text("source-agree-text"),
                 lang.text("source-agree"),
             ];
-            return confirm(&visitor, &source, texts, &waiting.to_string()).await;
+            return confirm(&request, &source, texts, &waiting.to_string()).await;
         }
         "preview" => {
-            let user = visitor.form().get("person").unwrap_or_else(|| field_value("lines-claims")).to_owned();
+            let user = request.form().get("person").unwrap_or_else(|| field_value("lines-claims")).to_owned();
             let result =
-                connection_test::preview(&request_context(&visitor), realm, &id, &SourceChange::default(), &user)
+                connection_test::preview(&request_context(&request), realm, &id, &SourceChange::default(), &user)
                     .await
-                    .map_err(|error| visitor.page.store_error(error))?;
+                    .map_err(|error| request.page.store_error(error))?;
             return render(
-                &visitor,
+                &request,
                 source,
                 ActionOutput { key: None, user, preview: Some(result.map_err(|error| error.to_string())) },
             )
             .await;
         }
         "add-key" => {
-            let key = OpaqueToken::from_random(&visitor.page.random()?);
-            if visitor.transact(|tx| scim_keys::add(tx, realm, &id, &key, 0, caller)).await?.is_ok() {
+            let key = OpaqueToken::from_random(&request.page.random()?);
+            if request.transact(|tx| scim_keys::add(tx, realm, &id, &key, 0, caller)).await?.is_ok() {
                 let action_result = ActionOutput { key: Some(key.reveal().to_owned()), ..ActionOutput::default() };
-                return render(&visitor, load_source(&visitor, &path).await?.1, action_result).await;
+                return render(&request, load_source(&request, &path).await?.1, action_result).await;
             }
             FlashMessage::failure(lang.text("source-key-not-created"))
         }
-        "remove-key" if visitor.has_confirmed(field_value(KEY)) => {
+        "remove-key" if request.has_confirmed(field_value(KEY)) => {
             // Removing a key that no longer exists counts as success.
-            let _ = visitor.transact(|tx| scim_keys::remove(tx, realm, &id, field_value(KEY), caller)).await?;
+            let _ = request.transact(|tx| scim_keys::remove(tx, realm, &id, field_value(KEY), caller)).await?;
             FlashMessage::success(lang.text("source-key-removed"))
         }
         "remove-key" => {
@@ -126,13 +126,13 @@ pub(super) async fn submit(
                 lang.text("source-key-remove-text"),
                 lang.text("source-key-remove"),
             ];
-            return confirm(&visitor, &source, texts, field_value(KEY)).await;
+            return confirm(&request, &source, texts, field_value(KEY)).await;
         }
-        "delete" if visitor.has_confirmed(id.as_str()) => {
-            match visitor.transact(|tx| woad_identity_sources::delete(tx, realm, &id, caller)).await? {
+        "delete" if request.has_confirmed(id.as_str()) => {
+            match request.transact(|tx| woad_identity_sources::delete(tx, realm, &id, caller)).await? {
                 Err(SourceChangeError::HasUsers) => FlashMessage::failure(lang.text("source-has-users")),
                 _ => {
-                    return visitor
+                    return request
                         .redirect_with_outcome(
                             LIST_PATH,
                             FlashMessage::success(lang.with("source-deleted", "name", source.name.as_str())),
@@ -143,7 +143,7 @@ pub(super) async fn submit(
         }
         "delete" => {
             let notice = DeletionNotice::read(
-                &visitor,
+                &request,
                 Permission::ReadRealm,
                 &[ReferenceTarget::IdentitySource(id.to_string())],
             )
@@ -153,9 +153,9 @@ pub(super) async fn submit(
                 [lang.text("source-delete-text")].into_iter().chain(notice.cascade).collect::<Vec<_>>().join(" "),
                 lang.text("source-delete"),
             ];
-            return confirm(&visitor, &source, texts, id.as_str()).await;
+            return confirm(&request, &source, texts, id.as_str()).await;
         }
         _ => return Ok(page::see_other(&href(id.as_str()))),
     };
-    visitor.redirect_with_outcome(&href(id.as_str()), outcome).await
+    request.redirect_with_outcome(&href(id.as_str()), outcome).await
 }

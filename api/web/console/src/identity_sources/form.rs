@@ -36,7 +36,7 @@ const UNTESTED: &str = "untested";
 #[derive(Template)]
 #[template(path = "identity_source_presets.html")]
 struct SourcePresetsPage {
-    shell: PageLayout,
+    layout: PageLayout,
     /// The presets, grouped by heading.
     kinds: Vec<(String, Vec<&'static SourcePreset>)>,
 }
@@ -44,7 +44,7 @@ struct SourcePresetsPage {
 #[derive(Template)]
 #[template(path = "identity_source_form.html")]
 struct SourceFormPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     sheet: SourceFormView,
@@ -76,14 +76,14 @@ struct SourceFormErrors {
 }
 
 impl SourceFormView {
-    fn from_preset(visitor: &AuthenticatedRequest, name: &str) -> Option<Self> {
+    fn from_preset(request: &AuthenticatedRequest, name: &str) -> Option<Self> {
         let preset = PRESETS.iter().find(|preset| preset.id == name)?;
         let mut values: std::collections::BTreeMap<_, _> =
             preset.values.iter().map(|(setting, value)| (setting.name, (*value).to_owned())).collect();
         values.extend(preset.display_name().map(|name| (setting::NAME.name, name.to_owned())));
-        let issuer = &visitor.page.call.realm.row.issuer;
+        let issuer = &request.page.call.realm.row.issuer;
         Some(Self {
-            title: visitor.lang().with("source-connect-one", "name", preset.title),
+            title: request.lang().with("source-connect-one", "name", preset.title),
             action: format!("{LIST_PATH}/new"),
             back: LIST_PATH.to_owned(),
             hidden: (PRESET, preset.id.to_owned()),
@@ -94,14 +94,14 @@ impl SourceFormView {
         })
     }
 
-    fn from_source(visitor: &AuthenticatedRequest, source: SourceView) -> Self {
+    fn from_source(request: &AuthenticatedRequest, source: SourceView) -> Self {
         let kind = SourceKind::ALL.into_iter().find(|kind| kind.name() == source.kind).unwrap_or(SourceKind::Scim);
         let preset_settings =
             PRESETS.iter().rfind(|preset| preset.kind == kind).map_or(&[][..], |preset| preset.prompts);
         // A rejected form keeps the revision on which it was based.
-        let revision = visitor.form().get(REVISION).map_or_else(|| source.revision.to_string(), str::to_owned);
+        let revision = request.form().get(REVISION).map_or_else(|| source.revision.to_string(), str::to_owned);
         Self {
-            title: visitor.lang().with("source-change-one", "name", source.name.as_str()),
+            title: request.lang().with("source-change-one", "name", source.name.as_str()),
             action: format!("{}/change", href(&source.id)),
             back: href(&source.id),
             hidden: (REVISION, revision),
@@ -114,18 +114,18 @@ impl SourceFormView {
 
     async fn render(
         self,
-        visitor: &AuthenticatedRequest,
+        request: &AuthenticatedRequest,
         form_errors: SourceFormErrors,
     ) -> Result<Response, PageError> {
-        let shell = visitor.read(|view| {
-            visitor
+        let layout = request.read(|view| {
+            request
                 .authorize_read(view, Permission::Administer)
-                .and_then(|_| visitor.layout(view, MenuSection::IdentitySources))
+                .and_then(|_| request.layout(view, MenuSection::IdentitySources))
         });
-        let shell = shell.await?;
-        let lang = visitor.lang();
+        let layout = layout.await?;
+        let lang = request.lang();
         let empty = Form::default();
-        let form = if visitor.form().has("by") { visitor.form() } else { &empty };
+        let form = if request.form().has("by") { request.form() } else { &empty };
         let id = FormInput {
             hint: lang.text("source-id-hint"),
             max: 32,
@@ -163,9 +163,9 @@ impl SourceFormView {
         };
         let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
         let template = SourceFormPage {
-            csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-            by: visitor.user_id().to_string(),
-            shell: PageLayout { failed, ..shell },
+            csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+            by: request.user_id().to_string(),
+            layout: PageLayout { failed, ..layout },
             inputs,
             folds: ["source-connection", "source-its-users", "source-its-groups"]
                 .map(build_section)
@@ -184,21 +184,21 @@ impl SourceFormView {
 
     async fn save(
         self,
-        visitor: &AuthenticatedRequest,
+        request: &AuthenticatedRequest,
         id: &SourceId,
         change: &SourceChange,
     ) -> Result<Response, PageError> {
-        let lang = visitor.lang();
-        let realm = visitor.realm();
+        let lang = request.lang();
+        let realm = request.realm();
         let mut result = Ok(());
-        if !visitor.form().has(UNTESTED) {
-            result = connection_test::run_before_saving(&request_context(visitor), realm, id, change)
+        if !request.form().has(UNTESTED) {
+            result = connection_test::run_before_saving(&request_context(request), realm, id, change)
                 .await
-                .map_err(|error| visitor.page.store_error(error))?;
+                .map_err(|error| request.page.store_error(error))?;
         }
         if result.is_ok() {
-            result = visitor
-                .transact(|tx| woad_identity_sources::save(tx, realm, id, change, &visitor.caller))
+            result = request
+                .transact(|tx| woad_identity_sources::save(tx, realm, id, change, &request.caller))
                 .await?
                 .map_err(ConnectionTestError::from);
         }
@@ -208,7 +208,7 @@ impl SourceFormView {
             |field: String, message| SourceFormErrors { error: None, errors: FormErrors::single(field, message) };
         let form_errors = match result {
             Ok(()) => {
-                return visitor
+                return request
                     .redirect_with_outcome(&href(id.as_str()), FlashMessage::success(lang.text("source-saved")))
                     .await;
             }
@@ -231,68 +231,68 @@ impl SourceFormView {
             Err(ConnectionTestError::Failed(reason)) => general_error("source-test-failed", reason),
             Err(other) => general_error("source-not-saved", other.to_string()),
         };
-        self.render(visitor, form_errors).await
+        self.render(request, form_errors).await
     }
 }
 
 /// Shows the available presets or, if one is selected, its form.
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    if let Some(form_view) = SourceFormView::from_preset(&visitor, visitor.query_param(PRESET)) {
-        return form_view.render(&visitor, SourceFormErrors::default()).await;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    if let Some(form_view) = SourceFormView::from_preset(&request, request.query_param(PRESET)) {
+        return form_view.render(&request, SourceFormErrors::default()).await;
     }
-    let shell = visitor.read(|view| {
-        visitor
+    let layout = request.read(|view| {
+        request
             .authorize_read(view, Permission::Administer)
-            .and_then(|_| visitor.layout(view, MenuSection::IdentitySources))
+            .and_then(|_| request.layout(view, MenuSection::IdentitySources))
     });
     let presets_for = |source_kind: SourceKind| {
         (
-            kind_label(visitor.lang(), source_kind.name()),
+            kind_label(request.lang(), source_kind.name()),
             PRESETS.iter().filter(|preset| preset.kind == source_kind).collect(),
         )
     };
     Ok(page::render_console(
         StatusCode::OK,
-        &SourcePresetsPage { shell: shell.await?, kinds: SourceKind::ALL.map(presets_for).into() },
+        &SourcePresetsPage { layout: layout.await?, kinds: SourceKind::ALL.map(presets_for).into() },
     ))
 }
 
 pub(super) async fn create(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
-    let form = visitor.form();
-    let preset = visitor.form().get(PRESET).unwrap_or_default();
+    let request = AuthenticatedRequest::for_form(services, call.page).await?;
+    let form = request.form();
+    let preset = request.form().get(PRESET).unwrap_or_default();
     let form_view =
-        SourceFormView::from_preset(&visitor, preset).ok_or_else(|| visitor.page.fail(PageErrorKind::Stale))?;
-    if visitor.is_redisplay() {
-        return form_view.render(&visitor, SourceFormErrors::default()).await;
+        SourceFormView::from_preset(&request, preset).ok_or_else(|| request.page.fail(PageErrorKind::Stale))?;
+    if request.is_redisplay() {
+        return form_view.render(&request, SourceFormErrors::default()).await;
     }
     let Ok(id) = SourceId::parse(&trim(form.get(ID).unwrap_or_default()).to_ascii_lowercase()) else {
         return form_view
             .render(
-                &visitor,
+                &request,
                 SourceFormErrors {
                     error: None,
-                    errors: FormErrors::single(ID, visitor.lang().text("source-id-wrong")),
+                    errors: FormErrors::single(ID, request.lang().text("source-id-wrong")),
                 },
             )
             .await;
     };
     let change =
         SourceChange { preset: Some(preset.to_owned()), values: form_view.initial.changes(form), if_revision: None };
-    let change = with_generated_key(&request_context(&visitor), visitor.realm(), change)
+    let change = with_generated_key(&request_context(&request), request.realm(), change)
         .await
-        .map_err(|error| visitor.page.store_error(error))?;
-    form_view.save(&visitor, &id, &change).await
+        .map_err(|error| request.page.store_error(error))?;
+    form_view.save(&request, &id, &change).await
 }
 
 pub(super) async fn show_edit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    SourceFormView::from_source(&visitor, load_source(&visitor, &path).await?.1)
-        .render(&visitor, SourceFormErrors::default())
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    SourceFormView::from_source(&request, load_source(&request, &path).await?.1)
+        .render(&request, SourceFormErrors::default())
         .await
 }
 
@@ -300,15 +300,15 @@ pub(super) async fn update(
     services: Services,
     WithPath(call, path): WithPath<UploadCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
-    let (id, source) = load_source(&visitor, &path).await?;
-    let form_view = SourceFormView::from_source(&visitor, source);
-    let form = visitor.form();
-    if visitor.is_redisplay() {
-        return form_view.render(&visitor, SourceFormErrors::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call.page).await?;
+    let (id, source) = load_source(&request, &path).await?;
+    let form_view = SourceFormView::from_source(&request, source);
+    let form = request.form();
+    if request.is_redisplay() {
+        return form_view.render(&request, SourceFormErrors::default()).await;
     }
     let base_revision = Revision(form.get(REVISION).and_then(|text| text.parse().ok()).unwrap_or_default());
     let change =
         SourceChange { preset: None, values: form_view.initial.changes(form), if_revision: Some(base_revision) };
-    form_view.save(&visitor, &id, &change).await
+    form_view.save(&request, &id, &change).await
 }

@@ -26,14 +26,14 @@ struct SourceRow {
 #[derive(Template)]
 #[template(path = "identity_sources.html")]
 struct SourceListPage {
-    shell: PageLayout,
+    layout: PageLayout,
     manages: bool,
     lines: Vec<SourceRow>,
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
     let build_row = |source: SourceView| SourceRow {
         href: href(&source.id),
         kind: kind_label(lang, source.kind),
@@ -41,14 +41,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         warnings: format_warnings(lang, &source).join(" "),
         name: source.name,
     };
-    let template = visitor.read(|view| {
-        let lines = woad_identity_sources::list_source_views(view, &visitor.page.call.realm, &visitor.caller)?
+    let template = request.read(|view| {
+        let lines = woad_identity_sources::list_source_views(view, &request.page.call.realm, &request.caller)?
             .into_iter()
             .map(build_row)
             .collect();
         Ok(SourceListPage {
-            shell: visitor.layout(view, MenuSection::IdentitySources)?,
-            manages: visitor.has_permission(view, Permission::Administer)?,
+            layout: request.layout(view, MenuSection::IdentitySources)?,
+            manages: request.has_permission(view, Permission::Administer)?,
             lines,
         })
     });

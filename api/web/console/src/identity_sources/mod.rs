@@ -56,18 +56,18 @@ pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
 }
 
 /// Loads the status of the identity source named in the path.
-async fn load_source(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<(SourceId, SourceView), PageError> {
-    let id = SourceId::parse(&path.id).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?;
-    let status = visitor
-        .read(|view| woad_identity_sources::find_source_view(view, &visitor.page.call.realm, &id, &visitor.caller))
+async fn load_source(request: &AuthenticatedRequest, path: &IdPath) -> Result<(SourceId, SourceView), PageError> {
+    let id = SourceId::parse(&path.id).map_err(|_| request.page.fail(PageErrorKind::NotFound))?;
+    let status = request
+        .read(|view| woad_identity_sources::find_source_view(view, &request.page.call.realm, &id, &request.caller))
         .await?;
-    Ok((id, status.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?))
+    Ok((id, status.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?))
 }
 
-fn request_context(visitor: &AuthenticatedRequest) -> SourceRequestContext<'_> {
+fn request_context(request: &AuthenticatedRequest) -> SourceRequestContext<'_> {
     SourceRequestContext {
-        caller: visitor.caller.clone(),
-        ..SourceRequestContext::anonymous(&visitor.page.services, &visitor.page.call.context)
+        caller: request.caller.clone(),
+        ..SourceRequestContext::anonymous(&request.page.services, &request.page.call.context)
     }
 }
 

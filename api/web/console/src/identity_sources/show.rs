@@ -33,7 +33,7 @@ pub(super) struct ActionOutput {
 #[derive(Template)]
 #[template(path = "identity_source.html")]
 struct SourcePage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     at: String,
     manages: bool,
@@ -125,15 +125,15 @@ fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> 
 }
 
 pub(super) async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     source: SourceView,
     output: ActionOutput,
 ) -> Result<Response, PageError> {
-    let read = visitor.read(|view| {
-        Ok((visitor.layout(view, MenuSection::IdentitySources)?, visitor.has_permission(view, Permission::Administer)?))
+    let read = request.read(|view| {
+        Ok((request.layout(view, MenuSection::IdentitySources)?, request.has_permission(view, Permission::Administer)?))
     });
-    let (shell, can_manage) = read.await?;
-    let lang = visitor.lang();
+    let (layout, can_manage) = read.await?;
+    let lang = request.lang();
     let setting_fact = |item: &SourceSetting| {
         Some((fields::setting_text(lang, "source-set-", item.name), source.settings.get(item.name)?.clone()))
     };
@@ -156,8 +156,8 @@ pub(super) async fn render(
     ];
     let base_facts = base_facts.into_iter().filter_map(|(key, value)| Some((lang.text(key), value?.clone())));
     let template = SourcePage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        shell,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        layout,
         at: href(&source.id),
         manages: can_manage,
         kind: kind_label(lang, source.kind),
@@ -186,6 +186,6 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, load_source(&visitor, &path).await?.1, ActionOutput::default()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, load_source(&request, &path).await?.1, ActionOutput::default()).await
 }

@@ -33,7 +33,7 @@ const IDEMPOTENCY_KEY: &str = "once";
 #[derive(Template)]
 #[template(path = "own_client_create.html")]
 struct RegisterClientPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     once: String,
@@ -49,19 +49,19 @@ enum RegisterOutcome {
     Rejected(RegistrationError),
 }
 
-async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let layout = request.read(|view| request.layout(view, MenuSection::OwnApplications)).await?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let idempotency_key = match visitor.form().get(IDEMPOTENCY_KEY) {
+    let idempotency_key = match request.form().get(IDEMPOTENCY_KEY) {
         Some(idempotency_key) => idempotency_key.to_owned(),
-        None => OpaqueToken::from_random(&visitor.page.random()?).reveal().to_owned(),
+        None => OpaqueToken::from_random(&request.page.random()?).reveal().to_owned(),
     };
     let template = RegisterClientPage {
-        csrf: csrf_token(&shell),
-        by: visitor.user_id().to_string(),
+        csrf: csrf_token(&layout),
+        by: request.user_id().to_string(),
         once: idempotency_key,
-        questions: ClientFormInputs::new(visitor.lang(), visitor.form()),
-        shell: PageLayout { failed: !errors.is_empty(), ..shell },
+        questions: ClientFormInputs::new(request.lang(), request.form()),
+        layout: PageLayout { failed: !errors.is_empty(), ..layout },
         errors,
     };
     Ok(page::render_console(status, &template))
@@ -72,42 +72,42 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let idempotency_key = visitor.form().get(IDEMPOTENCY_KEY).and_then(TokenHash::from_presented);
-    let Some(idempotency_key) = idempotency_key.filter(|_| !visitor.is_redisplay()) else {
-        return render(&visitor, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let idempotency_key = request.form().get(IDEMPOTENCY_KEY).and_then(TokenHash::from_presented);
+    let Some(idempotency_key) = idempotency_key.filter(|_| !request.is_redisplay()) else {
+        return render(&request, FormErrors::empty()).await;
     };
-    let id = derive_client_id(&idempotency_key, visitor.user_id());
-    let fields = parse_client_fields(visitor.form());
+    let id = derive_client_id(&idempotency_key, request.user_id());
+    let fields = parse_client_fields(request.form());
     if fields.get("client_name").is_none_or(|name| name == "") {
-        return render(&visitor, FormErrors::single(NAME, visitor.lang().text("client-form-wrong-name"))).await;
+        return render(&request, FormErrors::single(NAME, request.lang().text("client-form-wrong-name"))).await;
     }
     // The form fields and `ClientMetadata` use the same names.
     let metadata: ClientMetadata = serde_json::from_value(Value::Object(fields)).unwrap_or_default();
-    let secret = ClientSecret::from_random(&visitor.page.random()?);
-    let fresh = NewCredentials { secret, token: OpaqueToken::from_random(&visitor.page.random()?) };
-    let outcome = visitor.transact(|tx| register(&visitor, tx, &id, &metadata, &fresh)).await?;
-    let lang = visitor.lang();
-    let metrics = &visitor.page.services.metrics;
+    let secret = ClientSecret::from_random(&request.page.random()?);
+    let fresh = NewCredentials { secret, token: OpaqueToken::from_random(&request.page.random()?) };
+    let outcome = request.transact(|tx| register(&request, tx, &id, &metadata, &fresh)).await?;
+    let lang = request.lang();
+    let metrics = &request.page.services.metrics;
     match outcome {
         RegisterOutcome::Created(registered) => {
             metrics.record_registration(RegistrationOutcome::Registered);
-            render_credentials(&visitor, &id, &registered, fresh.secret).await
+            render_credentials(&request, &id, &registered, fresh.secret).await
         }
         RegisterOutcome::AlreadyCreated => {
-            visitor
+            request
                 .redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-created-before")))
                 .await
         }
         RegisterOutcome::Rejected(error) => {
             metrics.record_registration(RegistrationOutcome::Rejected);
             let errors = match &error {
-                RegistrationError::Invalid(invalid) => to_form_errors(lang, visitor.form(), invalid),
+                RegistrationError::Invalid(invalid) => to_form_errors(lang, request.form(), invalid),
                 RegistrationError::TooManyClients => FormErrors::single(FORM, lang.text("own-applications-full")),
                 RegistrationError::Closed => FormErrors::single(FORM, lang.text("own-applications-closed")),
-                other => return Err(to_page_error(&visitor, other)),
+                other => return Err(to_page_error(&request, other)),
             };
-            render(&visitor, errors).await
+            render(&request, errors).await
         }
     }
 }
@@ -123,19 +123,19 @@ fn derive_client_id(idempotency_key: &TokenHash, user: UserId) -> ClientId {
 }
 
 fn register(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     tx: &mut Tx<'_>,
     id: &ClientId,
     metadata: &ClientMetadata,
     fresh: &NewCredentials,
 ) -> Result<TxDecision<RegisterOutcome>, AbortError> {
-    if find_own_client(visitor, tx, id)?.is_ok() {
+    if find_own_client(request, tx, id)?.is_ok() {
         return no_write(RegisterOutcome::AlreadyCreated);
     }
-    let Some(realm) = realm::get(tx, visitor.realm())? else {
+    let Some(realm) = realm::get(tx, request.realm())? else {
         return no_write(RegisterOutcome::Rejected(RegistrationError::Closed));
     };
-    let registered = registration::register(tx, &realm, id, metadata, fresh, &visitor.caller)?;
+    let registered = registration::register(tx, &realm, id, metadata, fresh, &request.caller)?;
     Ok(registered.map(|registered| match registered {
         Ok(registered) => RegisterOutcome::Created(Box::new(registered)),
         Err(error) => RegisterOutcome::Rejected(error),
@@ -144,24 +144,24 @@ fn register(
 
 /// Renders the page with the new client's credentials.
 async fn render_credentials(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: &ClientId,
     registered: &RegisteredClient,
     secret: ClientSecret,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let name = registered.client.client_name.as_str();
-    let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
+    let layout = request.read(|view| request.layout(view, MenuSection::OwnApplications)).await?;
     let dropped_scopes = &registered.rejected_scopes;
     let warning = (!dropped_scopes.is_empty())
         .then(|| FlashMessage::failure(lang.with("own-applications-left-out", "scopes", dropped_scopes.to_string())));
     let template = ClientCredentialsPage {
-        shell: PageLayout { outcome: warning, languages: Vec::new(), ..shell },
+        layout: PageLayout { outcome: warning, languages: Vec::new(), ..layout },
         title: lang.with("own-applications-created", "name", name),
         heading: message_with_text(lang, "own-applications-created", "name", name),
         id: id.to_string(),
         secret: registered.uses_secret.then_some(secret),
-        issuer: visitor.page.call.realm.row.issuer.clone(),
+        issuer: request.page.call.realm.row.issuer.clone(),
         next: href(id),
     };
     Ok(page::render_console(StatusCode::OK, &template))

@@ -24,12 +24,12 @@ use crate::path::IdPath;
 type ClientWithUserCount = (StoredRecord<Clients>, ClientUserCount);
 
 fn load_usage(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     id: &ClientId,
 ) -> Result<Result<ClientWithUserCount, RegistrationError>, AbortError> {
-    Ok(match find_own_client(visitor, view, id)? {
-        Ok(client) => Ok((client, visitor.authorize_read(view, Permission::OwnClients)?.count_client_users(id)?)),
+    Ok(match find_own_client(request, view, id)? {
+        Ok(client) => Ok((client, request.authorize_read(view, Permission::OwnClients)?.count_client_users(id)?)),
         Err(error) => Err(error),
     })
 }
@@ -38,18 +38,18 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = path_client_id(&visitor, &path)?;
-    let (client, users) = match visitor.read(|view| load_usage(&visitor, view, &id)).await? {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = path_client_id(&request, &path)?;
+    let (client, users) = match request.read(|view| load_usage(&request, view, &id)).await? {
         Ok(usage) => usage,
         // On a repeated submission the client is already gone, which counts as success.
         Err(RegistrationError::NotOwner) => {
-            return visitor
+            return request
                 .redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-gone")))
                 .await;
         }
-        Err(error) => return Err(to_page_error(&visitor, &error)),
+        Err(error) => return Err(to_page_error(&request, &error)),
     };
     let name = client_summary::display_name(&client);
     let (confirmation, message) = match users {
@@ -59,7 +59,7 @@ pub(super) async fn submit(
         ClientUserCount::OverLimit => ("many".to_owned(), lang.text("own-applications-delete-many")),
         ClientUserCount::Unknown => ("unknown".to_owned(), lang.text("own-applications-delete-unknown")),
     };
-    if !visitor.has_confirmed(&confirmation) {
+    if !request.has_confirmed(&confirmation) {
         let prompt = ConfirmationPrompt {
             title: lang.with("own-applications-delete-title", "name", name),
             text: vec![plain(&message), message_with_text(lang, "own-applications-delete-text", "name", name)],
@@ -69,12 +69,12 @@ pub(super) async fn submit(
             back: href(&id),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(MenuSection::OwnApplications, prompt).await;
+        return request.render_confirmation(MenuSection::OwnApplications, prompt).await;
     }
     let managed = ManagementRequest { id: &id, token: None };
-    let removed = visitor.transact(|tx| registration::remove(tx, visitor.realm(), managed, &visitor.caller)).await?;
-    removed.map_err(|error| to_page_error(&visitor, &error))?;
-    visitor
+    let removed = request.transact(|tx| registration::remove(tx, request.realm(), managed, &request.caller)).await?;
+    removed.map_err(|error| to_page_error(&request, &error))?;
+    request
         .redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-deleted", "name", name)))
         .await
 }

@@ -27,7 +27,7 @@ use crate::path::IdPath;
 #[derive(Template)]
 #[template(path = "own_client.html")]
 struct OwnClientPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     href: String,
@@ -55,15 +55,15 @@ enum SaveOutcome {
 /// Renders the page. Conflicting values from other users are shown beside the submitted ones; saving again overwrites
 /// them.
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     client: &StoredRecord<Clients>,
     conflicts: Vec<(&'static str, String)>,
     mut errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = &client.key.1;
-    let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
-    let mut inputs = ClientFormInputs::for_client(lang, &client.row, visitor.form());
+    let layout = request.read(|view| request.layout(view, MenuSection::OwnApplications)).await?;
+    let mut inputs = ClientFormInputs::for_client(lang, &client.row, request.form());
     let status = match (conflicts.is_empty(), errors.is_empty()) {
         (false, _) => StatusCode::CONFLICT,
         (true, false) => StatusCode::BAD_REQUEST,
@@ -76,16 +76,16 @@ async fn render(
         }
     }
     let template = OwnClientPage {
-        csrf: csrf_token(&shell),
-        by: visitor.user_id().to_string(),
+        csrf: csrf_token(&layout),
+        by: request.user_id().to_string(),
         href: href(id),
         name: client_summary::display_name(client).to_owned(),
         id: id.to_string(),
-        issuer: visitor.page.call.realm.row.issuer.clone(),
+        issuer: request.page.call.realm.row.issuer.clone(),
         has_secret: !client.row.secrets.is_empty(),
         try_it: urls::build("/try", &[("client", id.as_str())]),
         questions: inputs,
-        shell: PageLayout { failed: !errors.is_empty(), ..shell },
+        layout: PageLayout { failed: !errors.is_empty(), ..layout },
         errors,
     };
     Ok(page::render_console(status, &template))
@@ -95,40 +95,40 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let id = path_client_id(&visitor, &path)?;
-    let client = visitor.read(|view| find_own_client(&visitor, view, &id)).await?;
-    render(&visitor, &client.map_err(|error| to_page_error(&visitor, &error))?, Vec::new(), FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let id = path_client_id(&request, &path)?;
+    let client = request.read(|view| find_own_client(&request, view, &id)).await?;
+    render(&request, &client.map_err(|error| to_page_error(&request, &error))?, Vec::new(), FormErrors::empty()).await
 }
 
 pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = path_client_id(&visitor, &path)?;
-    let client = visitor.read(|view| find_own_client(&visitor, view, &id)).await?;
-    let client = client.map_err(|error| to_page_error(&visitor, &error))?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &client, Vec::new(), FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = path_client_id(&request, &path)?;
+    let client = request.read(|view| find_own_client(&request, view, &id)).await?;
+    let client = client.map_err(|error| to_page_error(&request, &error))?;
+    if request.is_redisplay() {
+        return render(&request, &client, Vec::new(), FormErrors::empty()).await;
     }
-    if visitor.form().get(&format!("was-{NAME}")).is_some() && !visitor.form().has(NAME) {
-        return render(&visitor, &client, Vec::new(), FormErrors::single(NAME, lang.text("client-form-wrong-name")))
+    if request.form().get(&format!("was-{NAME}")).is_some() && !request.form().has(NAME) {
+        return render(&request, &client, Vec::new(), FormErrors::single(NAME, lang.text("client-form-wrong-name")))
             .await;
     }
     // Neither credential is issued to a client that already has what it needs.
-    let secret = ClientSecret::from_random(&visitor.page.random()?);
-    let fresh = NewCredentials { secret, token: OpaqueToken::from_random(&visitor.page.random()?) };
-    let saved = visitor.transact(|tx| {
-        let client = match find_own_client(&visitor, tx, &id)? {
+    let secret = ClientSecret::from_random(&request.page.random()?);
+    let fresh = NewCredentials { secret, token: OpaqueToken::from_random(&request.page.random()?) };
+    let saved = request.transact(|tx| {
+        let client = match find_own_client(&request, tx, &id)? {
             Ok(client) => client,
             Err(error) => return no_write(SaveOutcome::Rejected(error)),
         };
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return no_write(SaveOutcome::Rejected(RegistrationError::NotOwner));
         };
-        let changes = MetadataChanges::from_form(visitor.form(), &id, &client.row, &realm.row)?;
+        let changes = MetadataChanges::from_form(request.form(), &id, &client.row, &realm.row)?;
         if !changes.conflicts.is_empty() {
             return no_write(SaveOutcome::Conflict(changes.conflicts));
         }
@@ -136,7 +136,7 @@ pub(super) async fn submit(
             return no_write(SaveOutcome::Unchanged);
         }
         let managed = ManagementRequest { id: &id, token: None };
-        let result = registration::replace(tx, &realm, managed, &changes.metadata, &fresh, &visitor.caller)?;
+        let result = registration::replace(tx, &realm, managed, &changes.metadata, &fresh, &request.caller)?;
         Ok(result.map(|result| match result {
             Ok(result) => SaveOutcome::Updated(changes, result.rejected_scopes),
             Err(error) => SaveOutcome::Rejected(error),
@@ -144,7 +144,7 @@ pub(super) async fn submit(
     });
     match saved.await? {
         SaveOutcome::Unchanged => {
-            visitor.redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-saved"))).await
+            request.redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-saved"))).await
         }
         SaveOutcome::Updated(changes, dropped_scopes) => {
             let mut outcome = FlashMessage::success(lang.text("own-applications-saved"));
@@ -155,16 +155,16 @@ pub(super) async fn submit(
             if let Some(fields) = changes.undo_fields() {
                 outcome = outcome.with_undo(href(&id), &fields);
             }
-            visitor.redirect_with_outcome(&href(&id), outcome).await
+            request.redirect_with_outcome(&href(&id), outcome).await
         }
-        SaveOutcome::Conflict(conflicts) => render(&visitor, &client, conflicts, FormErrors::empty()).await,
+        SaveOutcome::Conflict(conflicts) => render(&request, &client, conflicts, FormErrors::empty()).await,
         SaveOutcome::Rejected(RegistrationError::Invalid(invalid)) => {
-            render(&visitor, &client, Vec::new(), to_form_errors(lang, visitor.form(), &invalid)).await
+            render(&request, &client, Vec::new(), to_form_errors(lang, request.form(), &invalid)).await
         }
         SaveOutcome::Rejected(RegistrationError::GrantNotAllowed(grant)) => {
             let errors = FormErrors::single(FORM, lang.with("client-form-wrong", "what", grant));
-            render(&visitor, &client, Vec::new(), errors).await
+            render(&request, &client, Vec::new(), errors).await
         }
-        SaveOutcome::Rejected(error) => Err(to_page_error(&visitor, &error)),
+        SaveOutcome::Rejected(error) => Err(to_page_error(&request, &error)),
     }
 }

@@ -46,32 +46,32 @@ fn href(id: &ClientId) -> String {
 }
 
 /// Returns the CSRF token for a page's forms.
-fn csrf_token(shell: &PageLayout) -> String {
-    shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default()
+fn csrf_token(layout: &PageLayout) -> String {
+    layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default()
 }
 
 /// Parses the client ID from the path.
-fn path_client_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<ClientId, PageError> {
-    ClientId::parse(&path.id).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_client_id(request: &AuthenticatedRequest, path: &IdPath) -> Result<ClientId, PageError> {
+    ClientId::parse(&path.id).map_err(|_| request.page.fail(PageErrorKind::NotFound))
 }
 
 /// Loads a client, provided that the caller may manage it.
 fn find_own_client(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     read: &impl Read,
     id: &ClientId,
 ) -> Result<Result<StoredRecord<Clients>, RegistrationError>, AbortError> {
-    registration::load_authorized(read, visitor.realm(), ManagementRequest { id, token: None }, &visitor.caller)
+    registration::load_authorized(read, request.realm(), ManagementRequest { id, token: None }, &request.caller)
 }
 
 /// Converts an error that was not caused by form input to an error page.
-fn to_page_error(visitor: &AuthenticatedRequest, error: &RegistrationError) -> PageError {
+fn to_page_error(request: &AuthenticatedRequest, error: &RegistrationError) -> PageError {
     let page_error = match error {
         RegistrationError::NotOwner | RegistrationError::InvalidToken => PageErrorKind::NotFound,
         RegistrationError::RateLimited { .. } => PageErrorKind::Throttled,
         _ => PageErrorKind::Forbidden,
     };
-    visitor.page.fail(page_error)
+    request.page.fail(page_error)
 }
 
 /// Ends a transaction with `value`, without writing.

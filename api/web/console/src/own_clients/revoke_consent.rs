@@ -18,25 +18,25 @@ use woad_ui::menu::MenuSection;
 use super::PATH;
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let user_id = visitor.user_id();
-    let id = visitor.form().get("client").and_then(|id| ClientId::parse(id).ok());
-    let id = id.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let access = visitor.read(|view| {
-        let user_access = visitor.authorize_read(view, Permission::ManageSessions(user_id))?.client_access(user_id)?;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let user_id = request.user_id();
+    let id = request.form().get("client").and_then(|id| ClientId::parse(id).ok());
+    let id = id.ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+    let access = request.read(|view| {
+        let user_access = request.authorize_read(view, Permission::ManageSessions(user_id))?.client_access(user_id)?;
         Ok(user_access.clients.into_iter().find(|access| access.client.key.1 == id))
     });
     // On a repeated submission the access is already revoked, which counts as success.
     let Some(access) = access.await? else {
-        return visitor
+        return request
             .redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-revoked-all")))
             .await;
     };
     let name = client_summary::display_name(&access.client);
     let confirmation = access.granted_ms.to_string();
-    if !visitor.has_confirmed(&confirmation) {
-        let organisation = organisation_name(&visitor.page.call.realm);
+    if !request.has_confirmed(&confirmation) {
+        let organisation = organisation_name(&request.page.call.realm);
         let later = if access.client.row.approved_for_everybody {
             let name = ("name", name);
             let organisation = ("organisation", organisation.as_str());
@@ -54,11 +54,11 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             back: PATH.to_owned(),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(MenuSection::OwnApplications, prompt).await;
+        return request.render_confirmation(MenuSection::OwnApplications, prompt).await;
     }
     let _already_gone =
-        visitor.transact(|tx| consent::revoke(tx, visitor.realm(), user_id, &id, &visitor.caller)).await?;
-    visitor
+        request.transact(|tx| consent::revoke(tx, request.realm(), user_id, &id, &request.caller)).await?;
+    request
         .redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-revoked", "name", name)))
         .await
 }

@@ -28,43 +28,43 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let id = path_client_id(&visitor, &path)?;
-    let secret = ClientSecret::from_random(&visitor.page.random()?);
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let id = path_client_id(&request, &path)?;
+    let secret = ClientSecret::from_random(&request.page.random()?);
     // `None` means that the user has not confirmed yet.
-    let renewed = visitor.transact(|tx| {
-        let client = match find_own_client(&visitor, tx, &id)? {
+    let renewed = request.transact(|tx| {
+        let client = match find_own_client(&request, tx, &id)? {
             Ok(client) => client,
             Err(error) => return no_write(Some(Err(error))),
         };
-        if !visitor.has_confirmed(&confirmation_token(&client.row)) {
+        if !request.has_confirmed(&confirmation_token(&client.row)) {
             return no_write(None);
         }
-        Ok(renew_secret(tx, visitor.realm(), &id, &secret, &visitor.caller)?.map(Some))
+        Ok(renew_secret(tx, request.realm(), &id, &secret, &request.caller)?.map(Some))
     });
-    let Some(renewed) = renewed.await? else { return confirm(&visitor, &path).await };
-    let client = renewed.map_err(|error: RegistrationError| to_page_error(&visitor, &error))?;
-    let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
+    let Some(renewed) = renewed.await? else { return confirm(&request, &path).await };
+    let client = renewed.map_err(|error: RegistrationError| to_page_error(&request, &error))?;
+    let layout = request.read(|view| request.layout(view, MenuSection::OwnApplications)).await?;
     let template = ClientCredentialsPage {
-        shell: PageLayout { languages: Vec::new(), ..shell },
+        layout: PageLayout { languages: Vec::new(), ..layout },
         title: lang.with("own-applications-secret-created", "name", client.client_name.as_str()),
         heading: message_with_text(lang, "own-applications-secret-created", "name", &client.client_name),
         id: id.to_string(),
         secret: Some(secret),
-        issuer: visitor.page.call.realm.row.issuer.clone(),
+        issuer: request.page.call.realm.row.issuer.clone(),
         next: href(&id),
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }
 
-async fn confirm(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let id = path_client_id(visitor, path)?;
-    let client = visitor
-        .read(|view| find_own_client(visitor, view, &id))
+async fn confirm(request: &AuthenticatedRequest, path: &IdPath) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let id = path_client_id(request, path)?;
+    let client = request
+        .read(|view| find_own_client(request, view, &id))
         .await?
-        .map_err(|error| to_page_error(visitor, &error))?;
+        .map_err(|error| to_page_error(request, &error))?;
     let name = client_summary::display_name(&client);
     let prompt = ConfirmationPrompt {
         title: lang.with("own-applications-secret-title", "name", name),
@@ -75,5 +75,5 @@ async fn confirm(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<Respon
         back: href(&id),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(MenuSection::OwnApplications, prompt).await
+    request.render_confirmation(MenuSection::OwnApplications, prompt).await
 }

@@ -25,7 +25,7 @@ use super::{create, csrf_token, href};
 #[derive(Template)]
 #[template(path = "own_clients.html")]
 struct OwnClientListPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     heading: String,
     allowed: Vec<AuthorizedClientRow>,
@@ -93,15 +93,15 @@ impl AuthorizedClientRow {
 }
 
 fn list_own_clients(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     reader: ReadAccess<'_, View<'_>>,
 ) -> Result<Vec<OwnClientRow>, AbortError> {
     let mut rows = Vec::new();
-    for id in reader.owned_clients(visitor.user_id())? {
+    for id in reader.owned_clients(request.user_id())? {
         let Some(client) = reader.client(&id)? else { continue };
         let ends_ms = reader.registration(&id)?.map_or(0, |registration| registration.expires_at_ms);
         let describe_expiry = || {
-            visitor.lang().with("own-applications-ends", "day", time_format::format_date(visitor.lang(), ends_ms).text)
+            request.lang().with("own-applications-ends", "day", time_format::format_date(request.lang(), ends_ms).text)
         };
         rows.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
@@ -114,28 +114,28 @@ fn list_own_clients(
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
-    let realm = &visitor.page.call.realm;
-    let template = visitor.read(|view| {
-        let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
-        let accesses = reader.client_access(visitor.user_id())?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
+    let realm = &request.page.call.realm;
+    let template = request.read(|view| {
+        let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
+        let accesses = reader.client_access(request.user_id())?;
         let scope_descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
         let allowed = accesses
             .clients
             .iter()
             .map(|access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access));
         let allowed = allowed.collect::<Result<Vec<_>, _>>()?;
-        let shell = visitor.layout(view, MenuSection::OwnApplications)?;
+        let layout = request.layout(view, MenuSection::OwnApplications)?;
         Ok(OwnClientListPage {
-            csrf: csrf_token(&shell),
+            csrf: csrf_token(&layout),
             heading: lang.with("own-applications-count", "count", allowed.len()),
             allowed,
             more: accesses.has_more,
-            owned: list_own_clients(&visitor, reader)?,
+            owned: list_own_clients(&request, reader)?,
             new: (realm.row.client_registration_policy()? != ClientRegistrationPolicy::Disabled)
                 .then_some(create::PATH),
-            shell,
+            layout,
         })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))

@@ -11,7 +11,7 @@ use woad_ui::i18n::Lang;
 
 /// Runs a read, separating domain errors from storage failures.
 pub(crate) async fn query<T: Send>(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     read: impl Fn(&View<'_>) -> AuthorizationResult<T> + Send + Sync,
 ) -> Result<Result<T, DomainError>, PageError> {
     let run = |view: &View<'_>| -> Result<_, AbortError> {
@@ -21,15 +21,15 @@ pub(crate) async fn query<T: Send>(
             Err(OperationError::Abort(abort)) => Err(abort),
         }
     };
-    visitor.read(run).await
+    request.read(run).await
 }
 
 /// Runs a write in a transaction, separating domain errors from storage failures.
 pub(crate) async fn transact<T: Send>(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     write: impl Fn(&mut Tx<'_>) -> AuthorizationResult<T> + Send + Sync,
 ) -> Result<Result<T, DomainError>, PageError> {
-    visitor.transact(|tx| transaction_step::run_all(tx, |tx| Ok(write(tx)?))).await
+    request.transact(|tx| transaction_step::run_all(tx, |tx| Ok(write(tx)?))).await
 }
 
 /// Returns an error's message in the user's language. Rare errors and Cedar's policy errors stay in English after a

@@ -45,47 +45,47 @@ pub(crate) struct Panel {
 #[derive(Template)]
 #[template(path = "panel.html")]
 struct PanelPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     panel: Panel,
 }
 
 impl Panel {
-    pub(crate) async fn render(self, visitor: &AuthenticatedRequest, nav: MenuSection) -> Result<Response, PageError> {
-        let shell = visitor.read(|view| visitor.layout(view, nav)).await?;
+    pub(crate) async fn render(self, request: &AuthenticatedRequest, nav: MenuSection) -> Result<Response, PageError> {
+        let layout = request.read(|view| request.layout(view, nav)).await?;
         let failed = !self.errors.is_empty();
-        let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+        let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let template =
-            PanelPage { shell: PageLayout { failed, ..shell }, csrf, by: visitor.user_id().to_string(), panel: self };
+            PanelPage { layout: PageLayout { failed, ..layout }, csrf, by: request.user_id().to_string(), panel: self };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 }
 
 /// Returns the submitted value of a field, trimmed.
-pub(crate) fn field_value<'a>(visitor: &'a AuthenticatedRequest, name: &str) -> &'a str {
-    trim(visitor.form().get(name).unwrap_or_default())
+pub(crate) fn field_value<'a>(request: &'a AuthenticatedRequest, name: &str) -> &'a str {
+    trim(request.form().get(name).unwrap_or_default())
 }
 
 /// Returns the submitted value of a field, or `None` if it is empty.
-pub(crate) fn optional_value(visitor: &AuthenticatedRequest, name: &str) -> Option<String> {
-    Some(field_value(visitor, name).to_owned()).filter(|text| !text.is_empty())
+pub(crate) fn optional_value(request: &AuthenticatedRequest, name: &str) -> Option<String> {
+    Some(field_value(request, name).to_owned()).filter(|text| !text.is_empty())
 }
 
 /// Returns the non-empty lines of a field.
-pub(crate) fn field_lines(visitor: &AuthenticatedRequest, name: &str) -> Vec<String> {
-    field_value(visitor, name).lines().map(trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
+pub(crate) fn field_lines(request: &AuthenticatedRequest, name: &str) -> Vec<String> {
+    field_value(request, name).lines().map(trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
 }
 
 /// Returns the action of the submitted form; empty if the form is only to be shown again.
-pub(crate) fn submitted_action(visitor: &AuthenticatedRequest) -> &str {
-    if visitor.is_redisplay() { "" } else { field_value(visitor, ACTION) }
+pub(crate) fn submitted_action(request: &AuthenticatedRequest) -> &str {
+    if request.is_redisplay() { "" } else { field_value(request, ACTION) }
 }
 
 /// Returns the end of the day given in a field, as cluster time in ms. Returns zero if the field is empty.
-pub(crate) fn parse_day_end(visitor: &AuthenticatedRequest, name: &'static str) -> Result<u64, FormErrors> {
-    let invalid = || FormErrors::single(name, visitor.lang().text("panel-day-hint"));
-    optional_value(visitor, name).map_or(Ok(0), |text| expiry_date::parse_end_of_day(&text).ok_or_else(invalid))
+pub(crate) fn parse_day_end(request: &AuthenticatedRequest, name: &'static str) -> Result<u64, FormErrors> {
+    let invalid = || FormErrors::single(name, request.lang().text("panel-day-hint"));
+    optional_value(request, name).map_or(Ok(0), |text| expiry_date::parse_end_of_day(&text).ok_or_else(invalid))
 }
 
 /// Builds an optional input, which is multi-line if its name starts with `lines-`. `label` and `hint` are message keys;
@@ -117,7 +117,7 @@ pub(crate) fn checkbox_input(lang: Lang, id: &str, texts: [&str; 2], is_checked:
 /// Shows a confirmation page before a deletion, which submits the same form again. `confirmation` is the value that the
 /// user confirms.
 pub(crate) async fn confirm(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     nav: MenuSection,
     action: &str,
     back: String,
@@ -125,8 +125,8 @@ pub(crate) async fn confirm(
     texts: &[String],
     confirmation: &str,
 ) -> Result<Response, PageError> {
-    visitor.read(|view| visitor.authorize_read(view, woad_identity::access::Permission::Administer).map(drop)).await?;
-    let fields = [ACTION, "name"].map(|name| (name.to_owned(), field_value(visitor, name).to_owned())).into();
+    request.read(|view| request.authorize_read(view, woad_identity::access::Permission::Administer).map(drop)).await?;
+    let fields = [ACTION, "name"].map(|name| (name.to_owned(), field_value(request, name).to_owned())).into();
     let texts = texts.iter().map(|texts| plain(texts)).collect();
     let prompt = ConfirmationPrompt {
         title,
@@ -138,5 +138,5 @@ pub(crate) async fn confirm(
         back,
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(nav, prompt).await
+    request.render_confirmation(nav, prompt).await
 }

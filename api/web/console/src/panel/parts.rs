@@ -62,14 +62,14 @@ pub(crate) struct PanelForm {
 impl PanelForm {
     /// Builds a form that changes something. If it is the form that was submitted, it keeps the submitted values,
     /// except secrets.
-    pub(crate) fn post(visitor: &AuthenticatedRequest, action: &str, mut inputs: Vec<FormInput>, submit: &str) -> Self {
-        if visitor.form().get("act") == Some(action) {
+    pub(crate) fn post(request: &AuthenticatedRequest, action: &str, mut inputs: Vec<FormInput>, submit: &str) -> Self {
+        if request.form().get("act") == Some(action) {
             let refill = |input: FormInput| {
-                if input.complete == "new-password" { input } else { input.with_submitted(visitor.form()) }
+                if input.complete == "new-password" { input } else { input.with_submitted(request.form()) }
             };
             inputs = inputs.into_iter().map(refill).collect();
         }
-        Self { only_asks: false, hidden: vec![("act", action.to_owned())], inputs, submit: visitor.lang().text(submit) }
+        Self { only_asks: false, hidden: vec![("act", action.to_owned())], inputs, submit: request.lang().text(submit) }
     }
 
     pub(crate) fn get(lang: Lang, inputs: Vec<FormInput>, submit: &str) -> Self {

@@ -98,25 +98,27 @@ impl From<DomainError> for RunReportError {
 
 /// Runs a report to completion, or until the time limit.
 pub(crate) async fn complete_report(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     mut report: RunningReport,
 ) -> Result<Result<ReportTable, DomainError>, PageError> {
-    let request = visitor.page.call.context.store_request();
-    match run_in_steps(&visitor.page.services.store, &request, TIMEOUT, |view| Ok(report.step(view, MAX_ROWS)?)).await {
+    let store_request = request.page.call.context.store_request();
+    match run_in_steps(&request.page.services.store, &store_request, TIMEOUT, |view| Ok(report.step(view, MAX_ROWS)?))
+        .await
+    {
         Ok(()) => Ok(Ok(report.into_table())),
         Err(RunReportError::Domain(rejection)) => Ok(Err(rejection)),
-        Err(RunReportError::Store(error)) => Err(visitor.page.store_error(error)),
+        Err(RunReportError::Store(error)) => Err(request.page.store_error(error)),
     }
 }
 
 /// Runs the report with the given name.
 pub(crate) async fn run_report(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     name: &str,
     parameters: &ReportParameters,
 ) -> Result<Result<ReportTable, DomainError>, PageError> {
-    match query(visitor, |view| report::start(view, visitor.realm(), name, parameters, &visitor.caller)).await? {
-        Ok(started) => complete_report(visitor, started).await,
+    match query(request, |view| report::start(view, request.realm(), name, parameters, &request.caller)).await? {
+        Ok(started) => complete_report(request, started).await,
         Err(error) => Ok(Err(error)),
     }
 }

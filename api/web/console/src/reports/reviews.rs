@@ -47,8 +47,8 @@ fn subject_label(lang: Lang, campaign: &AccessReviewView) -> String {
     campaign.group.as_ref().or(campaign.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"))
 }
 
-fn list_panel(visitor: &AuthenticatedRequest, reviews: &[AccessReviewView], can_manage: bool) -> Panel {
-    let lang = visitor.lang();
+fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_manage: bool) -> Panel {
+    let lang = request.lang();
     let build_row = |campaign: &AccessReviewView| {
         vec![
             TableCell::link(format!("{} ({})", campaign.name, campaign.id), href(&campaign.id.to_string())),
@@ -67,7 +67,7 @@ fn list_panel(visitor: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
         ];
         parts.extend([
             PanelPart::Heading(lang.text("reviews-new")),
-            PanelPart::Form(PanelForm::post(visitor, "new", inputs, "reviews-begin")),
+            PanelPart::Form(PanelForm::post(request, "new", inputs, "reviews-begin")),
         ]);
     }
     Panel { title: lang.text("reviews-title"), notes: vec![lang.text("reviews-intro")], parts, ..Panel::default() }
@@ -80,8 +80,8 @@ pub(crate) fn held_counts(review: &AccessReviewView) -> FluentArgs<'static> {
 
 /// Builds the warnings about why a campaign is or will be held, and the forms with which an administrator approves,
 /// extends or cancels it.
-fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -> Vec<PanelPart> {
-    let lang = visitor.lang();
+fn build_controls(request: &AuthenticatedRequest, campaign: &AccessReviewView) -> Vec<PanelPart> {
+    let lang = request.lang();
     let id = campaign.id.to_string();
     let mut parts = Vec::new();
     if campaign.held != 0 {
@@ -93,7 +93,7 @@ fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -
     if campaign.can_control {
         let ends = vec![required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], "")];
         parts
-            .push(PanelPart::Form(PanelForm::post(visitor, "extend", ends, "reviews-extend").with_hidden("name", &id)));
+            .push(PanelPart::Form(PanelForm::post(request, "extend", ends, "reviews-extend").with_hidden("name", &id)));
         let approve = (campaign.held != 0).then(|| ActionButton::new(lang.text("reviews-approve"), "approve", &id));
         let cancel = ActionButton::new(lang.text("reviews-cancel"), "cancel", &id);
         parts.push(PanelPart::Buttons(approve.into_iter().chain([cancel]).collect()));
@@ -101,19 +101,19 @@ fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -
     parts
 }
 
-async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let not_found = || visitor.page.fail(PageErrorKind::NotFound);
+async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let not_found = || request.page.fail(PageErrorKind::NotFound);
     let reviews =
-        panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?.unwrap_or_default();
+        panel::query(request, |view| review::list(view, request.realm(), &request.caller)).await?.unwrap_or_default();
     let panel = if id.is_empty() {
-        list_panel(visitor, &reviews, visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?)
+        list_panel(request, &reviews, request.read(|view| request.has_permission(view, Permission::Administer)).await?)
     } else {
         let campaign = reviews.iter().find(|campaign| campaign.id.to_string() == id).ok_or_else(not_found)?;
-        let mut items = panel::run_report(visitor, "review", &[("review", id)].into_iter().collect())
+        let mut items = panel::run_report(request, "review", &[("review", id)].into_iter().collect())
             .await?
             .map_err(|_| not_found())?;
-        if let Some(download) = export::download(visitor.query_param("as"), &format!("review-{id}"), &items) {
+        if let Some(download) = export::download(request.query_param("as"), &format!("review-{id}"), &items) {
             return Ok(download);
         }
         // Unanswered items come first, because a page shows only some of the rows.
@@ -124,7 +124,7 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             let [kind, holder, holder_name, role, decision] =
                 ["holder", "id", "name", "role", "answer"].map(|column| cell_text(&items, row, column));
             let fields = [(if kind == "user" { "user" } else { "group" }, holder.as_str()), ("role", role.as_str())];
-            let is_own = visitor.caller.user_id().is_some_and(|visitor| visitor.to_string() == holder);
+            let is_own = request.caller.user_id().is_some_and(|request| request.to_string() == holder);
             let offered = [
                 ("reviews-keep", "keep", decision.is_empty() && !is_own),
                 ("app-roles-revoke", "withdraw", decision != "withdrawn"),
@@ -143,7 +143,7 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             if campaign.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
         let mut parts = panel::render_table(lang, &items, hidden_columns, campaign.answers.then_some(&build_buttons));
         parts.push(export::download_links(lang, PATH, &[("name", id)]));
-        parts.splice(0..0, build_controls(visitor, campaign));
+        parts.splice(0..0, build_controls(request, campaign));
         let will_revoke = campaign.withdraw_unanswered && matches!(campaign.state, "collecting" | "open");
         let notes = [subject_label(lang, campaign), state_label(lang, campaign)]
             .into_iter()
@@ -157,35 +157,35 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             ..Panel::default()
         }
     };
-    Panel { action: PATH.to_owned(), errors, ..panel }.render(visitor, MenuSection::Reports).await
+    Panel { action: PATH.to_owned(), errors, ..panel }.render(request, MenuSection::Reports).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, visitor.query_param("name"), FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, request.query_param("name"), FormErrors::empty()).await
 }
 
-async fn create(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    let ends_ms = match panel::parse_day_end(visitor, "ends") {
+async fn create(request: &AuthenticatedRequest) -> Result<Response, PageError> {
+    let ends_ms = match panel::parse_day_end(request, "ends") {
         Ok(ends_ms) => ends_ms,
-        Err(errors) => return render(visitor, "", errors).await,
+        Err(errors) => return render(request, "", errors).await,
     };
-    let name = field_value(visitor, "called").to_owned();
-    let application = optional_value(visitor, "application");
-    let group = optional_value(visitor, "group");
+    let name = field_value(request, "called").to_owned();
+    let application = optional_value(request, "application");
+    let group = optional_value(request, "group");
     let new = CreateAccessReviewRequest {
         name,
         application,
         group,
         ends_ms,
-        withdraw_unanswered: visitor.form().has("withdraw"),
+        withdraw_unanswered: request.form().has("withdraw"),
     };
-    match panel::transact(visitor, |tx| review::create(tx, visitor.realm(), &new, &visitor.caller)).await? {
+    match panel::transact(request, |tx| review::create(tx, request.realm(), &new, &request.caller)).await? {
         Ok(id) => {
-            visitor
+            request
                 .redirect_with_outcome(
                     &href(&id.to_string()),
-                    FlashMessage::success(visitor.lang().text("panel-saved")),
+                    FlashMessage::success(request.lang().text("panel-saved")),
                 )
                 .await
         }
@@ -195,34 +195,34 @@ async fn create(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
                 "no-such-client" => "application",
                 _ => "ends",
             };
-            render(visitor, "", FormErrors::single(field, panel::error_message(visitor.lang(), &error))).await
+            render(request, "", FormErrors::single(field, panel::error_message(request.lang(), &error))).await
         }
     }
 }
 
-async fn extend(visitor: &AuthenticatedRequest, number: u64) -> Result<Response, PageError> {
+async fn extend(request: &AuthenticatedRequest, number: u64) -> Result<Response, PageError> {
     let id = number.to_string();
-    let lang = visitor.lang();
-    let ends_ms = match panel::parse_day_end(visitor, "ends") {
+    let lang = request.lang();
+    let ends_ms = match panel::parse_day_end(request, "ends") {
         Ok(ends_ms) => ends_ms,
-        Err(errors) => return render(visitor, &id, errors).await,
+        Err(errors) => return render(request, &id, errors).await,
     };
-    match panel::transact(visitor, |tx| review::extend(tx, visitor.realm(), number, ends_ms, &visitor.caller)).await? {
+    match panel::transact(request, |tx| review::extend(tx, request.realm(), number, ends_ms, &request.caller)).await? {
         Err(error) if error.code == "invalid-request" => {
-            render(visitor, &id, FormErrors::single("ends", lang.text("reviews-extend-error"))).await
+            render(request, &id, FormErrors::single("ends", lang.text("reviews-extend-error"))).await
         }
-        result => visitor.redirect_with_outcome(&href(&id), panel::to_outcome(lang, result)).await,
+        result => request.redirect_with_outcome(&href(&id), panel::to_outcome(lang, result)).await,
     }
 }
 
 /// Cancels or approves a campaign after a confirmation: neither can be undone.
-async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -> Result<Response, PageError> {
+async fn conclude(request: &AuthenticatedRequest, number: u64, approves: bool) -> Result<Response, PageError> {
     let id = number.to_string();
-    let lang = visitor.lang();
-    if !visitor.has_confirmed(&id) {
-        let reviews = panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?;
+    let lang = request.lang();
+    if !request.has_confirmed(&id) {
+        let reviews = panel::query(request, |view| review::list(view, request.realm(), &request.caller)).await?;
         let campaign = reviews.unwrap_or_default().into_iter().find(|campaign| campaign.id == number);
-        let campaign = campaign.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+        let campaign = campaign.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
         let (title, effect) = if approves {
             (lang.text("reviews-approve"), lang.format("reviews-approve-text", &held_counts(&campaign)))
         } else {
@@ -230,7 +230,7 @@ async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -
         };
         let paragraphs = [format!("{} ({})", campaign.name, subject_label(lang, &campaign)), effect];
         return panel::confirm(
-            visitor,
+            request,
             MenuSection::Reports,
             PATH,
             href(&id),
@@ -241,29 +241,29 @@ async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -
         .await;
     }
     let action = if approves { review::approve } else { review::cancel };
-    let result = panel::transact(visitor, |tx| action(tx, visitor.realm(), number, &visitor.caller)).await?;
-    visitor.redirect_with_outcome(&href(&id), panel::to_outcome(lang, result)).await
+    let result = panel::transact(request, |tx| action(tx, request.realm(), number, &request.caller)).await?;
+    request.redirect_with_outcome(&href(&id), panel::to_outcome(lang, result)).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let id = field_value(&visitor, "name");
-    let action = panel::submitted_action(&visitor);
-    let holder = UserId::parse(field_value(&visitor, "user"))
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let id = field_value(&request, "name");
+    let action = panel::submitted_action(&request);
+    let holder = UserId::parse(field_value(&request, "user"))
         .map(RoleHolder::User)
-        .or_else(|_| GroupId::parse(field_value(&visitor, "group")).map(RoleHolder::Group));
+        .or_else(|_| GroupId::parse(field_value(&request, "group")).map(RoleHolder::Group));
     match (action, id.parse(), holder) {
-        ("new", ..) => create(&visitor).await,
-        ("extend", Ok(number), _) => extend(&visitor, number).await,
-        ("cancel" | "approve", Ok(number), _) => conclude(&visitor, number, action == "approve").await,
+        ("new", ..) => create(&request).await,
+        ("extend", Ok(number), _) => extend(&request, number).await,
+        ("cancel" | "approve", Ok(number), _) => conclude(&request, number, action == "approve").await,
         ("keep" | "withdraw", Ok(number), Ok(holder)) => {
-            let role = field_value(&visitor, "role");
-            let result = panel::transact(&visitor, |tx| {
-                review::submit_decision(tx, visitor.realm(), number, holder, role, action == "keep", &visitor.caller)
+            let role = field_value(&request, "role");
+            let result = panel::transact(&request, |tx| {
+                review::submit_decision(tx, request.realm(), number, holder, role, action == "keep", &request.caller)
             })
             .await?;
-            visitor.redirect_with_outcome(&href(&number.to_string()), panel::to_outcome(visitor.lang(), result)).await
+            request.redirect_with_outcome(&href(&number.to_string()), panel::to_outcome(request.lang(), result)).await
         }
-        _ => render(&visitor, id, FormErrors::empty()).await,
+        _ => render(&request, id, FormErrors::empty()).await,
     }
 }

@@ -39,9 +39,9 @@ const REPORTS: [(&str, &str, &str, ReportFormFields); 7] = [
 ];
 
 pub(super) async fn index(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
-    let lang = visitor.lang();
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    request.read(|view| request.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
+    let lang = request.lang();
     let report_row =
         |href: String, title, intro| vec![TableCell::link(lang.text(title), href), lang.text(intro).into()];
     let mut rows: Vec<_> = REPORTS
@@ -51,24 +51,24 @@ pub(super) async fn index(services: Services, call: PageCall) -> Result<Response
         .collect();
     rows.insert(1, report_row("/reviews".to_owned(), "reviews-title", "reviews-intro"));
     let parts = build_table(lang, &["column-name", "app-roles-description"], rows.into_iter());
-    Panel { title: lang.text("report-title"), parts, ..Panel::default() }.render(&visitor, MenuSection::Reports).await
+    Panel { title: lang.text("report-title"), parts, ..Panel::default() }.render(&request, MenuSection::Reports).await
 }
 
 pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, ReportPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    request.read(|view| request.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
     let (name, title, intro, fields) = REPORTS
         .into_iter()
         .find(|(name, ..)| *name == path.name)
-        .ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-    let lang = visitor.lang();
+        .ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
+    let lang = request.lang();
     let path = format!("/reports/{name}");
     let query: Vec<(&str, &str)> = fields
         .iter()
-        .map(|(field, _)| (*field, visitor.query_param(field)))
+        .map(|(field, _)| (*field, request.query_param(field)))
         .filter(|(_, value)| !value.is_empty())
         .collect();
     let parse_parameter = |(field, value): &(&str, &str)| match *field {
@@ -81,13 +81,13 @@ pub(super) async fn show(
         None => errors.push("on", lang.text("panel-day-hint")),
         // These reports need at least one parameter.
         Some(_) if query.is_empty() && matches!(name, "access" | "refused-people") => {}
-        Some(parameters) => match (panel::run_report(&visitor, name, &parameters).await?, query.first()) {
+        Some(parameters) => match (panel::run_report(&request, name, &parameters).await?, query.first()) {
             (Ok(data), _) => {
-                if let Some(download) = export::download(visitor.query_param("as"), name, &data) {
+                if let Some(download) = export::download(request.query_param("as"), name, &data) {
                     return Ok(download);
                 }
                 let hidden_columns: &[&str] =
-                    if visitor.query_param("user").is_empty() { &["kind"] } else { &["user_name", "active"] };
+                    if request.query_param("user").is_empty() { &["kind"] } else { &["user_name", "active"] };
                 parts.extend(
                     panel::render_table(lang, &data, hidden_columns, None)
                         .into_iter()
@@ -99,11 +99,11 @@ pub(super) async fn show(
         },
     }
     let inputs: Vec<_> =
-        fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, visitor.query_param(field))).collect();
+        fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, request.query_param(field))).collect();
     parts.extend((!inputs.is_empty()).then(|| PanelPart::Form(PanelForm::get(lang, inputs, "panel-show"))));
     let back = Some(("/reports", lang.text("report-title")));
     let notes = vec![lang.text(intro)];
     Panel { title: lang.text(title), back, notes, action: path, parts, errors, ..Panel::default() }
-        .render(&visitor, MenuSection::Reports)
+        .render(&request, MenuSection::Reports)
         .await
 }

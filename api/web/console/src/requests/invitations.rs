@@ -25,7 +25,7 @@ use woad_ui::{email_status, page};
 #[derive(Template)]
 #[template(path = "requests_invitations.html")]
 struct InvitationsPage {
-    shell: PageLayout,
+    layout: PageLayout,
     notice: Option<String>,
     error: Option<String>,
     tabs: Vec<(String, String, bool)>,
@@ -101,43 +101,43 @@ pub(super) struct InvitationsPageState {
 }
 
 /// Renders the page.
-pub(super) async fn render(visitor: &AuthenticatedRequest, state: InvitationsPageState) -> Result<Response, PageError> {
-    let nonce = visitor.page.random()?;
-    let template = visitor.read(|view| build_page(visitor, view, nonce)).await?;
+pub(super) async fn render(request: &AuthenticatedRequest, state: InvitationsPageState) -> Result<Response, PageError> {
+    let nonce = request.page.random()?;
+    let template = request.read(|view| build_page(request, view, nonce)).await?;
     let InvitationsPageState { status, notice, error, errors } = state;
-    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
+    let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
     let form = template.form.map(|form| InviteForm { errors, ..form });
-    Ok(page::render_console(status, &InvitationsPage { shell, notice, error, form, ..template }))
+    Ok(page::render_console(status, &InvitationsPage { layout, notice, error, form, ..template }))
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) -> Result<InvitationsPage, AbortError> {
-    let lang = visitor.lang();
-    let visit = &visitor.page;
-    let caller = &visitor.caller;
-    let realm = &visit.call.realm;
+fn build_page(request: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) -> Result<InvitationsPage, AbortError> {
+    let lang = request.lang();
+    let page_request = &request.page;
+    let caller = &request.caller;
+    let realm = &page_request.call.realm;
     let can_invite_to_all = invitation::can_invite_to_any_group(view, &realm.key, caller)?;
     let groups = invitation::list_invitable_groups(view, realm, caller)?;
     let rows = invitation::list(view, realm, caller)?.into_iter().map(|open| InvitationRow::new(lang, open));
     let (claims, open) = rows.partition(|row| row.claim.is_some());
-    let shell = visitor.layout(view, MenuSection::Requests)?;
+    let layout = request.layout(view, MenuSection::Requests)?;
     Ok(InvitationsPage {
-        tabs: build_tabs(visitor, view, Some(RequestsTab::Invitations))?,
+        tabs: build_tabs(request, view, Some(RequestsTab::Invitations))?,
         notice: None,
         error: None,
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
-        shell,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
+        layout,
         claims,
         open,
         form: (can_invite_to_all || !groups.is_empty())
-            .then(|| InviteForm::new(visit, groups, can_invite_to_all, nonce)),
+            .then(|| InviteForm::new(page_request, groups, can_invite_to_all, nonce)),
     })
 }
 
 /// Handles `GET /requests/invitations`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let notice = match visitor.query_param("done") {
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let notice = match request.query_param("done") {
         "invited" => Some("invite-done"),
         "again" => Some("invite-done-again"),
         "withdrawn" => Some("invite-done-revoked"),
@@ -146,8 +146,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         _ => None,
     };
     render(
-        &visitor,
-        InvitationsPageState { notice: notice.map(|key| visitor.lang().text(key)), ..InvitationsPageState::default() },
+        &request,
+        InvitationsPageState { notice: notice.map(|key| request.lang().text(key)), ..InvitationsPageState::default() },
     )
     .await
 }

@@ -52,13 +52,13 @@ pub(super) struct InviteForm {
 
 impl InviteForm {
     pub(super) fn new(
-        visit: &PageRequest,
+        page_request: &PageRequest,
         groups: Vec<OfferedGroup>,
         allow_other_groups: bool,
         nonce: [u8; 16],
     ) -> Self {
-        let lang = visit.lang;
-        let form = &visit.call.form;
+        let lang = page_request.lang;
+        let form = &page_request.call.form;
         let field_value = |name: &str| form.get(name).unwrap_or_default().to_owned();
         let selected = form.get(LANGUAGE).unwrap_or(lang.tag());
         let to_checkbox = |group: OfferedGroup| {
@@ -178,17 +178,19 @@ fn error_page_state(lang: Lang, error: InvitationActionError) -> InvitationsPage
 
 fn run_action(
     tx: &mut Tx<'_>,
-    visit: &PageRequest,
+    page_request: &PageRequest,
     action: &InvitationAction,
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> Result<TxDecision<Result<&'static str, InvitationActionError>>, AbortError> {
     let not_found =
         || InvitationActionError::Domain(InviteError::InvitationNotFound(invitation::InvitationNotFoundError));
-    let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Err(not_found()))) };
+    let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
+        return Ok(TxDecision::NoWrite(Err(not_found())));
+    };
     let decision = match action {
         InvitationAction::Invite => {
-            let form = &visit.call.form;
+            let form = &page_request.call.form;
             let groups = match resolve_groups(tx, &realm, form, caller)? {
                 Ok(groups) => groups,
                 Err(name) => return Ok(TxDecision::NoWrite(Err(InvitationActionError::GroupNotFound(name)))),
@@ -220,15 +222,16 @@ fn run_action(
 
 /// Creates, resends or revokes an invitation, or approves or rejects a claim on it.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, InvitationsPageState::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render(&request, InvitationsPageState::default()).await;
     }
-    let visit = &visitor.page;
-    let action = InvitationAction::from_form(&visit.call.form).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?;
-    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
-    match visitor.transact(|tx| run_action(tx, visit, &action, &randomness, &visitor.caller)).await? {
+    let page_request = &request.page;
+    let action = InvitationAction::from_form(&page_request.call.form)
+        .ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))?;
+    let randomness = LinkRandomness::new(page_request.random()?, page_request.random()?);
+    match request.transact(|tx| run_action(tx, page_request, &action, &randomness, &request.caller)).await? {
         Ok(result) => Ok(page::see_other(&format!("/requests/invitations?done={result}"))),
-        Err(error) => render(&visitor, error_page_state(visit.lang, error)).await,
+        Err(error) => render(&request, error_page_state(page_request.lang, error)).await,
     }
 }

@@ -31,12 +31,12 @@ impl RequestsTab {
 
 /// Returns all tabs, for `lists::filter_path`: the URL, the label, and whether it is the current one.
 pub(crate) fn build_tabs(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     current: Option<RequestsTab>,
 ) -> Result<Vec<(String, String, bool)>, AbortError> {
-    let lang = visitor.lang();
-    let counts = PendingCounts::count(view, &visitor.page.call.realm, &visitor.caller)?;
+    let lang = request.lang();
+    let counts = PendingCounts::count(view, &request.page.call.realm, &request.caller)?;
     let to_tab = |(tab, href, key): (RequestsTab, &str, &str)| {
         let name = lang.text(key);
         let count = tab.pending_count(&counts);

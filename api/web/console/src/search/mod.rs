@@ -26,7 +26,7 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
 #[derive(Template)]
 #[template(path = "search.html")]
 struct SearchPage {
-    shell: PageLayout,
+    layout: PageLayout,
     search: String,
     /// The number of results of each kind, as a sentence.
     count: String,
@@ -48,19 +48,19 @@ fn build_section(lang: Lang, results: SectionResults) -> ResultSection {
 
 /// Renders the search results.
 async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
-    let search = visitor.query_param("search");
-    let mut shell = visitor.read(|view| visitor.layout(view, MenuSection::Home)).await?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
+    let search = request.query_param("search");
+    let mut layout = request.read(|view| request.layout(view, MenuSection::Home)).await?;
     // This page has no navigation entry.
-    for entry in shell.menu.iter_mut().flat_map(|menu| menu.personal.iter_mut()) {
+    for entry in layout.menu.iter_mut().flat_map(|menu| menu.personal.iter_mut()) {
         entry.here = false;
     }
-    let results = if search.is_empty() { Vec::new() } else { query::search_all(&visitor, search).await? };
+    let results = if search.is_empty() { Vec::new() } else { query::search_all(&request, search).await? };
     let results: Vec<SectionResults> = results.into_iter().filter(|results| !results.links.is_empty()).collect();
     let counts: Vec<String> = results.iter().map(|results| results.count.clone()).collect();
     let template = SearchPage {
-        shell,
+        layout,
         search: search.to_owned(),
         count: match (search, counts.as_slice()) {
             ("", _) => String::new(),

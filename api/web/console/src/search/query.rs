@@ -46,29 +46,29 @@ pub(super) struct SectionResults {
 }
 
 /// Searches each kind of object that the caller may see, in display order.
-pub(super) async fn search_all(visitor: &AuthenticatedRequest, search: &str) -> Result<Vec<SectionResults>, PageError> {
+pub(super) async fn search_all(request: &AuthenticatedRequest, search: &str) -> Result<Vec<SectionResults>, PageError> {
     let permissions = [Permission::SearchUsers, Permission::ReadClients];
-    let allowed = visitor.read(|view| {
+    let allowed = request.read(|view| {
         let [find_users, read_clients] = permissions;
-        Ok((visitor.has_permission(view, find_users)?, visitor.has_permission(view, read_clients)?))
+        Ok((request.has_permission(view, find_users)?, request.has_permission(view, read_clients)?))
     });
     let (can_find_users, can_read_clients) = allowed.await?;
     let mut sections = Vec::new();
     if can_find_users {
-        sections.push(search_users(visitor, search).await?);
+        sections.push(search_users(request, search).await?);
     }
-    let scope = GroupScope::readable(visitor).await?;
+    let scope = GroupScope::readable(request).await?;
     if scope != GroupScope::Subtrees(Vec::new()) {
-        sections.push(search_groups(visitor, &scope, search).await?);
+        sections.push(search_groups(request, &scope, search).await?);
     }
     if can_read_clients {
-        sections.extend(search_client_section(visitor, search).await?);
+        sections.extend(search_client_section(request, search).await?);
     }
     Ok(sections)
 }
 
-async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<SectionResults, PageError> {
-    let certificates = visitor.read(|view| visitor.has_permission(view, Permission::ReadUsers)).await?;
+async fn search_users(request: &AuthenticatedRequest, search: &str) -> Result<SectionResults, PageError> {
+    let certificates = request.read(|view| request.has_permission(view, Permission::ReadUsers)).await?;
     let keys = UserListQuery::parse_terms(search);
     let query = UserListQuery {
         terms: keys,
@@ -77,7 +77,7 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
         page_size: MAX_RESULTS,
         ..UserListQuery::default()
     };
-    let results = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
+    let results = request.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = UserListQuery { summary_only: reader.is_summary_only(), ..query.clone() };
         let page = query.fetch_page(&lists.users);
         let mut links = Vec::new();
@@ -94,17 +94,17 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
     });
     let (total, links) = results.await?;
     let keys = SectionKeys { heading: "menu-users", all: "search-all-users" };
-    let count = format_count(visitor.lang(), total);
+    let count = format_count(request.lang(), total);
     let has_more = total.is_none_or(|total| total > MAX_RESULTS);
     Ok(SectionResults { text: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
 }
 
 async fn search_groups(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     scope: &GroupScope,
     search: &str,
 ) -> Result<SectionResults, PageError> {
-    let results = visitor.read_listings(scope.permission(), |_, lists| {
+    let results = request.read_listings(scope.permission(), |_, lists| {
         let results = scope.search(lists, search, 0..MAX_RESULTS);
         let group_link = |id: &[u8; 16]| {
             let name = lists.group_name(id)?;
@@ -114,7 +114,7 @@ async fn search_groups(
     });
     let (total, links) = results.await?;
     let keys = SectionKeys { heading: "menu-groups", all: "search-all-groups" };
-    let count = visitor.lang().format_count("search-groups", total);
+    let count = request.lang().format_count("search-groups", total);
     Ok(SectionResults {
         text: keys,
         count,
@@ -126,12 +126,12 @@ async fn search_groups(
 
 /// Searches clients. Returns `None` if there are too many to scan, which the client list page reports.
 async fn search_client_section(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     search: &str,
 ) -> Result<Option<SectionResults>, PageError> {
     let matches =
         search_clients(
-            visitor,
+            request,
             search,
             ClientFilter::All,
             |client| Ok(client_summary::display_name(client).to_owned()),
@@ -140,7 +140,7 @@ async fn search_client_section(
     let keys = SectionKeys { heading: "menu-applications", all: "search-all-applications" };
     Ok(matches.map(|matches| SectionResults {
         text: keys,
-        count: visitor.lang().format_count("search-applications", matches.len()),
+        count: request.lang().format_count("search-applications", matches.len()),
         has_more: matches.len() > MAX_RESULTS,
         links: matches
             .into_iter()

@@ -35,7 +35,7 @@ const REMOVE: &str = "remove";
 #[derive(Template)]
 #[template(path = "settings_aup.html")]
 struct AupSettingsPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     /// A sentence that says since when the AUP applies, or that there is none.
@@ -46,24 +46,24 @@ struct AupSettingsPage {
     errors: FormErrors,
 }
 
-async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let page_data = visitor.read(|view| {
-        visitor.authorize_read(view, Permission::Administer)?;
-        Ok((visitor.layout(view, MenuSection::Settings)?, aup::get(view, visitor.realm())?))
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let page_data = request.read(|view| {
+        request.authorize_read(view, Permission::Administer)?;
+        Ok((request.layout(view, MenuSection::Settings)?, aup::get(view, request.realm())?))
     });
-    let (shell, aup) = page_data.await?;
+    let (layout, aup) = page_data.await?;
     let failed = !errors.is_empty();
     let describe_deadline = |aup: &AcceptableUsePolicy| {
         lang.with("settings-aup-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).text)
     };
     let template = AupSettingsPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
         now: summary::describe_aup(lang, aup.as_ref()),
         due: aup.as_ref().map(describe_deadline),
-        inputs: build_inputs(lang, aup.as_ref(), visitor.form(), &errors),
-        shell: PageLayout { failed, ..shell },
+        inputs: build_inputs(lang, aup.as_ref(), request.form(), &errors),
+        layout: PageLayout { failed, ..layout },
         errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
@@ -71,17 +71,17 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
 
 /// `GET /settings/rules`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, FormErrors::empty()).await
 }
 
 /// `POST /settings/rules`.
 pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call.page).await?;
+    if request.is_redisplay() {
+        return render(&request, FormErrors::empty()).await;
     }
-    if visitor.form().get(ACTION) == Some(REMOVE) { remove(&visitor).await } else { save(&visitor).await }
+    if request.form().get(ACTION) == Some(REMOVE) { remove(&request).await } else { save(&request).await }
 }
 
 /// Returns the value that identifies the AUP version being confirmed. If the AUP changes in the meantime, confirmation
@@ -133,17 +133,17 @@ enum SavePlan {
     KeepsSignatures,
 }
 
-async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let plan = visitor.read(|view| {
-        visitor.authorize_read(view, Permission::Administer)?;
-        let before = aup::get(view, visitor.realm())?;
+async fn save(request: &AuthenticatedRequest) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let form = request.form();
+    let plan = request.read(|view| {
+        request.authorize_read(view, Permission::Administer)?;
+        let before = aup::get(view, request.realm())?;
         let patch = match build_patch(lang, form, before.as_ref()) {
             Ok(patch) => patch,
             Err(errors) => return Ok(SavePlan::Rejected(errors)),
         };
-        Ok(match aup::plan(view, visitor.realm(), &patch)? {
+        Ok(match aup::plan(view, request.realm(), &patch)? {
             Err(error) => SavePlan::Rejected(to_form_errors(lang, error)),
             Ok(after) => match signing_reason(before.as_ref(), &after, patch.renewal) {
                 Some(reason) => SavePlan::RequiresSignatures { before, after, reason },
@@ -152,33 +152,33 @@ async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         })
     });
     match plan.await? {
-        SavePlan::Rejected(errors) => return render(visitor, errors).await,
+        SavePlan::Rejected(errors) => return render(request, errors).await,
         SavePlan::RequiresSignatures { before, after, reason }
-            if !visitor.has_confirmed(&confirmation_token(before.as_ref())) =>
+            if !request.has_confirmed(&confirmation_token(before.as_ref())) =>
         {
-            return confirm(visitor, before.as_ref(), &after, reason).await;
+            return confirm(request, before.as_ref(), &after, reason).await;
         }
         SavePlan::RequiresSignatures { .. } | SavePlan::KeepsSignatures => {}
     }
-    let result = visitor.transact(|tx| {
-        let before = aup::get(tx, visitor.realm())?;
+    let result = request.transact(|tx| {
+        let before = aup::get(tx, request.realm())?;
         let patch = match build_patch(lang, form, before.as_ref()) {
             Ok(patch) => patch,
             Err(errors) => return Ok(TxDecision::NoWrite(Err(errors))),
         };
-        let result = aup::set(tx, visitor.realm(), &patch, &visitor.caller)?;
+        let result = aup::set(tx, request.realm(), &patch, &request.caller)?;
         Ok(result.map(|result| result.map(drop).map_err(|error| to_form_errors(lang, error))))
     });
     match result.await? {
-        Ok(()) => visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-aup-saved"))).await,
-        Err(errors) => render(visitor, errors).await,
+        Ok(()) => request.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-aup-saved"))).await,
+        Err(errors) => render(request, errors).await,
     }
 }
 
 /// Counts the users who can sign in and therefore have to sign.
-async fn count_active_users(visitor: &AuthenticatedRequest) -> Result<usize, PageError> {
+async fn count_active_users(request: &AuthenticatedRequest) -> Result<usize, PageError> {
     let active = UserListQuery { active: Some(true), ..UserListQuery::default() };
-    visitor
+    request
         .read_listings(Permission::ReadUsers, |_, lists| Ok::<_, AbortError>(active.count_matches(&lists.users)))
         .await
 }
@@ -193,14 +193,14 @@ fn preview_paragraphs(lang: Lang, aup: &AcceptableUsePolicy) -> Vec<Safe<String>
 }
 
 async fn confirm(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     before: Option<&AcceptableUsePolicy>,
     after: &AcceptableUsePolicy,
     reason: SigningReason,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let mut args = FluentArgs::new();
-    args.set("users", lang.format_number(count_active_users(visitor).await?));
+    args.set("users", lang.format_number(count_active_users(request).await?));
     args.set("day", time_format::format_date_time(lang, after.terms.grace_until_ms).text);
     args.set("days", after.terms.validity_days);
     let effect = match reason {
@@ -208,7 +208,7 @@ async fn confirm(
         SigningReason::Immediate => lang.format("settings-aup-stops", &args),
         SigningReason::ShorterValidity => lang.format("settings-aup-shorter", &args),
     };
-    let fields = visitor.form().parameters().iter().filter(|(name, _)| !matches!(name.as_str(), "csrf" | "sure"));
+    let fields = request.form().parameters().iter().filter(|(name, _)| !matches!(name.as_str(), "csrf" | "sure"));
     let prompt = ConfirmationPrompt {
         title: lang.text(if reason == SigningReason::ShorterValidity {
             "settings-aup-shorter-question"
@@ -227,17 +227,17 @@ async fn confirm(
         back: PATH.to_owned(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(MenuSection::Settings, prompt).await
+    request.render_confirmation(MenuSection::Settings, prompt).await
 }
 
-async fn remove(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let current = visitor.read(|view| {
-        visitor.authorize_read(view, Permission::Administer)?;
-        aup::get(view, visitor.realm())
+async fn remove(request: &AuthenticatedRequest) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let current = request.read(|view| {
+        request.authorize_read(view, Permission::Administer)?;
+        aup::get(view, request.realm())
     });
     let version = confirmation_token(current.await?.as_ref());
-    if !visitor.has_confirmed(&version) {
+    if !request.has_confirmed(&version) {
         let prompt = ConfirmationPrompt {
             title: lang.text("settings-aup-remove-question"),
             text: vec![plain(&lang.text("settings-aup-remove-text"))],
@@ -248,11 +248,11 @@ async fn remove(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
             back: PATH.to_owned(),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(MenuSection::Settings, prompt).await;
+        return request.render_confirmation(MenuSection::Settings, prompt).await;
     }
     let result =
-        visitor.transact(|tx| Ok(aup::remove(tx, visitor.realm(), &visitor.caller)?.map(|result| result.is_ok())));
+        request.transact(|tx| Ok(aup::remove(tx, request.realm(), &request.caller)?.map(|result| result.is_ok())));
     // If another administrator has already removed the AUP, that counts as success.
     result.await?;
-    visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-aup-removed"))).await
+    request.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-aup-removed"))).await
 }

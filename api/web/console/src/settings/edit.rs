@@ -26,7 +26,7 @@ use crate::path::SettingsSectionPath;
 #[derive(Template)]
 #[template(path = "settings_edit.html")]
 struct EditSettingsPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     title: String,
@@ -38,48 +38,48 @@ struct EditSettingsPage {
 }
 
 fn path_section(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     path: &SettingsSectionPath,
 ) -> Result<&'static SettingsSection, PageError> {
-    SettingsSection::find(&path.section).ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))
+    SettingsSection::find(&path.section).ok_or_else(|| request.page.fail(PageErrorKind::NotFound))
 }
 
 /// Loads the stored realm.
-pub(super) fn load_realm(read: &impl Read, visitor: &AuthenticatedRequest) -> Result<StoredRecord<Realms>, AbortError> {
-    realm::get(read, visitor.realm())?.ok_or_else(|| AbortError::corrupt("realm"))
+pub(super) fn load_realm(read: &impl Read, request: &AuthenticatedRequest) -> Result<StoredRecord<Realms>, AbortError> {
+    realm::get(read, request.realm())?.ok_or_else(|| AbortError::corrupt("realm"))
 }
 
 /// Renders the form with the stored and the submitted values. `logo_error` is the error message for a rejected logo.
 pub(super) async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     section: &SettingsSection,
     errors: FormErrors,
     logo_error: Option<String>,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let page_data = visitor.read(|view| {
-        let realm = load_realm(view, visitor)?;
+    let lang = request.lang();
+    let page_data = request.read(|view| {
+        let realm = load_realm(view, request)?;
         // A caller who may not change these settings gets no form.
-        visitor.authorize_read(view, section.required_permission(&realm)?)?;
+        request.authorize_read(view, section.required_permission(&realm)?)?;
         let logo = realm::get_logo(view, &realm.key)?.map(|logo| logo.revision);
-        Ok((visitor.layout(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo))
+        Ok((request.layout(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo))
     });
-    let (shell, stored, logo) = page_data.await?;
+    let (layout, stored, logo) = page_data.await?;
     let inputs = stored.into_iter().map(|input| {
         let current = input.was.clone();
-        let typed = input.with_submitted(visitor.form());
+        let typed = input.with_submitted(request.form());
         // A user who has seen the conflicting value may overwrite it.
         if errors.has(&typed.id) { FormInput { was: current, ..typed } } else { typed }
     });
     let failed = !errors.is_empty() || logo_error.is_some();
     let template = EditSettingsPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
         title: lang.text(section.title),
         action: section.href(),
         inputs: inputs.collect(),
         picture: (section.name == "name").then(|| LogoView::new(logo, logo_error)),
-        shell: PageLayout { failed, ..shell },
+        layout: PageLayout { failed, ..layout },
         errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
@@ -90,9 +90,9 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, SettingsSectionPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let section = path_section(&visitor, &path)?;
-    render(&visitor, section, FormErrors::empty(), None).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let section = path_section(&request, &path)?;
+    render(&request, section, FormErrors::empty(), None).await
 }
 
 /// Collects the fields that the form changes.
@@ -141,16 +141,16 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, SettingsSectionPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let section = path_section(&visitor, &path)?;
-    if visitor.is_redisplay() {
-        return render(&visitor, section, FormErrors::empty(), None).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let section = path_section(&request, &path)?;
+    if request.is_redisplay() {
+        return render(&request, section, FormErrors::empty(), None).await;
     }
-    let lang = visitor.lang();
+    let lang = request.lang();
     let to_errors = |rejection: SettingFormError| FormErrors::single(rejection.field, lang.text(rejection.message));
-    let result = visitor.transact(|tx| {
-        let realm = load_realm(tx, &visitor)?;
-        let changes = match collect_changes(lang, visitor.form(), section.build_inputs(lang, tx, &realm)?) {
+    let result = request.transact(|tx| {
+        let realm = load_realm(tx, &request)?;
+        let changes = match collect_changes(lang, request.form(), section.build_inputs(lang, tx, &realm)?) {
             Ok(changes) => changes,
             Err(errors) => return Ok(TxDecision::NoWrite(Err(errors))),
         };
@@ -158,7 +158,7 @@ pub(super) async fn submit(
             Ok(patch) => patch,
             Err(rejection) => return Ok(TxDecision::NoWrite(Err(to_errors(rejection)))),
         };
-        let result = realm::update(tx, visitor.realm(), &patch, None, &visitor.caller)?;
+        let result = realm::update(tx, request.realm(), &patch, None, &request.caller)?;
         Ok(result.map(|result| match result {
             Ok(_) => Ok(changes),
             Err(error) => Err(to_errors(to_setting_error(section, &changes, &error))),
@@ -174,10 +174,10 @@ pub(super) async fn submit(
             let undo_fields: Vec<(&str, &str)> =
                 undo_fields.iter().map(|(name, value)| (name.as_str(), *value)).collect();
             let outcome = FlashMessage::success(lang.with("settings-saved", "title", lang.text(section.title)));
-            visitor
+            request
                 .redirect_with_outcome(MenuSection::Settings.href(), outcome.with_undo(section.href(), &undo_fields))
                 .await
         }
-        Err(errors) => render(&visitor, section, errors, None).await,
+        Err(errors) => render(&request, section, errors, None).await,
     }
 }

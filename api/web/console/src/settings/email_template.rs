@@ -35,7 +35,7 @@ const RESET: &str = "reset";
 #[derive(Template)]
 #[template(path = "settings_email_template.html")]
 struct EmailTemplatePage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     title: String,
@@ -51,8 +51,8 @@ struct EmailTemplatePage {
 }
 
 /// Parses the kind of email and the language from the path.
-fn path_template_key(visitor: &AuthenticatedRequest, path: &EmailTemplatePath) -> Result<EmailTemplateKey, PageError> {
-    EmailTemplateKey::parse(&path.template, &path.language).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_template_key(request: &AuthenticatedRequest, path: &EmailTemplatePath) -> Result<EmailTemplateKey, PageError> {
+    EmailTemplateKey::parse(&path.template, &path.language).map_err(|_| request.page.fail(PageErrorKind::NotFound))
 }
 
 /// Returns the URL of this page.
@@ -80,26 +80,26 @@ fn template_variables(kind: EmailKind) -> Vec<(String, String)> {
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     path: &EmailTemplatePath,
     template_key: &EmailTemplateKey,
     mut errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let page_data = visitor.read(|view| {
-        visitor.authorize_read(view, Permission::Administer)?;
-        let realm = load_realm(view, visitor)?;
-        let caller = &visitor.caller;
+    let lang = request.lang();
+    let form = request.form();
+    let page_data = request.read(|view| {
+        request.authorize_read(view, Permission::Administer)?;
+        let realm = load_realm(view, request)?;
+        let caller = &request.caller;
         let Ok(text) = overrides::load(view, &realm.key, template_key, caller)? else { return Ok(None) };
         let stored_overrides = overrides::list(view, &realm.key, caller)?;
         let languages: Vec<String> =
             stored_overrides.into_iter().filter(|other| other.kind == text.kind).map(|other| other.language).collect();
         let email = overrides::preview(view, &realm, template_key, form.get(TEXT), caller)?;
-        Ok(Some((visitor.layout(view, MenuSection::Settings)?, text, languages, email)))
+        Ok(Some((request.layout(view, MenuSection::Settings)?, text, languages, email)))
     });
-    let Some((shell, text, languages, email)) = page_data.await? else {
-        return Err(visitor.page.fail(PageErrorKind::NotFound));
+    let Some((layout, text, languages, email)) = page_data.await? else {
+        return Err(request.page.fail(PageErrorKind::NotFound));
     };
     if let Err(error) = &email {
         errors.push(TEXT, error_message(lang, error));
@@ -123,8 +123,8 @@ async fn render(
     };
     let failed = !errors.is_empty();
     let template = EmailTemplatePage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
         title: email_kinds::label(lang, kind),
         action: href(path),
         languages: languages.into_iter().map(language_tab).collect(),
@@ -133,7 +133,7 @@ async fn render(
         values: template_variables(kind),
         replaced,
         mail: email.ok(),
-        shell: PageLayout { failed, ..shell },
+        layout: PageLayout { failed, ..layout },
         errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
@@ -144,9 +144,9 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, EmailTemplatePath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let template_key = path_template_key(&visitor, &path)?;
-    render(&visitor, &path, &template_key, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let template_key = path_template_key(&request, &path)?;
+    render(&request, &path, &template_key, FormErrors::empty()).await
 }
 
 /// `POST /settings/mails/{letter}/{language}`.
@@ -154,35 +154,35 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<UploadCall, EmailTemplatePath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
-    let template_key = path_template_key(&visitor, &path)?;
-    let lang = visitor.lang();
-    let action = visitor.form().get(ACTION);
-    if visitor.is_redisplay() || action == Some(PREVIEW) {
-        return render(&visitor, &path, &template_key, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call.page).await?;
+    let template_key = path_template_key(&request, &path)?;
+    let lang = request.lang();
+    let action = request.form().get(ACTION);
+    if request.is_redisplay() || action == Some(PREVIEW) {
+        return render(&request, &path, &template_key, FormErrors::empty()).await;
     }
     if action == Some(RESET) {
         // On a repeated submission the default template is already in place.
-        let reset = visitor.transact(|tx| {
-            Ok(overrides::reset(tx, visitor.realm(), &template_key, &visitor.caller)?.map(|result| result.is_ok()))
+        let reset = request.transact(|tx| {
+            Ok(overrides::reset(tx, request.realm(), &template_key, &request.caller)?.map(|result| result.is_ok()))
         });
         reset.await?;
-        return visitor
+        return request
             .redirect_with_outcome(&href(&path), FlashMessage::success(lang.text("settings-email-is-usual")))
             .await;
     }
-    let result = visitor.transact(|tx| {
-        let realm = load_realm(tx, &visitor)?;
-        let current = overrides::load(tx, &realm.key, &template_key, &visitor.caller)?;
+    let result = request.transact(|tx| {
+        let realm = load_realm(tx, &request)?;
+        let current = overrides::load(tx, &realm.key, &template_key, &request.caller)?;
         let (current, was_customised) = current.map(|text| (text.source, text.is_custom)).unwrap_or_default();
-        let new = match FieldChange::from_form(visitor.form(), TEXT, &current) {
+        let new = match FieldChange::from_form(request.form(), TEXT, &current) {
             FieldChange::Unchanged => return Ok(TxDecision::NoWrite(Ok(was_customised))),
             FieldChange::Conflict(concurrent_value) => {
                 return Ok(TxDecision::NoWrite(Err(lang.with("field-clash", "theirs", concurrent_value))));
             }
             FieldChange::Updated(new) => new,
         };
-        let result = overrides::set(tx, &realm, &template_key, &new, &visitor.caller)?;
+        let result = overrides::set(tx, &realm, &template_key, &new, &request.caller)?;
         Ok(result.map(|result| result.map(|()| was_customised).map_err(|error| error_message(lang, &error))))
     });
     match result.await? {
@@ -191,8 +191,8 @@ pub(super) async fn submit(
             // Undo resets to the default template. It is not offered after a custom one, which would not fit into a
             // URL.
             let outcome = if was_customised { outcome } else { outcome.with_undo(href(&path), &[(ACTION, RESET)]) };
-            visitor.redirect_with_outcome(&href(&path), outcome).await
+            request.redirect_with_outcome(&href(&path), outcome).await
         }
-        Err(message) => render(&visitor, &path, &template_key, FormErrors::single(TEXT, message)).await,
+        Err(message) => render(&request, &path, &template_key, FormErrors::single(TEXT, message)).await,
     }
 }

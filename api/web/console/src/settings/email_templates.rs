@@ -19,7 +19,7 @@ use super::{email_kinds, summary};
 #[derive(Template)]
 #[template(path = "settings_email_templates.html")]
 struct EmailTemplateListPage {
-    shell: PageLayout,
+    layout: PageLayout,
     /// A sentence that states the language of emails.
     language: String,
     /// For each kind of email: its URL, its name, and whether the organisation has customised it.
@@ -28,18 +28,18 @@ struct EmailTemplateListPage {
 
 /// Renders the list of email templates.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
-    let template = visitor.read(|view| {
-        visitor.authorize_read(view, Permission::Administer)?;
-        let templates = overrides::list(view, visitor.realm(), &visitor.caller)?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
+    let template = request.read(|view| {
+        request.authorize_read(view, Permission::Administer)?;
+        let templates = overrides::list(view, request.realm(), &request.caller)?;
         let to_row = |kind: &EmailKind| {
             let is_customised = templates.iter().any(|text| text.kind == *kind && text.is_custom);
             (format!("/settings/mails/{}/{}", kind.name(), lang.tag()), email_kinds::label(lang, *kind), is_customised)
         };
         Ok(EmailTemplateListPage {
-            shell: visitor.layout(view, MenuSection::Settings)?,
-            language: summary::describe_language(lang, &load_realm(view, &visitor)?.row),
+            layout: request.layout(view, MenuSection::Settings)?,
+            language: summary::describe_language(lang, &load_realm(view, &request)?.row),
             mails: EmailKind::ALL.iter().map(to_row).collect(),
         })
     });

@@ -36,31 +36,31 @@ impl LogoView {
 /// Saves the uploaded logo or removes the current one. The "Remove" button submits no file.
 pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let UploadCall { page, files } = call;
-    let visitor = AuthenticatedRequest::for_form(services, page).await?;
-    let section = SettingsSection::find("name").ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+    let request = AuthenticatedRequest::for_form(services, page).await?;
+    let section = SettingsSection::find("name").ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
     // Uploaded files are not preserved when a session expires.
-    if visitor.is_redisplay() {
-        return render(&visitor, section, FormErrors::empty(), None).await;
+    if request.is_redisplay() {
+        return render(&request, section, FormErrors::empty(), None).await;
     }
-    let lang = visitor.lang();
-    let is_removal = visitor.form().has("remove");
+    let lang = request.lang();
+    let is_removal = request.form().has("remove");
     let file = files.into_iter().find(|(name, _)| name == LOGO).map(|(_, file)| file.to_vec()).unwrap_or_default();
     if file.is_empty() && !is_removal {
-        return render(&visitor, section, FormErrors::empty(), Some(lang.text("settings-logo-none"))).await;
+        return render(&request, section, FormErrors::empty(), Some(lang.text("settings-logo-none"))).await;
     }
     let patch = RealmPatch { logo: Some(if is_removal { Vec::new() } else { file }), ..RealmPatch::default() };
-    let result = visitor.transact(|tx| {
-        let result = realm::update(tx, visitor.realm(), &patch, None, &visitor.caller)?;
+    let result = request.transact(|tx| {
+        let result = realm::update(tx, request.realm(), &patch, None, &request.caller)?;
         Ok(result.map(|result| result.map(drop)))
     });
     let error_key = match result.await? {
         Ok(()) => {
             let key = if is_removal { "settings-logo-removed" } else { "settings-logo-saved" };
-            return visitor.redirect_with_outcome(&section.href(), FlashMessage::success(lang.text(key))).await;
+            return request.redirect_with_outcome(&section.href(), FlashMessage::success(lang.text(key))).await;
         }
         Err(UpdateRealmError::InvalidLogo(LogoError::TooLarge)) => "settings-logo-large",
         Err(UpdateRealmError::InvalidLogo(LogoError::InvalidDimensions)) => "settings-logo-side",
         Err(_) => "settings-logo-no-png",
     };
-    render(&visitor, section, FormErrors::empty(), Some(lang.text(error_key))).await
+    render(&request, section, FormErrors::empty(), Some(lang.text(error_key))).await
 }

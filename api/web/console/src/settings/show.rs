@@ -20,7 +20,7 @@ use super::summary;
 #[derive(Template)]
 #[template(path = "settings.html")]
 struct SettingsPage {
-    shell: PageLayout,
+    layout: PageLayout,
     groups: Vec<SectionSummary>,
     /// The settings that only the operator can change.
     others: Vec<(String, Vec<String>)>,
@@ -37,12 +37,12 @@ struct SectionSummary {
 
 /// Renders the settings overview.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
-    let template = visitor.read(|view| {
-        visitor.authorize_read(view, Permission::ReadRealm)?;
-        let realm = load_realm(view, &visitor)?;
-        let can_edit = visitor.has_permission(view, Permission::Administer)?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
+    let template = request.read(|view| {
+        request.authorize_read(view, Permission::ReadRealm)?;
+        let realm = load_realm(view, &request)?;
+        let can_edit = request.has_permission(view, Permission::Administer)?;
         let section_summary = |title: &str, href: String, summary| SectionSummary {
             title: lang.text(title),
             href: can_edit.then_some(href),
@@ -72,7 +72,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             "/settings/rules".into(),
             summary::describe_aup(lang, aup.as_ref()),
         ));
-        Ok(SettingsPage { shell: visitor.layout(view, MenuSection::Settings)?, groups, others: operator_settings })
+        Ok(SettingsPage { layout: request.layout(view, MenuSection::Settings)?, groups, others: operator_settings })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))
 }

@@ -32,7 +32,7 @@ const MAX_SCOPE_CHARS: usize = 4096;
 #[derive(Template)]
 #[template(path = "token_preview.html")]
 struct TokenPreviewPage {
-    shell: PageLayout,
+    layout: PageLayout,
     heading: String,
     /// The URL and name of the client's page.
     back: Option<(String, String)>,
@@ -55,21 +55,21 @@ struct TokenPreviewQuery {
 }
 
 fn build_page(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     query: &TokenPreviewQuery,
     errors: &FormErrors,
 ) -> Result<Option<TokenPreviewPage>, AbortError> {
-    let lang = visitor.lang();
-    let realm = &visitor.page.call.realm;
-    let session = &visitor.session;
-    let caller = &visitor.caller;
+    let lang = request.lang();
+    let realm = &request.page.call.realm;
+    let session = &request.session;
+    let caller = &request.caller;
     let preview = match preview_tokens(view, realm, query.client.as_ref(), query.scopes.as_ref(), session, caller)? {
         Ok(preview) => preview,
         Err(_none) => return Ok(None),
     };
     let TokenPreview { client, explanation: explained, access_token, id_token, userinfo } = &preview;
-    let can_read_clients = visitor.has_permission(view, Permission::ReadClients)?;
+    let can_read_clients = request.has_permission(view, Permission::ReadClients)?;
     let name = client_summary::display_name(client);
     let (heading, back) = match &query.client {
         None => (lang.text("token-preview-heading"), None),
@@ -108,7 +108,7 @@ fn build_page(
     let requested = query.scopes.as_ref().map(ToString::to_string);
     let is_own = query.client.is_none() || !can_read_clients;
     Ok(Some(TokenPreviewPage {
-        shell: visitor.layout(view, if is_own { MenuSection::OwnApplications } else { MenuSection::Applications })?,
+        layout: request.layout(view, if is_own { MenuSection::OwnApplications } else { MenuSection::Applications })?,
         heading,
         back,
         client: query.client.as_ref().map(ToString::to_string).unwrap_or_default(),
@@ -121,7 +121,7 @@ fn build_page(
             value: if errors.is_empty() {
                 requested.unwrap_or_else(|| client.row.scope.clone())
             } else {
-                visitor.query_param(SCOPE).to_owned()
+                request.query_param(SCOPE).to_owned()
             },
             hint: lang.text("token-preview-scope-hint"),
             max: MAX_SCOPE_CHARS,
@@ -133,21 +133,21 @@ fn build_page(
 
 /// Renders the token preview page.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let not_found = || visitor.page.fail(PageErrorKind::NotFound);
-    let client = match visitor.query_param("client") {
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let not_found = || request.page.fail(PageErrorKind::NotFound);
+    let client = match request.query_param("client") {
         "" => None,
         id => Some(ClientId::parse(id).map_err(|_| not_found())?),
     };
-    let (scopes, errors) = match visitor.query_param(SCOPE) {
+    let (scopes, errors) = match request.query_param(SCOPE) {
         "" => (None, FormErrors::empty()),
         text => match ScopeList::parse(text) {
             Ok(scopes) => (Some(scopes), FormErrors::empty()),
-            Err(_) => (None, FormErrors::single(SCOPE, visitor.lang().text("token-preview-no-scopes"))),
+            Err(_) => (None, FormErrors::single(SCOPE, request.lang().text("token-preview-no-scopes"))),
         },
     };
     let query = TokenPreviewQuery { client, scopes };
-    let template = visitor.read(|view| build_page(&visitor, view, &query, &errors)).await?.ok_or_else(not_found)?;
+    let template = request.read(|view| build_page(&request, view, &query, &errors)).await?.ok_or_else(not_found)?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     Ok(page::render_console(status, &template))
 }

@@ -44,7 +44,7 @@ const MAX_USERNAME_ATTEMPTS: u32 = 100;
 #[derive(Template)]
 #[template(path = "user_create.html")]
 struct CreateUserPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     id: String,
@@ -52,16 +52,16 @@ struct CreateUserPage {
     errors: FormErrors,
 }
 
-async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let shell = visitor.read(|view| {
-        access::authorize(view, visitor.realm(), &visitor.caller, Permission::Provision)?;
-        visitor.layout(view, MenuSection::Users)
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let form = request.form();
+    let layout = request.read(|view| {
+        access::authorize(view, request.realm(), &request.caller, Permission::Provision)?;
+        request.layout(view, MenuSection::Users)
     });
-    let shell = shell.await?;
+    let layout = layout.await?;
     let text_input = |id: &str, key: &str| FormInput::single_line(id, lang.text(key), "off");
-    let can_email = forgotten_password::is_available(&visitor.page.call.realm.row);
+    let can_email = forgotten_password::is_available(&request.page.call.realm.row);
     let show_choice = InputChoice {
         hint: lang.text("user-new-show-hint"),
         ..InputChoice::new(SHOW_LINK, lang.text("user-new-show"))
@@ -75,11 +75,11 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let hint = lang.text("user-new-user-name-hint");
     let failed = !errors.is_empty();
     let template = CreateUserPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
         id: match form.get(ID) {
             Some(id) => id.to_owned(),
-            None => UserId::from_random(visitor.page.random()?).to_string(),
+            None => UserId::from_random(request.page.random()?).to_string(),
         },
         inputs: [
             FormInput { required: false, ..text_input(GIVEN, "register-given-name") }.with_submitted(form),
@@ -91,7 +91,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         // Without email there is only one delivery method, so there is nothing to choose.
         .chain(can_email.then_some(delivery))
         .collect(),
-        shell: PageLayout { failed, ..shell },
+        layout: PageLayout { failed, ..layout },
         errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
@@ -119,7 +119,7 @@ fn validate(lang: Lang, fields: &[(&'static str, &str)]) -> FormErrors {
 
 /// Creates the account with the first free username. The inner error says why that failed.
 async fn create_user(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: UserId,
     name: &str,
     fields: &UserPatch,
@@ -128,14 +128,14 @@ async fn create_user(
     let attempts = if name.is_empty() { MAX_USERNAME_ATTEMPTS } else { 1 };
     let email = fields.emails.iter().flatten().next().map(|email| email.value.as_str()).unwrap_or_default();
     let base_name = if name.is_empty() { email.split('@').next().unwrap_or_default() } else { name };
-    let created = visitor.transact(|tx| {
+    let created = request.transact(|tx| {
         let name_taken = || Ok(TxDecision::NoWrite(Err(CreateUserError::NameTaken)));
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return name_taken() };
+        let Some(realm) = realm::get(tx, request.realm())? else { return name_taken() };
         for number in 1..=attempts {
             let user_name = if number == 1 { base_name.to_owned() } else { format!("{base_name}{number}") };
             let fields = UserPatch { user_name: Some(user_name), ..fields.clone() };
             let new = NewUser { id, fields, provenance: Provenance::Administrator };
-            let result = user::create(tx, &realm, &new, None, &visitor.caller)?;
+            let result = user::create(tx, &realm, &new, None, &request.caller)?;
             if !matches!(result, TxDecision::NoWrite(Err(CreateUserError::NameTaken))) {
                 return Ok(result.map(|result| result.map(drop)));
             }
@@ -164,16 +164,16 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 
 /// `POST /people/new`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let form = visitor.form();
-    if visitor.is_redisplay() {
-        return render(&visitor, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let form = request.form();
+    if request.is_redisplay() {
+        return render(&request, FormErrors::empty()).await;
     }
     let field_value = |name| trim(form.get(name).unwrap_or_default());
     let errors = validate(lang, &[GIVEN, FAMILY, EMAIL, USER_NAME].map(|name| (name, field_value(name))));
     let Some(id) = form.get(ID).and_then(|id| UserId::parse(id).ok()).filter(|_| errors.is_empty()) else {
-        return render(&visitor, errors).await;
+        return render(&request, errors).await;
     };
     let full_name = trim(&format!("{} {}", field_value(GIVEN), field_value(FAMILY))).to_owned();
     let email = Email { value: field_value(EMAIL).to_owned(), primary: true, verified: true, ..Email::default() };
@@ -187,31 +187,31 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         emails: Some(vec![email]),
         ..UserPatch::default()
     };
-    match create_user(&visitor, id, field_value(USER_NAME), &fields).await? {
+    match create_user(&request, id, field_value(USER_NAME), &fields).await? {
         Ok(()) => {}
         // The form was submitted twice.
         Err(CreateUserError::IdInUse) => {
-            return visitor
+            return request
                 .redirect_with_outcome(&href(id), FlashMessage::success(lang.text("user-new-created")))
                 .await;
         }
-        Err(error) => return render(&visitor, to_form_errors(lang, error)).await,
+        Err(error) => return render(&request, to_form_errors(lang, error)).await,
     }
-    let can_email = forgotten_password::is_available(&visitor.page.call.realm.row);
+    let can_email = forgotten_password::is_available(&request.page.call.realm.row);
     if !can_email || form.get(LINK) == Some(SHOW_LINK) {
-        if let Ok(response) = show_link(&visitor, id, &full_name).await? {
+        if let Ok(response) = show_link(&request, id, &full_name).await? {
             return Ok(response);
         }
-        return visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("user-new-created"))).await;
+        return request.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("user-new-created"))).await;
     }
-    let fresh = LinkRandomness::new(visitor.page.random()?, visitor.page.random()?);
-    let sent = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return Ok(TxDecision::NoWrite(None)) };
-        Ok(password_link::send_link(tx, &realm, id, &fresh, &visitor.caller)?.map(Result::ok))
+    let fresh = LinkRandomness::new(request.page.random()?, request.page.random()?);
+    let sent = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else { return Ok(TxDecision::NoWrite(None)) };
+        Ok(password_link::send_link(tx, &realm, id, &fresh, &request.caller)?.map(Result::ok))
     });
     let outcome = match sent.await? {
         Some(email_address) => FlashMessage::success(lang.with("user-new-emailed", "address", email_address)),
         None => FlashMessage::failure(lang.text("user-new-not-emailed")),
     };
-    visitor.redirect_with_outcome(&href(id), outcome).await
+    request.redirect_with_outcome(&href(id), outcome).await
 }

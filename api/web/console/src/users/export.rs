@@ -50,13 +50,13 @@ fn csv_row(user: &User) -> String {
 
 /// Returns the rows after a cursor, and the next cursor (`None` after the last batch).
 async fn read_batch(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     after: Option<PageCursor>,
 ) -> Result<(String, Option<PageCursor>), PageError> {
-    let query = &visitor.page.call.query;
+    let query = &request.page.call.query;
     let filter = UserFilter::from_form(query);
-    let now_ms = super::cluster_time_ms(visitor).await?;
-    let batch = visitor.read_listings(Permission::ReadUsers, |reader, lists| {
+    let now_ms = super::cluster_time_ms(request).await?;
+    let batch = request.read_listings(Permission::ReadUsers, |reader, lists| {
         let user_query = apply_order(filter.to_query(reader, lists, now_ms)?, query);
         let user_query = UserListQuery { after: after.clone(), page_size: BATCH_SIZE, ..user_query };
         let page = user_query.fetch_page(&lists.users);
@@ -71,15 +71,15 @@ async fn read_batch(
 }
 
 /// Streams all users who match the query string's filter as CSV.
-pub(super) async fn download(visitor: AuthenticatedRequest) -> Result<Response, PageError> {
+pub(super) async fn download(request: AuthenticatedRequest) -> Result<Response, PageError> {
     // Read the first batch now, so that a missing permission or a storage failure yields an error page instead of a
     // broken file.
-    let (first, next) = read_batch(&visitor, None).await?;
-    let rest = stream::try_unfold((visitor, next), |(visitor, next)| async move {
+    let (first, next) = read_batch(&request, None).await?;
+    let rest = stream::try_unfold((request, next), |(request, next)| async move {
         let Some(after) = next else { return Ok(None) };
-        let read = read_batch(&visitor, Some(after)).await;
+        let read = read_batch(&request, Some(after)).await;
         let (rows, next) = read.map_err(|_| io::Error::other("the store is unavailable"))?;
-        Ok(Some((rows, (visitor, next))))
+        Ok(Some((rows, (request, next))))
     });
     let first = stream::once(ready(Ok::<_, io::Error>(csv::format_header(CSV_HEADERS) + &first)));
     Ok(csv::download("people", Body::from_stream(first.chain(rest))))

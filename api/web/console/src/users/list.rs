@@ -46,7 +46,7 @@ struct UserListPermissions {
 #[derive(Template)]
 #[template(path = "users.html")]
 struct UserListPage {
-    shell: PageLayout,
+    layout: PageLayout,
     rights: UserListPermissions,
     search: String,
     /// The hidden fields of the search form.
@@ -139,21 +139,21 @@ fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'st
 
 /// Renders the user list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = visitor.lang();
-    let call = &visitor.page.call;
-    if visitor.query_param("as") == "csv" {
-        return export::download(visitor).await;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let lang = request.lang();
+    let call = &request.page.call;
+    if request.query_param("as") == "csv" {
+        return export::download(request).await;
     }
-    let loaded = visitor.read(|view| {
+    let loaded = request.read(|view| {
         let permissions = UserListPermissions {
-            reads: visitor.has_permission(view, Permission::ReadUsers)?,
-            changes: visitor.has_permission(view, Permission::Provision)?,
-            can_add_to_groups: visitor.has_permission(view, Permission::CreateSubgroups)?,
+            reads: request.has_permission(view, Permission::ReadUsers)?,
+            changes: request.has_permission(view, Permission::Provision)?,
+            can_add_to_groups: request.has_permission(view, Permission::CreateSubgroups)?,
         };
-        Ok((visitor.layout(view, MenuSection::Users)?, permissions, view.now().0))
+        Ok((request.layout(view, MenuSection::Users)?, permissions, view.now().0))
     });
-    let (shell, permissions, now_ms) = loaded.await?;
+    let (layout, permissions, now_ms) = loaded.await?;
     let mut filter = UserFilter::from_form(&call.query);
     if !permissions.reads {
         // A caller who sees only names must not learn through a filter who is suspended.
@@ -166,7 +166,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     } else {
         pagination::page_size(call)
     };
-    let page_data = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
+    let page_data = request.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = apply_order(filter.to_query(reader, lists, now_ms)?, &call.query);
         let query = UserListQuery {
             search_certificates: permissions.reads,
@@ -196,7 +196,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     };
     let preserved = ["only", "sort", "rows", "choose"].into_iter();
     let selection_form = is_selecting.then(|| BulkSelectionForm {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         fields: filter.fields().map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
         all: (permissions.reads && number.is_none_or(|number| number > page_rows.len()))
             .then(|| lang.with("users-all", "users", filter.describe_count(lang, number))),
@@ -221,7 +221,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         rows: page_rows,
         boxes: selection_form,
         rights: permissions,
-        shell,
+        layout,
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -31,6 +31,6 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
 }
 
 /// Returns the cluster time in ms.
-async fn cluster_time_ms(visitor: &AuthenticatedRequest) -> Result<u64, PageError> {
-    visitor.read(|view| Ok(view.now().0)).await
+async fn cluster_time_ms(request: &AuthenticatedRequest) -> Result<u64, PageError> {
+    request.read(|view| Ok(view.now().0)).await
 }

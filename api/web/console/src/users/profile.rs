@@ -156,7 +156,7 @@ fn with_primary_email(user: &User, value: &str) -> Vec<Email> {
 #[derive(Template)]
 #[template(path = "user_profile.html")]
 struct EditProfilePage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     name: String,
@@ -196,13 +196,13 @@ fn build_input(
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     user: &StoredRecord<Users>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let shell = visitor.read(|view| visitor.layout(view, MenuSection::Users)).await?;
+    let lang = request.lang();
+    let form = request.form();
+    let layout = request.read(|view| request.layout(view, MenuSection::Users)).await?;
     let build_inputs = |fields: &[(ProfileInput, &str, &str)]| {
         fields
             .iter()
@@ -211,14 +211,14 @@ async fn render(
     };
     let failed = !errors.is_empty();
     let template = EditProfilePage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
         name: user_label(user),
         href: href(user.key.1),
         primary: build_inputs(&PRIMARY_FIELDS),
         more: build_inputs(&COLLAPSED_FIELDS),
-        opened: visitor.is_redisplay() || COLLAPSED_FIELDS.iter().any(|(_, id, _)| errors.has(id)),
-        shell: PageLayout { failed, ..shell },
+        opened: request.is_redisplay() || COLLAPSED_FIELDS.iter().any(|(_, id, _)| errors.has(id)),
+        layout: PageLayout { failed, ..layout },
         errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
@@ -278,10 +278,10 @@ pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let user = load_user(&visitor, &path).await?;
-    visitor.read(|view| visitor.authorize_read(view, Permission::UpdateUser(user.key.1)).map(|_| ())).await?;
-    render(&visitor, &user, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let user = load_user(&request, &path).await?;
+    request.read(|view| request.authorize_read(view, Permission::UpdateUser(user.key.1)).map(|_| ())).await?;
+    render(&request, &user, FormErrors::empty()).await
 }
 
 /// `POST /people/{id}/profile`.
@@ -289,33 +289,33 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let user = load_user(&visitor, &path).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, &user, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let user = load_user(&request, &path).await?;
+    if request.is_redisplay() {
+        return render(&request, &user, FormErrors::empty()).await;
     }
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
-    let result = visitor.transact(|tx| {
+    let result = request.transact(|tx| {
         let reject = |errors| Ok(TxDecision::NoWrite(Err(errors)));
-        let current = visitor.authorize_read(tx, Permission::ReadUser(id))?.user(id)?;
-        let (Some(realm), Some(current)) = (realm::get(tx, visitor.realm())?, current) else {
+        let current = request.authorize_read(tx, Permission::ReadUser(id))?.user(id)?;
+        let (Some(realm), Some(current)) = (realm::get(tx, request.realm())?, current) else {
             return reject(to_form_errors(lang, UpdateUserError::NotFound));
         };
-        let patch = match build_patch(lang, visitor.form(), &current.row) {
+        let patch = match build_patch(lang, request.form(), &current.row) {
             Ok(patch) => patch,
             Err(errors) => return reject(errors),
         };
-        let result = user::update(tx, &realm, id, &patch, None, Provenance::Administrator, &visitor.caller)?;
+        let result = user::update(tx, &realm, id, &patch, None, Provenance::Administrator, &request.caller)?;
         Ok(result.map(|result| result.map(drop).map_err(|error| to_form_errors(lang, error))))
     });
     match result.await? {
-        Ok(()) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("user-done-profile"))).await,
+        Ok(()) => request.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("user-done-profile"))).await,
         Err(errors) => {
             // Reload the user, whom another administrator may have changed.
-            let current = visitor.read(|view| visitor.authorize_read(view, Permission::ReadUser(id))?.user(id)).await?;
-            let current = current.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-            render(&visitor, &current, errors).await
+            let current = request.read(|view| request.authorize_read(view, Permission::ReadUser(id))?.user(id)).await?;
+            let current = current.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
+            render(&request, &current, errors).await
         }
     }
 }

@@ -13,14 +13,14 @@ use crate::page;
 
 /// Revokes all consent that the user gave a client, remembered or not. Also succeeds if there is nothing to revoke.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
         return Ok(page::see_other("/account"));
     }
-    let client = visitor.form().get("client").and_then(|id| ClientId::parse(id).ok());
-    let client = client.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let realm = visitor.realm();
-    let user = visitor.user_id();
-    let _already_gone = visitor.transact(|tx| consent::revoke(tx, realm, user, &client, &visitor.caller)).await?;
+    let client = request.form().get("client").and_then(|id| ClientId::parse(id).ok());
+    let client = client.ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+    let realm = request.realm();
+    let user = request.user_id();
+    let _already_gone = request.transact(|tx| consent::revoke(tx, realm, user, &client, &request.caller)).await?;
     Ok(page::see_other("/account?done=approval"))
 }

@@ -24,12 +24,12 @@ use crate::path::SecretPath;
 
 const EMAIL: &str = "email";
 
-async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let current = visitor.session.user().row.primary_email();
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let current = request.session.user().row.primary_email();
     let email = FormInput {
         typed: InputKind::SingleLine("email"),
-        value: visitor.form().get(EMAIL).unwrap_or_default().to_owned(),
+        value: request.form().get(EMAIL).unwrap_or_default().to_owned(),
         max: limits::EMAIL,
         ..FormInput::single_line(EMAIL, lang.text("account-email-new"), "email")
     };
@@ -46,68 +46,68 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         back: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(MenuSection::Account, prompt).await
+    request.render_confirmation(MenuSection::Account, prompt).await
 }
 
 /// Checks that the realm lets users change their email address and that this user signed in recently, because password
 /// reset emails go to this address.
-async fn require_change_allowed(visitor: AuthenticatedRequest) -> Result<AuthenticatedRequest, PageError> {
-    if !email_change::is_available(&visitor.page.call.realm.row) {
-        return Err(visitor.page.fail(PageErrorKind::Forbidden));
+async fn require_change_allowed(request: AuthenticatedRequest) -> Result<AuthenticatedRequest, PageError> {
+    if !email_change::is_available(&request.page.call.realm.row) {
+        return Err(request.page.fail(PageErrorKind::Forbidden));
     }
-    recent_login::require(&visitor).await?;
-    Ok(visitor)
+    recent_login::require(&request).await?;
+    Ok(request)
 }
 
 /// Handles `GET /account/email`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = require_change_allowed(AuthenticatedRequest::for_page(services, call).await?).await?;
-    render(&visitor, FormErrors::empty()).await
+    let request = require_change_allowed(AuthenticatedRequest::for_page(services, call).await?).await?;
+    render(&request, FormErrors::empty()).await
 }
 
 /// Handles `POST /account/email`. The response is the same whether or not another user has the address.
 pub(crate) async fn request_change(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = require_change_allowed(AuthenticatedRequest::for_form(services, call).await?).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, FormErrors::empty()).await;
+    let request = require_change_allowed(AuthenticatedRequest::for_form(services, call).await?).await?;
+    if request.is_redisplay() {
+        return render(&request, FormErrors::empty()).await;
     }
-    let lang = visitor.lang();
-    let random = visitor.page.random()?;
-    let address = trim(visitor.form().get(EMAIL).unwrap_or_default());
-    let requested = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+    let lang = request.lang();
+    let random = request.page.random()?;
+    let address = trim(request.form().get(EMAIL).unwrap_or_default());
+    let requested = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return Ok(TxDecision::NoWrite(Err(RequestEmailChangeError::NotAllowed)));
         };
-        email_change::request_change(tx, &realm, address, random, &visitor.caller)
+        email_change::request_change(tx, &realm, address, random, &request.caller)
     });
     let key = match requested.await? {
         Ok(()) => {
             let message = lang.with("account-email-sent", "address", address);
-            return visitor.redirect_with_outcome("/account", FlashMessage::success(message)).await;
+            return request.redirect_with_outcome("/account", FlashMessage::success(message)).await;
         }
-        Err(RequestEmailChangeError::NotAllowed) => return Err(visitor.page.fail(PageErrorKind::Forbidden)),
+        Err(RequestEmailChangeError::NotAllowed) => return Err(request.page.fail(PageErrorKind::Forbidden)),
         Err(RequestEmailChangeError::InvalidEmail) => "register-no-email",
         Err(RequestEmailChangeError::Unchanged) => "account-email-same",
         Err(RequestEmailChangeError::RateLimited) => "account-email-too-many",
         Err(RequestEmailChangeError::EmailUnavailable) => "requests-no-email",
     };
-    render(&visitor, FormErrors::single(EMAIL, lang.text(key))).await
+    render(&request, FormErrors::single(EMAIL, lang.text(key))).await
 }
 
 /// Loads the email change that the link refers to, if the link is valid. A user who is signed in to another account is
 /// redirected with a message.
 async fn load_pending_change(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     path: &SecretPath,
 ) -> Result<Result<PendingEmailChange, Response>, PageError> {
-    let found = visitor.read(|view| email_change::validate_link(view, visitor.realm(), &path.secret)).await?;
-    let change = found.ok_or_else(|| visitor.page.fail(PageErrorKind::InvalidLink))?;
-    if change.user_id == visitor.user_id() {
+    let found = request.read(|view| email_change::validate_link(view, request.realm(), &path.secret)).await?;
+    let change = found.ok_or_else(|| request.page.fail(PageErrorKind::InvalidLink))?;
+    if change.user_id == request.user_id() {
         return Ok(Ok(change));
     }
-    let user = visitor.session.user().row.user_name.as_str();
-    let message = visitor.lang().with("account-email-other", "user", user);
-    Ok(Err(visitor.redirect_with_outcome("/account", FlashMessage::failure(message)).await?))
+    let user = request.session.user().row.user_name.as_str();
+    let message = request.lang().with("account-email-other", "user", user);
+    Ok(Err(request.redirect_with_outcome("/account", FlashMessage::failure(message)).await?))
 }
 
 /// Handles `GET /account/email/{secret}`. Opening the link changes nothing, because email filters open links too.
@@ -115,13 +115,13 @@ pub(crate) async fn show_link(
     services: Services,
     WithPath(call, path): WithPath<PageCall, SecretPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let change = match load_pending_change(&visitor, &path).await? {
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let change = match load_pending_change(&request, &path).await? {
         Ok(change) => change,
         Err(redirect) => return Ok(redirect),
     };
-    let lang = visitor.lang();
-    let old = visitor.session.user().row.primary_email().filter(|old| old.value != change.new_email);
+    let lang = request.lang();
+    let old = request.session.user().row.primary_email().filter(|old| old.value != change.new_email);
     let prompt = ConfirmationPrompt {
         title: lang.text("account-email-confirm-title"),
         text: [
@@ -136,7 +136,7 @@ pub(crate) async fn show_link(
         back: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(MenuSection::Account, prompt).await
+    request.render_confirmation(MenuSection::Account, prompt).await
 }
 
 /// Handles `POST /account/email/{secret}`.
@@ -144,27 +144,27 @@ pub(crate) async fn confirm(
     services: Services,
     WithPath(call, path): WithPath<PageCall, SecretPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
         return Ok(page::see_other(&format!("/account/email/{}", path.secret)));
     }
-    let lang = visitor.lang();
-    let random = visitor.page.random()?;
-    let confirmed = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+    let lang = request.lang();
+    let random = request.page.random()?;
+    let confirmed = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return Ok(TxDecision::NoWrite(Err(ConfirmEmailChangeError::InvalidLink)));
         };
-        email_change::confirm(tx, &realm, &path.secret, random, &visitor.caller)
+        email_change::confirm(tx, &realm, &path.secret, random, &request.caller)
     });
     let outcome = match confirmed.await? {
         Ok(user) => {
             let address = user.row.primary_email().map(|email| email.value.as_str()).unwrap_or_default();
             FlashMessage::success(lang.with("account-email-done", "address", address))
         }
-        Err(ConfirmEmailChangeError::InvalidLink) => return Err(visitor.page.fail(PageErrorKind::InvalidLink)),
+        Err(ConfirmEmailChangeError::InvalidLink) => return Err(request.page.fail(PageErrorKind::InvalidLink)),
         Err(ConfirmEmailChangeError::EmailTaken) => FlashMessage::failure(lang.text("account-email-taken")),
         Err(ConfirmEmailChangeError::Update(_)) => FlashMessage::failure(lang.text("confirm-not-merged")),
         Err(ConfirmEmailChangeError::EmailUnavailable) => FlashMessage::failure(lang.text("requests-no-email")),
     };
-    visitor.redirect_with_outcome("/account", outcome).await
+    request.redirect_with_outcome("/account", outcome).await
 }

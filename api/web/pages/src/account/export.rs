@@ -18,16 +18,16 @@ const ATTACHMENT: HeaderValue = HeaderValue::from_static("attachment; filename=\
 /// Returns the user's data as a JSON file. A user who has to sign in first is sent to a page afterwards, because a
 /// download would leave them on the sign-in page.
 pub(crate) async fn download_data(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
+    let page_request = PageRequest::new(services, call);
+    let session = page_request.view(Freshness::Linearizable, |view| page_request.session(view)).await?;
     let Some(session) = session else { return Ok(page::see_other("/login")) };
-    let store = &visit.services.store;
-    let request = visit.call.context.store_request();
-    let realm = &visit.call.realm.key;
+    let store = &page_request.services.store;
+    let request = page_request.call.context.store_request();
+    let realm = &page_request.call.realm.key;
     let id = session.user().key.1;
-    let caller = visit.call.caller(Some(&session));
+    let caller = page_request.call.caller(Some(&session));
     let export =
-        export_user_data(store, &request, realm, id, &caller).await.map_err(|error| visit.store_error(error))?;
+        export_user_data(store, &request, realm, id, &caller).await.map_err(|error| page_request.store_error(error))?;
     // The user may have been deleted in the meantime.
     Ok(export.map_or_else(
         || page::see_other("/login"),

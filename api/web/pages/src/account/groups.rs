@@ -32,7 +32,7 @@ const MAX_LISTED_REQUESTS: usize = 20;
 #[derive(Template)]
 #[template(path = "own_groups.html")]
 struct OwnGroupsPage {
-    shell: PageLayout,
+    layout: PageLayout,
     errors: FormErrors,
     csrf: String,
     by: String,
@@ -69,10 +69,10 @@ struct OwnRequestRow {
 }
 
 /// Lists the user's groups, with those they manage first.
-fn list_group_rows(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Vec<GroupRow>, AbortError> {
-    let lang = visitor.lang();
-    let id = visitor.user_id();
-    let access = visitor.authorize_read(view, Permission::ManageSessions(id))?;
+fn list_group_rows(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Vec<GroupRow>, AbortError> {
+    let lang = request.lang();
+    let id = request.user_id();
+    let access = request.authorize_read(view, Permission::ManageSessions(id))?;
     let managed: BTreeSet<GroupId> = access.managed_groups(id)?.into_iter().collect();
     let mut by_name = BTreeMap::new();
     for group in access.user_groups(id)? {
@@ -96,20 +96,20 @@ fn list_group_rows(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     Ok(rows)
 }
 
-pub(super) async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let template = visitor.read(|view| build_page(visitor, view, &errors)).await?;
+pub(super) async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let template = request.read(|view| build_page(request, view, &errors)).await?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &OwnGroupsPage { shell, errors, ..template }))
+    let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
+    Ok(page::render_console(status, &OwnGroupsPage { layout, errors, ..template }))
 }
 
 fn build_page(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     errors: &FormErrors,
 ) -> Result<OwnGroupsPage, AbortError> {
-    let lang = visitor.lang();
-    let call = &visitor.page.call;
+    let lang = request.lang();
+    let call = &request.page.call;
     let field_value = |name: &str| call.form.get(name).or_else(|| call.query.get(name)).unwrap_or_default().to_owned();
     let request_row = |item: group_request::ResolvedGroupRequest| OwnRequestRow {
         id: item.id.to_string(),
@@ -122,27 +122,27 @@ fn build_page(
         },
         waits: item.state == GroupRequestState::Pending,
     };
-    let groups = list_group_rows(visitor, view)?;
+    let groups = list_group_rows(request, view)?;
     let range = row_range(call);
-    let shell = visitor.layout(view, MenuSection::OwnGroups)?;
+    let layout = request.layout(view, MenuSection::OwnGroups)?;
     let message_key = match call.query.get("done") {
         Some("asked") => Some("groups-done-asked"),
         Some("withdrawn") => Some("groups-done-revoked"),
         _ => None,
     };
-    let requests = list_own(view, visitor.realm(), visitor.user_id(), &visitor.caller)?;
+    let requests = list_own(view, request.realm(), request.user_id(), &request.caller)?;
     Ok(OwnGroupsPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
-        shell: PageLayout {
-            outcome: shell.outcome.or_else(|| message_key.map(|key| FlashMessage::success(lang.text(key)))),
-            ..shell
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
+        layout: PageLayout {
+            outcome: layout.outcome.or_else(|| message_key.map(|key| FlashMessage::success(lang.text(key)))),
+            ..layout
         },
         errors: FormErrors::empty(),
         ending: groups.iter().any(|group| group.until.is_some()),
         paging: Pagination::new(lang, call, groups.len()),
         groups: groups.into_iter().skip(range.start).take(range.len()).collect(),
-        alike: if errors.has(GROUP) { suggest_groups(visitor, view, &field_value(GROUP))? } else { Vec::new() },
+        alike: if errors.has(GROUP) { suggest_groups(request, view, &field_value(GROUP))? } else { Vec::new() },
         group: FormInput {
             value: field_value(GROUP),
             hint: lang.text("groups-group-hint"),
@@ -162,24 +162,24 @@ fn build_page(
 
 /// Handles `GET /account/groups`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, FormErrors::empty()).await
 }
 
 /// Handles `POST /account/groups`: requests to join a group, withdraws a request, or leaves a group.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render(&request, FormErrors::empty()).await;
     }
-    if let Some(id) = visitor.form().get("leave") {
-        return leave(&visitor, id).await;
+    if let Some(id) = request.form().get("leave") {
+        return leave(&request, id).await;
     }
-    if let Some(id) = visitor.form().get("withdraw") {
-        return withdraw(&visitor, id).await;
+    if let Some(id) = request.form().get("withdraw") {
+        return withdraw(&request, id).await;
     }
-    match request_membership(&visitor).await? {
+    match request_membership(&request).await? {
         Ok(()) => Ok(page::see_other("/account/groups?done=asked")),
-        Err(errors) => render(&visitor, errors).await,
+        Err(errors) => render(&request, errors).await,
     }
 }

@@ -24,12 +24,12 @@ const SCAN_BATCH_SIZE: usize = 500;
 
 /// Suggests groups whose own names contain the last segment of the entered name.
 pub(super) fn suggest_groups(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     entered: &str,
 ) -> Result<Vec<(String, String)>, AbortError> {
     let needle = fold::group_name(entered.rsplit('/').find(|part| !part.is_empty()).unwrap_or_default());
-    let access = visitor.authorize_read(view, Permission::ReadGroups)?;
+    let access = request.authorize_read(view, Permission::ReadGroups)?;
     let mut found = Vec::new();
     let mut after = None;
     let mut scanned = 0;
@@ -68,19 +68,19 @@ const fn to_field_error(error: CreateGroupRequestError) -> (&'static str, &'stat
 }
 
 /// Submits the join request in the form, or returns the form's errors.
-pub(super) async fn request_membership(visitor: &AuthenticatedRequest) -> Result<Result<(), FormErrors>, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let caller = &visitor.caller;
+pub(super) async fn request_membership(request: &AuthenticatedRequest) -> Result<Result<(), FormErrors>, PageError> {
+    let lang = request.lang();
+    let form = request.form();
+    let caller = &request.caller;
     let name = trim(form.get(GROUP).unwrap_or_default()).trim_matches('/');
     if name.is_empty() {
         return Ok(Err(FormErrors::single(GROUP, lang.text("register-needed"))));
     }
     let notes = form.get(NOTES).unwrap_or_default();
-    let id = RequestId::from_random(visitor.page.random()?);
-    let result = visitor.transact(|tx| {
+    let id = RequestId::from_random(request.page.random()?);
+    let result = request.transact(|tx| {
         let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return reject(CreateGroupRequestError::GroupNotFound);
         };
         let group = access::authorize_read(tx, &realm.key, caller, Permission::ReadGroups)?.group_by_full_name(name)?;
@@ -94,10 +94,10 @@ pub(super) async fn request_membership(visitor: &AuthenticatedRequest) -> Result
 }
 
 /// Withdraws a request. The response is the same if it no longer exists.
-pub(super) async fn withdraw(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
-    let id = RequestId::parse(id).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
-    let _already_gone = visitor.transact(|tx| group_request::withdraw(tx, realm, id, caller)).await?;
+pub(super) async fn withdraw(request: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
+    let id = RequestId::parse(id).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
+    let realm = request.realm();
+    let caller = &request.caller;
+    let _already_gone = request.transact(|tx| group_request::withdraw(tx, realm, id, caller)).await?;
     Ok(page::see_other("/account/groups?done=withdrawn"))
 }

@@ -24,23 +24,23 @@ use crate::page;
 #[derive(Default)]
 struct ParserLock(Arc<tokio::sync::Mutex<()>>);
 
-async fn groups_free_of_cedar_denials(visitor: &AuthenticatedRequest) -> Result<BTreeSet<GroupId>, PageError> {
-    let lock = Arc::clone(&visitor.page.services.extension::<ParserLock>().0).lock_owned().await;
-    let policies = visitor.read(|view| MembershipPolicies::load(view, visitor.realm(), visitor.user_id())).await?;
+async fn groups_free_of_cedar_denials(request: &AuthenticatedRequest) -> Result<BTreeSet<GroupId>, PageError> {
+    let lock = Arc::clone(&request.page.services.extension::<ParserLock>().0).lock_owned().await;
+    let policies = request.read(|view| MembershipPolicies::load(view, request.realm(), request.user_id())).await?;
     let parsed = tokio::task::spawn_blocking(move || {
         let _lock = lock;
         policies.groups_free_of_denials()
     });
-    parsed.await.map_err(|_| visitor.page.unavailable(UnavailableError::TEMPORARY))
+    parsed.await.map_err(|_| request.page.unavailable(UnavailableError::TEMPORARY))
 }
 
 /// Removes the user from a group after a confirmation, because rejoining needs someone's approval.
-pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
-    let id = GroupId::parse(id).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let lang = visitor.lang();
-    let user_id = visitor.user_id();
-    let groups = visitor
-        .read(|view| visitor.authorize_read(view, Permission::ManageSessions(user_id))?.user_groups(user_id))
+pub(super) async fn leave(request: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
+    let id = GroupId::parse(id).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
+    let lang = request.lang();
+    let user_id = request.user_id();
+    let groups = request
+        .read(|view| request.authorize_read(view, Permission::ManageSessions(user_id))?.user_groups(user_id))
         .await?;
     // A user who has already left, perhaps in another window, is sent to the current list.
     let Some(group) = groups.iter().find(|group| group.id == id) else { return Ok(page::see_other("/account/groups")) };
@@ -48,10 +48,10 @@ pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Re
     let subgroups =
         groups.iter().filter(|other| other.full_name.strip_prefix(name).is_some_and(|rest| rest.starts_with('/')));
     let subgroups = subgroups.count();
-    let is_confirmed = visitor.has_confirmed(&format!("{id} {subgroups}"));
-    let free = groups_free_of_cedar_denials(visitor).await?;
-    let result = visitor.transact(|tx| {
-        let decision = group_request::leave(tx, visitor.realm(), id, &free, &visitor.caller)?;
+    let is_confirmed = request.has_confirmed(&format!("{id} {subgroups}"));
+    let free = groups_free_of_cedar_denials(request).await?;
+    let result = request.transact(|tx| {
+        let decision = group_request::leave(tx, request.realm(), id, &free, &request.caller)?;
         // Before the confirmation this is a dry run, so that the user is not asked to confirm something they cannot do.
         Ok(if is_confirmed { decision } else { TxDecision::NoWrite(decision.into_inner()) })
     });
@@ -60,7 +60,7 @@ pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Re
             LeaveGroupError::Mandatory(group) => lang.with("groups-leave-mandatory", "group", group),
             LeaveGroupError::ManagedBySource => lang.with("groups-leave-from-source", "group", name),
         };
-        return visitor.redirect_with_outcome("/account/groups", FlashMessage::failure(message)).await;
+        return request.redirect_with_outcome("/account/groups", FlashMessage::failure(message)).await;
     }
     if !is_confirmed {
         let subgroup_warning = (subgroups > 0).then(|| lang.with("groups-leave-below", "count", subgroups));
@@ -78,9 +78,9 @@ pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Re
             back: "/account/groups".to_owned(),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(MenuSection::OwnGroups, prompt).await;
+        return request.render_confirmation(MenuSection::OwnGroups, prompt).await;
     }
-    visitor
+    request
         .redirect_with_outcome("/account/groups", FlashMessage::success(lang.with("groups-left", "group", name)))
         .await
 }

@@ -24,30 +24,30 @@ const LINK_PATH: &str = "/account/logins/link";
 
 /// Loads the external account that this browser has authenticated at a provider. A user who did not sign in here
 /// recently must do so again first: a session left open must not be enough to gain permanent access.
-async fn load_unlinked_identity(visitor: &AuthenticatedRequest) -> Result<UnlinkedIdentity, PageError> {
-    let visit = &visitor.page;
+async fn load_unlinked_identity(request: &AuthenticatedRequest) -> Result<UnlinkedIdentity, PageError> {
+    let page_request = &request.page;
     let (identity, now) =
-        visitor.read(|view| Ok((login::provider::read_unlinked_identity(visit, view)?, view.now()))).await?;
-    let identity = identity.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
-    if !access::can_add_credential(&visitor.session, now, false) {
-        let continuation = login_redirect::create_continuation(visit, LINK_PATH).await?;
+        request.read(|view| Ok((login::provider::read_unlinked_identity(page_request, view)?, view.now()))).await?;
+    let identity = identity.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
+    if !access::can_add_credential(&request.session, now, false) {
+        let continuation = login_redirect::create_continuation(page_request, LINK_PATH).await?;
         return Err(PageError::from_response(page::see_other(&format!("/login?continue={continuation}&done=again"))));
     }
     Ok(identity)
 }
 
 async fn render_link_confirmation(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     identity: &UnlinkedIdentity,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let prompt = ConfirmationPrompt {
         title: lang.with("provider-link-title", "provider", identity.provider.as_str()),
         text: vec![message_with_two_texts(
             lang,
             "provider-link-text",
             ("name", identity.display_label()),
-            ("user", &visitor.session.user().row.user_name),
+            ("user", &request.session.user().row.user_name),
         )],
         submit: lang.text("provider-link-submit"),
         action: LINK_PATH.to_owned(),
@@ -55,31 +55,31 @@ async fn render_link_confirmation(
         back: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(MenuSection::Account, prompt).await
+    request.render_confirmation(MenuSection::Account, prompt).await
 }
 
 /// Handles `GET /account/logins/link`.
 pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render_link_confirmation(&visitor, &load_unlinked_identity(&visitor).await?).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render_link_confirmation(&request, &load_unlinked_identity(&request).await?).await
 }
 
 /// Handles `POST /account/logins/link`.
 pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let identity = load_unlinked_identity(&visitor).await?;
-    let lang = visitor.lang();
-    if visitor.is_redisplay() || !visitor.has_confirmed(&identity.to_linked_identity().subject) {
-        return render_link_confirmation(&visitor, &identity).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let identity = load_unlinked_identity(&request).await?;
+    let lang = request.lang();
+    if request.is_redisplay() || !request.has_confirmed(&identity.to_linked_identity().subject) {
+        return render_link_confirmation(&request, &identity).await;
     }
-    let outcome = match visitor
-        .transact(|tx| oidc_upstream::link_to_caller(tx, visitor.realm(), &identity, &visitor.caller))
+    let outcome = match request
+        .transact(|tx| oidc_upstream::link_to_caller(tx, request.realm(), &identity, &request.caller))
         .await?
     {
         Ok(()) => FlashMessage::success(lang.with("provider-linked", "provider", identity.provider.as_str())),
         Err(_) => FlashMessage::failure(lang.with("provider-not-linked", "provider", identity.provider.as_str())),
     };
-    let mut response = visitor.redirect_with_outcome("/account", outcome).await?;
+    let mut response = request.redirect_with_outcome("/account", outcome).await?;
     response.headers_mut().extend(cookie::UNLINKED_IDENTITY.clear().map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
 }
@@ -87,16 +87,16 @@ pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response,
 /// Handles `POST /account/logins/remove`. Asks for confirmation first, because the account may be the user's usual way
 /// to sign in.
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let field_value = |name: &str| visitor.form().get(name).unwrap_or_default();
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let field_value = |name: &str| request.form().get(name).unwrap_or_default();
     let is_selected =
         |linked: &&LinkedIdentity| linked.issuer == field_value(ISSUER) && linked.subject == field_value(SUBJECT);
-    let Some(login) = visitor.session.user().row.linked.iter().find(is_selected) else {
+    let Some(login) = request.session.user().row.linked.iter().find(is_selected) else {
         return Ok(page::see_other("/account"));
     };
-    let lang = visitor.lang();
+    let lang = request.lang();
     let fingerprint = login.subject.as_str();
-    if visitor.is_redisplay() || !visitor.has_confirmed(fingerprint) {
+    if request.is_redisplay() || !request.has_confirmed(fingerprint) {
         let prompt = ConfirmationPrompt {
             title: lang.text("account-login-remove-title"),
             text: vec![message_with_text(lang, "account-login-remove-text", "issuer", &login.issuer)],
@@ -107,15 +107,15 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
             back: "/account".to_owned(),
             ..ConfirmationPrompt::default()
         };
-        return visitor.render_confirmation(MenuSection::Account, prompt).await;
+        return request.render_confirmation(MenuSection::Account, prompt).await;
     }
-    let realm = visitor.realm();
-    let id = visitor.user_id();
-    let caller = &visitor.caller;
-    let result = visitor.transact(|tx| user::unlink_own_identity(tx, realm, id, login, caller)).await?;
+    let realm = request.realm();
+    let id = request.user_id();
+    let caller = &request.caller;
+    let result = request.transact(|tx| user::unlink_own_identity(tx, realm, id, login, caller)).await?;
     let outcome = match result {
         Err(UnlinkOwnIdentityError::LastSignInMethod) => FlashMessage::failure(lang.text("account-login-last")),
         Ok(_) | Err(UnlinkOwnIdentityError::Unlink(_)) => FlashMessage::success(lang.text("account-login-removed")),
     };
-    visitor.redirect_with_outcome("/account", outcome).await
+    request.redirect_with_outcome("/account", outcome).await
 }

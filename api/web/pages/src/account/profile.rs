@@ -136,12 +136,12 @@ fn build_patch(lang: Lang, form: &Form, realm: &Realm, user: &User) -> Result<Us
 
 /// Builds a field's input with the stored value or, if the user edited it, with their entry. After a conflict, the user
 /// has been shown the other value and decides knowing it.
-fn build_input(visitor: &AuthenticatedRequest, field: &ProfileFormField) -> FormInput {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let current = field.value(&visitor.session.user().row);
+fn build_input(request: &AuthenticatedRequest, field: &ProfileFormField) -> FormInput {
+    let lang = request.lang();
+    let form = request.form();
+    let current = field.value(&request.session.user().row);
     let stored = FormInput { was: Some(current.to_owned()), ..field.input(lang, current.to_owned()) };
-    if visitor.is_redisplay() || form.parameters().is_empty() {
+    if request.is_redisplay() || form.parameters().is_empty() {
         return stored.with_submitted(form);
     }
     match FieldChange::from_form(form, field.name(), current) {
@@ -154,52 +154,52 @@ fn build_input(visitor: &AuthenticatedRequest, field: &ProfileFormField) -> Form
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let realm = &visitor.page.call.realm;
+    let lang = request.lang();
+    let realm = &request.page.call.realm;
     let fields = ProfileFormField::list_editable(&realm.row);
     if fields.is_empty() {
-        return Err(visitor.page.fail(PageErrorKind::Forbidden));
+        return Err(request.page.fail(PageErrorKind::Forbidden));
     }
     let page = ProfilePageContent {
         title: "profile-title",
         submit: "profile-save",
         text: message_with_text(lang, "profile-text", "organisation", &layout::organisation_name(realm)),
-        inputs: fields.iter().map(|field| build_input(visitor, field)).collect(),
+        inputs: fields.iter().map(|field| build_input(request, field)).collect(),
     };
-    render_for_account(visitor, page, status, error, errors).await
+    render_for_account(request, page, status, error, errors).await
 }
 
 /// Handles `GET /account/profile`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, StatusCode::OK, None, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /account/profile`.
 pub(crate) async fn change_profile(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, StatusCode::OK, None, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render(&request, StatusCode::OK, None, FormErrors::empty()).await;
     }
-    let lang = visitor.lang();
-    let user = visitor.session.user();
-    let patch = match build_patch(lang, visitor.form(), &visitor.page.call.realm.row, &user.row) {
+    let lang = request.lang();
+    let user = request.session.user();
+    let patch = match build_patch(lang, request.form(), &request.page.call.realm.row, &user.row) {
         Ok(patch) => patch,
-        Err(errors) => return render(&visitor, StatusCode::BAD_REQUEST, None, errors).await,
+        Err(errors) => return render(&request, StatusCode::BAD_REQUEST, None, errors).await,
     };
-    let result = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+    let result = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return Ok::<_, AbortError>(TxDecision::NoWrite(Err(UpdateUserError::NotFound)));
         };
         let id = user.key.1;
         let provenance = Provenance::SelfService;
         let revision = Some(user.revision);
-        Ok(user::update(tx, &realm, id, &patch, revision, provenance, &visitor.caller)?.map(|result| result.map(drop)))
+        Ok(user::update(tx, &realm, id, &patch, revision, provenance, &request.caller)?.map(|result| result.map(drop)))
     });
     let message_key = match result.await? {
         Ok(()) => return Ok(page::see_other("/account?done=profile")),
@@ -207,5 +207,5 @@ pub(crate) async fn change_profile(services: Services, call: PageCall) -> Result
         Err(UpdateUserError::ManagedBySource(_)) => "provider-owned",
         Err(_) => "register-wrong",
     };
-    render(&visitor, StatusCode::CONFLICT, Some(lang.text(message_key)), FormErrors::empty()).await
+    render(&request, StatusCode::CONFLICT, Some(lang.text(message_key)), FormErrors::empty()).await
 }

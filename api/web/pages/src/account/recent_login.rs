@@ -10,10 +10,10 @@ use crate::login_redirect;
 
 /// Sends a user who has not signed in recently to sign in again and return. For filling in the form, they get the same
 /// amount of time again.
-pub(super) async fn require(visitor: &AuthenticatedRequest) -> Result<(), PageError> {
-    let now = visitor.read(|view| Ok(view.now())).await?;
-    if access::can_add_credential(&visitor.session, now, !visitor.form().parameters().is_empty()) {
+pub(super) async fn require(request: &AuthenticatedRequest) -> Result<(), PageError> {
+    let now = request.read(|view| Ok(view.now())).await?;
+    if access::can_add_credential(&request.session, now, !request.form().parameters().is_empty()) {
         return Ok(());
     }
-    Err(PageError::from_response(login_redirect::reauthenticate(&visitor.page).await?))
+    Err(PageError::from_response(login_redirect::reauthenticate(&request.page).await?))
 }

@@ -55,16 +55,16 @@ fn signed_out_response() -> Response {
 /// Terminates one of the user's sessions. If there is no such session, or it is another user's, nothing happens and the
 /// response is the same.
 pub(crate) async fn terminate(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
         return Ok(page::see_other("/account"));
     }
-    if let Some(id) = visitor.form().get("session").and_then(SessionId::parse) {
-        let realm = visitor.realm();
-        let user = visitor.user_id();
-        let caller = &visitor.caller;
-        let _already_over = visitor.transact(|tx| session::terminate(tx, realm, user, id, caller)).await?;
-        if id == visitor.session.id() {
+    if let Some(id) = request.form().get("session").and_then(SessionId::parse) {
+        let realm = request.realm();
+        let user = request.user_id();
+        let caller = &request.caller;
+        let _already_over = request.transact(|tx| session::terminate(tx, realm, user, id, caller)).await?;
+        if id == request.session.id() {
             return Ok(signed_out_response());
         }
     }
@@ -73,13 +73,13 @@ pub(crate) async fn terminate(services: Services, call: PageCall) -> Result<Resp
 
 /// Terminates all of the user's sessions, including this one, and revokes every token that clients hold for the user.
 pub(crate) async fn terminate_all(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
         return Ok(page::see_other("/account"));
     }
-    let realm = visitor.realm();
-    let user = visitor.user_id();
-    let caller = &visitor.caller;
-    visitor.transact(|tx| session::revoke_all_access(tx, realm, user, caller)).await?;
+    let realm = request.realm();
+    let user = request.user_id();
+    let caller = &request.caller;
+    request.transact(|tx| session::revoke_all_access(tx, realm, user, caller)).await?;
     Ok(signed_out_response())
 }

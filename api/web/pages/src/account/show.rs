@@ -31,7 +31,7 @@ use crate::{certificate, new_password, page, support};
 #[derive(Template)]
 #[template(path = "account.html")]
 struct AccountPage {
-    shell: PageLayout,
+    layout: PageLayout,
     /// An error that does not concern the new password.
     wrong: Option<String>,
     error: Option<String>,
@@ -78,8 +78,8 @@ pub(crate) struct AccountPageState {
 }
 
 /// Returns the success message for the action in the `done` query parameter.
-fn success_message(visitor: &AuthenticatedRequest) -> Option<FlashMessage> {
-    let key = match visitor.query_param("done") {
+fn success_message(request: &AuthenticatedRequest) -> Option<FlashMessage> {
+    let key = match request.query_param("done") {
         "session" => "account-done-session",
         "approval" => "account-done-approval",
         "certificate" => "account-done-certificate",
@@ -92,38 +92,38 @@ fn success_message(visitor: &AuthenticatedRequest) -> Option<FlashMessage> {
         "rules" => "account-done-aup",
         _ => return None,
     };
-    Some(FlashMessage::success(visitor.lang().text(key)))
+    Some(FlashMessage::success(request.lang().text(key)))
 }
 
 /// Handles `GET /account`: shows the signed-in user's account page.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, AccountPageState::default()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, AccountPageState::default()).await
 }
 
 /// Renders the page from a single view.
-pub(crate) async fn render(visitor: &AuthenticatedRequest, state: AccountPageState) -> Result<Response, PageError> {
-    let template = visitor.read(|view| build_page(visitor, view)).await?;
-    let shell = PageLayout { failed: state.status.is_client_error(), ..template.shell };
+pub(crate) async fn render(request: &AuthenticatedRequest, state: AccountPageState) -> Result<Response, PageError> {
+    let template = request.read(|view| build_page(request, view)).await?;
+    let layout = PageLayout { failed: state.status.is_client_error(), ..template.layout };
     let AccountPageState { status, wrong: general_error, error, errors } = state;
-    Ok(page::render_console(status, &AccountPage { shell, wrong: general_error, error, errors, ..template }))
+    Ok(page::render_console(status, &AccountPage { layout, wrong: general_error, error, errors, ..template }))
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<AccountPage, AbortError> {
-    let lang = visitor.lang();
-    let visit = &visitor.page;
-    let session = &visitor.session;
-    let realm = &visit.call.realm;
+fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<AccountPage, AbortError> {
+    let lang = request.lang();
+    let page_request = &request.page;
+    let session = &request.session;
+    let realm = &page_request.call.realm;
     let user = session.user();
-    let id = visitor.user_id();
-    let access = visitor.authorize_read(view, Permission::ManageSessions(id))?;
-    let shell = visitor.layout(view, MenuSection::Account)?;
+    let id = request.user_id();
+    let access = request.authorize_read(view, Permission::ManageSessions(id))?;
+    let layout = request.layout(view, MenuSection::Account)?;
     let aup = aup::get(view, &realm.key)?.map(|aup| signature_status(lang, &aup, &user.row, view.now()));
     Ok(AccountPage {
         wrong: None,
         error: None,
         errors: FormErrors::empty(),
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         user: UserSummary::new(lang, &user.row, &access.user_roles(user)?, access.has_password(id)?),
         rules_due: aup.as_ref().filter(|aup| aup.is_due).map(|aup| aup.text.clone()),
         rules: aup.filter(|aup| !aup.is_due).map(|aup| aup.text),
@@ -131,8 +131,8 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
         can_move: email_change::is_available(&realm.row),
         factors: factor::is_available(view).then_some(FactorsView::new(lang, &access.factors(id)?)),
         identities: identities::list_rows(lang, &user.row, view.now()),
-        providers: provider::list_buttons(&visitor.page, view, None, None)?,
-        can_link: signin::accepts_certificates(view) && certificate::certificate_host(visit).is_some(),
+        providers: provider::list_buttons(&request.page, view, None, None)?,
+        can_link: signin::accepts_certificates(view) && certificate::certificate_host(page_request).is_some(),
         sessions: access
             .sessions(id)?
             .iter()
@@ -145,11 +145,11 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
             support::contact_message(
                 lang,
                 &realm.row,
-                &shell.organisation,
+                &layout.organisation,
                 "account-password-none",
                 "account-password-none-general",
             )
         },
-        shell: PageLayout { outcome: shell.outcome.or_else(|| success_message(visitor)), ..shell },
+        layout: PageLayout { outcome: layout.outcome.or_else(|| success_message(request)), ..layout },
     })
 }

@@ -24,9 +24,9 @@ const NAME: &str = "name";
 const PRIMARY: &str = "primary";
 const FINGERPRINT: &str = "fingerprint";
 
-async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let form = request.form();
     let field_value = |name: &str| form.get(name).unwrap_or_default();
     // A pasted private key must never be displayed again, not even on this page.
     let key = if SshPublicKey::parse_pasted(field_value(KEY)) == Err(SshKeyError::PrivateKey) {
@@ -60,23 +60,23 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         back: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    visitor.render_confirmation(MenuSection::Account, prompt).await
+    request.render_confirmation(MenuSection::Account, prompt).await
 }
 
 /// Handles `GET /account/ssh-keys`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    recent_login::require(&visitor).await?;
-    render(&visitor, FormErrors::empty()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    recent_login::require(&request).await?;
+    render(&request, FormErrors::empty()).await
 }
 
 /// Parses the pasted key. Its label is the name that the user entered or, if that is empty, the comment after the key.
-fn parse_key_form(visitor: &AuthenticatedRequest) -> Result<NewSshKey, SshKeyError> {
-    let field_value = |name: &str| trim(visitor.form().get(name).unwrap_or_default());
+fn parse_key_form(request: &AuthenticatedRequest) -> Result<NewSshKey, SshKeyError> {
+    let field_value = |name: &str| trim(request.form().get(name).unwrap_or_default());
     let (key, comment) = SshPublicKey::parse_pasted(field_value(KEY))?;
     let name = if field_value(NAME).is_empty() { comment.as_str() } else { field_value(NAME) };
     let label: String = name.chars().take(limits::IDENTITY_LABEL).collect();
-    Ok(NewSshKey { key, label: label.trim_end().to_owned(), primary: visitor.form().has(PRIMARY) })
+    Ok(NewSshKey { key, label: label.trim_end().to_owned(), primary: request.form().has(PRIMARY) })
 }
 
 /// Returns the form field that an error belongs to, and its message key.
@@ -97,19 +97,19 @@ const fn to_field_error(error: LinkIdentityError) -> (&'static str, &'static str
 
 /// Handles `POST /account/ssh-keys`. Adding a key that the user already has renames it.
 pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, FormErrors::empty()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render(&request, FormErrors::empty()).await;
     }
-    recent_login::require(&visitor).await?;
-    let lang = visitor.lang();
-    let id = visitor.user_id();
+    recent_login::require(&request).await?;
+    let lang = request.lang();
+    let id = request.user_id();
     let provenance = Provenance::SelfService;
-    let added = match parse_key_form(&visitor) {
+    let added = match parse_key_form(&request) {
         Ok(new) => {
-            let caller = &visitor.caller;
+            let caller = &request.caller;
             let added =
-                visitor.transact(|tx| user::add_ssh_key(tx, visitor.realm(), id, &new, provenance, caller)).await?;
+                request.transact(|tx| user::add_ssh_key(tx, request.realm(), id, &new, provenance, caller)).await?;
             added.map(|_| new.key)
         }
         Err(failure) => Err(LinkIdentityError::SshKey(failure)),
@@ -117,31 +117,31 @@ pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, 
     match added {
         Ok(key) => {
             let message = lang.with("account-key-added", "fingerprint", format!("SHA256:{}", key.fingerprint()));
-            visitor.redirect_with_outcome("/account", FlashMessage::success(message)).await
+            request.redirect_with_outcome("/account", FlashMessage::success(message)).await
         }
         Err(error) => {
             let (field, key) = to_field_error(error);
-            render(&visitor, FormErrors::single(field, lang.text(key))).await
+            render(&request, FormErrors::single(field, lang.text(key))).await
         }
     }
 }
 
 /// Handles `POST /account/ssh-keys/remove`. If the key no longer exists, nothing happens.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let fingerprint = visitor.form().get(FINGERPRINT).unwrap_or_default();
-    let existing = visitor.session.user().row.ssh_keys.iter().find(|key| key.fingerprint == fingerprint);
-    let Some(existing) = existing.filter(|_| !visitor.is_redisplay()) else { return Ok(page::see_other("/account")) };
-    let realm = visitor.realm();
-    let id = visitor.user_id();
-    let caller = &visitor.caller;
-    let _already_gone = visitor.transact(|tx| user::remove_ssh_key(tx, realm, id, fingerprint, caller)).await?;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let fingerprint = request.form().get(FINGERPRINT).unwrap_or_default();
+    let existing = request.session.user().row.ssh_keys.iter().find(|key| key.fingerprint == fingerprint);
+    let Some(existing) = existing.filter(|_| !request.is_redisplay()) else { return Ok(page::see_other("/account")) };
+    let realm = request.realm();
+    let id = request.user_id();
+    let caller = &request.caller;
+    let _already_gone = request.transact(|tx| user::remove_ssh_key(tx, realm, id, fingerprint, caller)).await?;
     let mut undo_fields = vec![(KEY, existing.value.as_str()), (NAME, existing.label.as_str())];
     if existing.primary {
         undo_fields.push((PRIMARY, "true"));
     }
-    let message = visitor.lang().with("account-key-removed", "fingerprint", format!("SHA256:{fingerprint}"));
-    visitor
+    let message = request.lang().with("account-key-removed", "fingerprint", format!("SHA256:{fingerprint}"));
+    request
         .redirect_with_outcome("/account", FlashMessage::success(message).with_undo("/account/ssh-keys", &undo_fields))
         .await
 }

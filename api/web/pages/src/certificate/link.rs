@@ -22,28 +22,30 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    match require_recent_session(&visit).await? {
-        Ok((origin, session)) => render_link_page(&visit, &origin, &session, validate_presented(&visit)?).await,
+    let page_request = PageRequest::new(services, call);
+    match require_recent_session(&page_request).await? {
+        Ok((origin, session)) => {
+            render_link_page(&page_request, &origin, &session, validate_presented(&page_request)?).await
+        }
         Err(redirect) => Ok(redirect),
     }
 }
 
 /// Handles `POST /account/certificate`.
 pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let (origin, session) = match require_recent_session(&visit).await? {
+    let page_request = PageRequest::new(services, call);
+    let (origin, session) = match require_recent_session(&page_request).await? {
         Ok(context) => context,
         Err(redirect) => return Ok(redirect),
     };
-    let certificate = match validate_presented(&visit)? {
+    let certificate = match validate_presented(&page_request)? {
         Ok(certificate) => certificate,
-        rejected => return render_link_page(&visit, &origin, &session, rejected).await,
+        rejected => return render_link_page(&page_request, &origin, &session, rejected).await,
     };
-    let realm = &visit.call.realm.key;
+    let realm = &page_request.call.realm.key;
     let user = session.user().key.1;
-    let caller = visit.call.caller(Some(&session));
-    let linked = visit.transact(|tx| user::link_own_certificate(tx, realm, user, &certificate, &caller)).await?;
+    let caller = page_request.call.caller(Some(&session));
+    let linked = page_request.transact(|tx| user::link_own_certificate(tx, realm, user, &certificate, &caller)).await?;
     let key = match linked {
         Ok(_) => return Ok(page::see_other(&origin.url_for("/account?done=certificate"))),
         // The page does not reveal which user has linked it.
@@ -51,17 +53,20 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         Err(LinkIdentityError::TooMany(_)) => "certificate-too-many",
         Err(_) => "certificate-rejected",
     };
-    let rejection = CertificateRejection::new(visit.lang, key, "not_linked");
-    render_link_page(&visit, &origin, &session, Err((StatusCode::CONFLICT, rejection))).await
+    let rejection = CertificateRejection::new(page_request.lang, key, "not_linked");
+    render_link_page(&page_request, &origin, &session, Err((StatusCode::CONFLICT, rejection))).await
 }
 
 /// Returns the session of a user who signed in recently. Other users are redirected to sign in.
-async fn require_recent_session(visit: &PageRequest) -> Result<Result<(ReturnHost, LiveSession), Response>, PageError> {
-    let origin = match require_certificate_port(visit)? {
+async fn require_recent_session(
+    page_request: &PageRequest,
+) -> Result<Result<(ReturnHost, LiveSession), Response>, PageError> {
+    let origin = match require_certificate_port(page_request)? {
         Ok(origin) => origin,
         Err(redirect) => return Ok(Err(redirect)),
     };
-    let session = visit.view(Freshness::Linearizable, |view| Ok((visit.session(view)?, view.now()))).await?;
+    let session =
+        page_request.view(Freshness::Linearizable, |view| Ok((page_request.session(view)?, view.now()))).await?;
     Ok(match session {
         (Some(session), now) if access::can_add_credential(&session, now, false) => Ok((origin, session)),
         (Some(_), _) => Err(page::see_other(&origin.url_for("/login?done=again"))),
@@ -70,25 +75,25 @@ async fn require_recent_session(visit: &PageRequest) -> Result<Result<(ReturnHos
 }
 
 async fn render_link_page(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     origin: &ReturnHost,
     session: &LiveSession,
     certificate_result: Result<CertificateIdentity, (StatusCode, CertificateRejection)>,
 ) -> Result<Response, PageError> {
     let text = CertificatePageText {
         title: "certificate-link-title",
-        question: visit.lang.with("certificate-link-text", "user", session.user().row.user_name.as_str()),
+        question: page_request.lang.with("certificate-link-text", "user", session.user().row.user_name.as_str()),
         submit: "certificate-link-submit",
         other: (origin.url_for("/account"), "certificate-link-other"),
     };
-    let realm = &visit.call.realm.key;
-    let caller = visit.call.caller(Some(session));
-    let menu = visit.view(Freshness::Linearizable, |view| {
+    let realm = &page_request.call.realm.key;
+    let caller = page_request.call.caller(Some(session));
+    let menu = page_request.view(Freshness::Linearizable, |view| {
         let is_same_host = origin.from.is_none();
         is_same_host
-            .then(|| Menu::for_session(view, realm, visit.lang, session, &caller, Some(MenuSection::Account)))
+            .then(|| Menu::for_session(view, realm, page_request.lang, session, &caller, Some(MenuSection::Account)))
             .transpose()
     });
     let menu = menu.await?;
-    render(visit, origin, menu, None, certificate_result.as_ref().map_err(Clone::clone), text).await
+    render(page_request, origin, menu, None, certificate_result.as_ref().map_err(Clone::clone), text).await
 }

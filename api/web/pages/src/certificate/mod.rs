@@ -37,7 +37,7 @@ use tls_port::ReturnHost;
 #[derive(Template)]
 #[template(path = "certificate.html")]
 struct CertificatePage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     error: Option<CertificateRejection>,
     certificate: Option<CertificateView>,
@@ -70,22 +70,22 @@ struct CertificatePageText {
 /// they came from another port: the menu's links would keep them on this port, where their browser presents its
 /// certificate every time.
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     origin: &ReturnHost,
     menu: Option<Menu>,
     continuation: Option<&str>,
     certificate_result: Result<&CertificateIdentity, (StatusCode, CertificateRejection)>,
     text: CertificatePageText,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
-    let binding = visit.bind_csrf().await?;
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let lang = page_request.lang;
+    let binding = page_request.bind_csrf().await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let (status, certificate, rejection) = match certificate_result {
         Ok(certificate) => (StatusCode::OK, Some(certificate), None),
         Err((status, rejection)) => (status, None, Some(rejection)),
     };
     let template = CertificatePage {
-        shell: PageLayout { failed: rejection.is_some(), menu, ..shell },
+        layout: PageLayout { failed: rejection.is_some(), menu, ..layout },
         title: lang.text(text.title),
         error: rejection,
         certificate: certificate.map(|certificate| CertificateView {
@@ -100,7 +100,7 @@ async fn render(
         continuation: continuation.map(str::to_owned),
         other: (text.other.0, lang.text(text.other.1)),
     };
-    if template.shell.menu.is_some() {
+    if template.layout.menu.is_some() {
         return Ok(page::render_console(status, &template));
     }
     // The response to the form redirects to another port, which browsers treat as another site here.

@@ -55,10 +55,10 @@ impl CertificateRejection {
 /// Validates the browser's certificate. A proxy certificate is rejected: proxies are used by programs, which could then
 /// act through a session for longer than the proxy's lifetime.
 pub(super) fn validate_presented(
-    visit: &PageRequest,
+    page_request: &PageRequest,
 ) -> Result<Result<CertificateIdentity, (StatusCode, CertificateRejection)>, PageError> {
-    let lang = visit.lang;
-    let rejection = match visit.services.verify_client_certificate(&visit.call.context) {
+    let lang = page_request.lang;
+    let rejection = match page_request.services.verify_client_certificate(&page_request.call.context) {
         Ok(presented) if presented.proxy_count > 0 => CertificateRejection::new(lang, "certificate-proxy", "proxy"),
         Ok(presented) => match CertificateIdentity::from_presented(&presented.certificate) {
             Ok(identity) => return Ok(Ok(identity)),
@@ -69,16 +69,16 @@ pub(super) fn validate_presented(
         },
         Err(CertificateAuthError::Rejected(error)) => CertificateRejection::from_validation_error(lang, &error),
         Err(CertificateAuthError::Throttled { seconds }) => {
-            return Err(visit.error_page(PageErrorKind::Throttled).with_retry_after(seconds).into());
+            return Err(page_request.error_page(PageErrorKind::Throttled).with_retry_after(seconds).into());
         }
     };
     Ok(Err((StatusCode::FORBIDDEN, rejection)))
 }
 
 /// Returns the browser's certificate, or a message explaining why it is rejected.
-pub(crate) fn browser_certificate(visit: &PageRequest) -> Result<CertificateIdentity, String> {
-    match validate_presented(visit) {
+pub(crate) fn browser_certificate(page_request: &PageRequest) -> Result<CertificateIdentity, String> {
+    match validate_presented(page_request) {
         Ok(result) => result.map_err(|(_, rejection)| rejection.text),
-        Err(_throttled) => Err(visit.lang.text("certificate-rejected")),
+        Err(_throttled) => Err(page_request.lang.text("certificate-rejected")),
     }
 }

@@ -26,15 +26,15 @@ use crate::{language, login};
 type CertificateResult = Result<CertificateIdentity, (StatusCode, CertificateRejection)>;
 
 /// Returns the connection's certificate, unless the user's identity source no longer lists the user.
-async fn confirmed_certificate(visit: &PageRequest) -> Result<CertificateResult, PageError> {
-    let certificate_result = validate_presented(visit)?;
+async fn confirmed_certificate(page_request: &PageRequest) -> Result<CertificateResult, PageError> {
+    let certificate_result = validate_presented(page_request)?;
     if let Ok(certificate) = &certificate_result
-        && !confirm_user(visit, PresentedCredential::Certificate(certificate)).await?
+        && !confirm_user(page_request, PresentedCredential::Certificate(certificate)).await?
     {
         let reason = CertificateSignInError::UserBlocked(AccessBlocker::Unconfirmed);
         return Ok(Err((
             StatusCode::FORBIDDEN,
-            CertificateRejection::from_sign_in_denial(visit.lang, reason, certificate),
+            CertificateRejection::from_sign_in_denial(page_request.lang, reason, certificate),
         )));
     }
     Ok(certificate_result)
@@ -45,16 +45,16 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    let origin = match require_certificate_port(&visit)? {
+    let mut page_request = PageRequest::new(services, call);
+    let origin = match require_certificate_port(&page_request)? {
         Ok(origin) => origin,
         Err(redirect) => return Ok(redirect),
     };
-    let return_target = load_return_target(&mut visit, |call| call.query.get("continue")).await?;
-    let (certificate_result, user_name) = match confirmed_certificate(&visit).await? {
+    let return_target = load_return_target(&mut page_request, |call| call.query.get("continue")).await?;
+    let (certificate_result, user_name) = match confirmed_certificate(&page_request).await? {
         Ok(certificate) => {
-            let realm = &visit.call.realm.key;
-            let owner = visit
+            let realm = &page_request.call.realm.key;
+            let owner = page_request
                 .view(Freshness::Linearizable, |view| signin::certificate_owner_name(view, realm, &certificate))
                 .await?;
             match owner {
@@ -62,7 +62,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
                 Err(rejected) => (
                     Err((
                         StatusCode::FORBIDDEN,
-                        CertificateRejection::from_sign_in_denial(visit.lang, rejected, &certificate),
+                        CertificateRejection::from_sign_in_denial(page_request.lang, rejected, &certificate),
                     )),
                     String::new(),
                 ),
@@ -70,63 +70,71 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         }
         Err(rejected) => (Err(rejected), String::new()),
     };
-    render_sign_in_page(&visit, &origin, return_target.as_ref(), certificate_result, &user_name).await
+    render_sign_in_page(&page_request, &origin, return_target.as_ref(), certificate_result, &user_name).await
 }
 
 /// Handles `POST /login/certificate`: creates a session.
 pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let origin = match require_certificate_port(&visit)? {
+    let mut page_request = PageRequest::new(services, call);
+    let origin = match require_certificate_port(&page_request)? {
         Ok(origin) => origin,
         Err(redirect) => return Ok(redirect),
     };
-    let return_target = load_return_target(&mut visit, |call| call.form.get("continue")).await?;
-    let certificate = match confirmed_certificate(&visit).await? {
+    let return_target = load_return_target(&mut page_request, |call| call.form.get("continue")).await?;
+    let certificate = match confirmed_certificate(&page_request).await? {
         Ok(certificate) => certificate,
-        rejected => return render_sign_in_page(&visit, &origin, return_target.as_ref(), rejected, "").await,
+        rejected => return render_sign_in_page(&page_request, &origin, return_target.as_ref(), rejected, "").await,
     };
-    let (token, session) =
-        login::new_session(&visit, vec![Amr::Certificate], return_target.as_ref().map(ReturnTarget::continuation))?;
-    let caller = visit.call.caller(None);
-    let device = visit.call.cookie(cookie::DEVICE);
-    let result = visit
+    let (token, session) = login::new_session(
+        &page_request,
+        vec![Amr::Certificate],
+        return_target.as_ref().map(ReturnTarget::continuation),
+    )?;
+    let caller = page_request.call.caller(None);
+    let device = page_request.call.cookie(cookie::DEVICE);
+    let result = page_request
         .transact(|tx| {
-            let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
+            let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
+                return Ok(TxDecision::NoWrite(None));
+            };
             Ok(signin::with_certificate(tx, &realm, &certificate, &session, device, &caller)?.map(Some))
         })
         .await?;
-    match result.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
+    match result.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(progress) => {
-            visit.services.metrics.record_certificate_sign_in(match progress {
+            page_request.services.metrics.record_certificate_sign_in(match progress {
                 SignInProgress::SignedIn(_) => "signed_in",
                 SignInProgress::ActionRequired(_) => "incomplete",
             });
-            Ok(login::redirect_after_login(&visit, &token, &progress, return_target.as_ref(), |path| {
+            Ok(login::redirect_after_login(&page_request, &token, &progress, return_target.as_ref(), |path| {
                 origin.url_for(path)
             }))
         }
         Err(rejected) => {
-            let rejection =
-                (StatusCode::FORBIDDEN, CertificateRejection::from_sign_in_denial(visit.lang, rejected, &certificate));
-            render_sign_in_page(&visit, &origin, return_target.as_ref(), Err(rejection), "").await
+            let rejection = (
+                StatusCode::FORBIDDEN,
+                CertificateRejection::from_sign_in_denial(page_request.lang, rejected, &certificate),
+            );
+            render_sign_in_page(&page_request, &origin, return_target.as_ref(), Err(rejection), "").await
         }
     }
 }
 
 /// Opens the return target that waits for the sign-in, if there is one.
 async fn load_return_target(
-    visit: &mut PageRequest,
+    page_request: &mut PageRequest,
     text: impl Fn(&PageCall) -> Option<&str> + Send + Sync,
 ) -> Result<Option<ReturnTarget>, PageError> {
-    let Some(text) = text(&visit.call) else { return Ok(None) };
-    let found = visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, text)).await?;
-    let return_target = found.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
-    visit.set_language(return_target.ui_locales());
+    let Some(text) = text(&page_request.call) else { return Ok(None) };
+    let found =
+        page_request.view(Freshness::Local, |view| ReturnTarget::open(view, &page_request.call.realm, text)).await?;
+    let return_target = found.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
+    page_request.set_language(return_target.ui_locales());
     Ok(Some(return_target))
 }
 
 async fn render_sign_in_page(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     origin: &ReturnHost,
     return_target: Option<&ReturnTarget>,
     certificate_result: CertificateResult,
@@ -140,16 +148,16 @@ async fn render_sign_in_page(
             detail = rejection.detail,
             "certificate sign-in rejected"
         );
-        visit.services.metrics.record_certificate_sign_in(rejection.reason);
-        login::record_rejection(visit, RejectionKind::SignIn, None);
+        page_request.services.metrics.record_certificate_sign_in(rejection.reason);
+        login::record_rejection(page_request, RejectionKind::SignIn, None);
     }
     let login = origin.url_for(&return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url));
     let expected = CertificatePageText {
         title: "certificate-sign-in-title",
-        question: visit.lang.with("certificate-sign-in-text", "user", user_name),
+        question: page_request.lang.with("certificate-sign-in-text", "user", user_name),
         submit: "login-submit",
         other: (login, "certificate-sign-in-other"),
     };
     let text = return_target.map(ReturnTarget::continuation);
-    render(visit, origin, None, text, certificate_result.as_ref().map_err(Clone::clone), expected).await
+    render(page_request, origin, None, text, certificate_result.as_ref().map_err(Clone::clone), expected).await
 }

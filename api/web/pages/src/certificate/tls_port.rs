@@ -27,26 +27,26 @@ impl ReturnHost {
 }
 
 /// Returns the host at which this user can present a certificate, if that is possible at all.
-pub(crate) fn certificate_host(visit: &PageRequest) -> Option<HostName> {
-    let current_host = host::from_parts(&visit.call.parts).ok()?;
-    visit.services.certificates.as_ref()?.login_host(&visit.call.realm.row, &current_host)
+pub(crate) fn certificate_host(page_request: &PageRequest) -> Option<HostName> {
+    let current_host = host::from_parts(&page_request.call.parts).ok()?;
+    page_request.services.certificates.as_ref()?.login_host(&page_request.call.realm.row, &current_host)
 }
 
 /// Returns the request's origin, or a redirect to the port where browsers are asked for a certificate if the page was
 /// opened on another port.
-pub(super) fn require_certificate_port(visit: &PageRequest) -> Result<Result<ReturnHost, Response>, PageError> {
-    let not_found = || visit.fail(PageErrorKind::NotFound);
-    let current_host = host::from_parts(&visit.call.parts).map_err(|_| not_found())?;
-    let target_host = certificate_host(visit).ok_or_else(not_found)?;
+pub(super) fn require_certificate_port(page_request: &PageRequest) -> Result<Result<ReturnHost, Response>, PageError> {
+    let not_found = || page_request.fail(PageErrorKind::NotFound);
+    let current_host = host::from_parts(&page_request.call.parts).map_err(|_| not_found())?;
+    let target_host = certificate_host(page_request).ok_or_else(not_found)?;
     if current_host == target_host {
-        return Ok(Ok(ReturnHost { from: parse_return_host(&visit.call, &current_host) }));
+        return Ok(Ok(ReturnHost { from: parse_return_host(&page_request.call, &current_host) }));
     }
     let mut query = Serializer::new(String::new());
     query.append_pair(FROM, current_host.as_str());
-    if let Some(text) = visit.call.query.get("continue") {
+    if let Some(text) = page_request.call.query.get("continue") {
         query.append_pair("continue", text);
     }
-    let path = visit.call.parts.uri.path();
+    let path = page_request.call.parts.uri.path();
     Ok(Err(page::see_other(&format!("https://{}{path}?{}", target_host.as_str(), query.finish()))))
 }
 

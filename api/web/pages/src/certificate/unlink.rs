@@ -13,21 +13,21 @@ use crate::page;
 
 /// Unlinks one of the user's certificates. If it is not theirs, nothing happens and the response is the same.
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
         return Ok(page::see_other("/account"));
     }
-    let field_value = |name| visitor.form().get(name).unwrap_or_default();
+    let field_value = |name| request.form().get(name).unwrap_or_default();
     let identity = CertificateIdentity::from_names(field_value("subject"), field_value("issuer"));
-    let identity = identity.map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let realm = visitor.realm();
-    let user = visitor.user_id();
-    let caller = &visitor.caller;
-    let result = visitor.transact(|tx| user::unlink_own_certificate(tx, realm, user, &identity, caller)).await?;
+    let identity = identity.map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
+    let realm = request.realm();
+    let user = request.user_id();
+    let caller = &request.caller;
+    let result = request.transact(|tx| user::unlink_own_certificate(tx, realm, user, &identity, caller)).await?;
     if result == Err(UnlinkOwnIdentityError::LastSignInMethod) {
-        let general_error = Some(visitor.lang().text("account-certificate-last"));
+        let general_error = Some(request.lang().text("account-certificate-last"));
         return render(
-            &visitor,
+            &request,
             AccountPageState { status: StatusCode::CONFLICT, wrong: general_error, ..AccountPageState::default() },
         )
         .await;

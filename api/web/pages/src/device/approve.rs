@@ -13,29 +13,30 @@ use crate::page;
 use crate::page_request::PageRequest;
 
 pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let form = &visit.call.form;
+    let page_request = PageRequest::new(services, call);
+    let form = &page_request.call.form;
     let entered = truncate_code(form.get("user_code").unwrap_or_default());
-    let code = UserCode::parse(&entered).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?;
+    let code = UserCode::parse(&entered).ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))?;
     let is_denied = form.has("abort") || form.get("user_oauth_approval") == Some("false");
     let (step, location, result) = if is_denied {
-        let result =
-            transact_as_user(&visit, |tx, realm, session, caller| device::deny(tx, realm, session, code, caller));
+        let result = transact_as_user(&page_request, |tx, realm, session, caller| {
+            device::deny(tx, realm, session, code, caller)
+        });
         (DeviceCodeStep::Denied, "/device?done=denied", result.await?)
     } else {
         let displayed_scopes = ScopeList::parse(form.get("scope").unwrap_or_default());
-        let displayed_scopes = displayed_scopes.map_err(|_| visit.fail(PageErrorKind::BadRequest))?;
-        let grant = visit.random()?;
-        let result = transact_as_user(&visit, |tx, realm, session, caller| {
+        let displayed_scopes = displayed_scopes.map_err(|_| page_request.fail(PageErrorKind::BadRequest))?;
+        let grant = page_request.random()?;
+        let result = transact_as_user(&page_request, |tx, realm, session, caller| {
             device::approve(tx, realm, session, code, &displayed_scopes, &grant, caller)
         });
         (DeviceCodeStep::Approved, "/device?done=allowed", result.await?)
     };
     match result {
         Ok(()) => {
-            visit.services.metrics.record_device_code(step);
+            page_request.services.metrics.record_device_code(step);
             Ok(page::see_other(location))
         }
-        Err(error) => handle_user_code_error(&visit, &entered, error).await,
+        Err(error) => handle_user_code_error(&page_request, &entered, error).await,
     }
 }

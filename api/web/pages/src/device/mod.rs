@@ -39,7 +39,7 @@ const MAX_CODE_CHARS: usize = 64;
 #[derive(Template)]
 #[template(path = "device.html")]
 struct DeviceCodeEntryPage {
-    shell: PageLayout,
+    layout: PageLayout,
     error: Option<String>,
     errors: FormErrors,
     csrf: String,
@@ -54,61 +54,61 @@ fn truncate_code(entered: &str) -> String {
 
 /// Runs a signed-in user's action in one transaction.
 async fn transact_as_user<T: Send>(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     mut action: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>, &LiveSession, &Caller) -> TxResult<T, UserCodeError> + Send,
 ) -> Result<Result<T, UserCodeError>, PageError> {
-    let result = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
+    let result = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
             return Ok(TxDecision::NoWrite(Err(UserCodeError::ClientUnavailable)));
         };
-        let Some(session) = visit.session(tx)? else {
+        let Some(session) = page_request.session(tx)? else {
             return Ok(TxDecision::NoWrite(Err(UserCodeError::LoginRequired)));
         };
-        let caller = visit.call.caller(Some(&session));
+        let caller = page_request.call.caller(Some(&session));
         action(tx, &realm, &session, &caller)
     });
     result.await
 }
 
 /// Creates a continuation that carries a code through the sign-in page.
-async fn create_continuation(visit: &PageRequest, entered: &str) -> Result<String, PageError> {
-    let realm = &visit.call.realm.key;
-    visit
+async fn create_continuation(page_request: &PageRequest, entered: &str) -> Result<String, PageError> {
+    let realm = &page_request.call.realm.key;
+    page_request
         .view(Freshness::Local, |view| continuation::sign(view, realm, ContinuationKind::UserCode, entered.as_bytes()))
         .await
 }
 
-async fn redirect_to_login(visit: &PageRequest, entered: &str) -> Result<Response, PageError> {
-    Ok(page::see_other(&format!("/login?continue={}", create_continuation(visit, entered).await?)))
+async fn redirect_to_login(page_request: &PageRequest, entered: &str) -> Result<Response, PageError> {
+    Ok(page::see_other(&format!("/login?continue={}", create_continuation(page_request, entered).await?)))
 }
 
 /// Builds the switch-user form, after which the other user returns with the same code.
 async fn switch_user_form(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     session: &LiveSession,
     entered: &str,
 ) -> Result<SwitchUserForm, PageError> {
-    Ok(SwitchUserForm::new(visit.lang, session, create_continuation(visit, entered).await?))
+    Ok(SwitchUserForm::new(page_request.lang, session, create_continuation(page_request, entered).await?))
 }
 
 /// Renders the page on which a code is entered.
 async fn render_code_entry(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     status: StatusCode,
     entered: &str,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
-    let Some(session) = session else { return redirect_to_login(visit, entered).await };
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let session = page_request.view(Freshness::Linearizable, |view| page_request.session(view)).await?;
+    let Some(session) = session else { return redirect_to_login(page_request, entered).await };
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let template = DeviceCodeEntryPage {
         error,
         errors,
-        csrf: visit.bind_csrf().await?.token,
+        csrf: page_request.bind_csrf().await?.token,
         typed: entered.to_owned(),
-        other: switch_user_form(visit, &session, entered).await?,
-        shell: PageLayout { failed: status.is_client_error(), ..shell },
+        other: switch_user_form(page_request, &session, entered).await?,
+        layout: PageLayout { failed: status.is_client_error(), ..layout },
     };
     Ok(page::render(status, &template))
 }
@@ -116,39 +116,39 @@ async fn render_code_entry(
 /// Builds the response when the user cannot be asked about a code: a redirect to sign in first, or the error and a form
 /// for another code.
 async fn handle_user_code_error(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     entered: &str,
     failure: UserCodeError,
 ) -> Result<Response, PageError> {
     tracing::info!(reason = %failure, "user code not accepted");
-    let lang = visit.lang;
+    let lang = page_request.lang;
     let (status, key) = match failure {
-        UserCodeError::LoginRequired => return redirect_to_login(visit, entered).await,
-        UserCodeError::ScopesChanged => return Err(visit.fail(PageErrorKind::Stale)),
+        UserCodeError::LoginRequired => return redirect_to_login(page_request, entered).await,
+        UserCodeError::ScopesChanged => return Err(page_request.fail(PageErrorKind::Stale)),
         UserCodeError::Throttled(ThrottledError { retry_after }) => {
-            visit.services.metrics.record_device_code(DeviceCodeStep::Throttled);
+            page_request.services.metrics.record_device_code(DeviceCodeStep::Throttled);
             let error = Some(time_format::try_later_message(lang, retry_after));
             let status = StatusCode::TOO_MANY_REQUESTS;
-            let mut response = render_code_entry(visit, status, entered, error, FormErrors::empty()).await?;
+            let mut response = render_code_entry(page_request, status, entered, error, FormErrors::empty()).await?;
             page::set_retry_after(&mut response, retry_after);
             return Ok(response);
         }
         UserCodeError::NotFound => {
-            visit.services.metrics.record_device_code(DeviceCodeStep::Unknown);
+            page_request.services.metrics.record_device_code(DeviceCodeStep::Unknown);
             let errors = FormErrors::single("user_code", lang.text("device-unknown"));
-            return render_code_entry(visit, StatusCode::BAD_REQUEST, entered, None, errors).await;
+            return render_code_entry(page_request, StatusCode::BAD_REQUEST, entered, None, errors).await;
         }
         UserCodeError::Expired => (StatusCode::GONE, "device-expired"),
         UserCodeError::AlreadyDecided => (StatusCode::GONE, "device-answered"),
         UserCodeError::ClientUnavailable => (StatusCode::BAD_REQUEST, "device-no-client"),
         UserCodeError::Denied(AuthorizeError::AupUnsigned) => {
-            let continuation = create_continuation(visit, entered).await?;
+            let continuation = create_continuation(page_request, entered).await?;
             return Ok(page::see_other(&aup::page_url(Some(&continuation))));
         }
         UserCodeError::Denied(AuthorizeError::SecondFactorRequired) => {
-            return Ok(page::see_other(&factor::step_up_url(&create_continuation(visit, entered).await?)));
+            return Ok(page::see_other(&factor::step_up_url(&create_continuation(page_request, entered).await?)));
         }
         UserCodeError::Denied(_) => (StatusCode::FORBIDDEN, "device-rejected"),
     };
-    render_code_entry(visit, status, "", Some(lang.text(key)), FormErrors::empty()).await
+    render_code_entry(page_request, status, "", Some(lang.text(key)), FormErrors::empty()).await
 }

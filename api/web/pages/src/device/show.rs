@@ -25,7 +25,7 @@ use crate::{language, page};
 #[derive(Template)]
 #[template(path = "device_consent.html")]
 struct DeviceConsentPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     code: String,
     scope_list: String,
@@ -40,7 +40,7 @@ struct DeviceConsentPage {
 #[derive(Template)]
 #[template(path = "device_result.html")]
 struct DeviceResultPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     text: String,
 }
@@ -49,19 +49,19 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    if let Some(done) = visit.call.query.get("done") {
-        return self::render_result(&visit, done == "allowed").await;
+    let page_request = PageRequest::new(services, call);
+    if let Some(done) = page_request.call.query.get("done") {
+        return self::render_result(&page_request, done == "allowed").await;
     }
-    let entered = truncate_code(visit.call.query.get("user_code").unwrap_or_default());
+    let entered = truncate_code(page_request.call.query.get("user_code").unwrap_or_default());
     if entered.is_empty() {
-        return render_code_entry(&visit, StatusCode::OK, "", None, FormErrors::empty()).await;
+        return render_code_entry(&page_request, StatusCode::OK, "", None, FormErrors::empty()).await;
     }
     let Some(code) = UserCode::parse(&entered) else {
-        let errors = FormErrors::single("user_code", visit.lang.text("device-malformed"));
-        return render_code_entry(&visit, StatusCode::BAD_REQUEST, &entered, None, errors).await;
+        let errors = FormErrors::single("user_code", page_request.lang.text("device-malformed"));
+        return render_code_entry(&page_request, StatusCode::BAD_REQUEST, &entered, None, errors).await;
     };
-    let lookup = transact_as_user(&visit, |tx, realm, session, caller| {
+    let lookup = transact_as_user(&page_request, |tx, realm, session, caller| {
         let now = tx.now();
         let lookup = device::lookup(tx, realm, session, code, caller)?;
         Ok(match lookup {
@@ -70,21 +70,21 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         })
     });
     match lookup.await? {
-        Ok((prompt, session, now)) => self::render_consent(&visit, code, &prompt, &session, now).await,
-        Err(error) => handle_user_code_error(&visit, &entered, error).await,
+        Ok((prompt, session, now)) => self::render_consent(&page_request, code, &prompt, &session, now).await,
+        Err(error) => handle_user_code_error(&page_request, &entered, error).await,
     }
 }
 
 async fn render_consent(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     code: UserCode,
     prompt: &DeviceConsentPrompt,
     session: &LiveSession,
     now: Timestamp,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
-    let realm = &visit.call.realm;
-    let loaded = visit.view(Freshness::Local, |view| {
+    let lang = page_request.lang;
+    let realm = &page_request.call.realm;
+    let loaded = page_request.view(Freshness::Local, |view| {
         let descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
         let audiences = client_summary::render_audiences(
             view,
@@ -94,33 +94,33 @@ async fn render_consent(
             &prompt.client.row.role_audiences,
         )?;
         Ok((
-            visit.layout(view)?,
+            page_request.layout(view)?,
             audiences,
             ClientSummary::new(lang, &descriptions, &realm.row, &prompt.client, &prompt.scopes)?,
         ))
     });
-    let (shell, audiences, client) = loaded.await?;
+    let (layout, audiences, client) = loaded.await?;
     let template = DeviceConsentPage {
-        csrf: visit.bind_csrf().await?.token,
+        csrf: page_request.bind_csrf().await?.token,
         code: code.to_string(),
         scope_list: prompt.scopes.to_string(),
         asks: message_with_text(lang, "device-asks", "client", client_summary::display_name(&prompt.client)),
-        came: describe_origin(visit, prompt, now),
-        warnings: client_summary::render_warning(lang, &prompt.client, &shell.organisation).into_iter().collect(),
+        came: describe_origin(page_request, prompt, now),
+        warnings: client_summary::render_warning(lang, &prompt.client, &layout.organisation).into_iter().collect(),
         client,
         audiences,
-        other: switch_user_form(visit, session, &code.to_string()).await?,
-        shell,
+        other: switch_user_form(page_request, session, &code.to_string()).await?,
+        layout,
     };
     Ok(page::render(StatusCode::OK, &template))
 }
 
 /// Describes when and from where the request was made, so that a user who was sent a link can notice that the request
 /// is not their own.
-fn describe_origin(visit: &PageRequest, prompt: &DeviceConsentPrompt, now: Timestamp) -> Safe<String> {
-    let lang = visit.lang;
+fn describe_origin(page_request: &PageRequest, prompt: &DeviceConsentPrompt, now: Timestamp) -> Safe<String> {
+    let lang = page_request.lang;
     let ago = format_duration(lang, (now.0.saturating_sub(prompt.requested_ms) / 1000).max(1));
-    match prompt.ip.map(|ip| (ip.to_canonical(), visit.call.context.client_ip())) {
+    match prompt.ip.map(|ip| (ip.to_canonical(), page_request.call.context.client_ip())) {
         None => message_with_text(lang, "device-came", "duration", &ago),
         Some((ip, browser_ip)) => {
             let is_same_ip = browser_ip.is_some_and(|browser_ip| browser_ip.to_canonical() == ip);
@@ -130,11 +130,11 @@ fn describe_origin(visit: &PageRequest, prompt: &DeviceConsentPrompt, now: Times
     }
 }
 
-async fn render_result(visit: &PageRequest, allowed: bool) -> Result<Response, PageError> {
-    let lang = visit.lang;
+async fn render_result(page_request: &PageRequest, allowed: bool) -> Result<Response, PageError> {
+    let lang = page_request.lang;
     let (title, message_key) =
         if allowed { ("device-allowed-title", "device-allowed") } else { ("device-denied-title", "device-denied") };
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
-    let template = DeviceResultPage { title: lang.text(title), text: lang.text(message_key), shell };
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
+    let template = DeviceResultPage { title: lang.text(title), text: lang.text(message_key), layout };
     Ok(page::render(StatusCode::OK, &template))
 }

@@ -12,11 +12,11 @@ use crate::page;
 use crate::page_request::PageRequest;
 
 pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let entered = truncate_code(visit.call.form.get("user_code").unwrap_or_default());
+    let page_request = PageRequest::new(services, call);
+    let entered = truncate_code(page_request.call.form.get("user_code").unwrap_or_default());
     if entered.is_empty() {
-        let errors = FormErrors::single("user_code", visit.lang.text("device-need-code"));
-        return render_code_entry(&visit, StatusCode::BAD_REQUEST, "", None, errors).await;
+        let errors = FormErrors::single("user_code", page_request.lang.text("device-need-code"));
+        return render_code_entry(&page_request, StatusCode::BAD_REQUEST, "", None, errors).await;
     }
     Ok(page::see_other(&page_url(&entered)))
 }

@@ -26,7 +26,7 @@ use crate::{login, page};
 #[derive(Template)]
 #[template(path = "factor_email.html")]
 struct FactorEmailPage {
-    shell: PageLayout,
+    layout: PageLayout,
     text: Safe<String>,
     error: Option<String>,
     sent: bool,
@@ -35,33 +35,34 @@ struct FactorEmailPage {
 
 /// Renders the page. It does not show the email address, because the user has so far presented only a password.
 pub(super) async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     sign_in: &PendingFactorStep,
     status: StatusCode,
     error: Option<String>,
 ) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let template = FactorEmailPage {
-        text: message_with_text(visit.lang, "factor-required-text", "user", &sign_in.pending.user.row.user_name),
+        text: message_with_text(page_request.lang, "factor-required-text", "user", &sign_in.pending.user.row.user_name),
         error,
-        sent: visit.call.query.has("sent"),
-        csrf: visit.bind_csrf_to(&sign_in.token).await?.token,
-        shell: PageLayout { failed: !status.is_success(), ..shell },
+        sent: page_request.call.query.has("sent"),
+        csrf: page_request.bind_csrf_to(&sign_in.token).await?.token,
+        layout: PageLayout { failed: !status.is_success(), ..layout },
     };
     Ok(page::render(status, &template))
 }
 
 /// Handles `POST /login/factor/mail`.
 pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorMissing).await?;
-    if !sign_in.has_valid_csrf(&visit).await? {
-        return render(&visit, &sign_in, StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired"))).await;
+    let mut page_request = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut page_request, AccessBlocker::FactorMissing).await?;
+    if !sign_in.has_valid_csrf(&page_request).await? {
+        return render(&page_request, &sign_in, StatusCode::FORBIDDEN, Some(page_request.lang.text("common-expired")))
+            .await;
     }
-    let random = visit.random()?;
-    let caller = visit.call.caller(None);
-    let result = visit.transact(|tx| {
-        let realm = reload_realm(&visit, tx)?;
+    let random = page_request.random()?;
+    let caller = page_request.call.caller(None);
+    let result = page_request.transact(|tx| {
+        let realm = reload_realm(&page_request, tx)?;
         mfa_setup_email::send_link(tx, &realm, &sign_in.token, random, &caller)
     });
     let (status, key) = match result.await? {
@@ -69,7 +70,7 @@ pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response,
         Err(FactorLinkError::RateLimited) => (StatusCode::TOO_MANY_REQUESTS, "factor-email-too-many"),
         Err(FactorLinkError::EmailUnavailable) => (StatusCode::CONFLICT, "factor-email-failed"),
     };
-    render(&visit, &sign_in, status, Some(visit.lang.text(key))).await
+    render(&page_request, &sign_in, status, Some(page_request.lang.text(key))).await
 }
 
 /// Handles `GET /login/factor/mail/{secret}`. Opening the link can take effect immediately, because an email scanner
@@ -78,17 +79,17 @@ pub(crate) async fn open(
     services: Services,
     WithPath(call, path): WithPath<PageCall, SecretPath>,
 ) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
+    let page_request = PageRequest::new(services, call);
     let secret = path.secret.as_str();
-    let next_token = OpaqueToken::from_random(&visit.random()?);
-    if let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) {
-        let transaction = visit.transact(|tx| {
-            let realm = reload_realm(&visit, tx)?;
+    let next_token = OpaqueToken::from_random(&page_request.random()?);
+    if let Some(token) = page_request.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) {
+        let transaction = page_request.transact(|tx| {
+            let realm = reload_realm(&page_request, tx)?;
             required_action::confirm_email(tx, &realm, &token, secret, next_token.hash())
         });
         if transaction.await?.is_ok() {
             return Ok(login::redirect_after_login(
-                &visit,
+                &page_request,
                 &next_token,
                 &SignInProgress::ActionRequired(AccessBlocker::FactorMissing),
                 None,
@@ -96,11 +97,11 @@ pub(crate) async fn open(
             ));
         }
     }
-    let lang = visit.lang;
+    let lang = page_request.lang;
     let message = PageMessage {
         title: lang.text("factor-add"),
         text: vec![plain(&lang.text("factor-email-elsewhere"))],
         next: Some(("/login".to_owned(), lang.text("login-title"))),
     };
-    message::render(&visit, StatusCode::GONE, message).await
+    message::render(&page_request, StatusCode::GONE, message).await
 }

@@ -69,20 +69,20 @@ impl FactorsView {
 /// Asks the user for confirmation, unless they have already confirmed. The message keys are for the title, the
 /// description and the button.
 async fn require_confirmation(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     action: &str,
     [title, description, submit]: [&str; 3],
 ) -> Result<(), PageError> {
-    if visitor.has_confirmed(action) && !visitor.is_redisplay() {
+    if request.has_confirmed(action) && !request.is_redisplay() {
         return Ok(());
     }
-    let lang = visitor.lang();
+    let lang = request.lang();
     let prompt = ConfirmationPrompt {
         title: lang.text(title),
         text: vec![plain(&lang.text(description))],
         submit: lang.text(submit),
         action: action.to_owned(),
-        fields: visitor
+        fields: request
             .form()
             .get(FACTOR_FIELD)
             .map(|selector| (FACTOR_FIELD.to_owned(), selector.to_owned()))
@@ -92,14 +92,14 @@ async fn require_confirmation(
         back: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    Err(PageError::from_response(visitor.render_confirmation(MenuSection::Account, prompt).await?))
+    Err(PageError::from_response(request.render_confirmation(MenuSection::Account, prompt).await?))
 }
 
-async fn handle_rejection(visitor: &AuthenticatedRequest, reason: ChangeFactorError) -> Result<Response, PageError> {
+async fn handle_rejection(request: &AuthenticatedRequest, reason: ChangeFactorError) -> Result<Response, PageError> {
     match reason {
         ChangeFactorError::ReauthenticationRequired => {
-            let continuation = login_redirect::create_continuation(&visitor.page, "/account?done=again").await?;
-            let has_second_factor = visitor.session.has_second_factor();
+            let continuation = login_redirect::create_continuation(&request.page, "/account?done=again").await?;
+            let has_second_factor = request.session.has_second_factor();
             Ok(page::see_other(&if has_second_factor {
                 format!("/login?done=again&continue={continuation}")
             } else {
@@ -107,7 +107,7 @@ async fn handle_rejection(visitor: &AuthenticatedRequest, reason: ChangeFactorEr
             }))
         }
         ChangeFactorError::LastRequiredFactor => {
-            visitor.redirect_with_outcome("/account", FlashMessage::failure(visitor.lang().text("factor-last"))).await
+            request.redirect_with_outcome("/account", FlashMessage::failure(request.lang().text("factor-last"))).await
         }
         // The factor has already been removed.
         _ => Ok(page::see_other("/account")),
@@ -116,39 +116,39 @@ async fn handle_rejection(visitor: &AuthenticatedRequest, reason: ChangeFactorEr
 
 /// Handles `POST /account/factors/remove`.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
     let messages = ["factor-remove-title", "factor-remove-text", "account-identity-remove"];
-    require_confirmation(&visitor, "/account/factors/remove", messages).await?;
-    let selector = match visitor.form().get(FACTOR_FIELD).unwrap_or_default() {
+    require_confirmation(&request, "/account/factors/remove", messages).await?;
+    let selector = match request.form().get(FACTOR_FIELD).unwrap_or_default() {
         APP => FactorSelector::App,
         id => FactorSelector::Passkey(BASE64_URL_SAFE_NO_PAD.decode(id).unwrap_or_default()),
     };
-    let result = visitor.transact(|tx| {
-        let realm = reload_realm(&visitor.page, tx)?;
-        factor::remove(tx, &realm, &selector, &visitor.caller)
+    let result = request.transact(|tx| {
+        let realm = reload_realm(&request.page, tx)?;
+        factor::remove(tx, &realm, &selector, &request.caller)
     });
     match result.await? {
         Ok(()) => {
-            visitor
-                .redirect_with_outcome("/account", FlashMessage::success(visitor.lang().text("factor-removed")))
+            request
+                .redirect_with_outcome("/account", FlashMessage::success(request.lang().text("factor-removed")))
                 .await
         }
-        Err(reason) => handle_rejection(&visitor, reason).await,
+        Err(reason) => handle_rejection(&request, reason).await,
     }
 }
 
 /// Handles `POST /account/recovery-codes`.
 pub(crate) async fn renew_recovery_codes(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
     let messages = ["factor-renew-title", "factor-renew-text", "factor-renew"];
-    require_confirmation(&visitor, "/account/recovery-codes", messages).await?;
-    let codes = RecoveryCodes::from_random(&visitor.page.random()?);
-    let result = visitor.transact(|tx| {
-        let realm = reload_realm(&visitor.page, tx)?;
-        factor::renew_recovery_codes(tx, &realm, &codes, &visitor.caller)
+    require_confirmation(&request, "/account/recovery-codes", messages).await?;
+    let codes = RecoveryCodes::from_random(&request.page.random()?);
+    let result = request.transact(|tx| {
+        let realm = reload_realm(&request.page, tx)?;
+        factor::renew_recovery_codes(tx, &realm, &codes, &request.caller)
     });
     match result.await? {
-        Ok(()) => recovery_codes::render_before_redirect(&visitor.page, &codes, page::see_other("/account")).await,
-        Err(reason) => handle_rejection(&visitor, reason).await,
+        Ok(()) => recovery_codes::render_before_redirect(&request.page, &codes, page::see_other("/account")).await,
+        Err(reason) => handle_rejection(&request, reason).await,
     }
 }

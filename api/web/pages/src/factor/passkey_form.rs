@@ -38,19 +38,19 @@ pub(super) struct PasskeyCeremony<'a> {
 
 impl PasskeyOffer {
     pub(super) async fn prepare(
-        visit: &PageRequest,
+        page_request: &PageRequest,
         ceremony: PasskeyCeremony<'_>,
         return_target: Option<&ReturnTarget>,
     ) -> Result<Self, PageError> {
-        let realm = &visit.call.realm;
+        let realm = &page_request.call.realm;
         let Some(party) = RelyingParty::from_realm(&realm.row) else { return Ok(Self::None) };
-        if !is_relying_party_host(visit, &party) {
+        if !is_relying_party_host(page_request, &party) {
             return Ok(Self::OtherHost(
                 party.origin + &return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url),
             ));
         }
-        let random = visit.random()?;
-        let challenge = visit
+        let random = page_request.random()?;
+        let challenge = page_request
             .view(Freshness::Local, |view| factor::issue_challenge(view, &realm.key, ceremony.browser_token, &random));
         let user = ceremony.registering_user.map(|StoredRecord { key, row, .. }| {
             json!({ "id": BASE64_URL_SAFE_NO_PAD.encode(key.1.0), "name": row.user_name, "displayName": row.user_name })
@@ -69,8 +69,8 @@ impl PasskeyOffer {
 }
 
 /// Returns whether the request arrived at the only host name on which passkeys work.
-fn is_relying_party_host(visit: &PageRequest, party: &RelyingParty) -> bool {
-    host::from_parts(&visit.call.parts).is_ok_and(|current_host| party.matches_host(current_host.as_str()))
+fn is_relying_party_host(page_request: &PageRequest, party: &RelyingParty) -> bool {
+    host::from_parts(&page_request.call.parts).is_ok_and(|current_host| party.matches_host(current_host.as_str()))
 }
 
 /// Returns whether the form contains an authenticator's response.
@@ -100,7 +100,7 @@ pub(super) fn parse_attestation(form: &Form) -> Attestation {
 /// Returns the message key for a rejected passkey response.
 pub(super) const fn error_message_key(error: PasskeyError) -> &'static str {
     match error {
-        PasskeyError::InvalidChallenge => "shell-expired",
+        PasskeyError::InvalidChallenge => "common-expired",
         PasskeyError::PasswordlessNotAllowed => "factor-passkey-not-alone",
         PasskeyError::UnsupportedKey => "factor-passkey-key",
         PasskeyError::Malformed

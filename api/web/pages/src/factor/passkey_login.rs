@@ -27,7 +27,7 @@ use crate::{language, login, page};
 #[derive(Template)]
 #[template(path = "passkey.html")]
 struct PasskeyLoginPage {
-    shell: PageLayout,
+    layout: PageLayout,
     error: Option<String>,
     csrf: String,
     options: String,
@@ -37,26 +37,26 @@ struct PasskeyLoginPage {
 }
 
 /// Returns whether users of this realm can have passkeys.
-pub(crate) fn is_available(visit: &PageRequest, read: &impl Read) -> bool {
-    factor::is_available(read) && RelyingParty::from_realm(&visit.call.realm.row).is_some()
+pub(crate) fn is_available(page_request: &PageRequest, read: &impl Read) -> bool {
+    factor::is_available(read) && RelyingParty::from_realm(&page_request.call.realm.row).is_some()
 }
 
 /// Opens the return target from the query or the form.
-async fn load_return_target(visit: &mut PageRequest) -> Result<Option<ReturnTarget>, PageError> {
-    let (is_offered, return_target) = visit
+async fn load_return_target(page_request: &mut PageRequest) -> Result<Option<ReturnTarget>, PageError> {
+    let (is_offered, return_target) = page_request
         .view(Freshness::Local, |view| {
-            let text = visit.call.form.get("continue").or_else(|| visit.call.query.get("continue"));
+            let text = page_request.call.form.get("continue").or_else(|| page_request.call.query.get("continue"));
             Ok((
-                is_available(visit, view),
-                text.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?,
+                is_available(page_request, view),
+                text.map(|text| ReturnTarget::open(view, &page_request.call.realm, text)).transpose()?,
             ))
         })
         .await?;
     match return_target {
-        _ if !is_offered => Err(visit.fail(PageErrorKind::NotFound)),
-        Some(None) => Err(visit.fail(PageErrorKind::Stale)),
+        _ if !is_offered => Err(page_request.fail(PageErrorKind::NotFound)),
+        Some(None) => Err(page_request.fail(PageErrorKind::Stale)),
         Some(Some(return_target)) => {
-            visit.set_language(return_target.ui_locales());
+            page_request.set_language(return_target.ui_locales());
             Ok(Some(return_target))
         }
         None => Ok(None),
@@ -64,19 +64,19 @@ async fn load_return_target(visit: &mut PageRequest) -> Result<Option<ReturnTarg
 }
 
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     return_target: Option<&ReturnTarget>,
     status: StatusCode,
     error: Option<String>,
 ) -> Result<Response, PageError> {
-    let (browser, cookie) = if let Some(browser) = visit.call.csrf_binding() {
+    let (browser, cookie) = if let Some(browser) = page_request.call.csrf_binding() {
         (browser, None)
     } else {
-        let token = OpaqueToken::from_random(&visit.random()?);
+        let token = OpaqueToken::from_random(&page_request.random()?);
         (token.hash(), cookie::PRE_LOGIN.set(token.reveal(), None))
     };
     let options = match PasskeyOffer::prepare(
-        visit,
+        page_request,
         PasskeyCeremony { browser_token: &browser, existing: &[], registering_user: None },
         return_target,
     )
@@ -84,16 +84,16 @@ async fn render(
     {
         PasskeyOffer::Available(options) => options,
         PasskeyOffer::OtherHost(login) => return Ok(page::see_other(&login)),
-        PasskeyOffer::None => return Err(visit.fail(PageErrorKind::NotFound)),
+        PasskeyOffer::None => return Err(page_request.fail(PageErrorKind::NotFound)),
     };
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let template = PasskeyLoginPage {
         error,
-        csrf: visit.bind_csrf_to(&browser).await?.token,
+        csrf: page_request.bind_csrf_to(&browser).await?.token,
         options,
         continuation: return_target.map(|return_target| return_target.continuation().to_owned()),
         login: return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url),
-        shell: PageLayout { failed: status.is_client_error(), ..shell },
+        layout: PageLayout { failed: status.is_client_error(), ..layout },
     };
     let redirects_to_client =
         return_target.and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
@@ -110,48 +110,55 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    let return_target = load_return_target(&mut visit).await?;
-    render(&visit, return_target.as_ref(), StatusCode::OK, None).await
+    let mut page_request = PageRequest::new(services, call);
+    let return_target = load_return_target(&mut page_request).await?;
+    render(&page_request, return_target.as_ref(), StatusCode::OK, None).await
 }
 
 /// Handles `POST /login/passkey`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let return_target = load_return_target(&mut visit).await?;
+    let mut page_request = PageRequest::new(services, call);
+    let return_target = load_return_target(&mut page_request).await?;
     let return_target = return_target.as_ref();
-    let has_valid_csrf = visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await?;
-    let Some(browser) = visit.call.csrf_binding().filter(|_| has_valid_csrf) else {
-        return render(&visit, return_target, StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired"))).await;
+    let has_valid_csrf = page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await?;
+    let Some(browser) = page_request.call.csrf_binding().filter(|_| has_valid_csrf) else {
+        return render(
+            &page_request,
+            return_target,
+            StatusCode::FORBIDDEN,
+            Some(page_request.lang.text("common-expired")),
+        )
+        .await;
     };
-    let assertion = passkey_form::parse_assertion(&visit.call.form);
-    let (token, session) = login::new_session(&visit, Vec::new(), return_target.map(ReturnTarget::continuation))?;
-    let caller = visit.call.caller(None);
-    let device = visit.call.cookie(cookie::DEVICE);
-    let sign_in = visit.transact(|tx| {
-        let realm = reload_realm(&visit, tx)?;
+    let assertion = passkey_form::parse_assertion(&page_request.call.form);
+    let (token, session) =
+        login::new_session(&page_request, Vec::new(), return_target.map(ReturnTarget::continuation))?;
+    let caller = page_request.call.caller(None);
+    let device = page_request.call.cookie(cookie::DEVICE);
+    let sign_in = page_request.transact(|tx| {
+        let realm = reload_realm(&page_request, tx)?;
         signin::with_passkey(tx, &realm, &assertion, &browser, &session, device, &caller)
     });
-    let is_listed = confirm_user(&visit, PresentedCredential::Passkey(&assertion)).await?;
+    let is_listed = confirm_user(&page_request, PresentedCredential::Passkey(&assertion)).await?;
     let outcome =
         if is_listed { sign_in.await? } else { Err(PasskeySignInError::UserBlocked(AccessBlocker::Unconfirmed)) };
     match outcome {
         Ok(progress) => {
-            visit.services.metrics.record_sign_in(match progress {
+            page_request.services.metrics.record_sign_in(match progress {
                 SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
                 SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
             });
-            Ok(login::redirect_after_login(&visit, &token, &progress, return_target, str::to_owned))
+            Ok(login::redirect_after_login(&page_request, &token, &progress, return_target, str::to_owned))
         }
         Err(reason) => {
             tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "sign-in rejected");
-            visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
-            login::record_rejection(&visit, RejectionKind::SignIn, None);
+            page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
+            login::record_rejection(&page_request, RejectionKind::SignIn, None);
             let key = match reason {
                 PasskeySignInError::InvalidResponse(error) => passkey_form::error_message_key(error),
                 PasskeySignInError::UserBlocked(_) => "factor-passkey-rejected",
             };
-            render(&visit, return_target, StatusCode::FORBIDDEN, Some(visit.lang.text(key))).await
+            render(&page_request, return_target, StatusCode::FORBIDDEN, Some(page_request.lang.text(key))).await
         }
     }
 }

@@ -27,12 +27,12 @@ pub(super) struct PendingFactorStep {
 impl PendingFactorStep {
     /// Loads the sign-in that is waiting at this step. Otherwise, redirects the browser to the step that its sign-in is
     /// waiting at, or to a new sign-in.
-    pub(super) async fn load(visit: &mut PageRequest, step: AccessBlocker) -> Result<Self, PageError> {
-        let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) else {
+    pub(super) async fn load(page_request: &mut PageRequest, step: AccessBlocker) -> Result<Self, PageError> {
+        let Some(token) = page_request.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) else {
             return Err(PageError::from_response(sign_in_expired()));
         };
-        let lookup = visit.view(Freshness::Linearizable, |view| {
-            let realm = reload_realm(visit, view)?;
+        let lookup = page_request.view(Freshness::Linearizable, |view| {
+            let realm = reload_realm(page_request, view)?;
             let Ok(pending) = required_action::validate(view, &realm.key, &token)? else { return Ok(None) };
             Ok(Some(Self {
                 token,
@@ -50,14 +50,14 @@ impl PendingFactorStep {
             None => return Err(PageError::from_response(sign_in_expired())),
         }
         if let Some(return_target) = &sign_in.next {
-            visit.set_language(return_target.ui_locales());
+            page_request.set_language(return_target.ui_locales());
         }
         Ok(sign_in)
     }
 
     /// Returns whether the submitted form's CSRF token belongs to this sign-in.
-    pub(super) async fn has_valid_csrf(&self, visit: &PageRequest) -> Result<bool, PageError> {
-        visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &self.token)).await
+    pub(super) async fn has_valid_csrf(&self, page_request: &PageRequest) -> Result<bool, PageError> {
+        page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf_for(view, &self.token)).await
     }
 
     /// Returns whether this sign-in's forms may redirect to a client.
@@ -72,6 +72,7 @@ pub(super) fn sign_in_expired() -> Response {
 }
 
 /// Reloads the realm from this state, since its settings may have changed after the request arrived.
-pub(super) fn reload_realm(visit: &PageRequest, read: &impl Read) -> Result<StoredRecord<Realms>, AbortError> {
-    realm::get(read, &visit.call.realm.key)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))
+pub(super) fn reload_realm(page_request: &PageRequest, read: &impl Read) -> Result<StoredRecord<Realms>, AbortError> {
+    realm::get(read, &page_request.call.realm.key)?
+        .ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))
 }

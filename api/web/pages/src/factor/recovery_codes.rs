@@ -15,23 +15,23 @@ use crate::page_request::PageRequest;
 #[derive(Template)]
 #[template(path = "recovery_codes.html")]
 struct RecoveryCodesPage {
-    shell: PageLayout,
+    layout: PageLayout,
     codes: Vec<String>,
     next: String,
 }
 
 /// Shows the codes in place of a redirect, keeping the redirect's cookies and linking to its target.
 pub(super) async fn render_before_redirect(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     codes: &RecoveryCodes,
     redirect: Response,
 ) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let next_url =
         redirect.headers().get(LOCATION).and_then(|location| location.to_str().ok()).unwrap_or("/account").to_owned();
     // No language links: switching the language would reload the page, and the codes would be lost.
     let template = RecoveryCodesPage {
-        shell: PageLayout { languages: Vec::new(), ..shell },
+        layout: PageLayout { languages: Vec::new(), ..layout },
         codes: codes.reveal(),
         next: next_url,
     };

@@ -30,7 +30,7 @@ const CODE: &str = "code";
 #[derive(Template)]
 #[template(path = "factor_add.html")]
 struct AddFactorPage {
-    shell: PageLayout,
+    layout: PageLayout,
     text: Safe<String>,
     error: Option<String>,
     errors: FormErrors,
@@ -44,15 +44,15 @@ struct AddFactorPage {
 }
 
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     sign_in: &PendingFactorStep,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let new_seed = TotpSecret::from_random(&visit.random()?);
-    let seed = visit.transact(|tx| {
-        let realm = reload_realm(visit, tx)?;
+    let new_seed = TotpSecret::from_random(&page_request.random()?);
+    let seed = page_request.transact(|tx| {
+        let realm = reload_realm(page_request, tx)?;
         required_action::get_or_store_app_secret(tx, &realm, &sign_in.token, &new_seed)
     });
     let Ok(seed) = seed.await? else { return Ok(sign_in_expired()) };
@@ -60,25 +60,25 @@ async fn render(
     let existing = &sign_in.factors.passkeys;
     let passkeys = if existing.len() < MAX_PASSKEYS {
         let ceremony = PasskeyCeremony { browser_token: &sign_in.token, existing, registering_user: Some(user) };
-        PasskeyOffer::prepare(visit, ceremony, sign_in.next.as_ref()).await?
+        PasskeyOffer::prepare(page_request, ceremony, sign_in.next.as_ref()).await?
     } else {
         PasskeyOffer::None
     };
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let is_voluntary = matches!(sign_in.pending.record.purpose(), Ok(SignInPurpose::NewFactor));
     let message_key = if is_voluntary { "factor-add-text" } else { "factor-required-text" };
     let chars: Vec<char> = seed.reveal().chars().collect();
     let template = AddFactorPage {
-        text: message_with_text(visit.lang, message_key, "user", &user.row.user_name),
+        text: message_with_text(page_request.lang, message_key, "user", &user.row.user_name),
         error,
         errors,
-        csrf: visit.bind_csrf_to(&sign_in.token).await?.token,
+        csrf: page_request.bind_csrf_to(&sign_in.token).await?.token,
         passkeys,
-        qr: QrCode::encode(&seed.provisioning_uri(&shell.organisation, &user.row.user_name)),
+        qr: QrCode::encode(&seed.provisioning_uri(&layout.organisation, &user.row.user_name)),
         seed: chars.chunks(4).map(String::from_iter).collect::<Vec<_>>().join(" "),
         replaces_app: sign_in.factors.app.is_some(),
         is_voluntary,
-        shell: PageLayout { failed: status.is_client_error(), ..shell },
+        layout: PageLayout { failed: status.is_client_error(), ..layout },
     };
     Ok(page::render_with_script(status, &template, sign_in.redirects_to_client()))
 }
@@ -88,65 +88,65 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorMissing).await?;
+    let mut page_request = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut page_request, AccessBlocker::FactorMissing).await?;
     if sign_in.needs_email_link {
-        return email_link::render(&visit, &sign_in, StatusCode::OK, None).await;
+        return email_link::render(&page_request, &sign_in, StatusCode::OK, None).await;
     }
-    render(&visit, &sign_in, StatusCode::OK, None, FormErrors::empty()).await
+    render(&page_request, &sign_in, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /login/factor/new`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorMissing).await?;
-    if !sign_in.has_valid_csrf(&visit).await? {
-        let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &sign_in, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
+    let mut page_request = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut page_request, AccessBlocker::FactorMissing).await?;
+    if !sign_in.has_valid_csrf(&page_request).await? {
+        let error = Some(page_request.lang.text("common-expired"));
+        return render(&page_request, &sign_in, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
-    let form = &visit.call.form;
+    let form = &page_request.call.form;
     let passkey = passkey_form::has_response(form).then(|| NewPasskey {
         attestation: passkey_form::parse_attestation(form),
         label: trim(form.get("label").unwrap_or_default()).to_owned(),
         passwordless: form.has("alone"),
     });
     let new = passkey.as_ref().map_or(NewFactor::App(form.get(CODE).unwrap_or_default()), NewFactor::Passkey);
-    let next_token = OpaqueToken::from_random(&visit.random()?);
-    let caller = visit.call.caller(None);
-    let codes = RecoveryCodes::from_random(&visit.random()?);
-    let result = visit.transact(|tx| {
-        let realm = reload_realm(&visit, tx)?;
+    let next_token = OpaqueToken::from_random(&page_request.random()?);
+    let caller = page_request.call.caller(None);
+    let codes = RecoveryCodes::from_random(&page_request.random()?);
+    let result = page_request.transact(|tx| {
+        let realm = reload_realm(&page_request, tx)?;
         required_action::add_factor(tx, &realm, &sign_in.token, next_token.hash(), new, &codes, &caller)
     });
     let is_first = match result.await? {
         Ok(is_first) => is_first,
         Err(AddFactorStepError::InvalidSignIn(_)) => return Ok(sign_in_expired()),
-        Err(AddFactorStepError::AddFailed(reason)) => return reject(&visit, &sign_in, reason).await,
+        Err(AddFactorStepError::AddFailed(reason)) => return reject(&page_request, &sign_in, reason).await,
     };
-    let finished = login::finish(&visit, &next_token, sign_in.next.as_ref()).await;
+    let finished = login::finish(&page_request, &next_token, sign_in.next.as_ref()).await;
     if !is_first {
         return finished;
     }
     // This is the only time the codes are shown, so show them even if the session could not be created.
-    recovery_codes::render_before_redirect(&visit, &codes, finished.unwrap_or_else(|_| sign_in_expired())).await
+    recovery_codes::render_before_redirect(&page_request, &codes, finished.unwrap_or_else(|_| sign_in_expired())).await
 }
 
 async fn reject(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     sign_in: &PendingFactorStep,
     reason: AddFactorError,
 ) -> Result<Response, PageError> {
     tracing::info!(%reason, "second factor not added");
-    let message = visit.lang.text(match reason {
+    let message = page_request.lang.text(match reason {
         AddFactorError::WrongCode => "factor-code-wrong",
-        AddFactorError::NoPendingSecret => "shell-expired",
+        AddFactorError::NoPendingSecret => "common-expired",
         AddFactorError::InvalidPasskey(error) => passkey_form::error_message_key(error),
         AddFactorError::AlreadyRegistered => "factor-passkey-known",
         AddFactorError::TooManyPasskeys => "factor-passkey-too-many",
         AddFactorError::InvalidLabel => "factor-passkey-bad-label",
     });
     if reason == AddFactorError::WrongCode {
-        return render(visit, sign_in, StatusCode::BAD_REQUEST, None, FormErrors::single(CODE, message)).await;
+        return render(page_request, sign_in, StatusCode::BAD_REQUEST, None, FormErrors::single(CODE, message)).await;
     }
-    render(visit, sign_in, StatusCode::BAD_REQUEST, Some(message), FormErrors::empty()).await
+    render(page_request, sign_in, StatusCode::BAD_REQUEST, Some(message), FormErrors::empty()).await
 }

@@ -21,30 +21,37 @@ pub(crate) fn page_url(continuation: &str) -> String {
 
 /// Handles `GET /login/step-up`.
 pub(crate) async fn step_up(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let continuation = visit.call.query.get("continue").unwrap_or_default();
-    start_sign_in(&visit, continuation, SignInPurpose::SecondFactor).await
+    let page_request = PageRequest::new(services, call);
+    let continuation = page_request.call.query.get("continue").unwrap_or_default();
+    start_sign_in(&page_request, continuation, SignInPurpose::SecondFactor).await
 }
 
 /// Handles `GET /account/factors/add`.
 pub(crate) async fn begin_enrolment(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let continuation = create_continuation(&visit, "/account?done=factor").await?;
-    start_sign_in(&visit, &continuation, SignInPurpose::NewFactor).await
+    let page_request = PageRequest::new(services, call);
+    let continuation = create_continuation(&page_request, "/account?done=factor").await?;
+    start_sign_in(&page_request, &continuation, SignInPurpose::NewFactor).await
 }
 
-async fn create_continuation(visit: &PageRequest, path: &str) -> Result<String, PageError> {
-    visit.view(Freshness::Local, |view| ReturnTarget::create_page_continuation(view, &visit.call.realm.key, path)).await
+async fn create_continuation(page_request: &PageRequest, path: &str) -> Result<String, PageError> {
+    page_request
+        .view(Freshness::Local, |view| ReturnTarget::create_page_continuation(view, &page_request.call.realm.key, path))
+        .await
 }
 
-async fn start_sign_in(visit: &PageRequest, continuation: &str, purpose: SignInPurpose) -> Result<Response, PageError> {
-    let realm = &visit.call.realm;
-    let return_target = visit.view(Freshness::Local, |view| ReturnTarget::open(view, realm, continuation)).await?;
-    let return_target = return_target.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
-    let token = OpaqueToken::from_random(&visit.random()?);
-    let result = match &visit.call.session {
+async fn start_sign_in(
+    page_request: &PageRequest,
+    continuation: &str,
+    purpose: SignInPurpose,
+) -> Result<Response, PageError> {
+    let realm = &page_request.call.realm;
+    let return_target =
+        page_request.view(Freshness::Local, |view| ReturnTarget::open(view, realm, continuation)).await?;
+    let return_target = return_target.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
+    let token = OpaqueToken::from_random(&page_request.random()?);
+    let result = match &page_request.call.session {
         Some(session) => {
-            visit
+            page_request
                 .transact(|tx| required_action::step_up(tx, &realm.key, session, purpose, continuation, token.hash()))
                 .await?
         }
@@ -52,17 +59,17 @@ async fn start_sign_in(visit: &PageRequest, continuation: &str, purpose: SignInP
     };
     match result {
         Ok(missing) => Ok(login::redirect_after_login(
-            visit,
+            page_request,
             &token,
             &SignInProgress::ActionRequired(missing),
             None,
             str::to_owned,
         )),
         Err(StepUpError::AlreadyMultiFactor) => Ok(page::see_other(&return_target.url())),
-        Err(StepUpError::UpgradeNotFinalised) => Err(visit.fail(PageErrorKind::NotFound)),
+        Err(StepUpError::UpgradeNotFinalised) => Err(page_request.fail(PageErrorKind::NotFound)),
         Err(StepUpError::ReauthenticationRequired) => {
             let return_to = match purpose {
-                SignInPurpose::NewFactor => create_continuation(visit, "/account/factors/add").await?,
+                SignInPurpose::NewFactor => create_continuation(page_request, "/account/factors/add").await?,
                 SignInPurpose::Session | SignInPurpose::SecondFactor => continuation.to_owned(),
             };
             Ok(page::see_other(&format!("/login?done=again&continue={return_to}")))

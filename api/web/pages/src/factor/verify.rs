@@ -30,7 +30,7 @@ const RECOVERY: &str = "recovery";
 #[derive(Template)]
 #[template(path = "factor.html")]
 struct VerifyFactorPage {
-    shell: PageLayout,
+    layout: PageLayout,
     text: Safe<String>,
     error: Option<String>,
     errors: FormErrors,
@@ -43,38 +43,38 @@ struct VerifyFactorPage {
 }
 
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     sign_in: &PendingFactorStep,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
+    let lang = page_request.lang;
     let factors = &sign_in.factors;
     let passkeys = if factors.passkeys.is_empty() {
         PasskeyOffer::None
     } else {
         let ceremony =
             PasskeyCeremony { browser_token: &sign_in.token, existing: &factors.passkeys, registering_user: None };
-        PasskeyOffer::prepare(visit, ceremony, sign_in.next.as_ref()).await?
+        PasskeyOffer::prepare(page_request, ceremony, sign_in.next.as_ref()).await?
     };
-    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let template = VerifyFactorPage {
         text: message_with_text(lang, "factor-text", "user", &sign_in.pending.user.row.user_name),
         error,
         errors,
-        csrf: visit.bind_csrf_to(&sign_in.token).await?.token,
+        csrf: page_request.bind_csrf_to(&sign_in.token).await?.token,
         has_app: factors.app.is_some(),
         has_recovery_codes: !factors.recovery_codes.is_empty(),
         passkeys,
         ask: support::contact_message(
             lang,
-            &visit.call.realm.row,
-            &shell.organisation,
+            &page_request.call.realm.row,
+            &layout.organisation,
             "factor-ask",
             "factor-ask-general",
         ),
-        shell: PageLayout { failed: status.is_client_error(), ..shell },
+        layout: PageLayout { failed: status.is_client_error(), ..layout },
     };
     Ok(match template.passkeys {
         PasskeyOffer::Available(_) => page::render_with_script(status, &template, sign_in.redirects_to_client()),
@@ -89,56 +89,57 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotVerified).await?;
-    render(&visit, &sign_in, StatusCode::OK, None, FormErrors::empty()).await
+    let mut page_request = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut page_request, AccessBlocker::FactorNotVerified).await?;
+    render(&page_request, &sign_in, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /login/factor`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotVerified).await?;
-    if !sign_in.has_valid_csrf(&visit).await? {
-        let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &sign_in, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
+    let mut page_request = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut page_request, AccessBlocker::FactorNotVerified).await?;
+    if !sign_in.has_valid_csrf(&page_request).await? {
+        let error = Some(page_request.lang.text("common-expired"));
+        return render(&page_request, &sign_in, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
-    let form = &visit.call.form;
+    let form = &page_request.call.form;
     let field = if form.has(RECOVERY) { RECOVERY } else { CODE };
     let assertion = passkey_form::has_response(form).then(|| passkey_form::parse_assertion(form));
     let presented =
         assertion.as_ref().map_or(PresentedFactor::Code(form.get(field).unwrap_or_default()), PresentedFactor::Passkey);
-    let next_token = OpaqueToken::from_random(&visit.random()?);
-    let caller = visit.call.caller(None);
-    let result = visit.transact(|tx| {
-        let realm = reload_realm(&visit, tx)?;
+    let next_token = OpaqueToken::from_random(&page_request.random()?);
+    let caller = page_request.call.caller(None);
+    let result = page_request.transact(|tx| {
+        let realm = reload_realm(&page_request, tx)?;
         required_action::verify_factor(tx, &realm, &sign_in.token, presented, next_token.hash(), &caller)
     });
     match result.await? {
-        Ok(()) => login::finish(&visit, &next_token, sign_in.next.as_ref()).await,
+        Ok(()) => login::finish(&page_request, &next_token, sign_in.next.as_ref()).await,
         Err(VerifyFactorStepError::InvalidSignIn(_)) => Ok(sign_in_expired()),
-        Err(VerifyFactorStepError::VerificationFailed(reason)) => reject(&visit, &sign_in, field, reason).await,
+        Err(VerifyFactorStepError::VerificationFailed(reason)) => reject(&page_request, &sign_in, field, reason).await,
     }
 }
 
 async fn reject(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     sign_in: &PendingFactorStep,
     field: &'static str,
     reason: VerifyFactorError,
 ) -> Result<Response, PageError> {
     tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "second factor rejected");
-    let lang = visit.lang;
+    let lang = page_request.lang;
     let user = Some(sign_in.pending.user.key.1);
     if let VerifyFactorError::Throttled(throttled) = reason {
-        visit.services.metrics.record_sign_in(SignInOutcome::Throttled);
-        login::record_rejection(visit, RejectionKind::SignInDelayed, user);
+        page_request.services.metrics.record_sign_in(SignInOutcome::Throttled);
+        login::record_rejection(page_request, RejectionKind::SignInDelayed, user);
         let error = Some(time_format::try_later_message(lang, throttled.retry_after));
-        let mut response = render(visit, sign_in, StatusCode::TOO_MANY_REQUESTS, error, FormErrors::empty()).await?;
+        let mut response =
+            render(page_request, sign_in, StatusCode::TOO_MANY_REQUESTS, error, FormErrors::empty()).await?;
         page::set_retry_after(&mut response, throttled.retry_after);
         return Ok(response);
     }
-    visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
-    login::record_rejection(visit, RejectionKind::SignIn, user);
+    page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
+    login::record_rejection(page_request, RejectionKind::SignIn, user);
     let message = lang.text(match reason {
         VerifyFactorError::InvalidPasskey(error) => passkey_form::error_message_key(error),
         VerifyFactorError::CodeAlreadyUsed => "factor-code-used",
@@ -151,7 +152,7 @@ async fn reject(
     let has_field =
         if field == RECOVERY { !sign_in.factors.recovery_codes.is_empty() } else { sign_in.factors.app.is_some() };
     if has_field && !matches!(reason, VerifyFactorError::InvalidPasskey(_)) {
-        return render(visit, sign_in, StatusCode::FORBIDDEN, None, FormErrors::single(field, message)).await;
+        return render(page_request, sign_in, StatusCode::FORBIDDEN, None, FormErrors::single(field, message)).await;
     }
-    render(visit, sign_in, StatusCode::FORBIDDEN, Some(message), FormErrors::empty()).await
+    render(page_request, sign_in, StatusCode::FORBIDDEN, Some(message), FormErrors::empty()).await
 }

@@ -13,22 +13,22 @@ use crate::page;
 use crate::page_request::PageRequest;
 
 pub(super) async fn accept(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     token: &TokenHash,
     session: &LiveSession,
 ) -> Result<Response, PageError> {
-    let random = visit.random()?;
-    let caller = visit.call.caller(Some(session));
-    let accepted = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
+    let random = page_request.random()?;
+    let caller = page_request.call.caller(Some(session));
+    let accepted = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(invitation::accept(tx, &realm, token, random, &caller)?.map(Result::ok))
     });
     match accepted.await? {
         Some(AcceptOutcome::Joined) => Ok(page::see_other("/account?done=joined")),
         // The same page now says that a decision is pending.
         Some(AcceptOutcome::ApprovalRequested | AcceptOutcome::ClaimedByOther) => {
-            Ok(page::see_other(visit.call.parts.uri.path()))
+            Ok(page::see_other(page_request.call.parts.uri.path()))
         }
-        None => Err(visit.fail(PageErrorKind::InvalidLink)),
+        None => Err(page_request.fail(PageErrorKind::InvalidLink)),
     }
 }

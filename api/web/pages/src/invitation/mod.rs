@@ -33,13 +33,13 @@ use crate::{emailed_link, language, login_redirect, page};
 #[derive(Template)]
 #[template(path = "invitation.html")]
 struct InvitationPage {
-    shell: PageLayout,
+    layout: PageLayout,
     text: Safe<String>,
     groups: Vec<String>,
     error: Option<String>,
     csrf: String,
     action: String,
-    visitor: Invitee,
+    invitee: Invitee,
 }
 
 /// The kind of visitor who opened the link.
@@ -65,18 +65,22 @@ enum Invitee {
 impl InvitationPage {
     /// Returns the switch-user form, for the template that shows who is signed in.
     const fn member(&self) -> Option<&SwitchUserForm> {
-        match &self.visitor {
+        match &self.invitee {
             Invitee::Member { other, .. } => Some(other),
             Invitee::Anonymous { .. } => None,
         }
     }
 }
 
-async fn load_invitation(visit: &PageRequest, path: &TokenPath) -> Result<(TokenHash, ResolvedInvitation), PageError> {
-    let hash = emailed_link::token_hash(visit, path)?;
-    let realm = &visit.call.realm.key;
-    let found = visit.view(Freshness::Linearizable, |view| invitation::find_by_token(view, realm, &hash)).await?;
-    found.map(|invite| (hash, invite)).ok_or_else(|| visit.fail(PageErrorKind::InvalidLink))
+async fn load_invitation(
+    page_request: &PageRequest,
+    path: &TokenPath,
+) -> Result<(TokenHash, ResolvedInvitation), PageError> {
+    let hash = emailed_link::token_hash(page_request, path)?;
+    let realm = &page_request.call.realm.key;
+    let found =
+        page_request.view(Freshness::Linearizable, |view| invitation::find_by_token(view, realm, &hash)).await?;
+    found.map(|invite| (hash, invite)).ok_or_else(|| page_request.fail(PageErrorKind::InvalidLink))
 }
 
 /// Renders the introduction, such as "Ines Falk invites you to join Halden Array."
@@ -108,19 +112,19 @@ fn member_notice(lang: Lang, invite: &ResolvedInvitation, session: &LiveSession)
 
 /// Renders the page, with the errors of the previous submission.
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     invite: &ResolvedInvitation,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
-    let binding = visit.bind_csrf().await?;
-    let action = visit.call.parts.uri.path().to_owned();
-    let continuation = login_redirect::create_continuation(visit, &action).await?;
-    let template = visit.view(Freshness::Local, |view| {
-        let shell = visit.layout(view)?;
-        let invitee = if let Some(session) = visit.session(view)? {
+    let lang = page_request.lang;
+    let binding = page_request.bind_csrf().await?;
+    let action = page_request.call.parts.uri.path().to_owned();
+    let continuation = login_redirect::create_continuation(page_request, &action).await?;
+    let template = page_request.view(Freshness::Local, |view| {
+        let layout = page_request.layout(view)?;
+        let invitee = if let Some(session) = page_request.session(view)? {
             let (asks, may_accept) = member_notice(lang, invite, &session);
             Invitee::Member {
                 submit: message_with_text(lang, "invitation-accept", "user", &session.user().row.user_name),
@@ -130,19 +134,20 @@ async fn render(
             }
         } else {
             let row = &invite.invitation.row;
-            let form_spec = RegistrationFormSpec::for_invitation(visit);
+            let form_spec = RegistrationFormSpec::for_invitation(page_request);
             let prefill = RegistrationPrefill { email: row.email.clone(), name: row.name.clone() };
-            let form = RegistrationForm::new(visit, view, &form_spec, &prefill, binding.token.clone(), errors.clone())?;
+            let form =
+                RegistrationForm::new(page_request, view, &form_spec, &prefill, binding.token.clone(), errors.clone())?;
             Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}") }
         };
         Ok(InvitationPage {
-            text: render_introduction(lang, invite, &shell.organisation),
+            text: render_introduction(lang, invite, &layout.organisation),
             groups: invite.groups.clone(),
             error: error.clone(),
             csrf: binding.token.clone(),
             action: action.clone(),
-            visitor: invitee,
-            shell: PageLayout { failed: status.is_client_error(), ..shell },
+            invitee,
+            layout: PageLayout { failed: status.is_client_error(), ..layout },
         })
     });
     let mut response = page::render(status, &template.await?);
@@ -160,9 +165,9 @@ pub(crate) async fn show(
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    let (_, invite) = load_invitation(&visit, &path).await?;
-    render(&visit, &invite, StatusCode::OK, None, FormErrors::empty()).await
+    let page_request = PageRequest::new(services, call);
+    let (_, invite) = load_invitation(&page_request, &path).await?;
+    render(&page_request, &invite, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /invitation/{token}`.
@@ -170,17 +175,17 @@ pub(crate) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, TokenPath>,
 ) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let (hash, invite) = load_invitation(&visit, &path).await?;
-    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
-        let error = Some(visit.lang.text("register-expired"));
-        return render(&visit, &invite, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
+    let page_request = PageRequest::new(services, call);
+    let (hash, invite) = load_invitation(&page_request, &path).await?;
+    if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await? {
+        let error = Some(page_request.lang.text("register-expired"));
+        return render(&page_request, &invite, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
-    let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
+    let session = page_request.view(Freshness::Linearizable, |view| page_request.session(view)).await?;
     match session {
-        Some(session) if visit.call.form.has("accept") => accept::accept(&visit, &hash, &session).await,
+        Some(session) if page_request.call.form.has("accept") => accept::accept(&page_request, &hash, &session).await,
         // A user has since signed in in another window, so they must decide again.
-        Some(_) => render(&visit, &invite, StatusCode::OK, None, FormErrors::empty()).await,
-        None => register::register(&visit, &hash, &invite).await,
+        Some(_) => render(&page_request, &invite, StatusCode::OK, None, FormErrors::empty()).await,
+        None => register::register(&page_request, &hash, &invite).await,
     }
 }

@@ -32,47 +32,52 @@ pub(super) enum LoginError {
 
 /// Counts an attempt, before its password is verified.
 pub(crate) async fn begin_attempt(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     login: &str,
 ) -> Result<Result<SignInAttempt, ThrottledError>, PageError> {
-    let caller = visit.call.caller(None);
-    let device = visit.call.cookie(cookie::DEVICE);
-    visit.transact(|tx| signin::begin(tx, &visit.call.realm.key, login, device, &caller)).await
+    let caller = page_request.call.caller(None);
+    let device = page_request.call.cookie(cookie::DEVICE);
+    page_request.transact(|tx| signin::begin(tx, &page_request.call.realm.key, login, device, &caller)).await
 }
 
 /// Verifies a locally stored password.
 pub(crate) async fn verify_password(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     attempt: &SignInAttempt,
     password: Zeroizing<String>,
 ) -> Result<PasswordProof, PageError> {
-    let proof = visit
+    let proof = page_request
         .services
-        .verify_password::<UnavailableError>(&visit.call.context.store_request(), attempt, password)
+        .verify_password::<UnavailableError>(&page_request.call.context.store_request(), attempt, password)
         .await;
-    proof.map_err(|error| visit.unavailable(error))
+    proof.map_err(|error| page_request.unavailable(error))
 }
 
 /// Counts a rejected attempt for the realm's audit chain. A username that belongs to no user is not recorded, because
 /// users sometimes type their password into that field.
-pub(crate) fn record_rejection(visit: &PageRequest, kind: RejectionKind, user: Option<UserId>) {
+pub(crate) fn record_rejection(page_request: &PageRequest, kind: RejectionKind, user: Option<UserId>) {
     let subject = user.map(|user| user.to_string()).unwrap_or_default();
-    visit.services.rejections.record(Some(&visit.call.realm.key), kind, &subject, visit.call.context.client_ip());
+    page_request.services.rejections.record(
+        Some(&page_request.call.realm.key),
+        kind,
+        &subject,
+        page_request.call.context.client_ip(),
+    );
 }
 
 /// Builds a new session for this browser and returns it with its token. `amr` lists the authentication methods just
 /// verified, and `continuation` is the continuation to resume after the sign-in.
 pub(crate) fn new_session(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     amr: Vec<Amr>,
     continuation: Option<&str>,
 ) -> Result<(OpaqueToken, NewSession), PageError> {
-    let token = OpaqueToken::from_random(&visit.random()?);
-    let agent = visit.call.parts.headers.get(USER_AGENT);
+    let token = OpaqueToken::from_random(&page_request.random()?);
+    let agent = page_request.call.parts.headers.get(USER_AGENT);
     let seed = SessionParams {
         hash: token.hash(),
         amr,
-        ip: visit.call.context.client_ip(),
+        ip: page_request.call.context.client_ip(),
         user_agent: agent.and_then(|agent| agent.to_str().ok()).unwrap_or_default().to_owned(),
     };
     let continuation = continuation.unwrap_or_default().to_owned();
@@ -80,8 +85,8 @@ pub(crate) fn new_session(
         token,
         NewSession {
             params: seed,
-            previous_session: visit.call.presented_session,
-            new_device_id: visit.random()?,
+            previous_session: page_request.call.presented_session,
+            new_device_id: page_request.random()?,
             return_to: continuation,
         },
     ))
@@ -90,34 +95,38 @@ pub(crate) fn new_session(
 /// Counts the attempt, verifies the password, and creates the session or, if an action is still required, a pending
 /// sign-in.
 pub(super) async fn sign_in(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     login: &str,
     password: Zeroizing<String>,
     continuation: Option<&str>,
 ) -> Result<Result<(OpaqueToken, SignInProgress), LoginError>, PageError> {
-    let hash_slot =
-        visit.services.passwords.acquire_sign_in_permit().await.map_err(|error| visit.unavailable(error))?;
-    let mut attempt = match begin_attempt(visit, login).await? {
+    let hash_slot = page_request
+        .services
+        .passwords
+        .acquire_sign_in_permit()
+        .await
+        .map_err(|error| page_request.unavailable(error))?;
+    let mut attempt = match begin_attempt(page_request, login).await? {
         Ok(attempt) => attempt,
         Err(throttled) => {
-            record_rejection(visit, RejectionKind::SignInDelayed, None);
+            record_rejection(page_request, RejectionKind::SignInDelayed, None);
             return Ok(Err(throttled.into()));
         }
     };
-    let source_context = SourceRequestContext::anonymous(&visit.services, &visit.call.context);
-    let realm = &visit.call.realm.key;
+    let source_context = SourceRequestContext::anonymous(&page_request.services, &page_request.call.context);
+    let realm = &page_request.call.realm.key;
     let proof = match woad_connectors::verify_password(&source_context, realm, login, &mut attempt, hash_slot, password)
         .await
     {
         Ok(proof) => proof,
-        Err(failure) if failure.is_internal() => return Err(visit.unavailable(failure)),
+        Err(failure) if failure.is_internal() => return Err(page_request.unavailable(failure)),
         Err(_) => return Ok(Err(LoginError::SourceUnavailable)),
     };
-    let (token, session) = new_session(visit, vec![Amr::Password], continuation)?;
-    let caller = visit.call.caller(None);
-    let result = visit
+    let (token, session) = new_session(page_request, vec![Amr::Password], continuation)?;
+    let caller = page_request.call.caller(None);
+    let result = page_request
         .transact(|tx| {
-            let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
+            let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
                 return Ok(TxDecision::NoWrite(Err(LoginError::RealmNotFound)));
             };
             Ok(match signin::complete(tx, &realm, &attempt, &proof, &session, &caller)? {
@@ -127,7 +136,7 @@ pub(super) async fn sign_in(
         })
         .await?;
     if result.is_err() {
-        record_rejection(visit, RejectionKind::SignIn, attempt.user());
+        record_rejection(page_request, RejectionKind::SignIn, attempt.user());
     }
     Ok(result.map(|progress| (token, progress)))
 }

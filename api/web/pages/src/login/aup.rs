@@ -23,16 +23,17 @@ const PATH: &str = "/login/rules";
 /// A pending sign-in that waits for a signature, with the policy and the current time.
 type PendingAupStep = PendingStep<(AcceptableUsePolicy, Timestamp)>;
 
-async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingAupStep>, PageError> {
-    PendingStep::load(visit, |view, visit, pending| {
-        let aup = load_current(view, visit)?.filter(|_| pending.required_action == Some(AccessBlocker::AupUnsigned));
+async fn load_pending_step(page_request: &mut PageRequest) -> Result<Option<PendingAupStep>, PageError> {
+    PendingStep::load(page_request, |view, page_request, pending| {
+        let aup =
+            load_current(view, page_request)?.filter(|_| pending.required_action == Some(AccessBlocker::AupUnsigned));
         Ok(aup.map(|aup| (aup, raft_store_core::Read::now(view))))
     })
     .await
 }
 
 async fn render_form(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     step: &PendingAupStep,
     status: StatusCode,
     error: Option<String>,
@@ -41,10 +42,10 @@ async fn render_form(
     let (aup, now) = &step.details;
     let form = SignAupForm {
         // The form is bound to this sign-in, because another user may start one in the same browser.
-        csrf: visit.bind_csrf_to(&step.token).await?.token,
-        ..SignAupForm::new(visit.lang, PATH, &step.pending.user.row, aup, *now)
+        csrf: page_request.bind_csrf_to(&step.token).await?.token,
+        ..SignAupForm::new(page_request.lang, PATH, &step.pending.user.row, aup, *now)
     };
-    render(visit, aup, Ok(form), status, error, request.is_some_and(|request| request.redirects_to_client)).await
+    render(page_request, aup, Ok(form), status, error, request.is_some_and(|request| request.redirects_to_client)).await
 }
 
 /// Handles `GET /login/rules`. Without a sign-in pending at this step, it redirects to a new one.
@@ -52,34 +53,37 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    match load_pending_step(&mut visit).await? {
-        Some(step) => render_form(&visit, &step, StatusCode::OK, None).await,
+    let mut page_request = PageRequest::new(services, call);
+    match load_pending_step(&mut page_request).await? {
+        Some(step) => render_form(&page_request, &step, StatusCode::OK, None).await,
         None => Ok(page::see_other("/login")),
     }
 }
 
 /// Handles `POST /login/rules`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
-    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
-        let error = Some(visit.lang.text("shell-expired"));
-        return render_form(&visit, &step, StatusCode::FORBIDDEN, error).await;
+    let mut page_request = PageRequest::new(services, call);
+    let Some(step) = load_pending_step(&mut page_request).await? else {
+        return Err(page_request.fail(PageErrorKind::Stale));
+    };
+    if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf_for(view, &step.token)).await? {
+        let error = Some(page_request.lang.text("common-expired"));
+        return render_form(&page_request, &step, StatusCode::FORBIDDEN, error).await;
     }
-    let version = parse_version(&visit)?;
-    let next_token = OpaqueToken::from_random(&visit.random()?);
-    let caller = visit.call.caller(None);
-    let realm = &visit.call.realm.key;
+    let version = parse_version(&page_request)?;
+    let next_token = OpaqueToken::from_random(&page_request.random()?);
+    let caller = page_request.call.caller(None);
+    let realm = &page_request.call.realm.key;
     let token = &step.token;
-    let signed =
-        visit.transact(|tx| required_action::sign_aup(tx, realm, token, version, next_token.hash(), &caller)).await?;
+    let signed = page_request
+        .transact(|tx| required_action::sign_aup(tx, realm, token, version, next_token.hash(), &caller))
+        .await?;
     match signed {
-        Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,
+        Ok(()) => finish(&page_request, &next_token, step.next.as_ref()).await,
         Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)) => {
-            let error = Some(visit.lang.text("aup-changed"));
-            render_form(&visit, &step, StatusCode::CONFLICT, error).await
+            let error = Some(page_request.lang.text("aup-changed"));
+            render_form(&page_request, &step, StatusCode::CONFLICT, error).await
         }
-        Err(_) => Err(visit.fail(PageErrorKind::Stale)),
+        Err(_) => Err(page_request.fail(PageErrorKind::Stale)),
     }
 }

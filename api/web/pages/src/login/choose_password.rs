@@ -25,24 +25,24 @@ use crate::{language, layout, new_password, page};
 /// A pending sign-in that waits for a new password, with the temporary password.
 type PendingPasswordStep = PendingStep<(PasswordHash, Revision)>;
 
-async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingPasswordStep>, PageError> {
-    PendingStep::load(visit, |view, _, pending| required_action::load_temporary_password(view, pending)).await
+async fn load_pending_step(page_request: &mut PageRequest) -> Result<Option<PendingPasswordStep>, PageError> {
+    PendingStep::load(page_request, |view, _, pending| required_action::load_temporary_password(view, pending)).await
 }
 
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     step: &PendingPasswordStep,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let user_name = &step.pending.user.row.user_name;
-    let organisation = layout::organisation_name(&visit.call.realm);
+    let organisation = layout::organisation_name(&page_request.call.realm);
     let request = step.next.as_ref().and_then(ReturnTarget::request);
     let prompt = PasswordPrompt {
         title: "login-choose-title",
         text: message_with_two_texts(
-            visit.lang,
+            page_request.lang,
             "login-choose-text",
             ("user", user_name),
             ("organisation", &organisation),
@@ -51,7 +51,7 @@ async fn render(
         redirects_to_client: request.is_some_and(|request| request.redirects_to_client),
         sign_in: Some(&step.token),
     };
-    new_password::render(visit, prompt, status, error, errors).await
+    new_password::render(page_request, prompt, status, error, errors).await
 }
 
 /// Handles `GET /login/password`. Without a pending sign-in, it redirects to a new one.
@@ -59,40 +59,43 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    match load_pending_step(&mut visit).await? {
-        Some(step) => render(&visit, &step, StatusCode::OK, None, FormErrors::empty()).await,
+    let mut page_request = PageRequest::new(services, call);
+    match load_pending_step(&mut page_request).await? {
+        Some(step) => render(&page_request, &step, StatusCode::OK, None, FormErrors::empty()).await,
         None => Ok(page::see_other("/login")),
     }
 }
 
 /// Handles `POST /login/password`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
-    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
-        let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &step, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
+    let mut page_request = PageRequest::new(services, call);
+    let Some(step) = load_pending_step(&mut page_request).await? else {
+        return Err(page_request.fail(PageErrorKind::Stale));
+    };
+    if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf_for(view, &step.token)).await? {
+        let error = Some(page_request.lang.text("common-expired"));
+        return render(&page_request, &step, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
-    let reject = async |errors| render(&visit, &step, StatusCode::BAD_REQUEST, None, errors).await;
-    let new = match new_password::validate_form(&visit, &step.pending.user.row, FormErrors::empty()) {
+    let reject = async |errors| render(&page_request, &step, StatusCode::BAD_REQUEST, None, errors).await;
+    let new = match new_password::validate_form(&page_request, &step.pending.user.row, FormErrors::empty()) {
         Ok(new) => new,
         Err(errors) => return reject(errors).await,
     };
     let (temporary, replaced_revision) = step.details.clone();
-    if let Some(errors) = new_password::check_differs_from_temporary(&visit, temporary, &new).await? {
+    if let Some(errors) = new_password::check_differs_from_temporary(&page_request, temporary, &new).await? {
         return reject(errors).await;
     }
-    let chosen = ChosenPassword { hash: new_password::hash(&visit, new).await?, replaces_revision: replaced_revision };
-    let next_token = OpaqueToken::from_random(&visit.random()?);
-    let caller = visit.call.caller(None);
-    let realm = &visit.call.realm.key;
+    let chosen =
+        ChosenPassword { hash: new_password::hash(&page_request, new).await?, replaces_revision: replaced_revision };
+    let next_token = OpaqueToken::from_random(&page_request.random()?);
+    let caller = page_request.call.caller(None);
+    let realm = &page_request.call.realm.key;
     let token = &step.token;
-    let set = visit
+    let set = page_request
         .transact(|tx| required_action::choose_password(tx, realm, token, &chosen, next_token.hash(), &caller))
         .await?;
-    set.map_err(|_| visit.fail(PageErrorKind::Stale))?;
-    let finished = finish(&visit, &next_token, step.next.as_ref()).await;
+    set.map_err(|_| page_request.fail(PageErrorKind::Stale))?;
+    let finished = finish(&page_request, &next_token, step.next.as_ref()).await;
     Ok(finished.unwrap_or_else(|_| sign_in_again(&step)))
 }
 
@@ -108,24 +111,24 @@ fn sign_in_again(step: &PendingPasswordStep) -> Response {
 
 /// Signs the user in, or redirects them to the next step.
 pub(crate) async fn finish(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     pending: &OpaqueToken,
     return_target: Option<&ReturnTarget>,
 ) -> Result<Response, PageError> {
-    let (token, new) = new_session(visit, Vec::new(), None)?;
-    let caller = visit.call.caller(None);
-    let device = visit.call.cookie(cookie::DEVICE);
-    let result = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
+    let (token, new) = new_session(page_request, Vec::new(), None)?;
+    let caller = page_request.call.caller(None);
+    let device = page_request.call.cookie(cookie::DEVICE);
+    let result = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(required_action::finish(tx, &realm, &pending.hash(), &new, device, &caller)?.map(Result::ok))
     });
-    let progress = result.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
+    let progress = result.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
     let token = match progress {
         SignInProgress::SignedIn(_) => {
-            visit.services.metrics.record_sign_in(SignInOutcome::SignedIn);
+            page_request.services.metrics.record_sign_in(SignInOutcome::SignedIn);
             &token
         }
         SignInProgress::ActionRequired(_) => pending,
     };
-    Ok(redirect_after_login(visit, token, &progress, return_target, str::to_owned))
+    Ok(redirect_after_login(page_request, token, &progress, return_target, str::to_owned))
 }

@@ -23,22 +23,22 @@ use crate::{language, layout, page, profile_inputs};
 /// A pending sign-in that waits for a complete profile, with the missing fields.
 type PendingProfileStep = PendingStep<Vec<ProfileField>>;
 
-async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingProfileStep>, PageError> {
-    PendingStep::load(visit, |view, _, pending| {
+async fn load_pending_step(page_request: &mut PageRequest) -> Result<Option<PendingProfileStep>, PageError> {
+    PendingStep::load(page_request, |view, _, pending| {
         Ok(Some(required_action::missing_fields(view, pending)?).filter(|missing| !missing.is_empty()))
     })
     .await
 }
 
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     step: &PendingProfileStep,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
-    let form = &visit.call.form;
+    let lang = page_request.lang;
+    let form = &page_request.call.form;
     let build_field_input = |field: &ProfileField| {
         let value = form.get(field.name()).unwrap_or_default().to_owned();
         profile_inputs::build_input(lang, field, FieldRequirement::Mandatory, value)
@@ -51,13 +51,13 @@ async fn render(
             lang,
             "profile-missing-text",
             "organisation",
-            &layout::organisation_name(&visit.call.realm),
+            &layout::organisation_name(&page_request.call.realm),
         ),
         inputs: step.details.iter().map(build_field_input).collect(),
     };
-    let binding = visit.bind_csrf_to(&step.token).await?;
+    let binding = page_request.bind_csrf_to(&step.token).await?;
     let redirects_to_client = request.is_some_and(|request| request.redirects_to_client);
-    profile_page::render(visit, page, binding, redirects_to_client, status, error, errors).await
+    profile_page::render(page_request, page, binding, redirects_to_client, status, error, errors).await
 }
 
 /// Handles `GET /login/profile`. Without a pending sign-in, it redirects to a new one.
@@ -65,40 +65,42 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    match load_pending_step(&mut visit).await? {
-        Some(step) => render(&visit, &step, StatusCode::OK, None, FormErrors::empty()).await,
+    let mut page_request = PageRequest::new(services, call);
+    match load_pending_step(&mut page_request).await? {
+        Some(step) => render(&page_request, &step, StatusCode::OK, None, FormErrors::empty()).await,
         None => Ok(page::see_other("/login")),
     }
 }
 
 /// Handles `POST /login/profile`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
-    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
-        let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &step, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
+    let mut page_request = PageRequest::new(services, call);
+    let Some(step) = load_pending_step(&mut page_request).await? else {
+        return Err(page_request.fail(PageErrorKind::Stale));
+    };
+    if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf_for(view, &step.token)).await? {
+        let error = Some(page_request.lang.text("common-expired"));
+        return render(&page_request, &step, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
-    let next_token = OpaqueToken::from_random(&visit.random()?);
-    let caller = visit.call.caller(None);
-    let field_value = |field: &ProfileField| visit.call.form.get(field.name()).unwrap_or_default().to_owned();
-    let result = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
+    let next_token = OpaqueToken::from_random(&page_request.random()?);
+    let caller = page_request.call.caller(None);
+    let field_value = |field: &ProfileField| page_request.call.form.get(field.name()).unwrap_or_default().to_owned();
+    let result = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
             return Ok(TxDecision::NoWrite(Err(required_action::InvalidPendingSignInError.into())));
         };
         required_action::complete_profile(tx, &realm, &step.token, field_value, next_token.hash(), &caller)
     });
     match result.await? {
-        Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,
-        Err(CompleteProfileError::InvalidSignIn(_)) => Err(visit.fail(PageErrorKind::Stale)),
+        Ok(()) => finish(&page_request, &next_token, step.next.as_ref()).await,
+        Err(CompleteProfileError::InvalidSignIn(_)) => Err(page_request.fail(PageErrorKind::Stale)),
         Err(CompleteProfileError::InvalidFields(fields)) => {
             let mut errors = FormErrors::empty();
             for (field, invalid) in fields {
                 let key = if invalid.is_some() { "register-wrong" } else { "register-needed" };
-                errors.push(field.name().to_owned(), visit.lang.text(key));
+                errors.push(field.name().to_owned(), page_request.lang.text(key));
             }
-            render(&visit, &step, StatusCode::BAD_REQUEST, None, errors).await
+            render(&page_request, &step, StatusCode::BAD_REQUEST, None, errors).await
         }
     }
 }

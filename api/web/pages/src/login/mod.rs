@@ -40,7 +40,7 @@ use crate::{certificate, factor, forgot_password, page, support};
 #[derive(Template)]
 #[template(path = "login.html")]
 struct LoginPage {
-    shell: PageLayout,
+    layout: PageLayout,
     client: Option<Safe<String>>,
     notice: Option<String>,
     error: Option<String>,
@@ -80,14 +80,14 @@ struct LoginPageState {
 }
 
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     return_target: Option<ReturnTarget>,
     state: LoginPageState,
 ) -> Result<Response, PageError> {
-    let binding = visit.bind_csrf().await?;
-    let loaded = visit.view(Freshness::Local, |view| {
-        let realm = &visit.call.realm.key;
-        let requested_domain = visit.call.query.get("organisation").unwrap_or_default();
+    let binding = page_request.bind_csrf().await?;
+    let loaded = page_request.view(Freshness::Local, |view| {
+        let realm = &page_request.call.realm.key;
+        let requested_domain = page_request.call.query.get("organisation").unwrap_or_default();
         let user_organisation = organisation::find_by_domain(
             view,
             realm,
@@ -95,45 +95,56 @@ async fn render(
         )?;
         let source_id = user_organisation.as_ref().map(|user_organisation| user_organisation.row.source.as_str());
         let providers = provider::list_buttons(
-            visit,
+            page_request,
             view,
             Some(return_target.as_ref().map_or("", ReturnTarget::continuation)),
             source_id,
         )?;
         let finds = user_organisation.is_none() && organisation::has_any(view, realm)?;
-        let shell = visit.layout(view)?.with_organisation(user_organisation);
-        Ok((shell, signin::accepts_certificates(view), factor::is_passkey_available(visit, view), providers, finds))
+        let layout = page_request.layout(view)?.with_organisation(user_organisation);
+        Ok((
+            layout,
+            signin::accepts_certificates(view),
+            factor::is_passkey_available(page_request, view),
+            providers,
+            finds,
+        ))
     });
-    let (shell, certificates, passkeys, providers, finds_organisation) = loaded.await?;
+    let (layout, certificates, passkeys, providers, finds_organisation) = loaded.await?;
     let query = return_target
         .as_ref()
         .map(|return_target| format!("?continue={}", return_target.continuation()))
         .unwrap_or_default();
-    let certificate =
-        (certificates && certificate::certificate_host(visit).is_some()).then(|| format!("/login/certificate{query}"));
+    let certificate = (certificates && certificate::certificate_host(page_request).is_some())
+        .then(|| format!("/login/certificate{query}"));
     let pending: Option<&PendingAuthorization> = return_target.as_ref().and_then(ReturnTarget::request);
     let redirects_to_client = pending.is_some_and(|pending| pending.redirects_to_client);
     let client = pending.and_then(|pending| pending.client_name.as_deref());
-    let realm = &visit.call.realm.row;
+    let realm = &page_request.call.realm.row;
     let reset_url = forgot_password::page_url(realm, &state.username);
     // The forgotten-password text may already link to the help page.
     let help =
-        shell.help.clone().filter(|help| reset_url.is_some() || support::contact_href(realm).as_ref() != Some(help));
+        layout.help.clone().filter(|help| reset_url.is_some() || support::contact_href(realm).as_ref() != Some(help));
     let forgot = match reset_url {
-        Some(href) => internal_link(&href, &visit.lang.text("forgotten-link")),
-        None => {
-            support::contact_message(visit.lang, realm, &shell.organisation, "login-forgot", "login-forgot-general")
-        }
+        Some(href) => internal_link(&href, &page_request.lang.text("forgotten-link")),
+        None => support::contact_message(
+            page_request.lang,
+            realm,
+            &layout.organisation,
+            "login-forgot",
+            "login-forgot-general",
+        ),
     };
     // INDIGO IAM's parameter.
-    let is_form_requested = visit.call.query.get("sll") == Some("y") || visit.call.parts.method == Method::POST;
+    let is_form_requested =
+        page_request.call.query.get("sll") == Some("y") || page_request.call.parts.method == Method::POST;
     let hides_form = realm.hide_password_form && !providers.is_empty() && !is_form_requested;
     let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
     let template = LoginPage {
         providers,
         finds_organisation,
         password_form: hides_form.then(|| urls::build("/login", &[("continue", continuation), ("sll", "y")])),
-        client: client.map(|name| message_with_text(visit.lang, "login-for", "client", name)),
+        client: client.map(|name| message_with_text(page_request.lang, "login-for", "client", name)),
         notice: state.notice,
         error: state.error,
         errors: state.errors,
@@ -141,10 +152,10 @@ async fn render(
         continuation: return_target.as_ref().map(|return_target| return_target.continuation().to_owned()),
         username: state.username,
         forgot,
-        register: !matches!(visit.call.realm.row.registration(), Ok(RegistrationMode::Off) | Err(_)),
+        register: !matches!(page_request.call.realm.row.registration(), Ok(RegistrationMode::Off) | Err(_)),
         certificate,
         passkey: passkeys.then(|| format!("/login/passkey{query}")),
-        shell: PageLayout { failed: state.status.is_client_error(), help, ..shell },
+        layout: PageLayout { failed: state.status.is_client_error(), help, ..layout },
     };
     let mut response = page::render_redirecting(state.status, &template, redirects_to_client);
     if let Some(cookie) = binding.cookie {

@@ -28,7 +28,7 @@ pub(crate) const fn required_action_path(blocker: AccessBlocker) -> &'static str
 /// one of our paths into a URL on the host that the user came from. The token is the session's or the pending
 /// sign-in's.
 pub(crate) fn redirect_after_login(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     token: &OpaqueToken,
     progress: &SignInProgress,
     return_target: Option<&ReturnTarget>,
@@ -37,7 +37,7 @@ pub(crate) fn redirect_after_login(
     match progress {
         SignInProgress::SignedIn(signed_in) => {
             let destination = return_target.map_or_else(|| "/home".to_owned(), ReturnTarget::url);
-            redirect_with_session(visit, &to_url(&destination), token, signed_in)
+            redirect_with_session(page_request, &to_url(&destination), token, signed_in)
         }
         SignInProgress::ActionRequired(blocker) => {
             let mut response = page::see_other(&to_url(required_action_path(*blocker)));
@@ -50,16 +50,16 @@ pub(crate) fn redirect_after_login(
 }
 
 fn redirect_with_session(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     location: &str,
     token: &OpaqueToken,
     signed_in: &CompletedSignIn,
 ) -> Response {
-    visit.services.stats.record_login(&visit.call.realm.key, signed_in);
+    page_request.services.stats.record_login(&page_request.call.realm.key, signed_in);
     let mut response = page::see_other(location);
-    let pending = visit.call.cookie(cookie::SIGN_IN).and_then(|_| cookie::SIGN_IN.clear());
+    let pending = page_request.call.cookie(cookie::SIGN_IN).and_then(|_| cookie::SIGN_IN.clear());
     let device = cookie::DEVICE.set(signed_in.device.as_str(), Some(DEVICE_COOKIE_LIFETIME));
-    let session = session_cookie::set(token, &visit.call.realm.row);
+    let session = session_cookie::set(token, &page_request.call.realm.row);
     for cookie in session.chain([device, cookie::PRE_LOGIN.clear(), pending].into_iter().flatten()) {
         response.headers_mut().append(SET_COOKIE, cookie);
     }

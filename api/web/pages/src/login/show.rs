@@ -28,32 +28,34 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = PageRequest::new(services, call);
-    let return_target = match visit.call.query.get("continue") {
+    let mut page_request = PageRequest::new(services, call);
+    let return_target = match page_request.call.query.get("continue") {
         Some(text) => {
-            let found = visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, text)).await?;
-            Some(found.ok_or_else(|| visit.fail(PageErrorKind::Stale))?)
+            let found = page_request
+                .view(Freshness::Local, |view| ReturnTarget::open(view, &page_request.call.realm, text))
+                .await?;
+            Some(found.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?)
         }
         None => None,
     };
-    let completed_action = visit.call.query.get("done").map(str::to_owned);
+    let completed_action = page_request.call.query.get("done").map(str::to_owned);
     if let Some(return_target) = &return_target {
-        visit.set_language(return_target.ui_locales());
+        page_request.set_language(return_target.ui_locales());
     }
-    let issuer = visit.call.query.get("aarc_idp_hint");
+    let issuer = page_request.call.query.get("aarc_idp_hint");
     let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
     let load = |view: &View<'_>| {
         Ok((
-            provider::redirect_to_hinted(&visit, view, issuer, continuation)?,
-            provider::failure_message(&visit, view)?,
+            provider::redirect_to_hinted(&page_request, view, issuer, continuation)?,
+            provider::failure_message(&page_request, view)?,
         ))
     };
-    let error = match visit.view(Freshness::Local, load).await? {
+    let error = match page_request.view(Freshness::Local, load).await? {
         (Some(to_provider), _) => return Ok(to_provider),
         (None, error) => error,
     };
     if return_target.is_none() && completed_action.is_none() && error.is_none() {
-        let session = visit.view(Freshness::Local, |view| visit.session(view)).await?;
+        let session = page_request.view(Freshness::Local, |view| page_request.session(view)).await?;
         if session.is_some() {
             return Ok(page::see_other("/home"));
         }
@@ -66,8 +68,12 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         _ => None,
     };
     let hint = return_target.as_ref().and_then(ReturnTarget::request).and_then(|pending| pending.request.login_hint());
-    let username = hint.or_else(|| visit.call.query.get(LOGIN_HINT)).unwrap_or_default().to_owned();
-    let state =
-        LoginPageState { notice: notice.map(|key| visit.lang.text(key)), error, username, ..LoginPageState::default() };
-    render(&visit, return_target, state).await
+    let username = hint.or_else(|| page_request.call.query.get(LOGIN_HINT)).unwrap_or_default().to_owned();
+    let state = LoginPageState {
+        notice: notice.map(|key| page_request.lang.text(key)),
+        error,
+        username,
+        ..LoginPageState::default()
+    };
+    render(&page_request, return_target, state).await
 }

@@ -21,46 +21,51 @@ use crate::{page, time_format};
 
 /// Handles the sign-in form. A rejected sign-in gets the same message whatever the reason, which is only logged.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = PageRequest::new(services, call);
-    let (has_valid_csrf, return_target) = visit
+    let mut page_request = PageRequest::new(services, call);
+    let (has_valid_csrf, return_target) = page_request
         .view(Freshness::Local, |view| {
-            let return_target = visit
+            let return_target = page_request
                 .call
                 .form
                 .get("continue")
-                .map(|text| ReturnTarget::open(view, &visit.call.realm, text))
+                .map(|text| ReturnTarget::open(view, &page_request.call.realm, text))
                 .transpose()?;
-            Ok((visit.call.has_valid_csrf(view)?, return_target))
+            Ok((page_request.call.has_valid_csrf(view)?, return_target))
         })
         .await?;
     if matches!(return_target, Some(None)) {
-        return Err(visit.fail(PageErrorKind::Stale));
+        return Err(page_request.fail(PageErrorKind::Stale));
     }
     let return_target = return_target.flatten();
     if let Some(return_target) = &return_target {
-        visit.set_language(return_target.ui_locales());
+        page_request.set_language(return_target.ui_locales());
     }
-    let lang = visit.lang;
-    let username = text::trim(visit.call.form.get("username").unwrap_or_default()).to_owned();
+    let lang = page_request.lang;
+    let username = text::trim(page_request.call.form.get("username").unwrap_or_default()).to_owned();
     let state = LoginPageState { username: username.clone(), ..LoginPageState::default() };
     if !has_valid_csrf {
         // The page was open for too long, or another site sent the form: nothing is checked, and the entered username
         // is kept.
-        let error = Some(lang.text("shell-expired"));
-        return render(&visit, return_target, LoginPageState { status: StatusCode::FORBIDDEN, error, ..state }).await;
-    }
-    if visit.call.form.has("find") {
-        let domain_match = visit
-            .view(Freshness::Local, |view| organisation::find_by_domain(view, &visit.call.realm.key, &username))
-            .await?;
-        if domain_match.is_some() && username.contains('@') {
-            return render(&visit, return_target, state).await;
-        }
-        let errors = FormErrors::single("username", lang.text("login-no-organisation"));
-        return render(&visit, return_target, LoginPageState { status: StatusCode::BAD_REQUEST, errors, ..state })
+        let error = Some(lang.text("common-expired"));
+        return render(&page_request, return_target, LoginPageState { status: StatusCode::FORBIDDEN, error, ..state })
             .await;
     }
-    let password = Zeroizing::new(visit.call.form.get("password").unwrap_or_default().to_owned());
+    if page_request.call.form.has("find") {
+        let domain_match = page_request
+            .view(Freshness::Local, |view| organisation::find_by_domain(view, &page_request.call.realm.key, &username))
+            .await?;
+        if domain_match.is_some() && username.contains('@') {
+            return render(&page_request, return_target, state).await;
+        }
+        let errors = FormErrors::single("username", lang.text("login-no-organisation"));
+        return render(
+            &page_request,
+            return_target,
+            LoginPageState { status: StatusCode::BAD_REQUEST, errors, ..state },
+        )
+        .await;
+    }
+    let password = Zeroizing::new(page_request.call.form.get("password").unwrap_or_default().to_owned());
     let mut errors = FormErrors::empty();
     if username.is_empty() {
         errors.push("username", lang.text("login-need-username"));
@@ -69,21 +74,25 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         errors.push("password", lang.text("login-need-password"));
     }
     if !errors.is_empty() {
-        return render(&visit, return_target, LoginPageState { status: StatusCode::BAD_REQUEST, errors, ..state })
-            .await;
+        return render(
+            &page_request,
+            return_target,
+            LoginPageState { status: StatusCode::BAD_REQUEST, errors, ..state },
+        )
+        .await;
     }
 
-    match sign_in(&visit, &username, password, return_target.as_ref().map(ReturnTarget::continuation)).await {
+    match sign_in(&page_request, &username, password, return_target.as_ref().map(ReturnTarget::continuation)).await {
         Ok(Ok((token, progress))) => {
-            visit.services.metrics.record_sign_in(match progress {
+            page_request.services.metrics.record_sign_in(match progress {
                 SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
                 SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
             });
-            Ok(redirect_after_login(&visit, &token, &progress, return_target.as_ref(), str::to_owned))
+            Ok(redirect_after_login(&page_request, &token, &progress, return_target.as_ref(), str::to_owned))
         }
-        Ok(Err(reason)) => reject(&visit, return_target, reason, state).await,
+        Ok(Err(reason)) => reject(&page_request, return_target, reason, state).await,
         Err(page) => {
-            visit.services.metrics.record_sign_in(SignInOutcome::Unavailable);
+            page_request.services.metrics.record_sign_in(SignInOutcome::Unavailable);
             Err(page)
         }
     }
@@ -92,12 +101,12 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
 /// Renders a rejected sign-in. The message is the same for every reason except throttling, which would be reported with
 /// the right password too, and an unavailable identity source.
 async fn reject(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     return_target: Option<ReturnTarget>,
     reason: LoginError,
     state: LoginPageState,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
+    let lang = page_request.lang;
     tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "sign-in rejected");
     let (status, error, outcome) = match reason {
         LoginError::Throttled(ThrottledError { retry_after }) => {
@@ -110,8 +119,9 @@ async fn reject(
             (StatusCode::FORBIDDEN, lang.text("login-rejected"), SignInOutcome::Rejected)
         }
     };
-    visit.services.metrics.record_sign_in(outcome);
-    let mut response = render(visit, return_target, LoginPageState { status, error: Some(error), ..state }).await?;
+    page_request.services.metrics.record_sign_in(outcome);
+    let mut response =
+        render(page_request, return_target, LoginPageState { status, error: Some(error), ..state }).await?;
     if let LoginError::Throttled(ThrottledError { retry_after }) = reason {
         page::set_retry_after(&mut response, retry_after);
     }

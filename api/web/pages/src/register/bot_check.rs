@@ -19,9 +19,9 @@ const MIN_FILL_TIME_MS: u64 = 3_000;
 const MAX_AGE: Duration = woad_identity::authentication::csrf::MAX_FORM_AGE;
 
 /// Returns the sealed time at which the form was first shown to this user.
-pub(crate) fn sealed_start_time(visit: &PageRequest, read: &impl Read) -> Result<String, AbortError> {
-    let realm = &visit.call.realm.key;
-    match visit.call.form.get(START_TIME_FIELD) {
+pub(crate) fn sealed_start_time(page_request: &PageRequest, read: &impl Read) -> Result<String, AbortError> {
+    let realm = &page_request.call.realm.key;
+    match page_request.call.form.get(START_TIME_FIELD) {
         Some(text) if continuation::verify(read, realm, ContinuationKind::PublicForm, text, MAX_AGE)?.is_some() => {
             Ok(text.to_owned())
         }
@@ -30,9 +30,9 @@ pub(crate) fn sealed_start_time(visit: &PageRequest, read: &impl Read) -> Result
 }
 
 /// Returns whether the posted form appears to have been filled in by a bot.
-pub(crate) fn is_suspected_bot(visit: &PageRequest, read: &impl Read) -> Result<bool, AbortError> {
-    let text = visit.call.form.get(START_TIME_FIELD).unwrap_or_default();
-    let opened = continuation::verify(read, &visit.call.realm.key, ContinuationKind::PublicForm, text, MAX_AGE)?;
+pub(crate) fn is_suspected_bot(page_request: &PageRequest, read: &impl Read) -> Result<bool, AbortError> {
+    let text = page_request.call.form.get(START_TIME_FIELD).unwrap_or_default();
+    let opened = continuation::verify(read, &page_request.call.realm.key, ContinuationKind::PublicForm, text, MAX_AGE)?;
     let is_slow_enough = opened.is_some_and(|opened| read.now().0.saturating_sub(opened.issued_ms) >= MIN_FILL_TIME_MS);
-    Ok(!is_slow_enough || visit.call.form.has(HONEYPOT_FIELD))
+    Ok(!is_slow_enough || page_request.call.form.has(HONEYPOT_FIELD))
 }

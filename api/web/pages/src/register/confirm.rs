@@ -35,17 +35,17 @@ pub(super) struct LinkedRegistration {
 }
 
 async fn load_registration(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     path: &TokenPath,
 ) -> Result<(TokenHash, LinkedRegistration), PageError> {
-    let hash = emailed_link::token_hash(visit, path)?;
-    let realm = &visit.call.realm.key;
-    let linked = visit.view(Freshness::Linearizable, |view| {
+    let hash = emailed_link::token_hash(page_request, path)?;
+    let realm = &page_request.call.realm.key;
+    let linked = page_request.view(Freshness::Linearizable, |view| {
         let Some(request) = registration::find_by_link(view, realm, &hash)? else { return Ok(None) };
         let sets_password = one_time_link::validate(view, realm, &hash)?.is_ok();
         Ok(Some(LinkedRegistration { status: request.row.status()?, request, sets_password }))
     });
-    linked.await?.map(|linked| (hash, linked)).ok_or_else(|| visit.fail(PageErrorKind::InvalidLink))
+    linked.await?.map(|linked| (hash, linked)).ok_or_else(|| page_request.fail(PageErrorKind::InvalidLink))
 }
 
 /// Handles `GET /register/confirm/{token}`.
@@ -56,9 +56,9 @@ pub(crate) async fn show(
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    let (_, linked) = load_registration(&visit, &path).await?;
-    status::render(&visit, &linked, StatusCode::OK, None).await
+    let page_request = PageRequest::new(services, call);
+    let (_, linked) = load_registration(&page_request, &path).await?;
+    status::render(&page_request, &linked, StatusCode::OK, None).await
 }
 
 /// Handles `POST /register/confirm/{token}`. It is idempotent.
@@ -66,48 +66,53 @@ pub(crate) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, TokenPath>,
 ) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let (hash, linked) = load_registration(&visit, &path).await?;
-    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
-        let error = Some(visit.lang.text("register-expired"));
-        return status::render(&visit, &linked, StatusCode::FORBIDDEN, error).await;
+    let page_request = PageRequest::new(services, call);
+    let (hash, linked) = load_registration(&page_request, &path).await?;
+    if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await? {
+        let error = Some(page_request.lang.text("register-expired"));
+        return status::render(&page_request, &linked, StatusCode::FORBIDDEN, error).await;
     }
-    if visit.call.form.has(CLAIM_FIELD) {
-        return merge(&visit, &hash, &linked).await;
+    if page_request.call.form.has(CLAIM_FIELD) {
+        return merge(&page_request, &hash, &linked).await;
     }
-    let random = visit.random()?;
-    let caller = visit.call.caller(None);
-    let confirmed = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(false)) };
+    let random = page_request.random()?;
+    let caller = page_request.call.caller(None);
+    let confirmed = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(false)) };
         Ok(registration::confirm(tx, &realm, &hash, random, &caller)?.map(|result| result.is_ok()))
     });
     if confirmed.await? {
-        Ok(page::see_other(visit.call.parts.uri.path()))
+        Ok(page::see_other(page_request.call.parts.uri.path()))
     } else {
-        Err(visit.fail(PageErrorKind::InvalidLink))
+        Err(page_request.fail(PageErrorKind::InvalidLink))
     }
 }
 
 /// Merges the registration request into the existing account.
-async fn merge(visit: &PageRequest, token: &TokenHash, linked: &LinkedRegistration) -> Result<Response, PageError> {
-    let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
-    let caller = visit.call.caller(session.as_ref());
+async fn merge(
+    page_request: &PageRequest,
+    token: &TokenHash,
+    linked: &LinkedRegistration,
+) -> Result<Response, PageError> {
+    let session = page_request.view(Freshness::Linearizable, |view| page_request.session(view)).await?;
+    let caller = page_request.call.caller(session.as_ref());
     // The account gains an email address and perhaps a certificate, either of which gives access to it.
-    let is_recent = visit.view(Freshness::Local, |view| access::has_recent_login(view, &visit.call.realm.key, &caller));
+    let is_recent = page_request
+        .view(Freshness::Local, |view| access::has_recent_login(view, &page_request.call.realm.key, &caller));
     if session.is_some() && !is_recent.await? {
-        return login_redirect::reauthenticate(visit).await;
+        return login_redirect::reauthenticate(page_request).await;
     }
-    let merged = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
+    let merged = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::merge(tx, &realm, token, &caller)?.map(|result| Some(result.map(drop))))
     });
-    let key = match merged.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
+    let key = match merged.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other("/account?done=merged")),
         Err(MergeRegistrationError::Certificate(_)) => "certificate-taken",
         Err(MergeRegistrationError::Email(_)) => "confirm-not-merged",
         // The request has been decided in the meantime, or another user has signed in: the page shows the current
         // state.
-        Err(_) => return Ok(page::see_other(visit.call.parts.uri.path())),
+        Err(_) => return Ok(page::see_other(page_request.call.parts.uri.path())),
     };
-    status::render(visit, linked, StatusCode::CONFLICT, Some(visit.lang.text(key))).await
+    status::render(page_request, linked, StatusCode::CONFLICT, Some(page_request.lang.text(key))).await
 }

@@ -39,15 +39,19 @@ pub(crate) struct RegistrationFormSpec {
 
 impl RegistrationFormSpec {
     /// Returns the configuration for public registration.
-    pub(crate) fn for_public(visit: &PageRequest, read: &impl Read) -> Result<Self, AbortError> {
-        let realm = &visit.call.realm;
+    pub(crate) fn for_public(page_request: &PageRequest, read: &impl Read) -> Result<Self, AbortError> {
+        let realm = &page_request.call.realm;
         let fields = realm.row.profile_fields();
         Ok(Self { notes: fields.notes(), fields, groups: list_offered_groups(read, realm)? })
     }
 
     /// Returns the configuration for an invited user.
-    pub(crate) fn for_invitation(visit: &PageRequest) -> Self {
-        Self { fields: visit.call.realm.row.profile_fields(), notes: FieldRequirement::Hidden, groups: Vec::new() }
+    pub(crate) fn for_invitation(page_request: &PageRequest) -> Self {
+        Self {
+            fields: page_request.call.realm.row.profile_fields(),
+            notes: FieldRequirement::Hidden,
+            groups: Vec::new(),
+        }
     }
 }
 
@@ -84,32 +88,32 @@ pub(crate) struct RegistrationPrefill {
 impl RegistrationForm {
     /// Builds the form, with the values that have already been entered.
     pub(crate) fn new(
-        visit: &PageRequest,
+        page_request: &PageRequest,
         read: &impl Read,
         spec: &RegistrationFormSpec,
         prefill: &RegistrationPrefill,
         csrf: String,
         errors: FormErrors,
     ) -> Result<Self, AbortError> {
-        let lang = visit.lang;
-        let form = &visit.call.form;
+        let lang = page_request.lang;
+        let form = &page_request.call.form;
         let field_value = |name: &str| form.get(name).unwrap_or_default().to_owned();
-        let certificate = attached_certificate(visit);
+        let certificate = attached_certificate(page_request);
         Ok(Self {
             csrf,
-            begun: bot_check::sealed_start_time(visit, read)?,
+            begun: bot_check::sealed_start_time(page_request, read)?,
             inputs: build_inputs(lang, form, spec, prefill),
             groups: group_options(lang, &spec.groups, &field_value(GROUP)),
             notes: build_notes_input(lang, spec, field_value(NOTES)),
             show_certificate: match (&certificate, spec.fields.certificate()) {
                 (Some(_), _) | (None, FieldRequirement::Hidden) => None,
                 (None, FieldRequirement::Mandatory | FieldRequirement::Optional) => {
-                    certificate::certificate_host(visit).map(|host| {
-                        format!("https://{}{}?{CERTIFICATE}=true", host.as_str(), visit.call.parts.uri.path())
+                    certificate::certificate_host(page_request).map(|host| {
+                        format!("https://{}{}?{CERTIFICATE}=true", host.as_str(), page_request.call.parts.uri.path())
                     })
                 }
             },
-            rules: aup::get(read, &visit.call.realm.key)?.map(|_| aup_acceptance(lang)),
+            rules: aup::get(read, &page_request.call.realm.key)?.map(|_| aup_acceptance(lang)),
             certificate: certificate.map(|result| result.map(|result| result.subject.to_openssl_form())),
             errors,
         })
@@ -185,7 +189,7 @@ fn group_options(lang: Lang, groups: &[OfferedGroup], selected: &str) -> Vec<Gro
 }
 
 /// Returns the certificate that the user chose to present, or the reason why it is rejected.
-pub(super) fn attached_certificate(visit: &PageRequest) -> Option<Result<CertificateIdentity, String>> {
-    let spec = visit.call.query.has(CERTIFICATE) || visit.call.form.has(CERTIFICATE);
-    spec.then(|| certificate::browser_certificate(visit))
+pub(super) fn attached_certificate(page_request: &PageRequest) -> Option<Result<CertificateIdentity, String>> {
+    let spec = page_request.call.query.has(CERTIFICATE) || page_request.call.form.has(CERTIFICATE);
+    spec.then(|| certificate::browser_certificate(page_request))
 }

@@ -36,7 +36,7 @@ use crate::{page, support};
 #[derive(Template)]
 #[template(path = "register.html")]
 struct RegisterPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     /// The key of the message that explains what happens after the form is submitted.
     course: &'static str,
@@ -50,30 +50,30 @@ struct RegisterPage {
 
 /// Renders the form, with the errors of the previous submission.
 async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     status: StatusCode,
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let next_steps_key = match visit.call.realm.row.registration() {
+    let next_steps_key = match page_request.call.realm.row.registration() {
         Ok(RegistrationMode::Approval) => "register-course-approval",
         Ok(RegistrationMode::Open) => "register-course-open",
-        Ok(RegistrationMode::Off) | Err(_) => return render_closed(visit).await,
+        Ok(RegistrationMode::Off) | Err(_) => return render_closed(page_request).await,
     };
-    let binding = visit.bind_csrf().await?;
-    let lang = visit.lang;
+    let binding = page_request.bind_csrf().await?;
+    let lang = page_request.lang;
     let proof = &binding.token;
-    let template = visit.view(Freshness::Local, |view| {
-        let shell = visit.layout(view)?;
-        let member = visit
+    let template = page_request.view(Freshness::Local, |view| {
+        let layout = page_request.layout(view)?;
+        let member = page_request
             .session(view)?
             .map(|session| message_with_text(lang, "register-signed-in", "user", &session.user().row.user_name));
-        let identity = provider::read_unlinked_identity(visit, view)?.filter(|identity| identity.may_apply);
+        let identity = provider::read_unlinked_identity(page_request, view)?.filter(|identity| identity.may_apply);
         let prefill = identity
             .as_ref()
             .map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() })
             .unwrap_or_default();
-        let form_spec = RegistrationFormSpec::for_public(visit, view)?;
+        let form_spec = RegistrationFormSpec::for_public(page_request, view)?;
         Ok(RegisterPage {
             arrival: identity.map(|value| {
                 message_with_two_texts(
@@ -83,12 +83,12 @@ async fn render(
                     ("name", value.display_label()),
                 )
             }),
-            title: lang.with("register-title", "organisation", shell.organisation.as_str()),
+            title: lang.with("register-title", "organisation", layout.organisation.as_str()),
             course: next_steps_key,
             member,
             error: error.clone(),
-            form: RegistrationForm::new(visit, view, &form_spec, &prefill, proof.clone(), errors.clone())?,
-            shell: PageLayout { failed: status.is_client_error(), ..shell },
+            form: RegistrationForm::new(page_request, view, &form_spec, &prefill, proof.clone(), errors.clone())?,
+            layout: PageLayout { failed: status.is_client_error(), ..layout },
         })
     });
     let mut response = page::render(status, &template.await?);
@@ -99,9 +99,9 @@ async fn render(
 }
 
 /// Renders the page for realms in which registration is closed.
-async fn render_closed(visit: &PageRequest) -> Result<Response, PageError> {
-    let lang = visit.lang;
-    let realm = &visit.call.realm;
+async fn render_closed(page_request: &PageRequest) -> Result<Response, PageError> {
+    let lang = page_request.lang;
+    let realm = &page_request.call.realm;
     let organisation = crate::layout::organisation_name(realm);
     let contact =
         support::contact_message(lang, &realm.row, &organisation, "register-closed", "register-closed-general");
@@ -110,5 +110,5 @@ async fn render_closed(visit: &PageRequest) -> Result<Response, PageError> {
         text: vec![contact],
         next: Some(("/login".to_owned(), lang.text("login-title"))),
     };
-    message::render(visit, StatusCode::NOT_FOUND, message).await
+    message::render(page_request, StatusCode::NOT_FOUND, message).await
 }

@@ -18,12 +18,12 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    if visit.call.query.get("done") != Some("sent") {
-        return render(&visit, StatusCode::OK, None, FormErrors::empty()).await;
+    let page_request = PageRequest::new(services, call);
+    if page_request.call.query.get("done") != Some("sent") {
+        return render(&page_request, StatusCode::OK, None, FormErrors::empty()).await;
     }
-    let lang = visit.lang;
+    let lang = page_request.lang;
     let paragraphs = ["register-sent", "register-sent-nothing"].map(|key| plain(&lang.text(key)));
     let message = PageMessage { title: lang.text("register-sent-title"), text: paragraphs.into(), next: None };
-    message::render(&visit, StatusCode::OK, message).await
+    message::render(&page_request, StatusCode::OK, message).await
 }

@@ -20,7 +20,7 @@ use crate::{login_redirect, page, time_format};
 #[derive(Template)]
 #[template(path = "registration_status.html")]
 struct RegistrationStatusPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     text: Vec<Safe<String>>,
     error: Option<String>,
@@ -88,14 +88,14 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
 
 /// Determines whether the visitor is signed in as the member that the applicant may be.
 fn check_member_session(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     read: &impl Read,
     member: UserId,
     row: &RegistrationRequest,
 ) -> Result<MemberSession, AbortError> {
-    let Some(session) = visit.session(read)? else { return Ok(MemberSession::SignedOut) };
+    let Some(session) = page_request.session(read)? else { return Ok(MemberSession::SignedOut) };
     let user = session.user();
-    let render_message = |key| message_with_text(visit.lang, key, "user", &user.row.user_name);
+    let render_message = |key| message_with_text(page_request.lang, key, "user", &user.row.user_name);
     Ok(if user.key.1 == member {
         MemberSession::Matching {
             text: render_message("confirm-member-right"),
@@ -109,20 +109,20 @@ fn check_member_session(
 
 /// Renders the page, with the errors of the previous submission.
 pub(super) async fn render(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     linked: &LinkedRegistration,
     status: StatusCode,
     error: Option<String>,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
+    let lang = page_request.lang;
     let row = &linked.request.row;
-    let path = visit.call.parts.uri.path();
-    let binding = visit.bind_csrf().await?;
-    let continuation = login_redirect::create_continuation(visit, path).await?;
-    let template = visit.view(Freshness::Local, |view| {
-        let shell = visit.layout(view)?;
+    let path = page_request.call.parts.uri.path();
+    let binding = page_request.bind_csrf().await?;
+    let continuation = login_redirect::create_continuation(page_request, path).await?;
+    let template = page_request.view(Freshness::Local, |view| {
+        let layout = page_request.layout(view)?;
         let StatusText { title, text: paragraphs, next: mut next_link } =
-            describe_status(lang, linked, &shell.organisation, path);
+            describe_status(lang, linked, &layout.organisation, path);
         let prompt = match (linked.status, row.matching_user()?) {
             (RequestStatus::New, _) => Some(ApplicantPrompt::ConfirmRegistration {
                 name: row.full_name(),
@@ -130,7 +130,7 @@ pub(super) async fn render(
                 email: row.email.clone(),
             }),
             (RequestStatus::Confirmed, Some(member_id)) => {
-                Some(ApplicantPrompt::ClaimAccount(check_member_session(visit, view, member_id, row)?))
+                Some(ApplicantPrompt::ClaimAccount(check_member_session(page_request, view, member_id, row)?))
             }
             _ => None,
         };
@@ -144,7 +144,7 @@ pub(super) async fn render(
             csrf: binding.token.clone(),
             asks: prompt,
             next: next_link,
-            shell: PageLayout { failed: status.is_client_error(), ..shell },
+            layout: PageLayout { failed: status.is_client_error(), ..layout },
         })
     });
     let mut response = page::render(status, &template.await?);

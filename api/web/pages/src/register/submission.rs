@@ -19,9 +19,9 @@ pub(crate) struct RegistrationSubmission(pub(crate) NewRegistration);
 
 impl RegistrationSubmission {
     /// Parses the posted form. Missing fields are returned as errors; the domain layer validates the rest.
-    pub(crate) fn parse(visit: &PageRequest, form_spec: &RegistrationFormSpec) -> Result<Self, FormErrors> {
-        let lang = visit.lang;
-        let form = &visit.call.form;
+    pub(crate) fn parse(page_request: &PageRequest, form_spec: &RegistrationFormSpec) -> Result<Self, FormErrors> {
+        let lang = page_request.lang;
+        let form = &page_request.call.form;
         let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).replace("\r\n", "\n");
         let all_inputs = build_inputs(lang, form, form_spec, &RegistrationPrefill::default())
             .into_iter()
@@ -43,7 +43,7 @@ impl RegistrationSubmission {
             notes: if form_spec.notes == FieldRequirement::Hidden { String::new() } else { field_value(NOTES) },
             group: form.get(GROUP).and_then(|id| GroupId::parse(id).ok()),
             values: values.filter(|(_, value)| !value.is_empty()).collect(),
-            certificate: attached_certificate(visit).and_then(Result::ok),
+            certificate: attached_certificate(page_request).and_then(Result::ok),
             language: lang.tag().to_owned(),
             ..NewRegistration::default()
         }))
@@ -83,7 +83,7 @@ pub(crate) fn to_form_errors(
         "identity-taken" => "certificate-taken",
         "erased" => "register-ask",
         "too-many" => "register-too-many",
-        "outbox-full" => "shell-busy",
+        "outbox-full" => "common-busy",
         _ => "register-rejected",
     };
     if scim == Some("certificates") {

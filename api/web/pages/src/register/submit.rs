@@ -20,40 +20,41 @@ use crate::page_request::PageRequest;
 
 /// Submits the registration request. The form keeps the entered values until that succeeds.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let (has_valid_csrf, is_bot, form_spec) = visit
+    let page_request = PageRequest::new(services, call);
+    let (has_valid_csrf, is_bot, form_spec) = page_request
         .view(Freshness::Local, |view| {
             Ok((
-                visit.call.has_valid_csrf(view)?,
-                bot_check::is_suspected_bot(&visit, view)?,
-                RegistrationFormSpec::for_public(&visit, view)?,
+                page_request.call.has_valid_csrf(view)?,
+                bot_check::is_suspected_bot(&page_request, view)?,
+                RegistrationFormSpec::for_public(&page_request, view)?,
             ))
         })
         .await?;
     if !has_valid_csrf {
-        let form_error = Some(visit.lang.text("register-expired"));
-        return render(&visit, StatusCode::FORBIDDEN, form_error, FormErrors::empty()).await;
+        let form_error = Some(page_request.lang.text("register-expired"));
+        return render(&page_request, StatusCode::FORBIDDEN, form_error, FormErrors::empty()).await;
     }
-    let identity = visit.view(Freshness::Local, |view| provider::read_unlinked_identity(&visit, view)).await?;
+    let identity =
+        page_request.view(Freshness::Local, |view| provider::read_unlinked_identity(&page_request, view)).await?;
     let account_elsewhere =
         identity.filter(|identity| identity.may_apply).map(|identity| identity.to_linked_identity());
-    let new = match RegistrationSubmission::parse(&visit, &form_spec) {
+    let new = match RegistrationSubmission::parse(&page_request, &form_spec) {
         Ok(RegistrationSubmission(new)) => NewRegistration { upstream_account: account_elsewhere, ..new },
-        Err(errors) => return render(&visit, StatusCode::BAD_REQUEST, None, errors).await,
+        Err(errors) => return render(&page_request, StatusCode::BAD_REQUEST, None, errors).await,
     };
     if is_bot {
-        let form_error = Some(visit.lang.text("register-once-more"));
-        return render(&visit, StatusCode::BAD_REQUEST, form_error, FormErrors::empty()).await;
+        let form_error = Some(page_request.lang.text("register-once-more"));
+        return render(&page_request, StatusCode::BAD_REQUEST, form_error, FormErrors::empty()).await;
     }
-    let id = RequestId::from_random(visit.random()?);
-    let user_id = UserId::from_random(visit.random()?);
-    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
-    let caller = visit.call.caller(None);
-    let result = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
+    let id = RequestId::from_random(page_request.random()?);
+    let user_id = UserId::from_random(page_request.random()?);
+    let randomness = LinkRandomness::new(page_request.random()?, page_request.random()?);
+    let caller = page_request.call.caller(None);
+    let result = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::submit(tx, &realm, &new, id, user_id, &randomness, &caller)?.map(Some))
     });
-    match result.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
+    match result.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(_) => {
             let mut response = page::see_other("/register?done=sent");
             // The next user of this browser must not inherit the external identity.
@@ -62,8 +63,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             Ok(response)
         }
         Err(error) => {
-            let (form_error, errors) = to_form_errors(visit.lang, &form_spec, &error);
-            render(&visit, StatusCode::BAD_REQUEST, form_error, errors).await
+            let (form_error, errors) = to_form_errors(page_request.lang, &form_spec, &error);
+            render(&page_request, StatusCode::BAD_REQUEST, form_error, errors).await
         }
     }
 }

@@ -16,44 +16,45 @@ use crate::page_request::PageRequest;
 pub(crate) const SIGNED_OUT_URL: &str = "/login?done=logout";
 
 /// Generates an ID for an outgoing SAML message.
-pub(crate) fn generate_message_id(visit: &PageRequest) -> Result<String, PageError> {
-    Ok(format!("_{}", OpaqueToken::from_random(&visit.random()?).reveal()))
+pub(crate) fn generate_message_id(page_request: &PageRequest) -> Result<String, PageError> {
+    Ok(format!("_{}", OpaqueToken::from_random(&page_request.random()?).reveal()))
 }
 
 /// Renders the error page for a rejected message. The reason is in English, since the sender's administrators have to
 /// act on it.
 pub(crate) async fn render_rejection(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     message_key: &str,
     reason: &str,
     is_malformed: bool,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
+    let lang = page_request.lang;
     let message = PageMessage {
         title: lang.text("saml-rejected-title"),
         text: vec![plain(&lang.text(message_key)), Safe(format!("<code lang=\"en\">{}</code>", escape_text(reason)))],
         next: Some(("/login".to_owned(), lang.text("login-title"))),
     };
-    message::render(visit, if is_malformed { StatusCode::BAD_REQUEST } else { StatusCode::FORBIDDEN }, message).await
+    message::render(page_request, if is_malformed { StatusCode::BAD_REQUEST } else { StatusCode::FORBIDDEN }, message)
+        .await
 }
 
 /// Sends the browser to the logout URL of the party with this name, and stores `cookie_value` in a cookie until it
 /// returns. This is a page with a `Refresh` header, not a redirect, because browsers do not let our forms redirect to
 /// other sites.
 pub(crate) async fn render_external_logout(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     name: &str,
     url: String,
     cookie_value: &str,
 ) -> Result<Response, PageError> {
-    let lang = visit.lang;
+    let lang = page_request.lang;
     let refresh = HeaderValue::from_str(&format!("0; url={url}"));
     let message = PageMessage {
         title: lang.text("saml-leaving-title"),
         text: vec![message_with_text(lang, "saml-leaving", "provider", name)],
         next: Some((url, lang.text("saml-leaving-onwards"))),
     };
-    let mut response = message::render(visit, StatusCode::OK, message).await?;
+    let mut response = message::render(page_request, StatusCode::OK, message).await?;
     response.headers_mut().extend(refresh.map(|refresh| (REFRESH, refresh)));
     response.headers_mut().extend(cookie::UPSTREAM_LOGIN.set(cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)

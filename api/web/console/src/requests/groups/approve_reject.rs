@@ -39,15 +39,15 @@ fn parse_decision(lang: Lang, form: &Form) -> Option<Result<GroupRequestDecision
 /// Decides one request. If the domain layer rejects the decision, the request is left unchanged, and the next page
 /// reports that.
 async fn decide_one(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     id: RequestId,
     decision: &GroupRequestDecision,
     caller: &Caller,
 ) -> Result<(), PageError> {
-    let random = visit.random()?;
-    let request = visit.call.context.store_request();
-    let result = visit.services.store.transact(&request, |tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
+    let random = page_request.random()?;
+    let request = page_request.call.context.store_request();
+    let result = page_request.services.store.transact(&request, |tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
             return Ok(TxDecision::NoWrite(Err(GroupRequestNotFoundError.into())));
         };
         Ok(decide(tx, &realm, id, decision, random, caller)?.map(|result| result.map(drop)))
@@ -61,19 +61,19 @@ async fn decide_one(
         }
         // Only an administrator can decide on a group that has a role.
         Err(StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(()),
-        Err(error) => Err(visit.store_error(error)),
+        Err(error) => Err(page_request.store_error(error)),
     }
 }
 
 /// Approves or rejects the selected requests. Each is decided separately, so that one failure does not block the
 /// others.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, GroupRequestsPageState::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render(&request, GroupRequestsPageState::default()).await;
     }
-    let visit = &visitor.page;
-    let form = visitor.form();
+    let page_request = &request.page;
+    let form = request.form();
     let selected = form
         .parameters()
         .iter()
@@ -81,15 +81,16 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let selected: Vec<RequestId> = selected.take(PAGE_SIZE).collect();
     let bad_request = GroupRequestsPageState { status: StatusCode::BAD_REQUEST, ..GroupRequestsPageState::default() };
     if selected.is_empty() {
-        let error = Some(visit.lang.text("requests-none-chosen"));
-        return render(&visitor, GroupRequestsPageState { error, ..bad_request }).await;
+        let error = Some(page_request.lang.text("requests-none-chosen"));
+        return render(&request, GroupRequestsPageState { error, ..bad_request }).await;
     }
-    let decision = match parse_decision(visit.lang, form).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))? {
-        Ok(decision) => decision,
-        Err(errors) => return render(&visitor, GroupRequestsPageState { errors, ..bad_request }).await,
-    };
+    let decision =
+        match parse_decision(page_request.lang, form).ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))? {
+            Ok(decision) => decision,
+            Err(errors) => return render(&request, GroupRequestsPageState { errors, ..bad_request }).await,
+        };
     for id in &selected {
-        decide_one(visit, *id, &decision, &visitor.caller).await?;
+        decide_one(page_request, *id, &decision, &request.caller).await?;
     }
     let ids: Vec<String> = selected.iter().map(ToString::to_string).collect();
     Ok(page::see_other(&format!("/requests/groups?{DECIDED}={}", ids.join("."))))

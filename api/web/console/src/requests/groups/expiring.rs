@@ -34,7 +34,7 @@ const EXPIRY_FIELD: &str = "ends";
 #[derive(Template)]
 #[template(path = "expiring_memberships.html")]
 struct ExpiringMembershipsPage {
-    shell: PageLayout,
+    layout: PageLayout,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
@@ -68,31 +68,31 @@ struct ExpiringPageState {
     errors: FormErrors,
 }
 
-fn group_id_from_path(visit: &PageRequest, path: &GroupPath) -> Result<GroupId, PageError> {
+fn group_id_from_path(page_request: &PageRequest, path: &GroupPath) -> Result<GroupId, PageError> {
     let text = path.group.as_str();
-    GroupId::parse(text).map_err(|_| visit.fail(PageErrorKind::NotFound))
+    GroupId::parse(text).map_err(|_| page_request.fail(PageErrorKind::NotFound))
 }
 
 async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     group: GroupId,
     state: ExpiringPageState,
 ) -> Result<Response, PageError> {
-    let template = visitor.read(|view| build_page(visitor, view, group)).await?;
-    let template = template.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+    let template = request.read(|view| build_page(request, view, group)).await?;
+    let template = template.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
     let ExpiringPageState { status, notice, error, errors } = state;
-    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &ExpiringMembershipsPage { shell, notice, error, errors, ..template }))
+    let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
+    Ok(page::render_console(status, &ExpiringMembershipsPage { layout, notice, error, errors, ..template }))
 }
 
 fn build_page(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     group: GroupId,
 ) -> Result<Option<ExpiringMembershipsPage>, AbortError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let Some(expiring) = list_expiring(view, visitor.realm(), group, PAGE_SIZE, &visitor.caller)? else {
+    let lang = request.lang();
+    let form = request.form();
+    let Some(expiring) = list_expiring(view, request.realm(), group, PAGE_SIZE, &request.caller)? else {
         return Ok(None);
     };
     let rows = expiring.members.into_iter().map(|(expiry_ms, user)| ExpiringMemberRow {
@@ -103,12 +103,12 @@ fn build_page(
         ticked: form.has(&format!("{USER_FIELD_PREFIX}{}", user.key.1)),
         user_name: user.row.user_name,
     });
-    let shell = visitor.layout(view, MenuSection::Requests)?;
+    let layout = request.layout(view, MenuSection::Requests)?;
     Ok(Some(ExpiringMembershipsPage {
-        tabs: build_tabs(visitor, view, None)?,
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
-        shell,
+        tabs: build_tabs(request, view, None)?,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
+        layout,
         group: group.to_string(),
         group_name: expiring.group_name,
         notice: None,
@@ -132,11 +132,11 @@ pub(crate) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, GroupPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let notice = (!visitor.query_param("done").is_empty()).then(|| visitor.lang().text("group-ends-done"));
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let notice = (!request.query_param("done").is_empty()).then(|| request.lang().text("group-ends-done"));
     render(
-        &visitor,
-        group_id_from_path(&visitor.page, &path)?,
+        &request,
+        group_id_from_path(&request.page, &path)?,
         ExpiringPageState { notice, ..ExpiringPageState::default() },
     )
     .await
@@ -148,12 +148,12 @@ pub(crate) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, GroupPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let form = visitor.form();
-    let group = group_id_from_path(&visitor.page, &path)?;
-    if visitor.is_redisplay() {
-        return render(&visitor, group, ExpiringPageState::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let form = request.form();
+    let group = group_id_from_path(&request.page, &path)?;
+    if request.is_redisplay() {
+        return render(&request, group, ExpiringPageState::default()).await;
     }
     let selected =
         form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(USER_FIELD_PREFIX)?).ok());
@@ -161,7 +161,7 @@ pub(crate) async fn submit(
     let bad_request = ExpiringPageState { status: StatusCode::BAD_REQUEST, ..ExpiringPageState::default() };
     if selected.is_empty() {
         let rejection = Some(lang.text("requests-none-chosen"));
-        return render(&visitor, group, ExpiringPageState { error: rejection, ..bad_request }).await;
+        return render(&request, group, ExpiringPageState { error: rejection, ..bad_request }).await;
     }
     let expiry_ms = match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
         "" => Some(0),
@@ -169,13 +169,13 @@ pub(crate) async fn submit(
     };
     let Some(expiry_ms) = expiry_ms else {
         let errors = FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"));
-        return render(&visitor, group, ExpiringPageState { errors, ..bad_request }).await;
+        return render(&request, group, ExpiringPageState { errors, ..bad_request }).await;
     };
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
+    let realm = request.realm();
+    let caller = &request.caller;
     let mut last_error = None;
     for user in selected {
-        let result = visitor.transact(|tx| extend(tx, realm, user, group, expiry_ms, caller)).await?;
+        let result = request.transact(|tx| extend(tx, realm, user, group, expiry_ms, caller)).await?;
         if let Err(error) = result {
             last_error = Some(error);
         }
@@ -187,7 +187,7 @@ pub(crate) async fn submit(
         Some(ExtendMembershipError::NotMember) => "group-ends-left",
     };
     render(
-        &visitor,
+        &request,
         group,
         ExpiringPageState { errors: FormErrors::single(EXPIRY_FIELD, lang.text(key)), ..bad_request },
     )

@@ -39,7 +39,7 @@ const SEARCH: &str = "search";
 #[derive(Template)]
 #[template(path = "requests_groups.html")]
 struct GroupRequestsPage {
-    shell: PageLayout,
+    layout: PageLayout,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
@@ -79,8 +79,9 @@ pub(super) struct GroupRequestsPageState {
 }
 
 impl GroupRequestRow {
-    fn new(visit: &PageRequest, now: u64, request: ResolvedGroupRequest) -> Self {
-        let duration = time_format::format_duration(visit.lang, now.saturating_sub(request.row.created_ms) / 1000);
+    fn new(page_request: &PageRequest, now: u64, request: ResolvedGroupRequest) -> Self {
+        let duration =
+            time_format::format_duration(page_request.lang, now.saturating_sub(request.row.created_ms) / 1000);
         Self {
             id: request.id.to_string(),
             name: request.display_name(),
@@ -88,8 +89,8 @@ impl GroupRequestRow {
             user_name: request.user.row.user_name,
             group: request.group_name,
             notes: request.row.notes,
-            waits: visit.lang.with("requests-waits", "duration", duration),
-            ticked: visit.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", request.id)),
+            waits: page_request.lang.with("requests-waits", "duration", duration),
+            ticked: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", request.id)),
         }
     }
 
@@ -113,25 +114,25 @@ fn describe_outcome(lang: Lang, request: &ResolvedGroupRequest) -> (Safe<String>
 
 /// Renders the page.
 pub(super) async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     state: GroupRequestsPageState,
 ) -> Result<Response, PageError> {
-    let template = visitor.read(|view| build_page(visitor, view)).await?;
+    let template = request.read(|view| build_page(request, view)).await?;
     let GroupRequestsPageState { status, error, errors } = state;
-    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &GroupRequestsPage { shell, error, errors, ..template }))
+    let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
+    Ok(page::render_console(status, &GroupRequestsPage { layout, error, errors, ..template }))
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRequestsPage, AbortError> {
-    let lang = visitor.lang();
-    let visit = &visitor.page;
-    let caller = &visitor.caller;
-    let realm = &visit.call.realm;
+fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRequestsPage, AbortError> {
+    let lang = request.lang();
+    let page_request = &request.page;
+    let caller = &request.caller;
+    let realm = &page_request.call.realm;
     let mut outcomes = Vec::new();
     let mut went_well = true;
-    for id in decided_ids(visit) {
+    for id in decided_ids(page_request) {
         let (text, decided) = match find_request(view, &realm.key, id, caller) {
-            Ok(Some(request)) => describe_outcome(lang, &request),
+            Ok(Some(group_request)) => describe_outcome(lang, &group_request),
             Ok(None) => (plain(&lang.text("group-requests-gone")), false),
             // The request was withdrawn, or the URL was made up.
             Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_))) => {
@@ -145,10 +146,13 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
     let now = view.now().0;
     let mut rows = Vec::new();
     for stored in list_pending(view, realm, caller)? {
-        rows.extend(build_view(view, &realm.key, stored)?.map(|request| GroupRequestRow::new(visit, now, request)));
+        rows.extend(
+            build_view(view, &realm.key, stored)?
+                .map(|group_request| GroupRequestRow::new(page_request, now, group_request)),
+        );
     }
     let total = rows.len();
-    let search = visitor.query_param(SEARCH).to_owned();
+    let search = request.query_param(SEARCH).to_owned();
     if !search.is_empty() {
         let text = fold::word(&search);
         rows.retain(|row| row.matches_search(&text));
@@ -157,13 +161,13 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
         lang.with(if search.is_empty() { "group-requests-count" } else { "group-requests-found" }, "count", rows.len());
     let more = rows.len() > PAGE_SIZE;
     rows.truncate(PAGE_SIZE);
-    let field_value = |name: &str| visit.call.form.get(name).unwrap_or_default().to_owned();
-    let shell = visitor.layout(view, MenuSection::Requests)?;
+    let field_value = |name: &str| page_request.call.form.get(name).unwrap_or_default().to_owned();
+    let layout = request.layout(view, MenuSection::Requests)?;
     Ok(GroupRequestsPage {
-        tabs: build_tabs(visitor, view, Some(RequestsTab::Groups))?,
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
-        shell,
+        tabs: build_tabs(request, view, Some(RequestsTab::Groups))?,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
+        layout,
         outcomes,
         went_well,
         error: None,
@@ -192,13 +196,13 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
 }
 
 /// Returns the distinct request IDs in the query.
-fn decided_ids(visit: &PageRequest) -> BTreeSet<RequestId> {
-    let ids = visit.call.query.get(DECIDED).unwrap_or_default().split('.');
+fn decided_ids(page_request: &PageRequest) -> BTreeSet<RequestId> {
+    let ids = page_request.call.query.get(DECIDED).unwrap_or_default().split('.');
     ids.filter_map(|id| RequestId::parse(id).ok()).take(PAGE_SIZE).collect()
 }
 
 /// Handles `GET /requests/groups`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, GroupRequestsPageState::default()).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, GroupRequestsPageState::default()).await
 }

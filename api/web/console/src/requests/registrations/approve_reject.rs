@@ -32,16 +32,16 @@ pub(super) fn parse_decision(form: &Form) -> Option<RegistrationDecision> {
 
 /// Decides one registration request.
 pub(super) async fn decide_one(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: RequestId,
     decision: &RegistrationDecision,
 ) -> Result<DecisionOutcome, PageError> {
-    let visit = &visitor.page;
-    let caller = &visitor.caller;
-    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
+    let page_request = &request.page;
+    let caller = &request.caller;
+    let randomness = LinkRandomness::new(page_request.random()?, page_request.random()?);
     let not_found = || Ok(TxDecision::NoWrite(Err(DecideRegistrationError::from(RegistrationNotFoundError))));
-    let result = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return not_found() };
+    let result = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return not_found() };
         // The request has since lapsed, or is now for others to decide. That must not block the other selected
         // requests.
         if registration::find_request(tx, &realm.key, id, caller)?.is_none() {
@@ -55,24 +55,24 @@ pub(super) async fn decide_one(
 /// Approves or rejects the selected requests. Each is decided separately, so that one failure does not block the
 /// others.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    if visitor.is_redisplay() {
-        return render(&visitor, StatusCode::OK, None).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return render(&request, StatusCode::OK, None).await;
     }
-    let form = visitor.form();
-    let decision = parse_decision(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let form = request.form();
+    let decision = parse_decision(form).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
     let selected = form
         .parameters()
         .iter()
         .filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST_FIELD_PREFIX)?).ok());
     let selected: Vec<RequestId> = selected.take(PAGE_SIZE).collect();
     if selected.is_empty() {
-        let error = Some(visitor.lang().text("requests-none-chosen"));
-        return render(&visitor, StatusCode::BAD_REQUEST, error).await;
+        let error = Some(request.lang().text("requests-none-chosen"));
+        return render(&request, StatusCode::BAD_REQUEST, error).await;
     }
     let mut outcomes = Vec::with_capacity(selected.len());
     for id in selected {
-        outcomes.push(decide_one(&visitor, id, &decision).await?);
+        outcomes.push(decide_one(&request, id, &decision).await?);
     }
     Ok(page::see_other(&outcomes_url("/requests", &decision, &outcomes)))
 }

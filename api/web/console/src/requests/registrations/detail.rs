@@ -38,7 +38,7 @@ const ORIGINAL_EMAIL_FIELD: &str = "before";
 #[derive(Template)]
 #[template(path = "request.html")]
 struct RegistrationDetailPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     by: String,
     id: String,
@@ -77,17 +77,17 @@ struct DetailPageState {
     errors: FormErrors,
 }
 
-fn request_id_from_path(visit: &PageRequest, path: &IdPath) -> Result<RequestId, PageError> {
+fn request_id_from_path(page_request: &PageRequest, path: &IdPath) -> Result<RequestId, PageError> {
     let text = path.id.as_str();
-    RequestId::parse(text).map_err(|_| visit.fail(PageErrorKind::NotFound))
+    RequestId::parse(text).map_err(|_| page_request.fail(PageErrorKind::NotFound))
 }
 
-async fn render(visitor: &AuthenticatedRequest, id: RequestId, state: DetailPageState) -> Result<Response, PageError> {
-    let template = visitor.read(|view| build_page(visitor, view, id)).await?;
-    let template = template.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+async fn render(request: &AuthenticatedRequest, id: RequestId, state: DetailPageState) -> Result<Response, PageError> {
+    let template = request.read(|view| build_page(request, view, id)).await?;
+    let template = template.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
     let DetailPageState { status, notice, error, errors } = state;
-    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &RegistrationDetailPage { shell, notice, error, errors, ..template }))
+    let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
+    Ok(page::render_console(status, &RegistrationDetailPage { layout, notice, error, errors, ..template }))
 }
 
 fn list_details(lang: Lang, item: &ResolvedRegistration) -> Vec<(String, String)> {
@@ -107,23 +107,24 @@ fn list_details(lang: Lang, item: &ResolvedRegistration) -> Vec<(String, String)
 }
 
 fn build_page(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     id: RequestId,
 ) -> Result<Option<RegistrationDetailPage>, AbortError> {
-    let lang = visitor.lang();
-    let visit = &visitor.page;
-    let caller = &visitor.caller;
-    let Some(item) = registration::find_request(view, visitor.realm(), id, caller)? else { return Ok(None) };
+    let lang = request.lang();
+    let page_request = &request.page;
+    let caller = &request.caller;
+    let Some(item) = registration::find_request(view, request.realm(), id, caller)? else { return Ok(None) };
     let row = &item.request.row;
     let status = row.status()?;
     let response = row.matching_user()?;
-    let duplicates = if status.is_open() { list_possible_duplicates(visit, view, row, caller)? } else { Vec::new() };
-    let (outcomes, went_well) = outcome::describe_outcomes(visit, view, caller)?;
+    let duplicates =
+        if status.is_open() { list_possible_duplicates(page_request, view, row, caller)? } else { Vec::new() };
+    let (outcomes, went_well) = outcome::describe_outcomes(page_request, view, caller)?;
     let resend = match status {
         RequestStatus::New => {
             let input = FormInput {
-                value: visit.call.form.get(EMAIL).unwrap_or(&row.email).to_owned(),
+                value: page_request.call.form.get(EMAIL).unwrap_or(&row.email).to_owned(),
                 typed: InputKind::SingleLine("email"),
                 ..FormInput::single_line(EMAIL, lang.text("register-email"), "off")
             };
@@ -131,11 +132,11 @@ fn build_page(
         }
         _ => None,
     };
-    let shell = visitor.layout(view, MenuSection::Requests)?;
+    let layout = request.layout(view, MenuSection::Requests)?;
     Ok(Some(RegistrationDetailPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
-        shell,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
+        layout,
         id: id.to_string(),
         outcomes,
         went_well,
@@ -156,14 +157,14 @@ fn build_page(
             .iter()
             .map(|item| (describe_duplicate(lang, item), item.id.to_string(), response == Some(item.id)))
             .collect(),
-        invited: if status.is_open() { describe_invitation(visit, view, row)? } else { None },
+        invited: if status.is_open() { describe_invitation(page_request, view, row)? } else { None },
         trouble: item
             .last_email
             .as_ref()
             .filter(|_| !row.proved || !status.is_open())
             .and_then(|email| email_status::describe_problem(lang, email)),
         is_open: status.is_open(),
-        reason: visitor.form().get("reason").unwrap_or_default().to_owned(),
+        reason: request.form().get("reason").unwrap_or_default().to_owned(),
         can_ask: status == RequestStatus::Confirmed,
         again: resend,
         groups: item.groups,
@@ -175,14 +176,14 @@ pub(crate) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let notice = match visitor.query_param("sent") {
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let notice = match request.query_param("sent") {
         "again" => Some("requests-again-done"),
         "asked" => Some("requests-ask-done"),
         _ => None,
     };
-    let state = DetailPageState { notice: notice.map(|key| visitor.lang().text(key)), ..DetailPageState::default() };
-    render(&visitor, request_id_from_path(&visitor.page, &path)?, state).await
+    let state = DetailPageState { notice: notice.map(|key| request.lang().text(key)), ..DetailPageState::default() };
+    render(&request, request_id_from_path(&request.page, &path)?, state).await
 }
 
 /// Handles `POST /requests/{id}`.
@@ -190,18 +191,18 @@ pub(crate) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let id = request_id_from_path(&visitor.page, &path)?;
-    if visitor.is_redisplay() {
-        return render(&visitor, id, DetailPageState::default()).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let id = request_id_from_path(&request.page, &path)?;
+    if request.is_redisplay() {
+        return render(&request, id, DetailPageState::default()).await;
     }
-    match visitor.form().get("act") {
-        Some("again") => resend_email(&visitor, id).await,
-        Some("ask") => offer_merge(&visitor, id).await,
+    match request.form().get("act") {
+        Some("again") => resend_email(&request, id).await,
+        Some("ask") => offer_merge(&request, id).await,
         _ => {
             let decision =
-                parse_decision(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-            let outcome = decide_one(&visitor, id, &decision).await?;
+                parse_decision(request.form()).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+            let outcome = decide_one(&request, id, &decision).await?;
             // A decided request needs no more attention, so return to the list.
             let path = if outcome.error_code.is_none() { "/requests".to_owned() } else { format!("/requests/{id}") };
             Ok(page::see_other(&outcomes_url(&path, &decision, &[outcome])))
@@ -210,18 +211,18 @@ pub(crate) async fn submit(
 }
 
 /// Resends the email to the applicant, optionally to a corrected address.
-async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Response, PageError> {
-    let visit = &visitor.page;
-    let caller = &visitor.caller;
-    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
-    let field_value = |name: &str| trim(visit.call.form.get(name).unwrap_or_default());
+async fn resend_email(request: &AuthenticatedRequest, id: RequestId) -> Result<Response, PageError> {
+    let page_request = &request.page;
+    let caller = &request.caller;
+    let randomness = LinkRandomness::new(page_request.random()?, page_request.random()?);
+    let field_value = |name: &str| trim(page_request.call.form.get(name).unwrap_or_default());
     let corrected = Some(field_value(EMAIL)).filter(|email| *email != field_value(ORIGINAL_EMAIL_FIELD));
-    let sent = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
+    let sent = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::resend(tx, &realm, id, corrected, &randomness, caller)?.map(|result| Some(result.map(drop))))
     });
-    let lang = visit.lang;
-    let state = match sent.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
+    let lang = page_request.lang;
+    let state = match sent.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=again"))),
         Err(ResendError::InvalidEmail(_)) => DetailPageState {
             errors: FormErrors::single(EMAIL, lang.text("register-no-email")),
@@ -238,21 +239,21 @@ async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<R
             DetailPageState { error: Some(lang.text("requests-final")), ..DetailPageState::default() }
         }
     };
-    render(visitor, id, DetailPageState { status: StatusCode::BAD_REQUEST, ..state }).await
+    render(request, id, DetailPageState { status: StatusCode::BAD_REQUEST, ..state }).await
 }
 
 /// Asks the applicant whether a member's account is theirs.
-async fn offer_merge(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Response, PageError> {
-    let visit = &visitor.page;
-    let caller = &visitor.caller;
-    let member = visit.call.form.get("member").and_then(|id| UserId::parse(id).ok());
-    let member = member.ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?;
-    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
-    let response = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
+async fn offer_merge(request: &AuthenticatedRequest, id: RequestId) -> Result<Response, PageError> {
+    let page_request = &request.page;
+    let caller = &request.caller;
+    let member = page_request.call.form.get("member").and_then(|id| UserId::parse(id).ok());
+    let member = member.ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))?;
+    let randomness = LinkRandomness::new(page_request.random()?, page_request.random()?);
+    let response = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::offer_merge(tx, &realm, id, member, &randomness, caller)?.map(|result| Some(result.map(drop))))
     });
-    let key = match response.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
+    let key = match response.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=asked"))),
         Err(MergeRegistrationError::Outbox(_)) => "requests-no-email",
         Err(error) => {
@@ -263,9 +264,9 @@ async fn offer_merge(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Re
             "requests-final"
         }
     };
-    let rejection = Some(visit.lang.text(key));
+    let rejection = Some(page_request.lang.text(key));
     render(
-        visitor,
+        request,
         id,
         DetailPageState { status: StatusCode::CONFLICT, error: rejection, ..DetailPageState::default() },
     )

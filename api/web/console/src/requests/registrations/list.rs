@@ -29,7 +29,7 @@ const SEARCH_THRESHOLD: usize = 10;
 #[derive(Template)]
 #[template(path = "requests.html")]
 struct RegistrationListPage {
-    shell: PageLayout,
+    layout: PageLayout,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
@@ -48,31 +48,31 @@ struct RegistrationListPage {
 
 /// Renders the page, with the errors of the previous submission.
 pub(super) async fn render(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     status: StatusCode,
     error: Option<String>,
 ) -> Result<Response, PageError> {
-    let template = visitor.read(|view| build_page(visitor, view)).await?;
-    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &RegistrationListPage { shell, error, ..template }))
+    let template = request.read(|view| build_page(request, view)).await?;
+    let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
+    Ok(page::render_console(status, &RegistrationListPage { layout, error, ..template }))
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<RegistrationListPage, AbortError> {
-    let lang = visitor.lang();
-    let visit = &visitor.page;
-    let caller = &visitor.caller;
-    let realm = &visit.call.realm;
-    let (outcomes, went_well) = outcome::describe_outcomes(visit, view, caller)?;
+fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<RegistrationListPage, AbortError> {
+    let lang = request.lang();
+    let page_request = &request.page;
+    let caller = &request.caller;
+    let realm = &page_request.call.realm;
+    let (outcomes, went_well) = outcome::describe_outcomes(page_request, view, caller)?;
     let mut pending = registration::list_pending(view, realm, caller)?;
     let total = pending.len();
-    let search = visitor.query_param(SEARCH).to_owned();
+    let search = request.query_param(SEARCH).to_owned();
     if !search.is_empty() {
         let needle = fold::word(&search);
-        pending.retain(|request| matches_search(&request.row, &needle));
+        pending.retain(|stored| matches_search(&stored.row, &needle));
     }
     let key = if search.is_empty() { "requests-count" } else { "requests-found" };
     let count = lang.with(key, "count", pending.len());
-    let offset = visitor.query_param(AFTER).parse::<usize>().unwrap_or_default();
+    let offset = request.query_param(AFTER).parse::<usize>().unwrap_or_default();
     let end = offset.saturating_add(PAGE_SIZE);
     let next = (pending.len() > end).then(|| {
         let mut query = Serializer::new(String::new());
@@ -84,26 +84,26 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
     });
     let visible = pending.into_iter().skip(offset).take(PAGE_SIZE);
     let rows =
-        visible.map(|request| RegistrationRow::new(visit, view, registration::build_view(view, request)?, caller));
-    let shell = visitor.layout(view, MenuSection::Requests)?;
+        visible.map(|stored| RegistrationRow::new(page_request, view, registration::build_view(view, stored)?, caller));
+    let layout = request.layout(view, MenuSection::Requests)?;
     Ok(RegistrationListPage {
         lines: rows.collect::<Result<_, _>>()?,
-        tabs: build_tabs(visitor, view, Some(RequestsTab::Registrations))?,
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.user_id().to_string(),
-        shell,
+        tabs: build_tabs(request, view, Some(RequestsTab::Registrations))?,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        by: request.user_id().to_string(),
+        layout,
         outcomes,
         went_well,
         error: None,
         count,
         search: (total > SEARCH_THRESHOLD || !search.is_empty()).then_some(search),
-        reason: visitor.form().get("reason").unwrap_or_default().to_owned(),
+        reason: request.form().get("reason").unwrap_or_default().to_owned(),
         next,
     })
 }
 
 /// Lists the pending registration requests.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, StatusCode::OK, None).await
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    render(&request, StatusCode::OK, None).await
 }

@@ -46,13 +46,13 @@ pub(super) fn outcomes_url(path: &str, decision: &RegistrationDecision, outcomes
 
 /// Returns the name of the user who decided the request, if that is not the caller.
 fn other_decider(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     view: &View<'_>,
     row: &RegistrationRequest,
     caller: &Caller,
 ) -> Result<Option<String>, AbortError> {
     let Some(decider) = row.decided_by()?.filter(|decider| caller.user_id() != Some(*decider)) else { return Ok(None) };
-    match access::authorize_read(view, &visit.call.realm.key, caller, Permission::SearchUsers) {
+    match access::authorize_read(view, &page_request.call.realm.key, caller, Permission::SearchUsers) {
         Ok(access) => Ok(access.user(decider)?.map(|user| display_name(&user.row))),
         Err(abort) if abort.denial().is_some() => Ok(None),
         Err(abort) => Err(abort),
@@ -73,19 +73,19 @@ fn describe_decision(
 
 /// Returns a sentence for each request in the URL, and whether all of them were decided as intended.
 pub(super) fn describe_outcomes(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     view: &View<'_>,
     caller: &Caller,
 ) -> Result<(Vec<Safe<String>>, bool), AbortError> {
-    let lang = visit.lang;
-    let query = &visit.call.query;
+    let lang = page_request.lang;
+    let query = &page_request.call.query;
     let desired = if query.get("wanted") == Some("refuse") { RequestStatus::Rejected } else { RequestStatus::Approved };
     let mut outcomes = Vec::new();
     let mut went_well = true;
     for part in query.get(OUTCOMES_PARAM).unwrap_or_default().split(',').take(PAGE_SIZE) {
         let (id, code) = part.split_once(':').unwrap_or((part, ""));
         let Ok(id) = RequestId::parse(id) else { continue };
-        let Some(item) = registration::find_request(view, &visit.call.realm.key, id, caller)? else {
+        let Some(item) = registration::find_request(view, &page_request.call.realm.key, id, caller)? else {
             // Without this error code, the URL was made up.
             if code == RegistrationNotFoundError.kind().1 {
                 outcomes.push(plain(&lang.text("requests-final")));
@@ -97,7 +97,7 @@ pub(super) fn describe_outcomes(
         let status = item.request.row.status()?;
         let name = row.full_name();
         went_well &= status == desired;
-        let decider_name = other_decider(visit, view, row, caller)?;
+        let decider_name = other_decider(page_request, view, row, caller)?;
         outcomes.push(match status {
             RequestStatus::Approved => {
                 describe_decision(lang, &name, decider_name.as_deref(), ["requests-approved", "requests-approved-by"])

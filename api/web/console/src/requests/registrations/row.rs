@@ -50,12 +50,12 @@ pub(super) fn matches_search(row: &RegistrationRequest, expected: &str) -> bool 
 
 /// Finds the members who may be the applicant, as far as the caller is allowed to see members.
 pub(super) fn list_possible_duplicates(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     view: &View<'_>,
     row: &RegistrationRequest,
     caller: &Caller,
 ) -> Result<Vec<PossibleDuplicate>, AbortError> {
-    let realm = &visit.call.realm.key;
+    let realm = &page_request.call.realm.key;
     let access = match access::authorize_read(view, realm, caller, Permission::SearchUsers) {
         Ok(access) => access,
         Err(abort) if abort.denial().is_some() => return Ok(Vec::new()),
@@ -92,12 +92,12 @@ pub(super) fn describe_duplicate(lang: Lang, item: &PossibleDuplicate) -> Safe<S
 
 /// Describes the invitation of an applicant who responded to one but still needs approval.
 pub(super) fn describe_invitation(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     view: &View<'_>,
     row: &RegistrationRequest,
 ) -> Result<Option<Safe<String>>, AbortError> {
-    let (lang, Some(id)) = (visit.lang, row.invitation()?) else { return Ok(None) };
-    Ok(Some(match invitation::get(view, &visit.call.realm.key, id)? {
+    let (lang, Some(id)) = (page_request.lang, row.invitation()?) else { return Ok(None) };
+    Ok(Some(match invitation::get(view, &page_request.call.realm.key, id)? {
         None => plain(&lang.text("requests-invited-gone")),
         Some(invite) if mailbox::is_same(&invite.row.email, &row.email) => plain(&lang.text("requests-invited-lapsed")),
         Some(invite) => message_with_text(lang, "requests-invited", "address", &invite.row.email),
@@ -106,18 +106,18 @@ pub(super) fn describe_invitation(
 
 impl RegistrationRow {
     pub(super) fn new(
-        visit: &PageRequest,
+        page_request: &PageRequest,
         view: &View<'_>,
         item: ResolvedRegistration,
         caller: &Caller,
     ) -> Result<Self, AbortError> {
-        let lang = visit.lang;
+        let lang = page_request.lang;
         let row = item.request.row;
-        let mut warnings: Vec<Safe<String>> = list_possible_duplicates(visit, view, &row, caller)?
+        let mut warnings: Vec<Safe<String>> = list_possible_duplicates(page_request, view, &row, caller)?
             .iter()
             .map(|item| describe_duplicate(lang, item))
             .collect();
-        warnings.extend(describe_invitation(visit, view, &row)?);
+        warnings.extend(describe_invitation(page_request, view, &row)?);
         // An applicant who has verified the address did receive the email, whatever its status says.
         let undelivered = item.last_email.filter(|email| !row.proved && email_status::is_undelivered(email));
         warnings.extend(
@@ -126,7 +126,7 @@ impl RegistrationRow {
         let duration = time_format::format_duration(lang, view.now().0.saturating_sub(row.created_ms) / 1000);
         Ok(Self {
             id: item.request.key.1.to_string(),
-            ticked: visit.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", item.request.key.1)),
+            ticked: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", item.request.key.1)),
             name: row.full_name(),
             proved: row.proved,
             waits: lang.with("requests-waits", "duration", duration),

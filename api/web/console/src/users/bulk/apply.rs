@@ -68,32 +68,32 @@ pub(super) struct BulkActionSummary {
 }
 
 async fn apply_to_user(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: ResourceId,
     action: BulkAction,
 ) -> Result<Result<ActionEffect, SkipReason>, PageError> {
-    let request = visitor.page.call.context.store_request();
-    let outcome = visitor.page.services.store.transact(&request, |tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+    let store_request = request.page.call.context.store_request();
+    let outcome = request.page.services.store.transact(&store_request, |tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return Err(AbortError::denied(PermissionDenial::CredentialInvalid));
         };
-        action.apply(tx, &realm, UserId(id), &visitor.caller)
+        action.apply(tx, &realm, UserId(id), &request.caller)
     });
     match outcome.await.map(|outcome| outcome.value) {
         Ok(outcome) => Ok(outcome.map_err(|failure| SkipReason::Rejected(failure.code))),
         Err(StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
             Ok(Err(SkipReason::Denied))
         }
-        Err(error @ StoreError::Denied(PermissionDenial::CredentialInvalid)) => Err(visitor.page.store_error(error)),
+        Err(error @ StoreError::Denied(PermissionDenial::CredentialInvalid)) => Err(request.page.store_error(error)),
         Err(StoreError::OutcomeUnknown { .. }) => Ok(Err(SkipReason::OutcomeUnknown)),
         Err(_) => Ok(Err(SkipReason::Unavailable)),
     }
 }
 
 /// Loads the display names of users.
-async fn load_names(visitor: &AuthenticatedRequest, ids: &[ResourceId]) -> Result<Vec<String>, PageError> {
-    let names = visitor.read(|view| {
-        let reader = visitor.authorize_read(view, Permission::SearchUsers)?;
+async fn load_names(request: &AuthenticatedRequest, ids: &[ResourceId]) -> Result<Vec<String>, PageError> {
+    let names = request.read(|view| {
+        let reader = request.authorize_read(view, Permission::SearchUsers)?;
         let load_name = |id: &ResourceId| {
             let user = reader.user(UserId(*id))?;
             Ok(user.map_or_else(
@@ -108,14 +108,14 @@ async fn load_names(visitor: &AuthenticatedRequest, ids: &[ResourceId]) -> Resul
 
 /// Applies the action to these users until the time limit is reached.
 pub(super) async fn apply_to_all(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     ids: &[ResourceId],
     action: BulkAction,
 ) -> Result<BulkActionSummary, PageError> {
     let started = Instant::now();
     let mut done = BulkActionSummary::default();
     for some in ids.chunks(CONCURRENCY) {
-        let outcomes = join_all(some.iter().map(|id| apply_to_user(visitor, *id, action))).await;
+        let outcomes = join_all(some.iter().map(|id| apply_to_user(request, *id, action))).await;
         for (id, outcome) in some.iter().zip(outcomes) {
             match outcome? {
                 Ok(ActionEffect::Unchanged) => {}
@@ -156,11 +156,11 @@ impl BulkActionSummary {
     /// undo data fits into a URL.
     pub(super) async fn into_outcome(
         self,
-        visitor: &AuthenticatedRequest,
+        request: &AuthenticatedRequest,
         action: BulkAction,
         return_to: &ReturnTarget,
     ) -> Result<FlashMessage, PageError> {
-        let lang = visitor.lang();
+        let lang = request.lang();
         let changed = self.changed.len();
         let failure = self.rejected.len();
         let mut messages = Vec::new();
@@ -169,14 +169,14 @@ impl BulkActionSummary {
             messages.push(confirm::format_for_users(
                 lang,
                 result_keys(action.kind()),
-                &load_names(visitor, &single).await?,
+                &load_names(request, &single).await?,
                 changed,
             ));
         } else if failure == 0 {
             messages.push(lang.text("users-was-so"));
         }
         let listed: Vec<(ResourceId, SkipReason)> = self.rejected.iter().copied().take(MAX_LISTED_NAMES).collect();
-        let names = load_names(visitor, &listed.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await?;
+        let names = load_names(request, &listed.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await?;
         messages.extend(names.iter().zip(listed).map(|(name, (_, reason))| reason.message(lang, name)));
         if failure > MAX_LISTED_NAMES {
             messages.push(lang.with("users-not-more", "number", lang.format_number(failure - MAX_LISTED_NAMES)));
@@ -211,15 +211,15 @@ impl BulkActionSummary {
 
 /// Restores users' previous memberships, adding and removing them as needed.
 pub(super) async fn undo_memberships(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     previous: &str,
 ) -> Result<FlashMessage, PageError> {
-    let before = MembershipUndo::parse(previous).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let lang = visitor.lang();
+    let before = MembershipUndo::parse(previous).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+    let lang = request.lang();
     let mut failure = 0_usize;
     for (user, previous) in before.by_user() {
-        let outcome = visitor.transact(|tx| {
-            match undo::restore_memberships(tx, visitor.realm(), user, &previous, &visitor.caller) {
+        let outcome = request.transact(|tx| {
+            match undo::restore_memberships(tx, request.realm(), user, &previous, &request.caller) {
                 Err(abort)
                     if matches!(
                         abort.denial(),

@@ -96,20 +96,20 @@ fn describe_selection(lang: Lang, prompt: &BulkPrompt) -> Option<Safe<String>> {
 }
 
 /// Describes the action's effects on the users.
-async fn describe_effects(visitor: &AuthenticatedRequest, prompt: &BulkPrompt) -> Result<Vec<String>, PageError> {
-    let lang = visitor.lang();
+async fn describe_effects(request: &AuthenticatedRequest, prompt: &BulkPrompt) -> Result<Vec<String>, PageError> {
+    let lang = request.lang();
     let single_user = match prompt.found.ids.as_slice() {
         [id] => Some(UserId(*id)),
         _ => None,
     };
     Ok(match (prompt.kind, single_user) {
         (BulkActionKind::Suspend, Some(id)) => {
-            let counts = visitor.read(|view| {
+            let counts = request.read(|view| {
                 // Help desk staff may lack the permission to see a user's sessions and clients.
-                if !visitor.has_permission(view, Permission::ReadOwned(id))? {
+                if !request.has_permission(view, Permission::ReadOwned(id))? {
                     return Ok(None);
                 }
-                let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
+                let reader = request.authorize_read(view, Permission::ReadOwned(id))?;
                 Ok(Some((reader.sessions(id)?.len(), reader.client_access(id)?.clients.len())))
             });
             let Some((sessions, clients)) = counts.await? else {
@@ -130,17 +130,17 @@ async fn describe_effects(visitor: &AuthenticatedRequest, prompt: &BulkPrompt) -
 }
 
 /// Renders the confirmation page.
-pub(super) async fn render(visitor: &AuthenticatedRequest, prompt: BulkPrompt) -> Result<Response, PageError> {
-    let lang = visitor.lang();
+pub(super) async fn render(request: &AuthenticatedRequest, prompt: BulkPrompt) -> Result<Response, PageError> {
+    let lang = request.lang();
     let count = prompt.found.ids.len();
     let mut paragraphs: Vec<Safe<String>> = prompt.progress.iter().map(|line| plain(line)).collect();
     if !prompt.progress.is_empty() {
         paragraphs.push(plain(&lang.text("users-ask-left")));
-    } else if visitor.form().has("sure") && prompt.errors.is_empty() {
+    } else if request.form().has("sure") && prompt.errors.is_empty() {
         paragraphs.push(plain(&lang.text("users-ask-changed")));
     }
     paragraphs.extend(describe_selection(lang, &prompt));
-    paragraphs.extend(describe_effects(visitor, &prompt).await?.iter().map(|line| plain(line)));
+    paragraphs.extend(describe_effects(request, &prompt).await?.iter().map(|line| plain(line)));
     let mut fields = vec![("act".to_owned(), prompt.kind.name().to_owned())];
     fields.extend(prompt.selection.fields());
     fields.extend(prompt.back.fields());
@@ -159,5 +159,5 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, prompt: BulkPrompt) -
         sure: prompt.found.confirmation_token(prompt.kind),
         back: prompt.back.href(),
     };
-    visitor.render_confirmation(MenuSection::Users, page).await
+    request.render_confirmation(MenuSection::Users, page).await
 }

@@ -115,15 +115,15 @@ pub(super) fn confirmation_token(kind: BulkActionKind, ids: &[ResourceId]) -> St
 /// Finds the selected users on whom the action would have an effect, starting after the ID `after`. Callers cannot
 /// suspend themselves.
 async fn find_targets(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     selection: &UserSelection,
     kind: BulkActionKind,
     after: Option<UserId>,
 ) -> Result<BulkTargets, PageError> {
-    let now_ms = crate::users::cluster_time_ms(visitor).await?;
+    let now_ms = crate::users::cluster_time_ms(request).await?;
     let permission =
         if matches!(selection, UserSelection::Matching(_)) { Permission::ReadUsers } else { Permission::SearchUsers };
-    let targets = visitor.read_listings(permission, |reader, lists| {
+    let targets = request.read_listings(permission, |reader, lists| {
         let mut query = match selection {
             UserSelection::Ids(ids) => UserListQuery { only_ids: Some(ids.clone()), ..UserListQuery::default() },
             UserSelection::Matching(filter) => filter.to_query(reader, lists, now_ms)?,
@@ -136,7 +136,7 @@ async fn find_targets(
             ids.extend(lists.users.rows(Some(&matching)).map(|(id, _)| id));
         }
         ids.retain(|id| {
-            after.is_none_or(|after| *id > after.0) && (kind != BulkActionKind::Suspend || *id != visitor.user_id().0)
+            after.is_none_or(|after| *id > after.0) && (kind != BulkActionKind::Suspend || *id != request.user_id().0)
         });
         ids.sort_unstable();
         let mut names = Vec::new();
@@ -151,12 +151,12 @@ async fn find_targets(
 
 /// Parses the action and its argument from the form. The inner `Err` means that the argument still has to be asked for.
 async fn parse_action(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     kind: BulkActionKind,
     confirmed: bool,
 ) -> Result<Result<BulkAction, FormErrors>, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let lang = request.lang();
+    let form = request.form();
     let argument = form.get("about");
     let group = argument.and_then(|id| GroupId::parse(id).ok());
     let with_group =
@@ -174,7 +174,7 @@ async fn parse_action(
             Err(FormErrors::empty())
         }
         BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => {
-            match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
+            match picker::parse_selection(request, GROUP, &GroupScope::managed(request).await?).await? {
                 GroupSelection::Group { id, .. } => Ok(with_group(id)),
                 GroupSelection::Empty => Err(FormErrors::single(GROUP, lang.text("users-need-group"))),
                 GroupSelection::Unknown => Err(FormErrors::single(GROUP, lang.text("tree-unknown"))),
@@ -190,17 +190,17 @@ async fn parse_action(
 }
 
 /// Builds the inputs for the action's argument on the confirmation page.
-async fn build_inputs(visitor: &AuthenticatedRequest, kind: BulkActionKind) -> Result<Vec<FormInput>, PageError> {
-    let lang = visitor.lang();
+async fn build_inputs(request: &AuthenticatedRequest, kind: BulkActionKind) -> Result<Vec<FormInput>, PageError> {
+    let lang = request.lang();
     match kind {
         BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => {
             let field = FormInput::single_line(GROUP, lang.text("users-group"), "off");
-            picker::build_inputs(visitor, field, &GroupScope::managed(visitor).await?).await
+            picker::build_inputs(request, field, &GroupScope::managed(request).await?).await
         }
         BulkActionKind::SetExpiry => {
             let field = FormInput::single_line(DAY, lang.text("users-last-day"), "off");
             let hint = lang.text("users-last-day-hint");
-            Ok(vec![FormInput { hint, required: false, max: 32, ..field }.with_submitted(visitor.form())])
+            Ok(vec![FormInput { hint, required: false, max: 32, ..field }.with_submitted(request.form())])
         }
         BulkActionKind::Suspend | BulkActionKind::Resume => Ok(Vec::new()),
     }
@@ -218,31 +218,31 @@ fn no_targets_outcome(lang: Lang, kind: BulkActionKind, selection: &UserSelectio
 
 /// Confirms, applies or undoes a bulk action.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let lang = request.lang();
+    let form = request.form();
     let return_target = ReturnTarget::from_form(form);
     if let Some(previous) = form.get("were") {
-        let outcome = undo_memberships(&visitor, previous).await?;
-        return visitor.redirect_with_outcome(&return_target.href(), outcome).await;
+        let outcome = undo_memberships(&request, previous).await?;
+        return request.redirect_with_outcome(&return_target.href(), outcome).await;
     }
     let selection = UserSelection::from_form(form);
-    let kind = BulkActionKind::from_form(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let kind = BulkActionKind::from_form(form).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
     let after = form.get("from").and_then(|id| UserId::parse(id).ok());
-    let targets = find_targets(&visitor, &selection, kind, after).await?;
+    let targets = find_targets(&request, &selection, kind, after).await?;
     if targets.ids.is_empty() {
-        return visitor.redirect_with_outcome(&return_target.href(), no_targets_outcome(lang, kind, &selection)).await;
+        return request.redirect_with_outcome(&return_target.href(), no_targets_outcome(lang, kind, &selection)).await;
     }
-    let confirmed = !visitor.is_redisplay() && visitor.has_confirmed(&targets.confirmation_token(kind));
-    let action = match parse_action(&visitor, kind, confirmed).await? {
-        Ok(action) if confirmed || (!visitor.is_redisplay() && !confirm::is_needed(kind, targets.ids.len())) => action,
+    let confirmed = !request.is_redisplay() && request.has_confirmed(&targets.confirmation_token(kind));
+    let action = match parse_action(&request, kind, confirmed).await? {
+        Ok(action) if confirmed || (!request.is_redisplay() && !confirm::is_needed(kind, targets.ids.len())) => action,
         other => {
             let argument = form.get("about").map(str::to_owned);
-            let inputs = if argument.is_some() { Vec::new() } else { build_inputs(&visitor, kind).await? };
+            let inputs = if argument.is_some() { Vec::new() } else { build_inputs(&request, kind).await? };
             let errors = other.err().unwrap_or_default();
             let result = Vec::new();
             return confirm::render(
-                &visitor,
+                &request,
                 BulkPrompt {
                     kind,
                     selection,
@@ -258,12 +258,12 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             .await;
         }
     };
-    let result = apply::apply_to_all(&visitor, &targets.ids, action).await?;
+    let result = apply::apply_to_all(&request, &targets.ids, action).await?;
     let last = result.last();
-    let outcome = result.into_outcome(&visitor, action, &return_target).await?;
+    let outcome = result.into_outcome(&request, action, &return_target).await?;
     // The time limit may have been reached: offer to continue with the remaining users.
     if last.map(|id| id.0) != targets.ids.last().copied() {
-        let targets = find_targets(&visitor, &selection, kind, last).await?;
+        let targets = find_targets(&request, &selection, kind, last).await?;
         if !targets.ids.is_empty() {
             let argument = Some(action.argument());
             let inputs = Vec::new();
@@ -280,8 +280,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 errors,
                 progress: result,
             };
-            return confirm::render(&visitor, prompt).await;
+            return confirm::render(&request, prompt).await;
         }
     }
-    visitor.redirect_with_outcome(&return_target.href(), outcome).await
+    request.redirect_with_outcome(&return_target.href(), outcome).await
 }

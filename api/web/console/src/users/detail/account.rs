@@ -15,13 +15,13 @@ use crate::users::bulk::BulkActionKind;
 /// Builds the row for the user's AUP signature. Returns `None` if the realm has no AUP or the account is a service
 /// account.
 pub(super) fn aup_row(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Option<SectionRow>, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
-    let Some(aup) = aup::get(view, visitor.realm())?.filter(|_| !user.row.service_account) else {
+    let Some(aup) = aup::get(view, request.realm())?.filter(|_| !user.row.service_account) else {
         return Ok(None);
     };
     let signed = aup::signed_ms(&user.row);
@@ -29,7 +29,7 @@ pub(super) fn aup_row(
     let format_day = |at| time_format::format_date(lang, at).text;
     let button = |step, key: &str| SectionButton::user_action(lang.text(key), id, step, &[]);
     let mut buttons = Vec::new();
-    if visitor.has_permission(view, Permission::Administer)? {
+    if request.has_permission(view, Permission::Administer)? {
         buttons.extend(signed.map(|_| button(UserAction::RequireAupSignature, "user-ask-again")));
         buttons.extend((!is_current).then(|| button(UserAction::RecordAupSignature, "user-sign-for")));
     }
@@ -45,13 +45,13 @@ pub(super) fn aup_row(
 
 /// Builds the sections for attributes, which clients may see, and for labels.
 pub(super) fn attribute_sections(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<[UserSection; 2], AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
-    let is_administrator = visitor.has_permission(view, Permission::Administer)?;
+    let is_administrator = request.has_permission(view, Permission::Administer)?;
     let build_row = |(name, value): (String, &str), step| {
         let text = lang.with("user-remove-note", "name", name.as_str());
         let remove = || SectionButton::user_action(text, id, step, &[("name", &name)]);
@@ -76,16 +76,16 @@ pub(super) fn attribute_sections(
 
 /// Builds the buttons for rarely used additions.
 pub(super) fn extra_buttons(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<SectionButton>, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
-    let is_administrator = visitor.has_permission(view, Permission::Administer)?;
-    let can_edit = is_allowed(visitor, view, Permission::UpdateUser(id))?;
-    let can_link = is_allowed(visitor, view, Permission::ManageLinks(id))?;
-    let can_link_certificate = is_allowed(visitor, view, Permission::LinkCertificate(id))?;
+    let is_administrator = request.has_permission(view, Permission::Administer)?;
+    let can_edit = is_allowed(request, view, Permission::UpdateUser(id))?;
+    let can_link = is_allowed(request, view, Permission::ManageLinks(id))?;
+    let can_link_certificate = is_allowed(request, view, Permission::LinkCertificate(id))?;
     let buttons = [
         (is_administrator, UserAction::GrantRole, "user-give-role"),
         (can_link_certificate, UserAction::AddCertificate, "user-add-certificate"),
@@ -100,23 +100,23 @@ pub(super) fn extra_buttons(
 
 /// Builds the section with the account's expiry and the buttons that suspend, delete or erase it.
 pub(super) fn account_section(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
     aup: Option<SectionRow>,
 ) -> Result<UserSection, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
     let row = &user.row;
-    let can_edit = is_allowed(visitor, view, Permission::UpdateUser(id))?;
+    let can_edit = is_allowed(request, view, Permission::UpdateUser(id))?;
     let ends = (row.end_time_ms != 0).then(|| time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text);
     let ends = ends.map(|day| SectionRow { label: lang.with("user-ends", "day", day), ..SectionRow::default() });
     let mut section = UserSection::new(lang, "account", "user-account", ends.into_iter().chain(aup).collect());
-    if is_allowed(visitor, view, Permission::SetExpiry(id))? {
+    if is_allowed(request, view, Permission::SetExpiry(id))? {
         section.buttons.push(SectionButton::bulk_action(lang.text("users-end"), id, BulkActionKind::SetExpiry, ""));
     }
     // Users cannot lock themselves out here.
-    if can_edit && id != visitor.user_id() {
+    if can_edit && id != request.user_id() {
         if row.status()? != UserStatus::Suspended {
             section.buttons.push(SectionButton::bulk_action(
                 lang.text("users-suspend"),
@@ -126,7 +126,7 @@ pub(super) fn account_section(
             ));
         }
         section.buttons.push(SectionButton::user_action(lang.text("user-delete"), id, UserAction::Delete, &[]));
-        if visitor.has_permission(view, Permission::Administer)? {
+        if request.has_permission(view, Permission::Administer)? {
             section.buttons.push(SectionButton::user_action(lang.text("user-erase"), id, UserAction::Erase, &[]));
         }
     }

@@ -19,15 +19,15 @@ fn label_or(label: &str, fallback: &str) -> String {
 }
 
 /// Builds the row for the user's second factors. Returns `None` if there are none.
-fn factors_row(visitor: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> Result<Option<SectionRow>, AbortError> {
-    let lang = visitor.lang();
-    let factors = visitor.authorize_read(view, Permission::ReadUser(id))?.factors(id)?;
+fn factors_row(request: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> Result<Option<SectionRow>, AbortError> {
+    let lang = request.lang();
+    let factors = request.authorize_read(view, Permission::ReadUser(id))?.factors(id)?;
     if factors.is_empty() {
         return Ok(None);
     }
     let app = factors.app.iter().map(|_| lang.text("factor-app"));
     let passkeys = (!factors.passkeys.is_empty()).then(|| lang.with("user-passkeys", "count", factors.passkeys.len()));
-    let reset = is_allowed(visitor, view, Permission::ResetFactors(id))?
+    let reset = is_allowed(request, view, Permission::ResetFactors(id))?
         .then(|| SectionButton::user_action(lang.text("user-reset-factors"), id, UserAction::ResetFactors, &[]));
     Ok(Some(SectionRow {
         label: lang.text("factor-heading"),
@@ -39,22 +39,22 @@ fn factors_row(visitor: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> R
 
 /// Builds the section with the user's password, second factors, certificates, SSH keys and linked external identities.
 pub(super) fn credentials_section(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
     let row = &user.row;
     let now = view.now();
-    let reader = visitor.authorize_read(view, Permission::ReadUser(id))?;
-    let can_edit = is_allowed(visitor, view, Permission::UpdateUser(id))?;
-    let can_link = is_allowed(visitor, view, Permission::ManageLinks(id))?;
+    let reader = request.authorize_read(view, Permission::ReadUser(id))?;
+    let can_edit = is_allowed(request, view, Permission::UpdateUser(id))?;
+    let can_link = is_allowed(request, view, Permission::ManageLinks(id))?;
     let has_password = reader.has_password(id)?;
     let is_forbidden = woad_identity::authentication::password::find_forbidding_source(view, user)?.is_some();
     let can_edit = can_edit && !is_forbidden;
     let no_password = if is_forbidden { "user-password-forbidden" } else { "user-password-none" };
-    let can_email = forgotten_password::is_available(&visitor.page.call.realm.row) && row.primary_email().is_some();
+    let can_email = forgotten_password::is_available(&request.page.call.realm.row) && row.primary_email().is_some();
     let link_button = |action: UserAction, key: &str| SectionButton::user_action(lang.text(key), id, action, &[]);
     let email_button = (can_edit && can_email).then(|| link_button(UserAction::EmailLink, "user-email-link"));
     let show_button = can_edit.then(|| link_button(UserAction::ShowLink, "user-show-link"));
@@ -110,7 +110,7 @@ pub(super) fn credentials_section(
             ..SectionRow::default()
         }
     };
-    lines.extend(factors_row(visitor, view, id)?);
+    lines.extend(factors_row(request, view, id)?);
     lines.extend(row.certificates.iter().map(certificate_row));
     lines.extend(row.ssh_keys.iter().map(ssh_key_row));
     lines.extend(row.linked.iter().map(identity_row));
@@ -120,23 +120,23 @@ pub(super) fn credentials_section(
 /// Builds the row for the user's sessions. Returns `None` if there is no session or sign-in to show, or the caller may
 /// not see them.
 pub(super) fn sessions_row(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Option<SectionRow>, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
-    if !visitor.has_permission(view, Permission::ReadOwned(id))? {
+    if !request.has_permission(view, Permission::ReadOwned(id))? {
         return Ok(None);
     }
-    let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
+    let reader = request.authorize_read(view, Permission::ReadOwned(id))?;
     let count = reader.sessions(id)?.len();
     let last = reader.last_login(id)?;
     if count == 0 && last.is_none() {
         return Ok(None);
     }
     let last = last.map(|at| lang.with("user-last-login", "day", time_format::format_date(lang, at.0).text));
-    let end = (count > 0 && is_allowed(visitor, view, Permission::ManageSessions(id))?).then(|| {
+    let end = (count > 0 && is_allowed(request, view, Permission::ManageSessions(id))?).then(|| {
         SectionButton::user_action(lang.text("account-session-end-all"), id, UserAction::SignOutEverywhere, &[])
     });
     Ok(Some(SectionRow {
@@ -149,17 +149,17 @@ pub(super) fn sessions_row(
 
 /// Builds the section with the clients that have access to the account and those that the user owns.
 pub(super) fn clients_section(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
     let mut lines = Vec::new();
-    if visitor.has_permission(view, Permission::ReadOwned(id))? {
-        let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
-        let can_act = is_allowed(visitor, view, Permission::ManageSessions(id))?;
-        let can_read_clients = visitor.has_permission(view, Permission::ReadClients)?;
+    if request.has_permission(view, Permission::ReadOwned(id))? {
+        let reader = request.authorize_read(view, Permission::ReadOwned(id))?;
+        let can_act = is_allowed(request, view, Permission::ManageSessions(id))?;
+        let can_read_clients = request.has_permission(view, Permission::ReadClients)?;
         let client_href = |client: &ClientId| can_read_clients.then(|| crate::clients::href(client, ""));
         for access in reader.client_access(id)?.clients {
             let item_label = client_summary::display_name(&access.client).to_owned();

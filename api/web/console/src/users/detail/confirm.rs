@@ -77,20 +77,20 @@ const fn effect_key(action: UserAction) -> Option<&'static str> {
 /// Counts what a user loses with their account. Help desk staff may lack the permission to see the user's sessions and
 /// clients.
 fn deletion_counts(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<(&'static str, usize)>, AbortError> {
     let id = user.key.1;
     let row = &user.row;
-    let groups = visitor.authorize_read(view, Permission::ReadUserGroups(id))?.user_memberships(id)?.len();
+    let groups = request.authorize_read(view, Permission::ReadUserGroups(id))?.user_memberships(id)?.len();
     let identities = row.certificates.len() + row.ssh_keys.len() + row.linked.len();
     let mut counts = vec![("user-loses-groups", groups), ("user-loses-identities", identities)];
-    counts.extend(usage_counts(visitor, view, user)?);
-    if visitor.has_permission(view, Permission::ReadOwned(id))? {
+    counts.extend(usage_counts(request, view, user)?);
+    if request.has_permission(view, Permission::ReadOwned(id))? {
         counts.push((
             "user-loses-own",
-            visitor.authorize_read(view, Permission::ReadOwned(id))?.owned_clients(id)?.len(),
+            request.authorize_read(view, Permission::ReadOwned(id))?.owned_clients(id)?.len(),
         ));
     }
     Ok(counts)
@@ -98,15 +98,15 @@ fn deletion_counts(
 
 /// Counts the user's sessions and the clients that have access to the account.
 fn usage_counts(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<(&'static str, usize)>, AbortError> {
     let id = user.key.1;
-    if !visitor.has_permission(view, Permission::ReadOwned(id))? {
+    if !request.has_permission(view, Permission::ReadOwned(id))? {
         return Ok(Vec::new());
     }
-    let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
+    let reader = request.authorize_read(view, Permission::ReadOwned(id))?;
     let clients = reader.client_access(id)?.clients.len();
     Ok(vec![("users-ask-sessions", reader.sessions(id)?.len()), ("users-ask-applications", clients)])
 }
@@ -132,8 +132,8 @@ fn role_input(lang: Lang) -> FormInput {
     FormInput { typed: InputKind::Radio(choices), ..text_input(lang, ROLE, "user-role") }
 }
 
-async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Result<Vec<FormInput>, PageError> {
-    let lang = visitor.lang();
+async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Result<Vec<FormInput>, PageError> {
+    let lang = request.lang();
     let date_input = |key, hint| make_optional(FormInput { max: 32, ..text_input(lang, DAY, key) }, lang.text(hint));
     let mut form_inputs = match action {
         UserAction::AddCertificate => vec![
@@ -186,10 +186,10 @@ async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Res
         ],
         _ => Vec::new(),
     };
-    form_inputs = form_inputs.into_iter().map(|input| input.with_submitted(visitor.form())).collect();
+    form_inputs = form_inputs.into_iter().map(|input| input.with_submitted(request.form())).collect();
     if action == UserAction::GrantRole {
         let group = FormInput { required: false, ..text_input(lang, GROUP, "user-role-group") };
-        let group = picker::build_inputs(visitor, group, &GroupScope::managed(visitor).await?).await?;
+        let group = picker::build_inputs(request, group, &GroupScope::managed(request).await?).await?;
         drop(form_inputs.splice(1..1, group));
     }
     for input in &mut form_inputs {
@@ -210,25 +210,25 @@ pub(super) fn confirmation_token(action: UserAction, counts: &[(&str, usize)]) -
 
 /// Builds the confirmation page. Returns `None` if the action needs none.
 pub(super) async fn build(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<Option<ConfirmationPrompt>, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
     let Some((title, submit)) = title_and_submit_keys(action) else { return Ok(None) };
-    let counts = visitor.read(|view| match action {
-        UserAction::Delete | UserAction::Erase => deletion_counts(visitor, view, user),
-        UserAction::SignOutEverywhere => usage_counts(visitor, view, user),
+    let counts = request.read(|view| match action {
+        UserAction::Delete | UserAction::Erase => deletion_counts(request, view, user),
+        UserAction::SignOutEverywhere => usage_counts(request, view, user),
         _ => Ok(Vec::new()),
     });
     let counts = counts.await?;
     let effect = effect_key(action).map(|key| lang.text(key));
     let lines = counts.iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.with(key, "count", *count));
-    let typed = build_inputs(visitor, action).await?;
+    let typed = build_inputs(request, action).await?;
     let is_typed =
         |name: &str| ["csrf", "sure", "by", "kept"].contains(&name) || typed.iter().any(|input| input.id == name);
-    let fields = visitor.form().parameters().iter().filter(|(name, _)| !is_typed(name)).cloned().collect();
+    let fields = request.form().parameters().iter().filter(|(name, _)| !is_typed(name)).cloned().collect();
     Ok(Some(ConfirmationPrompt {
         title: lang.with(title, "name", user_label(user)),
         text: effect.into_iter().chain(lines).map(|message| plain(&message)).collect(),

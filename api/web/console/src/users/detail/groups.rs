@@ -17,14 +17,14 @@ const MAX_GROUPS_WITH_BUTTONS: usize = 50;
 
 /// Builds the section with the user's current and future groups that the caller may see.
 pub(super) fn groups_section(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
     let now_ms = view.now().0;
-    let reader = visitor.authorize_read(view, Permission::ReadUserGroups(id))?;
+    let reader = request.authorize_read(view, Permission::ReadUserGroups(id))?;
     let mut memberships = Vec::new();
     for item in reader.user_memberships(id)? {
         memberships.extend(reader.full_name(item.key.2)?.map(|name| (name, item.key.2, item.row)));
@@ -32,7 +32,7 @@ pub(super) fn groups_section(
     memberships.sort_by(|(item, ..), (other, ..)| item.cmp(other));
     let check = |permission: fn(woad_identity::GroupId) -> Permission| {
         let permissions: Vec<Permission> = memberships.iter().map(|(_, group, _)| permission(*group)).collect();
-        access::check_permissions(view, visitor.realm(), &visitor.caller, &permissions)
+        access::check_permissions(view, request.realm(), &request.caller, &permissions)
     };
     let allowed = check(Permission::ReadGroup)?.into_iter().zip(check(Permission::ManageGroup)?);
     let mut lines = Vec::new();
@@ -60,7 +60,7 @@ pub(super) fn groups_section(
     }
     let mut section = UserSection::new(lang, "groups", "user-groups", lines);
     section.none = lang.text("user-groups-none");
-    if visitor.has_permission(view, Permission::CreateSubgroups)? {
+    if request.has_permission(view, Permission::CreateSubgroups)? {
         section.buttons.push(SectionButton::bulk_action(lang.text("users-join"), id, BulkActionKind::AddToGroup, ""));
         section
             .buttons
@@ -73,14 +73,14 @@ pub(super) fn groups_section(
 
 /// Builds the section with the user's roles: permanent, temporary, or held through a group.
 pub(super) fn roles_section(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
-    let reader = visitor.authorize_read(view, Permission::ReadAccount(id))?;
-    let is_administrator = visitor.has_permission(view, Permission::Administer)?;
+    let reader = request.authorize_read(view, Permission::ReadAccount(id))?;
+    let is_administrator = request.has_permission(view, Permission::Administer)?;
     let mut lines = Vec::new();
     for assignment in reader.user_roles(user)? {
         let group_name =

@@ -26,10 +26,10 @@ pub(super) use show::show;
 pub(super) use submit::submit;
 
 /// Loads the user named in the path.
-pub(super) async fn load_user(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<StoredRecord<Users>, PageError> {
-    let not_found = || visitor.page.fail(PageErrorKind::NotFound);
+pub(super) async fn load_user(request: &AuthenticatedRequest, path: &IdPath) -> Result<StoredRecord<Users>, PageError> {
+    let not_found = || request.page.fail(PageErrorKind::NotFound);
     let id = UserId::parse(&path.id).map_err(|_| not_found())?;
-    let found = visitor.read(|view| visitor.authorize_read(view, Permission::SearchUsers)?.user(id)).await?;
+    let found = request.read(|view| request.authorize_read(view, Permission::SearchUsers)?.user(id)).await?;
     found.ok_or_else(not_found)
 }
 
@@ -46,11 +46,11 @@ pub(super) fn user_label(user: &StoredRecord<Users>) -> String {
 /// Returns whether the caller has a permission, including one on a specific user, so that a page offers only allowed
 /// actions.
 pub(super) fn is_allowed(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     read: &impl Read,
     permission: Permission,
 ) -> Result<bool, AbortError> {
-    match access::authorize(read, visitor.realm(), &visitor.caller, permission) {
+    match access::authorize(read, request.realm(), &request.caller, permission) {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),
         Err(abort) => Err(abort),

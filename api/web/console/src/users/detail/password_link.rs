@@ -22,7 +22,7 @@ use super::href;
 #[derive(Template)]
 #[template(path = "user_password_link.html")]
 struct PasswordLinkPage {
-    shell: PageLayout,
+    layout: PageLayout,
     title: String,
     text: String,
     link: String,
@@ -36,18 +36,18 @@ fn format_expiry(lang: Lang, ms: u64) -> String {
 
 /// Creates a link and renders it. The inner error says why no link would work for this user.
 pub(in crate::users) async fn show(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: UserId,
     name: &str,
 ) -> Result<Result<Response, CreateLinkError>, PageError> {
-    let lang = visitor.lang();
-    let token = OpaqueToken::from_random(&visitor.page.random()?);
-    let created = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+    let lang = request.lang();
+    let token = OpaqueToken::from_random(&request.page.random()?);
+    let created = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return Ok(TxDecision::NoWrite(Err(CreateLinkError::UserNotFound)));
         };
         let kind = LinkKind::SetPassword;
-        let created = one_time_link::create(tx, &realm.key, id, kind, token.hash(), MAX_LIFETIME, &visitor.caller)?;
+        let created = one_time_link::create(tx, &realm.key, id, kind, token.hash(), MAX_LIFETIME, &request.caller)?;
         let url = email::absolute_url(&realm.row, &format!("/link/{}", token.reveal()));
         Ok(created.map(|created| created.map(|created| (url, created.expires.0))))
     });
@@ -56,7 +56,7 @@ pub(in crate::users) async fn show(
         Err(error) => return Ok(Err(error)),
     };
     let template = PasswordLinkPage {
-        shell: visitor.read(|view| visitor.layout(view, MenuSection::Users)).await?,
+        layout: request.read(|view| request.layout(view, MenuSection::Users)).await?,
         title: lang.with("user-link-title", "name", name),
         text: lang.with("user-link-text", "until", format_expiry(lang, ends_ms)),
         link,

@@ -25,7 +25,7 @@ use crate::users::bulk::BulkActionKind;
 #[derive(Template)]
 #[template(path = "user.html")]
 struct UserPage {
-    shell: PageLayout,
+    layout: PageLayout,
     csrf: String,
     name: String,
     /// The reason the user cannot sign in, and a button that resolves it.
@@ -40,11 +40,11 @@ struct UserPage {
 
 /// Describes the access blocker that keeps a user from signing in, if there is one.
 fn blocker_notice(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Option<(String, Option<SectionButton>)>, AbortError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
     let format_day = |ms: u64| time_format::format_date(lang, ms).text;
     Ok(match access_blocker::find_after_proof(view, user, &[Amr::Password, Amr::OneTimePassword])? {
@@ -55,7 +55,7 @@ fn blocker_notice(
         }
         Some(AccessBlocker::Suspended) => {
             let message = lang.with("user-suspended", "day", format_day(user.row.status_changed_ms));
-            let resume = is_allowed(visitor, view, Permission::UpdateUser(id))?;
+            let resume = is_allowed(request, view, Permission::UpdateUser(id))?;
             let resume =
                 resume.then(|| SectionButton::bulk_action(lang.text("users-resume"), id, BulkActionKind::Resume, ""));
             Some((message, resume))
@@ -71,8 +71,8 @@ fn blocker_notice(
 }
 
 /// Returns the profile fields to show, as labels and values.
-fn profile_facts(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, can_read: bool) -> Vec<(String, String)> {
-    let lang = visitor.lang();
+fn profile_facts(request: &AuthenticatedRequest, user: &StoredRecord<Users>, can_read: bool) -> Vec<(String, String)> {
+    let lang = request.lang();
     let row = &user.row;
     let mut details = vec![("account-user-name", row.user_name.clone())];
     if can_read {
@@ -86,43 +86,43 @@ fn profile_facts(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, can
 }
 
 fn build_page(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserPage, AbortError> {
-    let lang = visitor.lang();
-    let shell = visitor.layout(view, MenuSection::Users)?;
+    let lang = request.lang();
+    let layout = request.layout(view, MenuSection::Users)?;
     let id = user.key.1;
-    let can_read = visitor.has_permission(view, Permission::ReadUsers)?;
-    let mut sections = vec![groups::groups_section(visitor, view, user)?];
+    let can_read = request.has_permission(view, Permission::ReadUsers)?;
+    let mut sections = vec![groups::groups_section(request, view, user)?];
     let mut more = Vec::new();
     let mut blocker = None;
     // Group managers select users by name and may see nothing else about them.
     if can_read {
-        let mut identities = authentication::credentials_section(visitor, view, user)?;
-        identities.lines.extend(authentication::sessions_row(visitor, view, user)?);
-        sections.extend([identities, authentication::clients_section(visitor, view, user)?]);
-        sections.push(groups::roles_section(visitor, view, user)?);
-        sections.extend(account::attribute_sections(visitor, view, user)?);
-        let aup = account::aup_row(visitor, view, user)?;
-        sections.push(account::account_section(visitor, view, user, aup)?);
-        more = account::extra_buttons(visitor, view, user)?;
-        blocker = blocker_notice(visitor, view, user)?;
+        let mut identities = authentication::credentials_section(request, view, user)?;
+        identities.lines.extend(authentication::sessions_row(request, view, user)?);
+        sections.extend([identities, authentication::clients_section(request, view, user)?]);
+        sections.push(groups::roles_section(request, view, user)?);
+        sections.extend(account::attribute_sections(request, view, user)?);
+        let aup = account::aup_row(request, view, user)?;
+        sections.push(account::account_section(request, view, user, aup)?);
+        more = account::extra_buttons(request, view, user)?;
+        blocker = blocker_notice(request, view, user)?;
     }
     Ok(UserPage {
-        csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        shell,
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        layout,
         name: user_label(user),
         notice: blocker,
-        facts: profile_facts(visitor, user, can_read),
-        edit: is_allowed(visitor, view, Permission::UpdateUser(id))?.then(|| format!("{}/profile", href(id))),
+        facts: profile_facts(request, user, can_read),
+        edit: is_allowed(request, view, Permission::UpdateUser(id))?.then(|| format!("{}/profile", href(id))),
         sections: sections
             .into_iter()
             .filter(|section| !section.is_empty())
             .map(|section| section.collapse(lang))
             .collect(),
         more,
-        history: visitor.has_permission(view, Permission::ReadAudit)?.then(|| format!("/history?person={id}")),
+        history: request.has_permission(view, Permission::ReadAudit)?.then(|| format!("/history?person={id}")),
     })
 }
 
@@ -131,8 +131,8 @@ pub(in crate::users) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let user = load_user(&visitor, &path).await?;
-    let template = visitor.read(|view| build_page(&visitor, view, &user)).await?;
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let user = load_user(&request, &path).await?;
+    let template = request.read(|view| build_page(&request, view, &user)).await?;
     Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -66,11 +66,11 @@ fn error_message(lang: Lang, error: &DomainError) -> String {
 
 /// Runs an operation in one transaction.
 async fn run_in_transaction<T: Send>(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     mut operation: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>) -> Result<T, HandlerError<DomainError>> + Send,
 ) -> Result<Result<T, DomainError>, PageError> {
-    let run = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else {
+    let run = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else {
             return Err(AbortError::denied(PermissionDenial::CredentialInvalid));
         };
         transaction_step::run_all(tx, |tx| operation(tx, &realm))
@@ -90,13 +90,13 @@ fn parse_certificate(form: &Form) -> Result<CertificateIdentity, LinkIdentityErr
 
 /// Links or unlinks a certificate, an SSH key or an external identity.
 async fn link_or_unlink(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     id: UserId,
     action: UserAction,
 ) -> Result<Result<(), DomainError>, PageError> {
-    let form = visitor.form();
-    let realm = visitor.realm();
-    let caller = &visitor.caller;
+    let form = request.form();
+    let realm = request.realm();
+    let caller = &request.caller;
     let field_value = |field| trim(form.get(field).unwrap_or_default()).to_owned();
     let login = LinkedIdentity {
         kind: field_value(KIND).parse().unwrap_or_default(),
@@ -105,7 +105,7 @@ async fn link_or_unlink(
         ..LinkedIdentity::default()
     };
     let fingerprint = field_value("fingerprint");
-    let result = run_in_transaction(visitor, |tx, _| {
+    let result = run_in_transaction(request, |tx, _| {
         match action {
             UserAction::AddCertificate | UserAction::RemoveCertificate => {
                 let identity = parse_certificate(form).map_err(|error| HandlerError::Response(error.into()))?;
@@ -140,15 +140,15 @@ async fn link_or_unlink(
 
 /// Grants the role selected in the form.
 async fn grant_role(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     user: &StoredRecord<Users>,
 ) -> Result<Result<Result<(), DomainError>, FormErrors>, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let lang = request.lang();
+    let form = request.form();
     let id = user.key.1;
     let role_name = form.get(ROLE).unwrap_or_default();
     let group = if role_name == MANAGER {
-        match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
+        match picker::parse_selection(request, GROUP, &GroupScope::managed(request).await?).await? {
             GroupSelection::Group { id, .. } => Some(id),
             GroupSelection::Empty => return Ok(Err(FormErrors::single(GROUP, lang.text("users-need-group")))),
             GroupSelection::Unknown => return Ok(Err(FormErrors::single(GROUP, lang.text("tree-unknown")))),
@@ -156,7 +156,7 @@ async fn grant_role(
     } else {
         None
     };
-    let role = Role::from_name(role_name, group).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let role = Role::from_name(role_name, group).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
     let ends_ms = match trim(form.get(DAY).unwrap_or_default()) {
         "" => None,
         day => match parse_end_of_day(day) {
@@ -164,8 +164,8 @@ async fn grant_role(
             None => return Ok(Err(FormErrors::single(DAY, lang.text("group-requests-no-day")))),
         },
     };
-    let granted = run_in_transaction(visitor, |tx, realm| {
-        Ok(admin_role::grant(tx, &realm.key, role, RoleHolder::User(id), ends_ms, &visitor.caller).into_result()?)
+    let granted = run_in_transaction(request, |tx, realm| {
+        Ok(admin_role::grant(tx, &realm.key, role, RoleHolder::User(id), ends_ms, &request.caller).into_result()?)
     });
     granted.await.map(Ok)
 }
@@ -183,19 +183,19 @@ fn split_label(text: &str) -> (&str, &str) {
 
 /// Sets or removes an attribute or a label. The outcome's undo button restores the previous value.
 async fn update_attribute_or_label(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<Result<FlashMessage, DomainError>, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let lang = request.lang();
+    let form = request.form();
     let id = user.key.1;
-    let caller = &visitor.caller;
+    let caller = &request.caller;
     let field_value = |field| trim(form.get(field).unwrap_or_default()).to_owned();
     let name = field_value(NAME);
     let value = field_value(VALUE);
     let (prefix, leaf) = split_label(&name);
-    let result = run_in_transaction(visitor, |tx, realm| {
+    let result = run_in_transaction(request, |tx, realm| {
         match action {
             UserAction::SetAttribute => {
                 let attribute = Attribute { name: name.clone(), value: value.clone(), ..Attribute::default() };
@@ -233,21 +233,21 @@ async fn update_attribute_or_label(
 
 /// Emails the user a link to set a new password, or shows the link.
 async fn send_link(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<UserActionOutcome, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
     let error = if action == UserAction::ShowLink {
-        match super::password_link::show(visitor, id, &user_label(user)).await? {
+        match super::password_link::show(request, id, &user_label(user)).await? {
             Ok(response) => return Ok(UserActionOutcome::Page(response)),
             Err(error) => DomainError::from(error),
         }
     } else {
-        let fresh = LinkRandomness::new(visitor.page.random()?, visitor.page.random()?);
-        let sent = run_in_transaction(visitor, |tx, realm| {
-            Ok(password_link::send_link(tx, realm, id, &fresh, &visitor.caller).into_result()?)
+        let fresh = LinkRandomness::new(request.page.random()?, request.page.random()?);
+        let sent = run_in_transaction(request, |tx, realm| {
+            Ok(password_link::send_link(tx, realm, id, &fresh, &request.caller).into_result()?)
         });
         match sent.await? {
             Ok(to) => {
@@ -265,15 +265,15 @@ async fn send_link(
 
 /// Deletes or erases the user.
 async fn remove_user(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<UserActionOutcome, PageError> {
-    let lang = visitor.lang();
+    let lang = request.lang();
     let id = user.key.1;
-    let caller = &visitor.caller;
-    let pseudonym = UserId::from_random(visitor.page.random()?);
-    let result = run_in_transaction(visitor, |tx, realm| {
+    let caller = &request.caller;
+    let pseudonym = UserId::from_random(request.page.random()?);
+    let result = run_in_transaction(request, |tx, realm| {
         if action == UserAction::Erase {
             erasure::erase(tx, &realm.key, id, pseudonym, caller).into_result()?;
         } else {
@@ -289,50 +289,50 @@ async fn remove_user(
 }
 
 async fn execute(
-    visitor: &AuthenticatedRequest,
+    request: &AuthenticatedRequest,
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<UserActionOutcome, PageError> {
-    let lang = visitor.lang();
-    let form = visitor.form();
+    let lang = request.lang();
+    let form = request.form();
     let id = user.key.1;
-    let caller = &visitor.caller;
+    let caller = &request.caller;
     // The field on which to report an error, and the message key for success.
     let (field, key, result) = match action {
-        UserAction::EmailLink | UserAction::ShowLink => return send_link(visitor, user, action).await,
-        UserAction::Delete | UserAction::Erase => return remove_user(visitor, user, action).await,
+        UserAction::EmailLink | UserAction::ShowLink => return send_link(request, user, action).await,
+        UserAction::Delete | UserAction::Erase => return remove_user(request, user, action).await,
         UserAction::AddCertificate => {
-            (Some(CERTIFICATE), "user-done-added", link_or_unlink(visitor, id, action).await?)
+            (Some(CERTIFICATE), "user-done-added", link_or_unlink(request, id, action).await?)
         }
-        UserAction::AddKey => (Some(KEY), "user-done-added", link_or_unlink(visitor, id, action).await?),
-        UserAction::AddLogin => (Some(SUBJECT), "user-done-added", link_or_unlink(visitor, id, action).await?),
+        UserAction::AddKey => (Some(KEY), "user-done-added", link_or_unlink(request, id, action).await?),
+        UserAction::AddLogin => (Some(SUBJECT), "user-done-added", link_or_unlink(request, id, action).await?),
         UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => {
-            (None, "user-done-unlinked", link_or_unlink(visitor, id, action).await?)
+            (None, "user-done-unlinked", link_or_unlink(request, id, action).await?)
         }
         UserAction::SetAttribute | UserAction::SetLabel | UserAction::RemoveAttribute | UserAction::RemoveLabel => {
-            match update_attribute_or_label(visitor, user, action).await? {
+            match update_attribute_or_label(request, user, action).await? {
                 Ok(outcome) => return Ok(UserActionOutcome::Message(outcome)),
                 Err(error) => (Some(NAME), "user-done-note", Err(error)),
             }
         }
-        UserAction::GrantRole => match grant_role(visitor, user).await? {
+        UserAction::GrantRole => match grant_role(request, user).await? {
             Ok(result) => (Some(ROLE), "user-done-role", result),
             Err(errors) => return Ok(UserActionOutcome::InvalidInput(errors)),
         },
         UserAction::RevokeRole => {
             let role =
-                form.get(ROLE).and_then(parse_role).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-            let result = run_in_transaction(visitor, |tx, realm| {
+                form.get(ROLE).and_then(parse_role).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+            let result = run_in_transaction(request, |tx, realm| {
                 Ok(admin_role::revoke(tx, &realm.key, role, RoleHolder::User(id), caller).into_result()?)
             });
             (None, "user-done-role-revoked", result.await?)
         }
         UserAction::ResetFactors => {
-            let _had_none = visitor.transact(|tx| factor::reset(tx, visitor.realm(), id, caller)).await?;
+            let _had_none = request.transact(|tx| factor::reset(tx, request.realm(), id, caller)).await?;
             (None, "user-done-reset-factors", Ok(()))
         }
         UserAction::SignOutEverywhere => {
-            let result = run_in_transaction(visitor, |tx, realm| {
+            let result = run_in_transaction(request, |tx, realm| {
                 session::revoke_all_access(tx, &realm.key, id, caller)?.into_inner();
                 Ok(())
             });
@@ -340,13 +340,13 @@ async fn execute(
         }
         UserAction::RevokeConsent => {
             let client = form.get("client").and_then(|id| ClientId::parse(id).ok());
-            let client = client.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+            let client = client.ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
             let _already_gone =
-                visitor.transact(|tx| consent::revoke(tx, visitor.realm(), id, &client, caller)).await?;
+                request.transact(|tx| consent::revoke(tx, request.realm(), id, &client, caller)).await?;
             (None, "account-done-approval", Ok(()))
         }
         UserAction::RequireAupSignature => {
-            let result = run_in_transaction(visitor, |tx, realm| {
+            let result = run_in_transaction(request, |tx, realm| {
                 aup::require_new_signature(tx, &realm.key, id, caller).into_result()?;
                 Ok(())
             });
@@ -365,7 +365,7 @@ async fn execute(
                     }
                 },
             };
-            let result = run_in_transaction(visitor, |tx, realm| {
+            let result = run_in_transaction(request, |tx, realm| {
                 aup::sign_on_behalf(tx, &realm.key, id, at_ms, caller).into_result()?;
                 Ok(())
             });
@@ -386,27 +386,27 @@ pub(in crate::users) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let user = load_user(&visitor, &path).await?;
-    let action = UserAction::from_form(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let mut prompt = confirm::build(&visitor, &user, action).await?;
-    if let Some(prompt) = prompt.take_if(|prompt| visitor.is_redisplay() || !visitor.has_confirmed(&prompt.sure)) {
-        return visitor.render_confirmation(MenuSection::Users, prompt).await;
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let user = load_user(&request, &path).await?;
+    let action = UserAction::from_form(request.form()).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+    let mut prompt = confirm::build(&request, &user, action).await?;
+    if let Some(prompt) = prompt.take_if(|prompt| request.is_redisplay() || !request.has_confirmed(&prompt.sure)) {
+        return request.render_confirmation(MenuSection::Users, prompt).await;
     }
     let user_url = href(user.key.1);
-    if visitor.is_redisplay() {
+    if request.is_redisplay() {
         return Ok(page::see_other(&user_url));
     }
-    match execute(&visitor, &user, action).await? {
-        UserActionOutcome::Message(outcome) => visitor.redirect_with_outcome(&user_url, outcome).await,
-        UserActionOutcome::UserRemoved(outcome) => visitor.redirect_with_outcome("/people", outcome).await,
+    match execute(&request, &user, action).await? {
+        UserActionOutcome::Message(outcome) => request.redirect_with_outcome(&user_url, outcome).await,
+        UserActionOutcome::UserRemoved(outcome) => request.redirect_with_outcome("/people", outcome).await,
         UserActionOutcome::Page(response) => Ok(response),
         UserActionOutcome::InvalidInput(errors) => match prompt {
             Some(prompt) => {
-                visitor.render_confirmation(MenuSection::Users, ConfirmationPrompt { errors, ..prompt }).await
+                request.render_confirmation(MenuSection::Users, ConfirmationPrompt { errors, ..prompt }).await
             }
             None => {
-                visitor
+                request
                     .redirect_with_outcome(
                         &user_url,
                         FlashMessage::failure(errors.iter().map(|item| item.text.clone()).collect::<String>()),

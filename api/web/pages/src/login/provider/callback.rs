@@ -43,14 +43,15 @@ pub(crate) async fn indigo_callback(services: Services, call: PageCall) -> Resul
     if call.query.has("state") {
         return callback_get(services, call).await;
     }
-    let visit = PageRequest::new(services, call);
-    let redirect =
-        visit.view(Freshness::Local, |view| redirect_to_hinted(&visit, view, visit.call.query.get("iss"), "")).await?;
+    let page_request = PageRequest::new(services, call);
+    let redirect = page_request
+        .view(Freshness::Local, |view| redirect_to_hinted(&page_request, view, page_request.call.query.get("iss"), ""))
+        .await?;
     Ok(redirect.unwrap_or_else(|| page::see_other("/login")))
 }
 
 pub(crate) fn reject(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     source: &SourceConfig,
     continuation: &str,
     failure: ProviderFailureReason,
@@ -59,70 +60,79 @@ pub(crate) fn reject(
     let manager = &source.id;
     tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %manager, %reason, "sign-in at an identity provider rejected");
     if failure == ProviderFailureReason::Unavailable {
-        visit.services.metrics.record_sign_in(SignInOutcome::Unavailable);
+        page_request.services.metrics.record_sign_in(SignInOutcome::Unavailable);
     } else {
-        visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
-        record_rejection(visit, RejectionKind::SignIn, None);
+        page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
+        record_rejection(page_request, RejectionKind::SignIn, None);
     }
     failure.redirect_to_login(source, continuation)
 }
 
 async fn sign_in_user(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     source: &SourceConfig,
     identity: &UpstreamIdentity,
     continuation: &str,
 ) -> Result<Response, PageError> {
-    let return_target =
-        visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, continuation)).await?;
+    let return_target = page_request
+        .view(Freshness::Local, |view| ReturnTarget::open(view, &page_request.call.realm, continuation))
+        .await?;
     let amr = [Amr::External].into_iter().chain(identity.used_mfa.then_some(Amr::UserVerified)).collect();
-    let (token, session) = new_session(visit, amr, return_target.as_ref().map(ReturnTarget::continuation))?;
-    let caller = visit.call.caller(None);
-    let device = visit.call.cookie(cookie::DEVICE);
-    let result = visit.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(None))) };
+    let (token, session) = new_session(page_request, amr, return_target.as_ref().map(ReturnTarget::continuation))?;
+    let caller = page_request.call.caller(None);
+    let device = page_request.call.cookie(cookie::DEVICE);
+    let result = page_request.transact(|tx| {
+        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
+            return Ok(TxDecision::NoWrite(Ok(None)));
+        };
         oidc_upstream::complete_login(tx, &realm, source, identity, &session, device, &caller)
     });
     let progress = match result.await? {
-        Ok(progress) => progress.ok_or_else(|| visit.fail(PageErrorKind::Stale))?,
+        Ok(progress) => progress.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?,
         Err(blocker) => {
-            return Ok(reject(visit, source, continuation, ProviderFailureReason::AccountInactive, &blocker.name()));
+            return Ok(reject(
+                page_request,
+                source,
+                continuation,
+                ProviderFailureReason::AccountInactive,
+                &blocker.name(),
+            ));
         }
     };
-    visit.services.metrics.record_sign_in(match progress {
+    page_request.services.metrics.record_sign_in(match progress {
         SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
         SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
     });
-    Ok(redirect_after_login(visit, &token, &progress, return_target.as_ref(), str::to_owned))
+    Ok(redirect_after_login(page_request, &token, &progress, return_target.as_ref(), str::to_owned))
 }
 
 async fn process_response(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     remote: &SourceConnector,
     login_state: &UpstreamLoginState,
 ) -> Result<Response, PageError> {
     let source = remote.source();
-    let query = &visit.call.query;
-    let realm = &visit.call.realm;
-    let path = visit.call.parts.uri.path();
+    let query = &page_request.call.query;
+    let realm = &page_request.call.realm;
+    let path = page_request.call.parts.uri.path();
     let state = query.get("state").unwrap_or_default();
     let callback_params = CallbackParams { path, state, issuer: query.get("iss") };
     let continuation = match login_state.validate_callback(source, callback_params) {
         Ok(continuation) => continuation,
-        Err(error) => return Ok(reject(visit, source, "", ProviderFailureReason::InvalidResponse, &error)),
+        Err(error) => return Ok(reject(page_request, source, "", ProviderFailureReason::InvalidResponse, &error)),
     };
     let Some(code) = query.get("code") else {
         return Ok(reject(
-            visit,
+            page_request,
             source,
             continuation,
             ProviderFailureReason::Declined,
             &to_single_line(query.get("error").unwrap_or("no code"), 80),
         ));
     };
-    let source_context = SourceRequestContext::anonymous(&visit.services, &visit.call.context);
+    let source_context = SourceRequestContext::anonymous(&page_request.services, &page_request.call.context);
     complete_sign_in(
-        visit,
+        page_request,
         source,
         login_state,
         continuation,
@@ -134,19 +144,19 @@ async fn process_response(
 /// Completes the return from a provider: creates a session, or redirects to registration or to the reason for the
 /// failure.
 pub(crate) async fn complete_sign_in(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     source: &SourceConfig,
     login_state: &UpstreamLoginState,
     continuation: &str,
     outcome: Result<UpstreamLoginOutcome, UpstreamLoginError>,
 ) -> Result<Response, PageError> {
-    let realm = &visit.call.realm;
+    let realm = &page_request.call.realm;
     let rejection = match outcome {
         Ok(UpstreamLoginOutcome::Linked(identity)) => {
-            return sign_in_user(visit, source, &identity, continuation).await;
+            return sign_in_user(page_request, source, &identity, continuation).await;
         }
         Ok(UpstreamLoginOutcome::Unlinked(unlinked)) => {
-            let cookie_value = visit.view(Freshness::Local, |view| unlinked.to_cookie(view, &realm.key)).await?;
+            let cookie_value = page_request.view(Freshness::Local, |view| unlinked.to_cookie(view, &realm.key)).await?;
             let mut response =
                 page::see_other(if login_state.links { "/account/logins/link" } else { "/login/welcome" });
             response
@@ -154,7 +164,7 @@ pub(crate) async fn complete_sign_in(
                 .extend(cookie::UNLINKED_IDENTITY.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
             return Ok(response);
         }
-        Err(UpstreamLoginError::Connector(error)) if error.is_internal() => return Err(visit.unavailable(error)),
+        Err(UpstreamLoginError::Connector(error)) if error.is_internal() => return Err(page_request.unavailable(error)),
         Err(rejection) => rejection,
     };
     let failure = match rejection {
@@ -173,25 +183,25 @@ pub(crate) async fn complete_sign_in(
         | UpstreamLoginError::InvalidIdToken(_)
         | UpstreamLoginError::InsufficientClaims(_) => ProviderFailureReason::InvalidResponse,
     };
-    Ok(reject(visit, source, continuation, failure, &rejection))
+    Ok(reject(page_request, source, continuation, failure, &rejection))
 }
 
 /// Loads the upstream sign-in state from this browser's cookie, for a provider of one of these kinds.
 pub(crate) async fn load_login_state(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     accepts_kind: fn(SourceKind) -> bool,
 ) -> Result<(UpstreamLoginState, Arc<SourceConnector>), PageError> {
-    let realm = &visit.call.realm.key;
-    let cookie_value = visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default();
+    let realm = &page_request.call.realm.key;
+    let cookie_value = page_request.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default();
     let load = |view: &View<'_>| {
         let Some((login_state, source)) =
             UpstreamLoginState::from_cookie(view, realm, cookie_value)?.filter(|(_, source)| accepts_kind(source.kind))
         else {
             return Ok(None);
         };
-        Ok(SourceConnector::get(&visit.services, view, realm, &source.id)?.map(|remote| (login_state, remote)))
+        Ok(SourceConnector::get(&page_request.services, view, realm, &source.id)?.map(|remote| (login_state, remote)))
     };
-    visit.view(Freshness::Linearizable, load).await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))
+    page_request.view(Freshness::Linearizable, load).await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))
 }
 
 /// Makes the response also clear the cookie with the upstream sign-in state.
@@ -202,7 +212,7 @@ pub(crate) fn clear_login_state(mut response: Response) -> Response {
 
 /// Handles the callback. A response is valid only in the browser that started the sign-in, and only once.
 pub(crate) async fn callback_get(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let (login_state, remote) = load_login_state(&visit, SourceKind::is_oauth).await?;
-    Ok(clear_login_state(Box::pin(process_response(&visit, &remote, &login_state)).await?))
+    let page_request = PageRequest::new(services, call);
+    let (login_state, remote) = load_login_state(&page_request, SourceKind::is_oauth).await?;
+    Ok(clear_login_state(Box::pin(process_response(&page_request, &remote, &login_state)).await?))
 }

@@ -71,18 +71,21 @@ impl ProviderFailureReason {
 }
 
 /// Returns the message for the sign-in page, if its URL specifies a failure.
-pub(in crate::login) fn failure_message(visit: &PageRequest, read: &impl Read) -> Result<Option<String>, AbortError> {
-    let query = &visit.call.query;
+pub(in crate::login) fn failure_message(
+    page_request: &PageRequest,
+    read: &impl Read,
+) -> Result<Option<String>, AbortError> {
+    let query = &page_request.call.query;
     let Some(failure) =
         ProviderFailureReason::ALL.into_iter().find(|failure| query.get(FAILED) == Some(failure.message_key()))
     else {
         return Ok(None);
     };
-    let source = SourceConfig::list_providers(read, &visit.call.realm.key)?
+    let source = SourceConfig::list_providers(read, &page_request.call.realm.key)?
         .into_iter()
         .find(|item| query.get(PROVIDER) == Some(item.id.as_str()));
     Ok(source.map(|source| match source.text(setting::REQUIRE_MESSAGE) {
         custom if failure == ProviderFailureReason::RuleNotMet && !custom.is_empty() => custom.to_owned(),
-        _ => visit.lang.with(failure.message_key(), "provider", source.display_name()),
+        _ => page_request.lang.with(failure.message_key(), "provider", source.display_name()),
     }))
 }

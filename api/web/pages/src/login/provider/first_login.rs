@@ -20,23 +20,27 @@ use crate::{language, layout, support};
 
 /// Returns the unlinked identity that this browser has authenticated at a provider.
 pub(crate) fn read_unlinked_identity(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     read: &impl Read,
 ) -> Result<Option<UnlinkedIdentity>, AbortError> {
-    UnlinkedIdentity::from_cookie(read, &visit.call.realm.key, visit.call.cookie(cookie::UNLINKED_IDENTITY))
+    UnlinkedIdentity::from_cookie(
+        read,
+        &page_request.call.realm.key,
+        page_request.call.cookie(cookie::UNLINKED_IDENTITY),
+    )
 }
 
 pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    let lang = visit.lang;
-    let realm = &visit.call.realm;
-    let identity = visit
-        .view(Freshness::Local, |view| read_unlinked_identity(&visit, view))
+    let page_request = PageRequest::new(services, call);
+    let lang = page_request.lang;
+    let realm = &page_request.call.realm;
+    let identity = page_request
+        .view(Freshness::Local, |view| read_unlinked_identity(&page_request, view))
         .await?
-        .ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
+        .ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
     let link = internal_link("/account/logins/link", &lang.text("provider-welcome-link"));
     let mut paragraphs = vec![
         message_with_two_texts(
@@ -59,7 +63,7 @@ pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<R
     }
     let next_link = can_register.then(|| ("/register".to_owned(), lang.text("login-register")));
     message::render(
-        &visit,
+        &page_request,
         StatusCode::OK,
         PageMessage { title: lang.text("provider-welcome-title"), text: paragraphs, next: next_link },
     )

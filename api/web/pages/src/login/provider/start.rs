@@ -38,7 +38,7 @@ pub(crate) fn start_path(source: &SourceConfig) -> String {
 /// linking an account. `first` is the provider of the user's organisation, which is offered even if it has no button
 /// for other users.
 pub(crate) fn list_buttons(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     read: &impl Read,
     continuation: Option<&str>,
     first: Option<&str>,
@@ -48,7 +48,7 @@ pub(crate) fn list_buttons(
     };
     let build_button = |remote: &Arc<SourceConnector>| {
         let source = remote.source();
-        let lang = visit.lang;
+        let lang = page_request.lang;
         let (key, parameter) = continuation
             .map_or(("provider-link", (LINK, "true")), |continuation| ("provider-sign-in", ("continue", continuation)));
         ProviderButton {
@@ -57,25 +57,26 @@ pub(crate) fn list_buttons(
             warning: remote.is_probably_down().then(|| lang.with("provider-down", "provider", source.display_name())),
         }
     };
-    let mut remotes = SourceConnector::list_enabled(&visit.services, read, &visit.call.realm.key, is_visible)?;
+    let mut remotes =
+        SourceConnector::list_enabled(&page_request.services, read, &page_request.call.realm.key, is_visible)?;
     remotes.sort_by_key(|remote| first != Some(remote.source().id.as_str()));
     Ok(remotes.iter().map(build_button).collect())
 }
 
 /// Returns a redirect to the provider with this issuer or entity ID, if there is one.
 pub(in crate::login) fn redirect_to_hinted(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     read: &impl Read,
     issuer: Option<&str>,
     continuation: &str,
 ) -> Result<Option<Response>, AbortError> {
     let Some(issuer) = issuer else { return Ok(None) };
-    let source = SourceConfig::list_providers(read, &visit.call.realm.key)?
+    let source = SourceConfig::list_providers(read, &page_request.call.realm.key)?
         .into_iter()
         .find(|source| is_accepted_issuer(source, issuer));
     match source {
         Some(source) => Ok(Some(page::see_other(&urls::build(&start_path(&source), &[("continue", continuation)])))),
-        None => crate::saml::sp::redirect_to_hinted(visit, read, issuer, continuation),
+        None => crate::saml::sp::redirect_to_hinted(page_request, read, issuer, continuation),
     }
 }
 
@@ -84,23 +85,23 @@ pub(crate) async fn start_sign_in(
     services: Services,
     WithPath(call, path): WithPath<PageCall, SourcePath>,
 ) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let realm = &visit.call.realm;
-    let continuation = visit.call.query.get("continue").unwrap_or_default();
+    let page_request = PageRequest::new(services, call);
+    let realm = &page_request.call.realm;
+    let continuation = page_request.call.query.get("continue").unwrap_or_default();
     let is_requested = |source: &SourceConfig| source.kind.is_provider() && source.id.as_str() == path.source;
     let load = |view: &View<'_>| {
-        let remote = SourceConnector::list_enabled(&visit.services, view, &realm.key, is_requested)?.pop();
+        let remote = SourceConnector::list_enabled(&page_request.services, view, &realm.key, is_requested)?.pop();
         Ok((
             remote,
             ReturnTarget::open(view, realm, continuation)?,
-            visit.session(view)?.is_some(),
+            page_request.session(view)?.is_some(),
             view.now().seconds(),
         ))
     };
-    let (remote, return_target, is_signed_in, now) = visit.view(Freshness::Linearizable, load).await?;
-    let remote = remote.ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
+    let (remote, return_target, is_signed_in, now) = page_request.view(Freshness::Linearizable, load).await?;
+    let remote = remote.ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     if return_target.is_none() && !continuation.is_empty() {
-        return Err(visit.fail(PageErrorKind::Stale));
+        return Err(page_request.fail(PageErrorKind::Stale));
     }
     // A signed-in user is sent to the sign-in page only to re-authenticate.
     let needs_reauthentication = |return_target: &ReturnTarget| {
@@ -109,8 +110,8 @@ pub(crate) async fn start_sign_in(
     let reauthenticate_since = return_target.as_ref().is_some_and(needs_reauthentication).then_some(now);
     let login_state = UpstreamLoginState::new(
         remote.source(),
-        &visit.random()?,
-        visit.call.query.has(LINK),
+        &page_request.random()?,
+        page_request.call.query.has(LINK),
         reauthenticate_since,
         continuation,
     );
@@ -120,9 +121,9 @@ pub(crate) async fn start_sign_in(
         };
         login_state.authorization_url(&realm.row, remote.source(), &metadata, continuation, now)
     } else {
-        crate::saml::sp::build_sign_in_url(&visit, &remote, &login_state, continuation).await?
+        crate::saml::sp::build_sign_in_url(&page_request, &remote, &login_state, continuation).await?
     };
-    let cookie_value = visit.view(Freshness::Local, |view| login_state.to_cookie(view, &realm.key)).await?;
+    let cookie_value = page_request.view(Freshness::Local, |view| login_state.to_cookie(view, &realm.key)).await?;
     let mut response = page::see_other(&location);
     response.headers_mut().extend(cookie::UPSTREAM_LOGIN.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)

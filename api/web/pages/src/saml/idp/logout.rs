@@ -36,35 +36,38 @@ pub(crate) fn front_channel_logout_url(
 }
 
 async fn handle_logout_request(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     received: Result<ReceivedMessage, SamlError>,
 ) -> Result<Response, PageError> {
     let received = match received {
         Ok(received) => received,
-        Err(error) => return reject(visit, &error.into()).await,
+        Err(error) => return reject(page_request, &error.into()).await,
     };
-    let realm = &visit.call.realm;
-    let identity_provider = load_identity_provider(visit).await?;
-    let result = visit.transact(|tx| {
-        let session_before = visit.session_to_terminate(tx)?;
+    let realm = &page_request.call.realm;
+    let identity_provider = load_identity_provider(page_request).await?;
+    let result = page_request.transact(|tx| {
+        let session_before = page_request.session_to_terminate(tx)?;
         let result = logout::handle_request(
             tx,
             realm,
             &identity_provider,
             &received,
             session_before.as_ref(),
-            &visit.call.caller(None),
+            &page_request.call.caller(None),
         )?;
-        let is_terminated = visit.session_to_terminate(tx)?.is_none();
+        let is_terminated = page_request.session_to_terminate(tx)?.is_none();
         Ok(result.map(|result| result.map(|round| (round, session_before.filter(|_| is_terminated)))))
     });
     let (round, terminated) = match result.await? {
         Ok(result) => result,
-        Err(reason) => return reject(visit, &reason).await,
+        Err(reason) => return reject(page_request, &reason).await,
     };
-    let next = visit.view(Freshness::Local, |view| round_url(view, &realm.key, &round)).await?;
-    let idp_redirect =
-        if let Some(session) = &terminated { redirect_to_idp_logout(visit, session, &next).await? } else { None };
+    let next = page_request.view(Freshness::Local, |view| round_url(view, &realm.key, &round)).await?;
+    let idp_redirect = if let Some(session) = &terminated {
+        redirect_to_idp_logout(page_request, session, &next).await?
+    } else {
+        None
+    };
     Ok(idp_redirect.unwrap_or_else(|| page::see_other(&next)))
 }
 
@@ -73,27 +76,31 @@ pub(super) async fn logout_get(
     services: Services,
     SessionlessCall(call): SessionlessCall,
 ) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let call = &visit.call;
-    let realm = &visit.call.realm.key;
+    let page_request = PageRequest::new(services, call);
+    let call = &page_request.call;
+    let realm = &page_request.call.realm.key;
     if call.query.has(REQUEST) {
         return handle_logout_request(
-            &visit,
+            &page_request,
             ReceivedMessage::from_redirect(call.parts.uri.query().unwrap_or_default()),
         )
         .await;
     }
     let text = call.query.get(ROUND).or_else(|| call.cookie(cookie::UPSTREAM_LOGIN)).unwrap_or_default();
-    let Some(round) = visit.view(Freshness::Local, |view| LogoutRound::from_continuation(view, realm, text)).await?
+    let Some(round) =
+        page_request.view(Freshness::Local, |view| LogoutRound::from_continuation(view, realm, text)).await?
     else {
         return Ok(page::see_other(SIGNED_OUT_URL));
     };
-    let identity_provider = load_identity_provider(&visit).await?;
-    let id = generate_message_id(&visit)?;
-    match visit.view(Freshness::Local, |view| round.clone().next_step(view, realm, &identity_provider, &id)).await? {
+    let identity_provider = load_identity_provider(&page_request).await?;
+    let id = generate_message_id(&page_request)?;
+    match page_request
+        .view(Freshness::Local, |view| round.clone().next_step(view, realm, &identity_provider, &id))
+        .await?
+    {
         LogoutStep::Notify(url, name, rest) => {
-            let cookie_value = visit.view(Freshness::Local, |view| rest.to_continuation(view, realm)).await?;
-            render_external_logout(&visit, &name, url, &cookie_value).await
+            let cookie_value = page_request.view(Freshness::Local, |view| rest.to_continuation(view, realm)).await?;
+            render_external_logout(&page_request, &name, url, &cookie_value).await
         }
         LogoutStep::Finish(url) => Ok(page::see_other(url.as_deref().unwrap_or(SIGNED_OUT_URL))),
     }
@@ -101,12 +108,12 @@ pub(super) async fn logout_get(
 
 /// Handles `POST /saml/idp/logout`.
 pub(super) async fn logout_post(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call.page);
-    let form = &visit.call.form;
+    let page_request = PageRequest::new(services, call.page);
+    let form = &page_request.call.form;
     match form.get(REQUEST) {
         Some(request) => {
             handle_logout_request(
-                &visit,
+                &page_request,
                 ReceivedMessage::from_post(request, form.get("RelayState").unwrap_or_default()),
             )
             .await

@@ -17,13 +17,15 @@ use crate::page_request::PageRequest;
 static KEY_GENERATION_LOCK: Mutex<()> = Mutex::const_new(());
 
 /// Returns the realm as a SAML identity provider, generating its key on first use.
-pub(super) async fn load_identity_provider(visit: &PageRequest) -> Result<LocalIdp, PageError> {
-    let realm = &visit.call.realm;
-    if let Some(identity_provider) = visit.view(Freshness::Local, |view| saml_idp::load_provider(view, realm)).await? {
+pub(super) async fn load_identity_provider(page_request: &PageRequest) -> Result<LocalIdp, PageError> {
+    let realm = &page_request.call.realm;
+    if let Some(identity_provider) =
+        page_request.view(Freshness::Local, |view| saml_idp::load_provider(view, realm)).await?
+    {
         return Ok(identity_provider);
     }
     let guard = KEY_GENERATION_LOCK.lock().await;
-    let lookup = visit.view(Freshness::Linearizable, |view| {
+    let lookup = page_request.view(Freshness::Linearizable, |view| {
         Ok((saml_idp::load_provider(view, realm)?.is_some(), view.level(), view.now()))
     });
     let (has_key, level, now) = lookup.await?;
@@ -32,24 +34,27 @@ pub(super) async fn load_identity_provider(visit: &PageRequest) -> Result<LocalI
         // The lock is held until the computation finishes, even if the request is dropped.
         let generated =
             tokio::task::spawn_blocking(move || (SamlKeyPairs::generate(&name, now.seconds()), guard)).await;
-        let Ok((Ok(pem), _alone)) = generated else { return Err(visit.fail(PageErrorKind::Unavailable)) };
-        visit.transact(|tx| saml_idp::store_key_if_absent(tx, &realm.key, &pem)).await?;
+        let Ok((Ok(pem), _alone)) = generated else { return Err(page_request.fail(PageErrorKind::Unavailable)) };
+        page_request.transact(|tx| saml_idp::store_key_if_absent(tx, &realm.key, &pem)).await?;
     }
-    visit
+    page_request
         .view(Freshness::Linearizable, |view| saml_idp::load_provider(view, realm))
         .await?
-        .ok_or_else(|| visit.fail(PageErrorKind::NotFound))
+        .ok_or_else(|| page_request.fail(PageErrorKind::NotFound))
 }
 
 /// Handles `GET /saml/idp/metadata`.
 pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let document = load_identity_provider(&visit).await?.render_metadata(&layout::organisation_name(&visit.call.realm));
+    let page_request = PageRequest::new(services, call);
+    let document = load_identity_provider(&page_request)
+        .await?
+        .render_metadata(&layout::organisation_name(&page_request.call.realm));
     Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())
 }
 
-pub(super) async fn reject(visit: &PageRequest, reason: &SamlRequestError) -> Result<Response, PageError> {
+pub(super) async fn reject(page_request: &PageRequest, reason: &SamlRequestError) -> Result<Response, PageError> {
     tracing::info!(reason = %reason, "request from a SAML client rejected");
     let is_malformed = matches!(reason, SamlRequestError::Message(error) if error.is_malformed());
-    crate::saml::page::render_rejection(visit, "saml-application-rejected", &reason.to_string(), is_malformed).await
+    crate::saml::page::render_rejection(page_request, "saml-application-rejected", &reason.to_string(), is_malformed)
+        .await
 }

@@ -20,34 +20,42 @@ use crate::saml::page::generate_message_id;
 const RELAY_STATE: &str = "RelayState";
 
 async fn handle_authn_request(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     received: Result<ReceivedMessage, SamlError>,
 ) -> Result<Response, PageError> {
     let result = match received {
         Ok(received) => {
-            visit
-                .view(Freshness::Linearizable, |view| saml_idp::begin_login(view, &visit.call.realm, &received))
+            page_request
+                .view(Freshness::Linearizable, |view| saml_idp::begin_login(view, &page_request.call.realm, &received))
                 .await?
         }
         Err(error) => Err(error.into()),
     };
     match result {
         Ok(url) => Ok(page::see_other(&url)),
-        Err(reason) => reject(visit, &reason).await,
+        Err(reason) => reject(page_request, &reason).await,
     }
 }
 
 /// Handles `GET /saml/idp/sso`.
 pub(super) async fn sso_get(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    handle_authn_request(&visit, ReceivedMessage::from_redirect(visit.call.parts.uri.query().unwrap_or_default())).await
+    let page_request = PageRequest::new(services, call);
+    handle_authn_request(
+        &page_request,
+        ReceivedMessage::from_redirect(page_request.call.parts.uri.query().unwrap_or_default()),
+    )
+    .await
 }
 
 /// Handles `POST /saml/idp/sso`.
 pub(super) async fn sso_post(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call.page);
-    let field_value = |name| visit.call.form.get(name).unwrap_or_default();
-    handle_authn_request(&visit, ReceivedMessage::from_post(field_value("SAMLRequest"), field_value(RELAY_STATE))).await
+    let page_request = PageRequest::new(services, call.page);
+    let field_value = |name| page_request.call.form.get(name).unwrap_or_default();
+    handle_authn_request(
+        &page_request,
+        ReceivedMessage::from_post(field_value("SAMLRequest"), field_value(RELAY_STATE)),
+    )
+    .await
 }
 
 /// Handles `GET /saml/idp/start/{client}`: IdP-initiated sign-in.
@@ -55,12 +63,12 @@ pub(super) async fn start_idp_initiated(
     services: Services,
     WithPath(call, path): WithPath<PageCall, ClientPath>,
 ) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let call = &visit.call;
-    let not_found = || visit.fail(PageErrorKind::NotFound);
+    let page_request = PageRequest::new(services, call);
+    let call = &page_request.call;
+    let not_found = || page_request.fail(PageErrorKind::NotFound);
     let id = ClientId::parse(&path.client).map_err(|_| not_found())?;
     let relay_state = call.query.get(RELAY_STATE).unwrap_or_default();
-    let result = visit.view(Freshness::Linearizable, |view| {
+    let result = page_request.view(Freshness::Linearizable, |view| {
         saml_idp::begin_idp_initiated_login(view, &call.realm.key, &id, relay_state)
     });
     Ok(page::see_other(&result.await?.ok_or_else(not_found)?))
@@ -69,17 +77,17 @@ pub(super) async fn start_idp_initiated(
 /// Converts the authorization response to the result for the application; `None` if its code does not belong to this
 /// browser or has been used.
 async fn resolve_outcome(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     pending: &PendingSamlRequest,
 ) -> Result<Option<Result<AssertionContent, FailureStatus>>, PageError> {
-    let query = &visit.call.query;
+    let query = &page_request.call.query;
     let Some(code) = query.get("code") else {
         let needs_interaction =
             pending.request.passive && query.get("error").is_some_and(|error| error.ends_with("_required"));
         return Ok(Some(Err(if needs_interaction { FailureStatus::NoPassive } else { FailureStatus::RequestDenied })));
     };
-    let redeemed = visit.transact(|tx| match visit.session(tx)? {
-        Some(session) => saml_idp::redeem(tx, &visit.call.realm, pending, code, &session),
+    let redeemed = page_request.transact(|tx| match page_request.session(tx)? {
+        Some(session) => saml_idp::redeem(tx, &page_request.call.realm, pending, code, &session),
         None => Ok(TxDecision::NoWrite(None)),
     });
     redeemed.await
@@ -87,30 +95,30 @@ async fn resolve_outcome(
 
 /// Handles `GET /saml/idp/answer`.
 pub(super) async fn send_response(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let state = visit.call.query.get("state").unwrap_or_default();
-    let stale_error = || visit.fail(PageErrorKind::Stale);
-    let lookup = visit.view(Freshness::Local, |view| {
-        Ok((PendingSamlRequest::from_state(view, &visit.call.realm.key, state)?, view.now()))
+    let page_request = PageRequest::new(services, call);
+    let state = page_request.call.query.get("state").unwrap_or_default();
+    let stale_error = || page_request.fail(PageErrorKind::Stale);
+    let lookup = page_request.view(Freshness::Local, |view| {
+        Ok((PendingSamlRequest::from_state(view, &page_request.call.realm.key, state)?, view.now()))
     });
     let (Some(pending), now) = lookup.await? else { return Err(stale_error()) };
-    let identity_provider = load_identity_provider(&visit).await?;
-    let outcome = resolve_outcome(&visit, &pending).await?.ok_or_else(stale_error)?;
+    let identity_provider = load_identity_provider(&page_request).await?;
+    let outcome = resolve_outcome(&page_request, &pending).await?.ok_or_else(stale_error)?;
     if let Err(status) = outcome {
         tracing::info!(client_id = pending.client, reason = ?status, "sending a SAML response without an assertion");
     }
     match identity_provider.build_response(
         &pending.request,
         outcome.as_ref().map_err(|status| *status),
-        &generate_message_id(&visit)?,
+        &generate_message_id(&page_request)?,
         now.seconds(),
     ) {
         Ok(response) => {
             let fields = [("SAMLResponse".to_owned(), response), (RELAY_STATE.to_owned(), pending.relay_state)];
             let fields = fields.into_iter().filter(|(_, value)| !value.is_empty()).collect();
             Ok(DefaultPageRenderer
-                .render_form_post(&visit.call, &FormPostResponse { action: pending.request.consumer, fields }))
+                .render_form_post(&page_request.call, &FormPostResponse { action: pending.request.consumer, fields }))
         }
-        Err(error) => reject(&visit, &error.into()).await,
+        Err(error) => reject(&page_request, &error.into()).await,
     }
 }

@@ -27,9 +27,9 @@ const RESPONSE_PARAM: &str = "answer";
 /// The query parameter with the status that an IdP returned instead of signing the user in.
 const DECLINED_PARAM: &str = "declined";
 
-async fn verify_response(visit: &PageRequest) -> Result<Result<VerifiedResponse, SamlMessageError>, PageError> {
-    let form = &visit.call.form;
-    let realm = &visit.call.realm;
+async fn verify_response(page_request: &PageRequest) -> Result<Result<VerifiedResponse, SamlMessageError>, PageError> {
+    let form = &page_request.call.form;
+    let realm = &page_request.call.realm;
     let received = match ReceivedMessage::from_post(
         form.get("SAMLResponse").unwrap_or_default(),
         form.get("RelayState").unwrap_or_default(),
@@ -41,13 +41,13 @@ async fn verify_response(visit: &PageRequest) -> Result<Result<VerifiedResponse,
         return Ok(Err(SamlError::Unsolicited.into()));
     };
     let load = |view: &View<'_>| {
-        let remote = SourceConnector::get(&visit.services, view, &realm.key, &source_id)?
+        let remote = SourceConnector::get(&page_request.services, view, &realm.key, &source_id)?
             .filter(|item| item.source().is_on(setting::ENABLED));
         let idp = remote.as_ref().map(|remote| idps::find(view, remote.source(), &received.issuer())).transpose()?;
         Ok((remote.zip(idp.flatten()), view.now().0 / 1000))
     };
     // Read linearizably: a key that was removed from the metadata must not be accepted by a lagging replica.
-    let (Some((remote, idp)), now) = visit.view(Freshness::Linearizable, load).await? else {
+    let (Some((remote, idp)), now) = page_request.view(Freshness::Linearizable, load).await? else {
         return Ok(Err(SamlMessageError::UnknownIssuer));
     };
     let Some(service_provider) = remote.service_provider(&realm.row) else {
@@ -61,45 +61,45 @@ async fn verify_response(visit: &PageRequest) -> Result<Result<VerifiedResponse,
 
 /// Handles `POST /saml/SSO`. Nothing is written for a response that no IdP has signed.
 pub(crate) async fn acs_post(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call.page);
-    let verified = match verify_response(&visit).await? {
+    let page_request = PageRequest::new(services, call.page);
+    let verified = match verify_response(&page_request).await? {
         Ok(verified) => verified,
         Err(SamlMessageError::Invalid(SamlError::FailureStatus(status))) => {
             return Ok(page::see_other(&urls::build(ACS_PATH, &[(DECLINED_PARAM, &status)])));
         }
-        Err(error) => return reject(&visit, &error, true).await,
+        Err(error) => return reject(&page_request, &error, true).await,
     };
-    let token = OpaqueToken::from_random(&visit.random()?);
-    if !visit.transact(|tx| response::store(tx, &visit.call.realm.key, &verified, token.hash())).await? {
-        return reject(&visit, &SamlMessageError::Replayed, true).await;
+    let token = OpaqueToken::from_random(&page_request.random()?);
+    if !page_request.transact(|tx| response::store(tx, &page_request.call.realm.key, &verified, token.hash())).await? {
+        return reject(&page_request, &SamlMessageError::Replayed, true).await;
     }
     Ok(page::see_other(&urls::build(ACS_PATH, &[(RESPONSE_PARAM, token.reveal())])))
 }
 
 async fn consume_response(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     remote: &SourceConnector,
     login_state: &UpstreamLoginState,
 ) -> Result<Response, PageError> {
     let source = remote.source();
-    let realm = &visit.call.realm;
-    let query = &visit.call.query;
+    let realm = &page_request.call.realm;
+    let query = &page_request.call.query;
     let Some(token) = query.get(RESPONSE_PARAM).and_then(TokenHash::from_presented) else {
         let status = woad_identity::text::to_single_line(query.get(DECLINED_PARAM).unwrap_or("no response"), 80);
         return Ok(callback::reject(
-            visit,
+            page_request,
             source,
             login_state.continuation(""),
             ProviderFailureReason::Declined,
             &status,
         ));
     };
-    let verified = visit
+    let verified = page_request
         .transact(|tx| response::redeem(tx, &realm.key, token))
         .await?
-        .ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
+        .ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
     let outcome = saml_sp::handle_response(
-        &SourceRequestContext::anonymous(&visit.services, &visit.call.context),
+        &SourceRequestContext::anonymous(&page_request.services, &page_request.call.context),
         remote,
         &realm.row,
         login_state,
@@ -107,12 +107,13 @@ async fn consume_response(
     )
     .await;
     if matches!(outcome, Err(UpstreamLoginError::InvalidCallback(CallbackError::StateMismatch))) {
-        return reject(visit, &SamlMessageError::WrongBrowser, true).await;
+        return reject(page_request, &SamlMessageError::WrongBrowser, true).await;
     }
     let should_remember = matches!(outcome, Ok(UpstreamLoginOutcome::Linked(_) | UpstreamLoginOutcome::Unlinked(_)))
         && source.is_on(setting::FEDERATION);
     let mut response =
-        complete_sign_in(visit, source, login_state, login_state.continuation(&verified.relay_state), outcome).await?;
+        complete_sign_in(page_request, source, login_state, login_state.continuation(&verified.relay_state), outcome)
+            .await?;
     let idp_cookie = should_remember.then(|| discovery::remember_idp_cookie(&verified.assertion.issuer)).flatten();
     response.headers_mut().extend(idp_cookie.map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
@@ -120,10 +121,10 @@ async fn consume_response(
 
 /// Handles `GET /saml/SSO`. A response is valid only in the browser that started the sign-in, and only once.
 pub(crate) async fn acs_get(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    if visit.call.cookie(cookie::UPSTREAM_LOGIN).is_none() {
-        return reject(&visit, &SamlMessageError::WrongBrowser, true).await;
+    let page_request = PageRequest::new(services, call);
+    if page_request.call.cookie(cookie::UPSTREAM_LOGIN).is_none() {
+        return reject(&page_request, &SamlMessageError::WrongBrowser, true).await;
     }
-    let (login_state, remote) = load_login_state(&visit, |kind| kind == SourceKind::Saml).await?;
-    Ok(clear_login_state(Box::pin(consume_response(&visit, &remote, &login_state)).await?))
+    let (login_state, remote) = load_login_state(&page_request, |kind| kind == SourceKind::Saml).await?;
+    Ok(clear_login_state(Box::pin(consume_response(&page_request, &remote, &login_state)).await?))
 }

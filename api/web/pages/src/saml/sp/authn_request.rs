@@ -22,13 +22,13 @@ pub(super) const IDP: &str = "idp";
 /// Returns the sign-in URL at the selected IdP, or at the only one. Otherwise, the error is a redirect to the discovery
 /// page.
 pub(crate) async fn build_sign_in_url(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     remote: &SourceConnector,
     login_state: &UpstreamLoginState,
     continuation: &str,
 ) -> Result<String, PageError> {
     let source = remote.source();
-    let query = &visit.call.query;
+    let query = &page_request.call.query;
     let load = |view: &View<'_>| {
         let idp = match query.get(IDP) {
             Some(entity_id) => idps::find(view, source, entity_id)?,
@@ -36,8 +36,8 @@ pub(crate) async fn build_sign_in_url(
         };
         Ok((idp, view.now().0 / 1000))
     };
-    let (idp, now) = visit.view(Freshness::Local, load).await?;
-    let Some((idp, service_provider)) = idp.zip(remote.service_provider(&visit.call.realm.row)) else {
+    let (idp, now) = page_request.view(Freshness::Local, load).await?;
+    let Some((idp, service_provider)) = idp.zip(remote.service_provider(&page_request.call.realm.row)) else {
         let parameters = [("continue", continuation), (LINK, query.get(LINK).unwrap_or_default())];
         let discovery_redirect =
             page::see_other(&urls::build(&format!("{}/institutes", start_path(source)), &parameters));
@@ -52,12 +52,12 @@ pub(crate) async fn build_sign_in_url(
 
 /// Returns a redirect to the IdP with this entity ID, if an identity source has it.
 pub(crate) fn redirect_to_hinted(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     read: &impl Read,
     entity_id: &str,
     continuation: &str,
 ) -> Result<Option<Response>, AbortError> {
-    let idp = idps::find_in_all_sources(read, &visit.call.realm.key, entity_id)?.into_iter().next();
+    let idp = idps::find_in_all_sources(read, &page_request.call.realm.key, entity_id)?.into_iter().next();
     Ok(idp.map(|(source, _)| {
         page::see_other(&urls::build(&start_path(&source), &[(IDP, entity_id), ("continue", continuation)]))
     }))
@@ -65,11 +65,12 @@ pub(crate) fn redirect_to_hinted(
 
 /// Handles `GET /saml/login` and `GET /saml/discovery`.
 pub(crate) async fn indigo_login(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
+    let page_request = PageRequest::new(services, call);
     let load = |view: &View<'_>| {
-        let hinted = redirect_to_hinted(&visit, view, visit.call.query.get(IDP).unwrap_or_default(), "")?;
+        let hinted = redirect_to_hinted(&page_request, view, page_request.call.query.get(IDP).unwrap_or_default(), "")?;
         Ok(hinted
-            .or(super::find_source(&visit, None, view)?.map(|remote| page::see_other(&start_path(remote.source())))))
+            .or(super::find_source(&page_request, None, view)?
+                .map(|remote| page::see_other(&start_path(remote.source())))))
     };
-    visit.view(Freshness::Local, load).await?.ok_or_else(|| visit.fail(PageErrorKind::NotFound))
+    page_request.view(Freshness::Local, load).await?.ok_or_else(|| page_request.fail(PageErrorKind::NotFound))
 }

@@ -41,7 +41,7 @@ struct IdpOption {
 #[derive(Template)]
 #[template(path = "idp_discovery.html")]
 struct IdpDiscoveryPage {
-    shell: PageLayout,
+    layout: PageLayout,
     action: String,
     /// The hidden fields that the form passes on.
     carried: Vec<(&'static str, String)>,
@@ -57,22 +57,22 @@ pub(super) fn remember_idp_cookie(entity_id: &str) -> Option<HeaderValue> {
     cookie::LAST_SAML_IDP.set(&BASE64_URL_SAFE_NO_PAD.encode(entity_id), Some(COOKIE_LIFETIME))
 }
 
-fn remembered_idp(visit: &PageRequest) -> Option<String> {
-    String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(visit.call.cookie(cookie::LAST_SAML_IDP)?).ok()?).ok()
+fn remembered_idp(page_request: &PageRequest) -> Option<String> {
+    String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(page_request.call.cookie(cookie::LAST_SAML_IDP)?).ok()?).ok()
 }
 
 async fn load_index(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     path: Option<&SourcePath>,
 ) -> Result<(Arc<SourceConnector>, Arc<IdpSearchIndex>), PageError> {
-    let remote = visit.view(Freshness::Local, |view| super::find_source(visit, path, view)).await?;
+    let remote = page_request.view(Freshness::Local, |view| super::find_source(page_request, path, view)).await?;
     let remote = remote
         .filter(|entry| entry.source().is_on(setting::ENABLED))
-        .ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
+        .ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     let search = remote
-        .idp_index(&SourceRequestContext::anonymous(&visit.services, &visit.call.context))
+        .idp_index(&SourceRequestContext::anonymous(&page_request.services, &page_request.call.context))
         .await
-        .map_err(|error| visit.unavailable(error))?;
+        .map_err(|error| page_request.unavailable(error))?;
     Ok((remote, search))
 }
 
@@ -84,18 +84,18 @@ pub(crate) async fn show_discovery(
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = PageRequest::new(services, call);
-    let (remote, search) = load_index(&visit, Some(&path)).await?;
-    let lang = visit.lang;
+    let page_request = PageRequest::new(services, call);
+    let (remote, search) = load_index(&page_request, Some(&path)).await?;
+    let lang = page_request.lang;
     let source = remote.source();
-    let param = |name: &str| visit.call.query.get(name).unwrap_or_default();
+    let param = |name: &str| page_request.call.query.get(name).unwrap_or_default();
     let continuation = param("continue");
     let search_text = param("search").trim();
     let load = |view: &View<'_>| {
-        let last = remembered_idp(&visit).map(|entity_id| idps::find(view, source, &entity_id)).transpose()?;
-        Ok((visit.layout(view)?, last.flatten()))
+        let last = remembered_idp(&page_request).map(|entity_id| idps::find(view, source, &entity_id)).transpose()?;
+        Ok((page_request.layout(view)?, last.flatten()))
     };
-    let (shell, last) = visit.view(Freshness::Local, load).await?;
+    let (layout, last) = page_request.view(Freshness::Local, load).await?;
     let to_option = |entry: &IdpSummary| IdpOption {
         href: urls::build(
             &start_path(source),
@@ -115,7 +115,7 @@ pub(crate) async fn show_discovery(
     let mut options: Vec<IdpOption> = matches.into_iter().take(listed).map(to_option).collect();
     options.sort_by_cached_key(|entry| entry.name.to_lowercase());
     let template = IdpDiscoveryPage {
-        shell,
+        layout,
         action: format!("{}/institutes", start_path(source)),
         carried: ["continue", LINK]
             .into_iter()
@@ -133,13 +133,13 @@ pub(crate) async fn show_discovery(
 
 /// Handles `GET /saml/idps`: the same search, in the form that INDIGO IAM's pages request.
 pub(crate) async fn list_idps(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    let (_, search) = load_index(&visit, None).await?;
+    let page_request = PageRequest::new(services, call);
+    let (_, search) = load_index(&page_request, None).await?;
     let to_json = |entry: &IdpSummary| {
         let names: Vec<Value> =
             entry.names.iter().map(|(language, name)| json!({ "localString": name, "language": language })).collect();
         json!({ "entityId": entry.entity_id, "organizationName": entry.name("en"), "displayNames": names })
     };
-    let idps = search.find(visit.call.query.get("q").unwrap_or_default(), MAX_RESULTS);
+    let idps = search.find(page_request.call.query.get("q").unwrap_or_default(), MAX_RESULTS);
     Ok(Json(idps.into_iter().map(to_json).collect::<Vec<_>>()).into_response())
 }

@@ -26,54 +26,57 @@ const MAX_LOGOUT_DURATION: Duration = Duration::from_secs(30 * 60);
 /// Returns the page that leads to the IdP of a terminated session, and from there to `next`; `None` if there is no IdP
 /// to notify.
 pub(crate) async fn redirect_to_idp_logout(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     session: &LiveSession,
     next: &str,
 ) -> Result<Option<Response>, PageError> {
     let Some(idp_session) = session.record().idp_session.as_deref() else { return Ok(None) };
-    let realm = &visit.call.realm;
-    let id = generate_message_id(visit)?;
+    let realm = &page_request.call.realm;
+    let id = generate_message_id(page_request)?;
     let wants_logout =
         |source: &SourceConfig| source.id.as_str() == idp_session.source && source.is_on(setting::SINGLE_LOGOUT);
     let load = |view: &View<'_>| {
-        let Some(remote) = SourceConnector::list_enabled(&visit.services, view, &realm.key, wants_logout)?.pop() else {
+        let Some(remote) = SourceConnector::list_enabled(&page_request.services, view, &realm.key, wants_logout)?.pop()
+        else {
             return Ok(None);
         };
         let Some(idp) = idps::find(view, remote.source(), &idp_session.idp_entity_id)? else { return Ok(None) };
         let cookie_value = continuation::sign(view, &realm.key, ContinuationKind::PostLogoutRedirect, next.as_bytes())?;
         Ok(Some((remote, idp, cookie_value, view.now().0 / 1000)))
     };
-    let Some((remote, idp, cookie_value, now)) = visit.view(Freshness::Local, load).await? else { return Ok(None) };
+    let Some((remote, idp, cookie_value, now)) = page_request.view(Freshness::Local, load).await? else {
+        return Ok(None);
+    };
     let url = remote.service_provider(&realm.row).and_then(|service_provider| {
         saml_sp::logout::build_request_url(&service_provider, &idp, idp_session, &id, now)
     });
     let Some(url) = url else { return Ok(None) };
     let listed = IdpSummary::from_idp(&idp);
     let name = if remote.source().is_on(setting::FEDERATION) {
-        listed.name(visit.lang.tag())
+        listed.name(page_request.lang.tag())
     } else {
         remote.source().display_name()
     };
-    render_external_logout(visit, name, url, &cookie_value).await.map(Some)
+    render_external_logout(page_request, name, url, &cookie_value).await.map(Some)
 }
 
 /// Executes an IdP's logout request, under the first identity source to which it is addressed. Returns the URL to
 /// redirect the browser to.
 async fn execute_logout_request(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     received: &ReceivedMessage,
 ) -> Result<Result<String, SamlMessageError>, PageError> {
-    let realm = &visit.call.realm;
+    let realm = &page_request.call.realm;
     let load = |view: &View<'_>| {
         let mut candidates = Vec::new();
         for (source, idp) in idps::find_in_all_sources(view, &realm.key, &received.issuer())? {
             candidates.extend(
-                SourceConnector::get(&visit.services, view, &realm.key, &source.id)?.map(|remote| (remote, idp)),
+                SourceConnector::get(&page_request.services, view, &realm.key, &source.id)?.map(|remote| (remote, idp)),
             );
         }
         Ok((candidates, view.now().0 / 1000))
     };
-    let (candidates, now) = visit.view(Freshness::Linearizable, load).await?;
+    let (candidates, now) = page_request.view(Freshness::Linearizable, load).await?;
     let mut rejection = SamlMessageError::UnknownIssuer;
     for (remote, idp) in &candidates {
         let Some(service_provider) = remote.service_provider(&realm.row) else { continue };
@@ -84,8 +87,8 @@ async fn execute_logout_request(
                 continue;
             }
         };
-        let caller = visit.call.caller(None);
-        if !visit
+        let caller = page_request.call.caller(None);
+        if !page_request
             .transact(|tx| saml_sp::logout::terminate_sessions(tx, remote.source(), idp, &request, &caller))
             .await?
         {
@@ -94,7 +97,7 @@ async fn execute_logout_request(
         let url = service_provider.single_logout(idp).build_response_url(
             &request.id,
             &received.relay_state,
-            &generate_message_id(visit)?,
+            &generate_message_id(page_request)?,
             now,
         );
         return Ok(Ok(url.unwrap_or_else(|| SIGNED_OUT_URL.to_owned())));
@@ -103,33 +106,33 @@ async fn execute_logout_request(
 }
 
 async fn handle_logout_request(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     received: Result<ReceivedMessage, saml_sp::SamlError>,
 ) -> Result<Response, PageError> {
     let result = match received {
-        Ok(received) => execute_logout_request(visit, &received).await?,
+        Ok(received) => execute_logout_request(page_request, &received).await?,
         Err(error) => Err(error.into()),
     };
     match result {
         Ok(url) => Ok(page::see_other(&url)),
-        Err(rejection) => reject(visit, &rejection, false).await,
+        Err(rejection) => reject(page_request, &rejection, false).await,
     }
 }
 
 /// Handles `GET /saml/SingleLogout`. An IdP's logout response is not read: the session here has been terminated
 /// whatever it says.
 pub(crate) async fn single_logout_get(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
-    if visit.call.query.has(REQUEST) {
+    let page_request = PageRequest::new(services, call);
+    if page_request.call.query.has(REQUEST) {
         return handle_logout_request(
-            &visit,
-            ReceivedMessage::from_redirect(visit.call.parts.uri.query().unwrap_or_default()),
+            &page_request,
+            ReceivedMessage::from_redirect(page_request.call.parts.uri.query().unwrap_or_default()),
         )
         .await;
     }
-    let realm = &visit.call.realm.key;
-    let cookie_value = visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default();
-    let next = visit
+    let realm = &page_request.call.realm.key;
+    let cookie_value = page_request.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default();
+    let next = page_request
         .view(Freshness::Local, |view| {
             continuation::verify(view, realm, ContinuationKind::PostLogoutRedirect, cookie_value, MAX_LOGOUT_DURATION)
         })
@@ -142,12 +145,12 @@ pub(crate) async fn single_logout_get(services: Services, call: PageCall) -> Res
 
 /// Handles `POST /saml/SingleLogout`.
 pub(crate) async fn single_logout_post(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call.page);
-    let form = &visit.call.form;
+    let page_request = PageRequest::new(services, call.page);
+    let form = &page_request.call.form;
     match form.get(REQUEST) {
         Some(request) => {
             handle_logout_request(
-                &visit,
+                &page_request,
                 ReceivedMessage::from_post(request, form.get("RelayState").unwrap_or_default()),
             )
             .await

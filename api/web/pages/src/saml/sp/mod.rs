@@ -32,16 +32,16 @@ use crate::path::SourcePath;
 
 /// Returns the SAML identity source in the path or, on one of INDIGO IAM's paths, the oldest one.
 fn find_source(
-    visit: &PageRequest,
+    page_request: &PageRequest,
     path: Option<&SourcePath>,
     read: &impl Read,
 ) -> Result<Option<Arc<SourceConnector>>, AbortError> {
-    let realm = &visit.call.realm.key;
+    let realm = &page_request.call.realm.key;
     let id = match path {
         Some(path) => SourceId::parse(&path.source).ok(),
         None => saml_sp::find_oldest_source(read, realm)?,
     };
-    let remote = id.map(|id| SourceConnector::get(&visit.services, read, realm, &id)).transpose()?.flatten();
+    let remote = id.map(|id| SourceConnector::get(&page_request.services, read, realm, &id)).transpose()?.flatten();
     Ok(remote.filter(|remote| remote.source().kind == SourceKind::Saml))
 }
 
@@ -59,17 +59,21 @@ enum SamlMessageError {
 }
 
 /// Logs the rejection and shows the error page.
-async fn reject(visit: &PageRequest, reason: &SamlMessageError, is_sign_in: bool) -> Result<Response, PageError> {
+async fn reject(
+    page_request: &PageRequest,
+    reason: &SamlMessageError,
+    is_sign_in: bool,
+) -> Result<Response, PageError> {
     if is_sign_in {
         tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", reason = %reason, "SAML response rejected");
-        visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
-        record_rejection(visit, RejectionKind::SignIn, None);
+        page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
+        record_rejection(page_request, RejectionKind::SignIn, None);
     } else {
         tracing::info!(reason = %reason, "SAML logout request rejected");
     }
     let is_malformed = matches!(reason, SamlMessageError::Invalid(error) if error.is_malformed());
     crate::saml::page::render_rejection(
-        visit,
+        page_request,
         if is_sign_in { "saml-rejected" } else { "saml-logout-rejected" },
         &reason.to_string(),
         is_malformed,
