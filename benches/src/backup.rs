@@ -88,7 +88,7 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         let provisioner = Provisioner::register(&cluster).await?;
         create_users(&provisioner.target([cluster.leader()?], &cluster)?, &provisioner, count).await?;
         let backup_dir = BackupDir::new(dir)?;
-        save_new_bundle(cluster.leader()?, &backup_dir.bundle).await?;
+        save_new_bundle(cluster.leader()?, &backup_dir.recovery_bundle).await?;
         backup_dir.create_backup(cluster.leader()?)?;
         // Restore first, so that the node's database holds only the state, as a backup does, and not the log of the
         // initial load.

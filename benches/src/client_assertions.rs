@@ -40,7 +40,7 @@ pub(crate) async fn run(
         }
     }
     let name = format!("tokens with private_key_jwt, {IN_FLIGHT} in flight, both followers");
-    let rate = runs.median()?.rate.per_second;
+    let rate = runs.median()?.stats.per_second;
     let row = ResultRow::from_durable_runs(name, &runs, flush, None)?;
     report.add(row.with_peer_rate("refresh with rotation", refresh_rate, rate / refresh_rate));
     Ok(())

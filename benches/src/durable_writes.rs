@@ -62,11 +62,11 @@ pub(crate) async fn run(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let mut runs = ClusterRuns::default();
-    let mut puts = RunSeries::default();
+    let mut etcd_put_runs = RunSeries::default();
     for _ in 0..RUNS {
         if let Some(etcd) = etcd {
             let workload = etcd::KvWorkload::Puts { count: plan.transactions, bytes: PUT_BYTES };
-            puts.add(etcd.run(workload, plan.in_flight).await?);
+            etcd_put_runs.add(etcd.run(workload, plan.in_flight).await?);
         }
         runs.add(measure(cluster, plan).await?);
     }
@@ -75,7 +75,7 @@ pub(crate) async fn run(
         format!("durable transactions, {} in flight, one follower{delay}{}", plan.in_flight, cluster.protocol_suffix());
     let mut row = ResultRow::from_durable_runs(name, &runs, flush, plan.flush_delay)?;
     if etcd.is_some() {
-        row = row.with_peer("etcd puts at the leader", &puts, &runs.rates())?;
+        row = row.with_peer("etcd puts at the leader", &etcd_put_runs, &runs.rates())?;
     }
     report.add(row);
     Ok(())

@@ -32,7 +32,7 @@ struct ClientObservations {
     /// The numbers of revocations that did not get a 200 at the first attempt, and at the second.
     write_failures: Cell<[usize; 2]>,
     token_requests: Cell<usize>,
-    acknowledged: RefCell<Vec<Instant>>,
+    acknowledgement_times: RefCell<Vec<Instant>>,
     /// When the clients stopped. Writes that never resumed count as a gap too.
     stopped_at: Cell<Option<Instant>>,
     bottleneck: RefCell<String>,
@@ -41,7 +41,7 @@ struct ClientObservations {
 impl ClientObservations {
     /// Returns the longest time without an acknowledged write.
     fn longest_gap(&self) -> Duration {
-        let mut times = self.acknowledged.borrow().clone();
+        let mut times = self.acknowledgement_times.borrow().clone();
         times.extend(self.stopped_at.get());
         let pairs = times.iter().zip(times.iter().skip(1));
         pairs.map(|(before, after)| after.saturating_duration_since(*before)).max().unwrap_or_default()
@@ -85,7 +85,7 @@ async fn observe_during<T>(
         while !finished.get() {
             let Some(request) = revocations.borrow_mut().pop() else { return };
             if send_with_retry(target, &request, &observations.write_failures).await {
-                observations.acknowledged.borrow_mut().push(Instant::now());
+                observations.acknowledgement_times.borrow_mut().push(Instant::now());
             }
             tokio::time::sleep(THINK_TIME).await;
         }

@@ -36,17 +36,17 @@ pub(crate) async fn run(
     }
     load::run(&target, READERS, &build_workload(RUN_DURATIONS.warm_up)).await?;
     let mut runs = ClusterRuns::default();
-    let mut gets = RunSeries::default();
+    let mut etcd_get_runs = RunSeries::default();
     for _ in 0..RUNS {
         if let Some(etcd) = etcd {
-            gets.add(etcd.run(etcd::KvWorkload::Gets(RUN_DURATIONS.run), READERS).await?);
+            etcd_get_runs.add(etcd.run(etcd::KvWorkload::Gets(RUN_DURATIONS.run), READERS).await?);
         }
         runs.add(measure::run_once(cluster, &target, READERS, &build_workload(RUN_DURATIONS.run)).await?);
     }
     let name = format!("introspection of a {token_kind}, linearizable, one follower, {READERS} clients");
     let mut row = ResultRow::from_runs(format!("{name}{}", cluster.protocol_suffix()), &runs, WaitCause::RoundTrips)?;
     if etcd.is_some() {
-        row = row.with_peer("etcd linearizable gets at a follower", &gets, &runs.rates())?;
+        row = row.with_peer("etcd linearizable gets at a follower", &etcd_get_runs, &runs.rates())?;
     }
     report.add(row);
     Ok(())

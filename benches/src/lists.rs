@@ -98,9 +98,9 @@ impl PopulatedNode {
 }
 
 /// Adds a row for each scenario, alternating between the node with many users and the one with few.
-async fn measure(few: &PopulatedNode, many: &PopulatedNode, report: &mut Report) -> anyhow::Result<()> {
-    let users = many.provisioner.created();
-    for (small, large) in few.scenarios().await?.iter().zip(&many.scenarios().await?) {
+async fn measure(small_node: &PopulatedNode, large_node: &PopulatedNode, report: &mut Report) -> anyhow::Result<()> {
+    let users = large_node.provisioner.created();
+    for (small, large) in small_node.scenarios().await?.iter().zip(&large_node.scenarios().await?) {
         let RunDurations { warm_up, run } = RUN_DURATIONS;
         let bytes =
             large.target.send(0, large.requests.first().context("the scenario has no requests")?).await?.body().len();
@@ -120,8 +120,11 @@ async fn measure(few: &PopulatedNode, many: &PopulatedNode, report: &mut Report)
         let limit = meter.stop().bottleneck(WaitCause::RoundTrips);
         let row = ResultRow::from_series(format!("{}, {CLIENTS} clients, {users} users", large.name), &large_runs)?
             .with_bottleneck(limit);
-        let row =
-            row.with_peer_latency(&format!("with {} users", few.provisioner.created()), &small_runs, &large_runs)?;
+        let row = row.with_peer_latency(
+            &format!("with {} users", small_node.provisioner.created()),
+            &small_runs,
+            &large_runs,
+        )?;
         report.add(row.with_comparison(&format!("{} KiB", bytes.div_ceil(1024))));
     }
     Ok(())
@@ -152,32 +155,36 @@ fn creation_rate_row(name: String, count: usize, since: Instant) -> anyhow::Resu
 /// Runs all list benchmarks with this many users.
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
     runner::run(async |dir, _, report: &mut Report| {
-        let few = PopulatedNode::new(&dir.join("few"), BASELINE_USERS).await?;
-        let mut many = PopulatedNode::new(&dir.join("many"), BASELINE_USERS).await?;
-        let target = many.target()?;
+        let small_node = PopulatedNode::new(&dir.join("few"), BASELINE_USERS).await?;
+        let mut large_node = PopulatedNode::new(&dir.join("many"), BASELINE_USERS).await?;
+        let target = large_node.target()?;
         let start = Instant::now();
-        create_users(&target, &many.provisioner, count).await?;
+        create_users(&target, &large_node.provisioner, count).await?;
         report.add(creation_rate_row(
             format!("{count} users created through SCIM at one node"),
             count.saturating_sub(BASELINE_USERS),
             start,
         )?);
         let start = Instant::now();
-        many.groups.create_up_to(&target, count / MEMBERS_PER_GROUP).await?;
+        large_node.groups.create_up_to(&target, count / MEMBERS_PER_GROUP).await?;
         let name = format!("memberships in {} new groups of {MEMBERS_PER_GROUP}", count / MEMBERS_PER_GROUP);
         report.add(creation_rate_row(name, count.saturating_sub(BASELINE_USERS), start)?);
-        wait_until_idle(&many.cluster).await?;
-        measure(&few, &many, report).await?;
+        wait_until_idle(&large_node.cluster).await?;
+        measure(&small_node, &large_node, report).await?;
         report.add(ResultRow::new(
             format!("memory (RSS) with {count} users, after the list requests"),
-            many.memory()?,
+            large_node.memory()?,
             "MiB",
         ));
-        let until_complete = time_until_lists_complete(&mut many.cluster, &many.provisioner).await?;
+        let until_complete = time_until_lists_complete(&mut large_node.cluster, &large_node.provisioner).await?;
         let name = format!("startup of a node with {count} users, until its lists are complete");
         report.add(ResultRow::new(name, until_complete.as_secs_f64() * 1e3, "ms"));
-        report.add(ResultRow::new(format!("memory (RSS) with {count} users, after startup"), many.memory()?, "MiB"));
-        few.cluster.processes.stop().await?;
-        many.cluster.processes.stop().await
+        report.add(ResultRow::new(
+            format!("memory (RSS) with {count} users, after startup"),
+            large_node.memory()?,
+            "MiB",
+        ));
+        small_node.cluster.processes.stop().await?;
+        large_node.cluster.processes.stop().await
     })
 }

@@ -85,7 +85,7 @@ pub(crate) async fn measure_transactions(
             durable_writes::DurablePlan { in_flight, transactions, flush_delay: None },
         )
         .await?;
-        ours.push(LoadPoint::new(in_flight, &run.rate));
+        ours.push(LoadPoint::new(in_flight, &run.stats));
         our_bottleneck = run.usage.bottleneck(WaitCause::Flush);
     }
     let mut curves = vec![LoadCurve { server: "Woad at a follower".to_owned(), points: ours }];

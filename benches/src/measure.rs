@@ -31,19 +31,19 @@ pub(crate) struct RunDurations {
 /// A node's metrics and CPU time, sampled before or after a run.
 struct NodeSample {
     metrics: MetricsSample,
-    cpu: Duration,
+    cpu_time: Duration,
 }
 
 impl NodeSample {
     async fn capture(node: &Node) -> anyhow::Result<Self> {
-        Ok(Self { metrics: MetricsSample::scrape(node).await?, cpu: cpu_time(node.process_id()?) })
+        Ok(Self { metrics: MetricsSample::scrape(node).await?, cpu_time: cpu_time(node.process_id()?) })
     }
 }
 
 /// The result and resource usage of one run.
 #[derive(Clone)]
 pub(crate) struct ClusterRun {
-    pub(crate) rate: RunStats,
+    pub(crate) stats: RunStats,
     pub(crate) apply: ApplyStats,
     pub(crate) shares: CpuShares,
     pub(crate) usage: CpuUsage,
@@ -70,7 +70,7 @@ impl std::fmt::Display for CpuShares {
 pub(crate) struct ApplyStats {
     guards: f64,
     bytes: f64,
-    micros: f64,
+    apply_micros: f64,
     entries_per_flush: f64,
     conflicts: f64,
     /// The number of transactions per request.
@@ -82,13 +82,13 @@ impl std::fmt::Display for ApplyStats {
         let Self {
             guards,
             bytes,
-            micros,
+            apply_micros,
             entries_per_flush: per_flush,
             conflicts,
             transactions_per_request: per_request,
         } = self;
         write!(f, "{per_request:.2} transactions per request, each {guards:.1} guards, {bytes:.0} bytes")?;
-        write!(f, ", apply {micros:.0} µs, {conflicts:.3} conflicts; {per_flush:.1} per flush at the leader")
+        write!(f, ", apply {apply_micros:.0} µs, {conflicts:.3} conflicts; {per_flush:.1} per flush at the leader")
     }
 }
 
@@ -105,15 +105,15 @@ pub(crate) async fn run_once(
         [NodeSample::capture(leader).await?, NodeSample::capture(first).await?, NodeSample::capture(second).await?];
     let generator = cpu_time(std::process::id());
     let meter = CpuMeter::start();
-    let rate = load::run(target, in_flight, workload).await?;
+    let stats = load::run(target, in_flight, workload).await?;
     let usage = meter.stop();
-    let generator = CpuShare::new(cpu_time(std::process::id()).saturating_sub(generator), &rate);
+    let generator = CpuShare::new(cpu_time(std::process::id()).saturating_sub(generator), &stats);
     let after =
         [NodeSample::capture(leader).await?, NodeSample::capture(first).await?, NodeSample::capture(second).await?];
     let [leader_before, first_before, second_before] = &before;
     let [leader, first, second] = &after;
     let cpu_share =
-        |after: &NodeSample, before: &NodeSample| CpuShare::new(after.cpu.saturating_sub(before.cpu), &rate);
+        |after: &NodeSample, before: &NodeSample| CpuShare::new(after.cpu_time.saturating_sub(before.cpu_time), &stats);
     let shares = CpuShares {
         leader: cpu_share(leader, leader_before),
         followers: [cpu_share(first, first_before), cpu_share(second, second_before)],
@@ -125,12 +125,12 @@ pub(crate) async fn run_once(
     let apply = ApplyStats {
         guards: follower_delta("woad_apply_guards_total") / entries,
         bytes: follower_delta("woad_apply_bytes_total") / entries,
-        micros: follower_delta("woad_apply_seconds_total") / entries * 1e6,
+        apply_micros: follower_delta("woad_apply_seconds_total") / entries * 1e6,
         entries_per_flush: leader_delta("woad_apply_entries_total") / leader_delta("woad_wal_fsync_seconds_count"),
         conflicts: follower_delta("woad_apply_conflicts_total") / entries,
-        transactions_per_request: entries / f64::from(rate.requests.max(1)),
+        transactions_per_request: entries / f64::from(stats.requests.max(1)),
     };
-    Ok(ClusterRun { rate, apply, shares, usage, in_flight })
+    Ok(ClusterRun { stats, apply, shares, usage, in_flight })
 }
 
 /// The runs of one row.
@@ -147,11 +147,11 @@ impl ClusterRuns {
     /// # Errors
     /// When there are no runs.
     pub(crate) fn median(&self) -> anyhow::Result<ClusterRun> {
-        median(self.0.clone(), |run| run.rate.per_second)
+        median(self.0.clone(), |run| run.stats.per_second)
     }
 
     pub(crate) fn rates(&self) -> RunSeries {
-        self.0.iter().map(|run| run.rate.clone()).collect()
+        self.0.iter().map(|run| run.stats.clone()).collect()
     }
 }
 

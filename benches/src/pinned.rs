@@ -10,18 +10,18 @@ use crate::report::CpuShare;
 /// The result of one run, with the CPU usage of the server and of the load generator.
 #[derive(Clone)]
 pub(crate) struct PinnedRun {
-    rate: RunStats,
+    stats: RunStats,
     pub(crate) server: CpuShare,
     pub(crate) generator: CpuShare,
 }
 
 impl PinnedRun {
     pub(crate) fn to_series(runs: &[Self]) -> RunSeries {
-        runs.iter().map(|run| run.rate.clone()).collect()
+        runs.iter().map(|run| run.stats.clone()).collect()
     }
 
     pub(crate) fn median(runs: Vec<Self>) -> anyhow::Result<Self> {
-        median(runs, |run| run.rate.per_second)
+        median(runs, |run| run.stats.per_second)
     }
 }
 
@@ -34,9 +34,9 @@ pub(crate) async fn measure<W: Workload>(
     load::run(target, READERS, &workload(RUN_DURATIONS.warm_up)).await?;
     let server_before = cpu_time(server);
     let generator_before = cpu_time(std::process::id());
-    let rate = load::run(target, READERS, &workload(RUN_DURATIONS.run)).await?;
-    let cpu_share = |now: Duration, before: Duration| CpuShare::new(now.saturating_sub(before), &rate);
+    let stats = load::run(target, READERS, &workload(RUN_DURATIONS.run)).await?;
+    let cpu_share = |now: Duration, before: Duration| CpuShare::new(now.saturating_sub(before), &stats);
     let server = cpu_share(cpu_time(server), server_before);
     let load = cpu_share(cpu_time(std::process::id()), generator_before);
-    Ok(PinnedRun { rate, server, generator: load })
+    Ok(PinnedRun { stats, server, generator: load })
 }

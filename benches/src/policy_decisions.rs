@@ -156,12 +156,12 @@ async fn measure_dry_run(cluster: &BenchCluster, members: &[String], report: &mu
         "ms",
     );
     let note = format!("the dry run listed exactly the {} members in {:.1} s", members.len(), elapsed.as_secs_f64());
-    let without = format!(
+    let comparison = format!(
         "without a dry run {:.1} ms, ratio {:.2}",
         p99_millis(&baseline)?,
         p99_millis(&loaded)? / p99_millis(&baseline)?
     );
-    report.add(row.with_comparison(&without).with_note(note));
+    report.add(row.with_comparison(&comparison).with_note(note));
     Ok(())
 }
 

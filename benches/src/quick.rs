@@ -193,7 +193,7 @@ async fn measure_user_introspection(
 async fn measure_refreshes(
     cluster: &BenchCluster,
     browsers: &mut [Browser],
-    flush: FlushLatency,
+    flush_latency: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<(RefreshFamilies, f64)> {
     let admin = cluster.admin()?;
@@ -205,13 +205,13 @@ async fn measure_refreshes(
     let mut rate = 0.0;
     for in_flight in REFRESHES {
         refresh::measure_without_rotation(cluster, &non_rotating, in_flight, report).await?;
-        let plan = refresh::RotationPlan { in_flight, flush_delay: None, flush };
+        let plan = refresh::RotationPlan { in_flight, flush_delay: None, flush_latency };
         rate = refresh::measure_rotation(cluster, &rotating, plan, None, report).await?;
     }
     let [_, in_flight] = REFRESHES;
     let before = (rotating.count(), rate);
     rotating.grow_to(browsers, MORE_FAMILIES).await?;
-    let plan = refresh::RotationPlan { in_flight, flush_delay: None, flush };
+    let plan = refresh::RotationPlan { in_flight, flush_delay: None, flush_latency };
     let rate = refresh::measure_rotation(cluster, &rotating, plan, Some(before), report).await?;
     Ok((rotating, rate))
 }

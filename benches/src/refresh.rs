@@ -25,7 +25,7 @@ struct RefreshWorkload<'a> {
     families: &'a RefreshFamilies,
     /// For each connection, the position of its next family.
     positions: RefCell<Vec<usize>>,
-    until: Instant,
+    deadline: Instant,
     mode: RefreshMode,
 }
 
@@ -33,7 +33,7 @@ impl<'a> RefreshWorkload<'a> {
     fn new(families: &'a RefreshFamilies, connections: usize, duration: Duration, refresh: RefreshMode) -> Self {
         let first = families.runs.replace(families.runs.get() + 1);
         let positions = RefCell::new(vec![first; connections]);
-        Self { families, positions, until: Instant::now() + duration, mode: refresh }
+        Self { families, positions, deadline: Instant::now() + duration, mode: refresh }
     }
 
     /// Returns the index of the family that a connection refreshes next.
@@ -56,7 +56,7 @@ fn parse_refresh_token(body: &[u8]) -> Option<String> {
 impl Workload for RefreshWorkload<'_> {
     fn next_request(&self, worker: usize) -> Option<RequestSpec> {
         let tokens = self.families.tokens.borrow();
-        let token = tokens.get(self.current_family(worker)?).filter(|_| Instant::now() < self.until)?;
+        let token = tokens.get(self.current_family(worker)?).filter(|_| Instant::now() < self.deadline)?;
         Some(RequestSpec::post("/token", Bytes::from(format!("grant_type=refresh_token&refresh_token={token}"))))
     }
 
@@ -82,7 +82,7 @@ async fn measure(
     in_flight: usize,
     mode: RefreshMode,
 ) -> anyhow::Result<ClusterRuns> {
-    let target = cluster.target_for(&families.application.client, cluster.followers()?)?;
+    let target = cluster.target_for(&families.client.client, cluster.followers()?)?;
     let build_workload = |duration| RefreshWorkload::new(families, in_flight, duration, mode);
     measure::run_series(cluster, &target, in_flight, build_workload, RUN_DURATIONS).await
 }
@@ -93,7 +93,7 @@ pub(crate) struct RotationPlan {
     pub(crate) in_flight: usize,
     /// A delay added to every flush.
     pub(crate) flush_delay: Option<Duration>,
-    pub(crate) flush: FlushLatency,
+    pub(crate) flush_latency: FlushLatency,
 }
 
 /// Adds a row for refreshes with rotation, compared with `baseline` if that is given. Returns the rate.
@@ -104,12 +104,13 @@ pub(crate) async fn measure_rotation(
     baseline: Option<(usize, f64)>,
     report: &mut Report,
 ) -> anyhow::Result<f64> {
-    let RotationPlan { in_flight, flush_delay: delay, flush } = plan;
+    let RotationPlan { in_flight, flush_delay: delay, flush_latency } = plan;
     let runs = measure(cluster, families, in_flight, RefreshMode::Rotate).await?;
     let added = delay.map(|delay| format!(", flush + {}", format_duration(delay))).unwrap_or_default();
     let name = format!("refresh with rotation, {in_flight} in flight, both followers{added}");
-    let rate = runs.median()?.rate.per_second;
-    let row = ResultRow::from_durable_runs(format!("{name}, {} families", families.count()), &runs, flush, delay)?;
+    let rate = runs.median()?.stats.per_second;
+    let row =
+        ResultRow::from_durable_runs(format!("{name}, {} families", families.count()), &runs, flush_latency, delay)?;
     report.add(match baseline {
         None => row,
         Some((count, baseline_rate)) => {

@@ -65,10 +65,10 @@ pub(crate) fn run(release: EarlierRelease<'_>, suites: &SuiteSelection) -> anyho
 
 async fn compare_tokens(release: EarlierRelease<'_>, dir: &Path, report: &mut Report) -> anyhow::Result<()> {
     let cpu = machine::can_pin().then_some(SERVER_CPU);
-    let start = async |program| {
+    let start = async |binary| {
         let wrapper = ProcessWrapper { cpu, ..ProcessWrapper::default() }.args();
         let mut cluster =
-            Cluster::start_from_specs(vec![NodeSpec { program, wrapper, ..plain_site()? }], 1, dir).await?;
+            Cluster::start_from_specs(vec![NodeSpec { binary, wrapper, ..plain_site()? }], 1, dir).await?;
         cluster.hide_info_logs();
         anyhow::Ok(cluster)
     };
@@ -102,11 +102,11 @@ async fn compare_store(release: EarlierRelease<'_>, dir: &Path, report: &mut Rep
     for cluster in [&ours, &theirs].into_iter().chain(&etcd) {
         cluster.run(KvWorkload::Puts { count: KEYS, bytes: store::VALUE_BYTES }, READERS).await?;
     }
-    let puts = store::PLANS.map(|(in_flight, count)| {
+    let put_workloads = store::PLANS.map(|(in_flight, count)| {
         (store::write_row_name(in_flight), in_flight, KvWorkload::Puts { count, bytes: store::VALUE_BYTES })
     });
     for (name, in_flight, workload) in
-        puts.into_iter().chain([(store::read_row_name(), READERS, KvWorkload::Gets(READ_DURATION))])
+        put_workloads.into_iter().chain([(store::read_row_name(), READERS, KvWorkload::Gets(READ_DURATION))])
     {
         let mut current = RunSeries::default();
         let mut before = RunSeries::default();
@@ -136,8 +136,8 @@ async fn compare_revocations(release: EarlierRelease<'_>, dir: &Path, report: &m
         let mut before = RunSeries::default();
         let mut etcd_runs = RunSeries::default();
         for _ in 0..RUNS {
-            current.add(durable_writes::measure(&ours, plan).await?.rate);
-            before.add(durable_writes::measure(&theirs, plan).await?.rate);
+            current.add(durable_writes::measure(&ours, plan).await?.stats);
+            before.add(durable_writes::measure(&theirs, plan).await?.stats);
             if let Some(etcd) = &etcd {
                 let workload = KvWorkload::Puts { count: plan.transactions, bytes: PUT_BYTES };
                 etcd_runs.add(etcd.run(workload, plan.in_flight).await?);

@@ -64,17 +64,17 @@ pub(crate) struct ResultRow {
 }
 
 impl ResultRow {
-    pub(crate) fn new(name: impl Into<String>, figure: f64, unit: &str) -> Self {
+    pub(crate) fn new(name: impl Into<String>, measurement: f64, unit: &str) -> Self {
         Self {
             name: name.into(),
-            formatted_value: format!("{figure:.0} {unit}"),
+            formatted_value: format!("{measurement:.0} {unit}"),
             spread: None,
             p50: String::new(),
             p99: String::new(),
             bottleneck: String::new(),
             comparison: String::new(),
             notes: vec![],
-            value: figure,
+            value: measurement,
             unit: unit.to_owned(),
             peers: vec![],
             is_regression: false,
@@ -164,9 +164,9 @@ impl ResultRow {
     }
 
     /// Adds another rate for comparison, and the ratio of ours to it.
-    pub(crate) fn with_peer_rate(mut self, label: &str, figure: f64, ratio: f64) -> Self {
-        self.peers.push(json!({"peer": label, "per_second": figure, "ratio": ratio}));
-        self.with_comparison(&format!("{label} {figure:.0} /s, ratio {ratio:.2}"))
+    pub(crate) fn with_peer_rate(mut self, label: &str, per_second: f64, ratio: f64) -> Self {
+        self.peers.push(json!({"peer": label, "per_second": per_second, "ratio": ratio}));
+        self.with_comparison(&format!("{label} {per_second:.0} /s, ratio {ratio:.2}"))
     }
 
     /// Adds the median latency of a series that alternated with ours, and the ratio of ours to it.

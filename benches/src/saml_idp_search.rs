@@ -75,9 +75,13 @@ pub(crate) fn run() -> anyhow::Result<()> {
                     );
                 }
             }
-            let [few, many] = &series;
+            let [few_idps_runs, many_idps_runs] = &series;
             let name = format!("search among 10,000 SAML IdPs, one client, matching {matches}");
-            report.add(ResultRow::from_series(name, many)?.with_peer_latency("among 100 IdPs", few, many)?);
+            report.add(ResultRow::from_series(name, many_idps_runs)?.with_peer_latency(
+                "among 100 IdPs",
+                few_idps_runs,
+                many_idps_runs,
+            )?);
         }
         cluster.processes.stop().await
     })

@@ -124,14 +124,14 @@ pub(crate) async fn measure_creates(
 
 /// Runs the lookups and returns a GET request by ID for each user found.
 pub(crate) async fn requests_by_id(target: &LoadTarget, lookups: &[RequestSpec]) -> anyhow::Result<Vec<RequestSpec>> {
-    let mut gets = Vec::new();
+    let mut get_requests = Vec::new();
     for lookup in lookups {
         let response = target.send(0, lookup).await?;
         let list_response: Value = serde_json::from_slice(response.body())?;
         let id = list_response.pointer("/Resources/0/id").and_then(Value::as_str).context("no user has that name")?;
-        gets.push(RequestSpec::get(format!("{USERS_PATH}/{id}")));
+        get_requests.push(RequestSpec::get(format!("{USERS_PATH}/{id}")));
     }
-    Ok(gets)
+    Ok(get_requests)
 }
 
 /// Builds lookups by name for a sample of this many users.
@@ -152,10 +152,10 @@ pub(crate) async fn measure_reads(
     let lookups = lookup_requests(users);
     let [follower, _] = cluster.followers()?;
     let target = provisioner.target([follower], cluster)?;
-    let gets = requests_by_id(&target, &lookups).await?;
+    let get_requests = requests_by_id(&target, &lookups).await?;
     let page_requests = |paging: &str| vec![RequestSpec::get(list_path(paging))];
     let rows = [
-        ("get user by ID".to_owned(), "\"userName\":", gets, READERS),
+        ("get user by ID".to_owned(), "\"userName\":", get_requests, READERS),
         ("`userName eq`".to_owned(), "\"totalResults\":1", lookups, READERS),
         (format!("page of {PAGE_SIZE} by cursor"), "\"nextCursor\":", page_requests("cursor="), READERS),
         (format!("page of {PAGE_SIZE} with total count"), "\"totalResults\":", page_requests(""), COUNTING_CLIENTS),

@@ -109,7 +109,7 @@ pub(crate) async fn run(
             .with_peer_rate(
                 &format!("argon2id only ({} per hash, {threads} in parallel)", format_duration(hash)),
                 max_rate,
-                run.rate.per_second / max_rate,
+                run.stats.per_second / max_rate,
             )
             .with_note(run.apply.to_string()),
     );

@@ -31,7 +31,7 @@ pub(crate) async fn run(
     cluster: &mut BenchCluster,
     dir: &Path,
     families: &RefreshFamilies,
-    flush: FlushLatency,
+    flush_latency: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let strace = flush_delay::is_supported();
@@ -45,9 +45,9 @@ pub(crate) async fn run(
         None
     };
     if strace {
-        store::run_with_strace_delay(dir, etcd.as_ref(), DELAY, flush, report).await?;
+        store::run_with_strace_delay(dir, etcd.as_ref(), DELAY, flush_latency, report).await?;
     }
-    store::run_with_builtin_delay(dir, DELAY, flush, report).await?;
+    store::run_with_builtin_delay(dir, DELAY, flush_latency, report).await?;
     let slow_down = |site: &mut NodeSpec| {
         if strace {
             site.wrapper = wrapper.args();
@@ -57,14 +57,14 @@ pub(crate) async fn run(
     };
     cluster.restart(slow_down).await?;
     for plan in PLANS {
-        durable_writes::run(cluster, etcd.as_ref(), plan, flush, report).await?;
+        durable_writes::run(cluster, etcd.as_ref(), plan, flush_latency, report).await?;
     }
     if let Some(etcd) = &mut etcd {
         etcd.stop().await?;
     }
     reads_during_writes::run(cluster, DELAY, report).await?;
     for in_flight in REFRESHES {
-        let plan = refresh::RotationPlan { in_flight, flush_delay: Some(DELAY), flush };
+        let plan = refresh::RotationPlan { in_flight, flush_delay: Some(DELAY), flush_latency };
         refresh::measure_rotation(cluster, families, plan, None, report).await?;
     }
     Ok(())

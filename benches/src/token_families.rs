@@ -32,7 +32,7 @@ pub(crate) async fn sign_in_all(cluster: &BenchCluster, users: &[TestUser]) -> a
 
 /// The live families of one client, represented by their current refresh tokens.
 pub(crate) struct RefreshFamilies {
-    pub(crate) application: TestApplication,
+    pub(crate) client: TestApplication,
     pub(crate) tokens: RefCell<Vec<String>>,
     /// The number of runs so far, so that each run starts at a different family.
     pub(crate) runs: Cell<usize>,
@@ -40,8 +40,8 @@ pub(crate) struct RefreshFamilies {
 
 impl RefreshFamilies {
     /// Creates an empty set.
-    pub(crate) const fn new(application: TestApplication) -> Self {
-        Self { application, tokens: RefCell::new(Vec::new()), runs: Cell::new(0) }
+    pub(crate) const fn new(client: TestApplication) -> Self {
+        Self { client, tokens: RefCell::new(Vec::new()), runs: Cell::new(0) }
     }
 
     pub(crate) fn count(&self) -> usize {
@@ -61,7 +61,7 @@ impl RefreshFamilies {
         stream::iter(browsers.iter_mut().map(anyhow::Ok))
             .try_for_each_concurrent(CONCURRENT_FLOWS, async |browser| {
                 for _ in 0..per_user {
-                    let tokens = harness::obtain_tokens(&self.application, browser).await?;
+                    let tokens = harness::obtain_tokens(&self.client, browser).await?;
                     self.tokens.borrow_mut().push(tokens.refresh_token);
                 }
                 browser.transport.disconnect();

@@ -122,7 +122,7 @@ impl ChainVerifier {
     pub(crate) fn start(anchors: &ChainAnchors) -> Result<Self, ChainError> {
         let malformed = || ChainError::InvalidAnchor("the base is malformed".to_owned());
         let head = parse_digest(&anchors.base_head).ok_or_else(malformed)?;
-        let mut this = Self {
+        let mut verifier = Self {
             count: anchors.base_count,
             head,
             checkpoint_heads: BTreeMap::new(),
@@ -135,15 +135,15 @@ impl ChainVerifier {
                 if verify_checkpoint(jws, anchors)? != (anchors.base_count, anchors.base_head.clone()) {
                     return Err(ChainError::InvalidAnchor("the base does not match its checkpoint".to_owned()));
                 }
-                this.signed_through = anchors.base_count;
+                verifier.signed_through = anchors.base_count;
             }
             None if anchors.base_count == 0 && head == [0; 32] => {}
             None => return Err(ChainError::InvalidAnchor("the base has no checkpoint".to_owned())),
         }
         if let Some(jws) = &anchors.checkpoint {
-            this.add_checkpoint(jws, anchors)?;
+            verifier.add_checkpoint(jws, anchors)?;
         }
-        Ok(this)
+        Ok(verifier)
     }
 
     /// Registers a checkpoint to compare with later. A checkpoint before the current position is ignored.
@@ -251,11 +251,11 @@ mod tests {
                 checkpoint: None,
                 keys: vec![serde_json::from_value(jwk).unwrap()],
             };
-            let mut this = Self { key, records: Vec::new(), anchors };
+            let mut test_chain = Self { key, records: Vec::new(), anchors };
             for number in 1..=count {
-                this.append(number);
+                test_chain.append(number);
             }
-            this
+            test_chain
         }
 
         fn head(&self) -> String {

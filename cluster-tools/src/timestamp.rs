@@ -64,8 +64,8 @@ pub(crate) fn parse_until(text: &str) -> Result<EpochMillis, String> {
 
 fn parse_range_bound(text: &str, pick_day: fn(Date) -> Option<Date>) -> Result<EpochMillis, String> {
     let parse_ago = || Timestamp::now().checked_sub(humantime::parse_duration(text.trim()).ok()?).ok();
-    let at = parse_day_boundary(text, pick_day).or_else(parse_ago);
-    at.map_or_else(
+    let timestamp = parse_day_boundary(text, pick_day).or_else(parse_ago);
+    timestamp.map_or_else(
         || parse_timestamp(text).map_err(|invalid| format!("{invalid}; or a duration ago, such as 2h")),
         to_epoch_millis,
     )
@@ -89,8 +89,8 @@ pub(crate) fn format_end_of_day(text: &str) -> Option<String> {
     units::format_timestamp(u64::try_from(next).ok()?.checked_sub(1000)?)
 }
 
-fn to_epoch_millis(at: Timestamp) -> Result<EpochMillis, String> {
-    u64::try_from(at.as_millisecond()).map(EpochMillis).map_err(|_| format!("{at} is before 1970"))
+fn to_epoch_millis(timestamp: Timestamp) -> Result<EpochMillis, String> {
+    u64::try_from(timestamp.as_millisecond()).map(EpochMillis).map_err(|_| format!("{timestamp} is before 1970"))
 }
 
 #[cfg(test)]
@@ -100,10 +100,10 @@ mod tests {
     #[test]
     fn range_bounds_accept_dates_and_durations_ago() {
         const DAY: u64 = 86_400_000;
-        let begins = parse_since("2027-01-31").unwrap().0;
+        let day_start = parse_since("2027-01-31").unwrap().0;
         let ends = parse_until("2027-01-31").unwrap().0;
-        assert_eq!(ends - begins, DAY);
-        assert_eq!(parse_until("2027-01-30"), Ok(EpochMillis(begins)));
+        assert_eq!(ends - day_start, DAY);
+        assert_eq!(parse_until("2027-01-30"), Ok(EpochMillis(day_start)));
         assert_eq!(parse_since("1970-01-01T00:00:01Z"), Ok(EpochMillis(1000)));
         let hour_ago = parse_since("1h").unwrap().0;
         let now = u64::try_from(Timestamp::now().as_millisecond()).unwrap();
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn end_date_includes_the_whole_day() {
+    fn end_time_includes_the_whole_day() {
         assert_eq!(parse_start("2027-01-31"), parse_since("2027-01-31"));
         assert_eq!(parse_end("2027-01-31"), parse_start("2027-02-01"));
         assert_eq!(parse_end_or_never("2027-01-31"), parse_end("2027-01-31").map(EndTime::At));

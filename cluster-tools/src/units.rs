@@ -32,8 +32,8 @@ pub(crate) fn format_relative_time(ms: u64) -> Option<String> {
     format_offset(Timestamp::now().as_millisecond(), i64::try_from(ms).ok()?)
 }
 
-fn format_offset(now: i64, then: i64) -> Option<String> {
-    let seconds = then.checked_sub(now)? / 1000;
+fn format_offset(now: i64, timestamp_ms: i64) -> Option<String> {
+    let seconds = timestamp_ms.checked_sub(now)? / 1000;
     let span = match seconds.unsigned_abs() {
         0 => return Some("now".to_owned()),
         1..60 => Span::new().try_seconds(seconds),
@@ -96,14 +96,14 @@ mod tests {
         assert_eq!(format_timestamp_in(1_797_556_225_000, &zone).unwrap(), "2026-12-18 02:10:25+01:00");
         assert_eq!(format_timestamp_in(0, &TimeZone::UTC).unwrap(), "1970-01-01 00:00:00+00:00");
         assert_eq!(format_timestamp(u64::MAX), None);
-        for (then, text) in [
+        for (timestamp_ms, text) in [
             (1_000_000, "now"),
             (970_000, "30 seconds ago"),
             (820_000, "3 minutes ago"),
             (1_000_000 + 7_300_000, "in 2 hours"),
             (1_000_000 + 864_000_000, "in 10 days"),
         ] {
-            assert_eq!(format_offset(1_000_000, then).unwrap(), text);
+            assert_eq!(format_offset(1_000_000, timestamp_ms).unwrap(), text);
         }
     }
 }

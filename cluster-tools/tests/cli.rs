@@ -96,11 +96,11 @@ fn destructive_commands_look_up_the_target_before_confirming() {
     }
     assert!(node.requests().iter().all(|request| request.starts_with("GET ")), "{:?}", node.requests());
 
-    let none = FakeNode::with_response(404, &PROBLEM.replace("KIND", "no-such-thing"));
+    let not_found_node = FakeNode::with_response(404, &PROBLEM.replace("KIND", "no-such-thing"));
     let empty = FakeNode::with_response(200, "{}");
     for line in LINES {
         let is_listed = ["cluster", "exchange", "key", "audit"].iter().any(|noun| line.starts_with(noun));
-        let output = run(if is_listed { empty.socket() } else { none.socket() }, line);
+        let output = run(if is_listed { empty.socket() } else { not_found_node.socket() }, line);
         assert!(exit_code(&output) == 1 && !stderr_of(&output).contains("--yes"), "{line}: {}", stderr_of(&output));
     }
 

@@ -43,8 +43,8 @@ fn omitted_realm_is_the_default_or_the_only_one() {
     assert_eq!(node.requests(), ["GET /v1/realms", "GET /v1/realms/vo/users/name%3Aalice"]);
 
     let node = FakeNode::with_response(200, "{}");
-    let mut usual = command("user show alice");
-    stdout_of(&usual.env("WOAD_REALM", "vo").arg("--socket").arg(node.socket()).output().unwrap());
+    let mut show_command = command("user show alice");
+    stdout_of(&show_command.env("WOAD_REALM", "vo").arg("--socket").arg(node.socket()).output().unwrap());
     assert_eq!(node.requests(), ["GET /v1/realms/vo/users/name%3Aalice"]);
 
     for (realms, expected_message) in [

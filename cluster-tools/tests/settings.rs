@@ -89,10 +89,10 @@ fn settings_history_is_listed_and_rolled_back() {
         version
     };
     let keep = json!([{ "name": "backup.keep", "old": 7, "new": 14 }]);
-    let every = json!([{ "name": "backup.every_seconds", "old": null, "new": 3600 }]);
+    let interval_change = json!([{ "name": "backup.every_seconds", "old": null, "new": 3600 }]);
     let versions = [
         with_changes(settings_response(4, Some(14)), keep),
-        with_changes(settings_response(3, Some(7)), every),
+        with_changes(settings_response(3, Some(7)), interval_change),
         with_changes(settings_response(2, None), Value::Null),
     ];
     let history = json!({ "versions": versions, "revision": 44 }).to_string();

@@ -115,17 +115,17 @@ fn every_command_is_one_request() {
 
 #[test]
 fn request_bodies_match_the_options() {
-    let at = 1_801_396_800_000_u64;
+    let end_ms = 1_801_396_800_000_u64;
     let table = [
         (
             "user create vo alice --given Alice --email a@x --suspended --end-time 2027-01-31T12:00:00Z",
             json!({
                 "name": {"given": "Alice"}, "emails": [{"value": "a@x", "kind": "", "display": "", "primary": true, "verified": true}], "user_name": "alice",
-                "active": false, "end_time_ms": at
+                "active": false, "end_time_ms": end_ms
             }),
         ),
         ("user update vo alice --user-name bob --display-name B", json!({"display_name": "B", "user_name": "bob"})),
-        ("user set-end-time vo alice 2027-01-31T12:00:00Z", json!({"end_time_ms": at})),
+        ("user set-end-time vo alice 2027-01-31T12:00:00Z", json!({"end_time_ms": end_ms})),
         ("user link vo alice --ttl 10m", json!({"valid_seconds": 600})),
         (
             "group create vo a/b --description d --label wlcg.optional-group",
@@ -150,7 +150,7 @@ fn request_bodies_match_the_options() {
             json!({"kind": "oidc", "issuer": "https://idp", "subject": "1"}),
         ),
         ("group update vo a --leaf b --no-labels", json!({"leaf": "b", "labels": []})),
-        ("member add vo a alice --ends 2027-01-31T12:00:00Z", json!({"ends_ms": at})),
+        ("member add vo a alice --ends 2027-01-31T12:00:00Z", json!({"ends_ms": end_ms})),
         (
             "policy create vo --rule deny --scope storage.modify:/ --matching path --group a/b",
             json!({"rule": "DENY", "matching": "PATH", "scopes": ["storage.modify:/"], "group": "a/b"}),
@@ -173,7 +173,7 @@ fn request_bodies_match_the_options() {
 }
 
 #[test]
-fn held_end_dates_are_listed_applied_and_dropped() {
+fn held_end_times_are_listed_applied_and_dropped() {
     let held_dates = json!({
         "held": [
             {"user": ID, "user_name": "alice", "end_ms": 1_801_396_800_000_u64, "held_ms": 1},
@@ -182,7 +182,7 @@ fn held_end_dates_are_listed_applied_and_dropped() {
         ]
     });
     let node = FakeNode::with_response(200, &held_dates.to_string());
-    let listed = stdout_of(&run(node.socket(), "user held-end-dates vo --user alice"));
+    let listed = stdout_of(&run(node.socket(), "user held-end-times vo --user alice"));
     assert!(node.requests()[0].starts_with("GET /v1/realms/vo/held-end-dates?user=alice"), "{:?}", node.requests());
     for printed in ["alice", "account", "member of atlas", ID] {
         assert!(listed.contains(printed), "{printed}: {listed}");
@@ -190,12 +190,12 @@ fn held_end_dates_are_listed_applied_and_dropped() {
     let kept_date = json!({ "user": ID, "user_name": "alice", "end_ms": 1, "held_ms": 1, "why": "the reason" });
     let settled = json!({ "applied": 2, "dropped": 1, "kept": [kept_date] });
     let node = FakeNode::with_response(200, &settled.to_string());
-    let unasked = run(node.socket(), "user held-end-dates vo --apply");
+    let unasked = run(node.socket(), "user held-end-times vo --apply");
     assert!(exit_code(&unasked) != 0 && stderr_of(&unasked).contains("--yes"), "{}", stderr_of(&unasked));
     let node = FakeNode::with_response(200, &settled.to_string());
-    let applied = stdout_of(&run(node.socket(), "user held-end-dates --realm vo --apply --yes"));
+    let applied = stdout_of(&run(node.socket(), "user held-end-times --realm vo --apply --yes"));
     assert_eq!(applied, "end dates: 2 applied, 1 dropped\nalice remains on hold: the reason\n");
-    assert_eq!(exit_code(&run(node.socket(), "user held-end-dates vo --drop --yes")), 0);
+    assert_eq!(exit_code(&run(node.socket(), "user held-end-times vo --drop --yes")), 0);
     assert_eq!(node.requests(), ["POST /v1/realms/vo/held-end-dates/apply", "POST /v1/realms/vo/held-end-dates/drop"]);
 }
 

@@ -73,8 +73,8 @@ fn vomses_and_lsc_files_are_printed_verbatim() {
         assert_eq!(stdout_of(&run(&node, args)), text);
     }
     let node = FakeNode::with_response(200, r#"{"name":"cms"}"#);
-    let none = run(&node, &["voms", "lsc", "vo", "cms"]);
-    assert!(String::from_utf8_lossy(&none.stderr).contains("woadctl voms show cms"), "{none:?}");
+    let no_lsc_output = run(&node, &["voms", "lsc", "vo", "cms"]);
+    assert!(String::from_utf8_lossy(&no_lsc_output.stderr).contains("woadctl voms show cms"), "{no_lsc_output:?}");
 }
 
 #[test]
@@ -94,8 +94,8 @@ fn signer_files_are_sent_and_pending_certificate_shows_its_lsc_file() {
         "name": "cms", "host": "v.example", "port": 15000, "settings": {}, "certificate": "c.pem\r\n", "key": "k.pem\r\n",
     });
     assert_eq!(sent, expected);
-    let alone = run(&node, &[&["voms", "create", "vo", "cms"][..], &address_args, &files[..2]].concat());
-    assert_eq!(alone.status.code(), Some(2), "a certificate without its key");
+    let no_key_output = run(&node, &[&["voms", "create", "vo", "cms"][..], &address_args, &files[..2]].concat());
+    assert_eq!(no_key_output.status.code(), Some(2), "a certificate without its key");
 
     let printed = stdout_of(&run(&node, &["voms", "import-certificate", "vo", "cms", "--certificate", &certificate]));
     let lsc = "/etc/grid-security/vomsdir/cms/v.example.lsc for the pending certificate:\n/CN=v\n/CN=CA 2\n";

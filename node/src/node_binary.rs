@@ -81,7 +81,7 @@ pub struct NodeSnapshot {
 pub struct NodeBinary {
     path: PathBuf,
     /// The configuration file that the process was started with.
-    config: Option<PathBuf>,
+    config_path: Option<PathBuf>,
     startup_identity: Option<FileIdentity>,
     started_ms: u64,
     /// A cache that is refreshed whenever the file changes.
@@ -94,14 +94,14 @@ impl NodeBinary {
     /// Records the running binary. Must be called at startup, before the file can be replaced. Cancelling `stop` stops
     /// the node.
     #[must_use]
-    pub fn new(config: Option<PathBuf>, stop: CancellationToken) -> Self {
+    pub fn new(config_path: Option<PathBuf>, stop: CancellationToken) -> Self {
         let path = executable_path().unwrap_or_default();
         let startup_identity = FileIdentity::from_path(&path).ok();
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let started_ms = u64::try_from(now.as_millis()).unwrap_or_default();
         Self {
             path,
-            config,
+            config_path,
             startup_identity,
             started_ms,
             installed: Mutex::default(),
@@ -142,7 +142,7 @@ impl NodeBinary {
     /// Runs the installed binary and returns its output.
     fn run_installed(&self, args: &[&str]) -> Result<String, String> {
         let mut command = Command::new(&self.path);
-        if let Some(config) = &self.config {
+        if let Some(config) = &self.config_path {
             command.arg("--config").arg(config);
         }
         let run = || command.args(args).env_remove("NOTIFY_SOCKET").output();
@@ -252,9 +252,10 @@ mod tests {
             let error_at =
                 |level| parse_json(&program.status_json(NodeSnapshot { ready: true, level }))["fault"].to_string();
             let error = error_at(supported_level + 1);
-            let none = error_at(supported_level);
+            let supported_level_error = error_at(supported_level);
             assert!(
-                error.contains(&format!("supports cluster levels up to {supported_level},")) && none == "null",
+                error.contains(&format!("supports cluster levels up to {supported_level},"))
+                    && supported_level_error == "null",
                 "{error}"
             );
             let rejection = parse_json(&program.restart(supported_level + 1));

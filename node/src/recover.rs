@@ -54,7 +54,7 @@ fn print_survivor(survivor: &SurvivorReport, keep_tokens: bool, out: &mut impl W
     writeln!(out, "cluster         {}", survivor.cluster)?;
     writeln!(out, "node            {} ({votes})", survivor.node)?;
     writeln!(out, "last log entry  term {}, index {}", survivor.last_term, survivor.last_index)?;
-    writeln!(out, "applied         {}", survivor.applied)?;
+    writeln!(out, "applied         {}", survivor.applied_index)?;
     for voter in &survivor.other_voters {
         let reply = match voter.applied {
             Some((term, index)) => format!("reachable; applied term {term}, index {index}"),

@@ -204,8 +204,8 @@ mod tests {
         let since = std::time::Instant::now();
         let mut noted = 0;
         while metrics.batches.get() < 3 {
-            for at in 0..TIMES {
-                let address = Some(std::net::IpAddr::from(at.to_be_bytes()));
+            for index in 0..TIMES {
+                let address = Some(std::net::IpAddr::from(index.to_be_bytes()));
                 services.rejections.record(Some(&realm), RejectionKind::SignIn, "", address);
             }
             noted += u64::from(TIMES);

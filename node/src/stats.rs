@@ -62,9 +62,9 @@ mod tests {
     fn metrics_are_summed_over_unlisted_labels() {
         let metrics = NodeMetrics::new().unwrap();
         let http = woad_http::Metrics::register(metrics.registry()).unwrap();
-        let took = std::time::Duration::from_millis(2);
+        let elapsed = std::time::Duration::from_millis(2);
         for (route, status) in [("/token", 200), ("/jwk", 200), ("/token", 503)] {
-            http.record_response(route, &Method::GET, StatusCode::from_u16(status).unwrap(), took);
+            http.record_response(route, &Method::GET, StatusCode::from_u16(status).unwrap(), elapsed);
         }
         let figures = collect_stats(&metrics);
         let stat = |name: &str| figures.get(name).copied().unwrap_or_default();

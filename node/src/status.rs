@@ -12,7 +12,7 @@ use crate::store::ClusterMember;
 #[derive(Default)]
 pub struct ProcessStatus {
     /// The node's lifecycle phase.
-    pub phases: PhaseTracker,
+    pub phase_tracker: PhaseTracker,
     member: watch::Sender<Option<Arc<dyn ClusterMember>>>,
 }
 
@@ -44,6 +44,6 @@ impl ProcessStatus {
     #[must_use]
     pub fn assess(&self) -> HealthAssessment {
         let health = self.member().map(|member| member.health());
-        HealthAssessment::new(self.phases.current(), health.as_ref())
+        HealthAssessment::new(self.phase_tracker.current(), health.as_ref())
     }
 }

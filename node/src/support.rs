@@ -35,7 +35,7 @@ impl SupportReporter {
     pub fn report(&self) -> Option<String> {
         let report = NodeSupportReport {
             version: VERSION.to_owned(),
-            machine: describe_machine(&self.data_dir),
+            host: describe_machine(&self.data_dir),
             configuration: self.configuration.clone(),
             failed_requests: recent_failed_requests(),
         };
@@ -118,6 +118,6 @@ mod tests {
         let response = SupportReporter::new(&config).report().unwrap();
         let report: NodeSupportReport = serde_json::from_str(&response).unwrap();
         assert!(report.configuration.contains("join_token = \"[hidden]\""), "{}", report.configuration);
-        assert!(!response.contains("s3cret") && report.machine.disk_bytes >= report.machine.disk_free_bytes);
+        assert!(!response.contains("s3cret") && report.host.disk_bytes >= report.host.disk_free_bytes);
     }
 }

@@ -12,11 +12,11 @@ fn run_woad(args: &[&str], env: &[(&str, &str)]) -> Output {
     command.output().unwrap()
 }
 
-fn file(dir: &Path, more: &str) -> String {
+fn file(dir: &Path, extra_config: &str) -> String {
     let path = dir.join("woad.toml");
     let text = format!(
         "[node]\ndata_dir = '{}/data'\n[https]\nlisten = ['127.0.0.1:18443']\nplain = true\n\
-         [peer]\nlisten = '127.0.0.1:17443'\n{more}",
+         [peer]\nlisten = '127.0.0.1:17443'\n{extra_config}",
         dir.display()
     );
     fs::write(&path, text).unwrap();
@@ -26,17 +26,17 @@ fn file(dir: &Path, more: &str) -> String {
 #[test]
 fn check_config_tells_by_its_exit_code() {
     let dir = tempfile::tempdir().unwrap();
-    let good = file(dir.path(), "");
-    let output = run_woad(&["check-config", &good], &[]);
+    let valid_config = file(dir.path(), "");
+    let output = run_woad(&["check-config", &valid_config], &[]);
     let text = String::from_utf8(output.stdout).unwrap();
     assert_eq!(output.status.code(), Some(0), "{text}");
     assert!(text.contains("ok      https.listen: http://127.0.0.1:18443\n"), "{text}");
 
-    let output = run_woad(&["--config", &good, "check-config"], &[("WOAD_PEER_LISTEN", "0.0.0.0:7443")]);
+    let output = run_woad(&["--config", &valid_config, "check-config"], &[("WOAD_PEER_LISTEN", "0.0.0.0:7443")]);
     assert_eq!(output.status.code(), Some(1));
     assert!(String::from_utf8(output.stdout).unwrap().contains("error   peer.advertise: is not set"));
 
-    let output = run_woad(&["check-config", &good], &[("WOAD_PEER_LISTENS", "0.0.0.0:7443")]);
+    let output = run_woad(&["check-config", &valid_config], &[("WOAD_PEER_LISTENS", "0.0.0.0:7443")]);
     assert_eq!(output.status.code(), Some(1));
     assert!(String::from_utf8(output.stderr).unwrap().contains("WOAD_PEER_LISTENS is not a known setting"));
 
@@ -46,15 +46,15 @@ fn check_config_tells_by_its_exit_code() {
     assert!(String::from_utf8(output.stderr).unwrap().contains("unknown field `listens`"));
 
     assert_eq!(run_woad(&["check-config", "/no/such/file"], &[]).status.code(), Some(1));
-    assert_eq!(run_woad(&["check-config", &good, "more"], &[]).status.code(), Some(2));
+    assert_eq!(run_woad(&["check-config", &valid_config, "more"], &[]).status.code(), Some(2));
     assert_eq!(run_woad(&["no-such-command"], &[]).status.code(), Some(2));
 }
 
 #[test]
 fn a_configuration_with_errors_does_not_start() {
     let dir = tempfile::tempdir().unwrap();
-    let bad = file(dir.path(), "[log]\nlevel = 'info,='\n");
-    let output = run_woad(&["--config", &bad], &[]);
+    let invalid_config = file(dir.path(), "[log]\nlevel = 'info,='\n");
+    let output = run_woad(&["--config", &invalid_config], &[]);
     assert_eq!(output.status.code(), Some(1));
     assert!(String::from_utf8(output.stderr).unwrap().contains("log.level"));
     assert!(!dir.path().join("data").exists());

@@ -89,8 +89,8 @@ fn files_load_the_same_in_every_supported_encoding() {
     fixture.write("token", &"t".repeat(32), 0o600);
     let with_bom = |text: &str| format!("\u{feff}{}", text.replace('\n', "\r\n"));
     let utf16 = |text: &str| with_bom(text).encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let ways: [TextEncoder<'_>; 2] = [&|text| with_bom(text).into_bytes(), &utf16];
-    for way in ways {
+    let encoders: [TextEncoder<'_>; 2] = [&|text| with_bom(text).into_bytes(), &utf16];
+    for way in encoders {
         for path in [&file, &fixture.path("cert.pem"), &fixture.path("key.pem"), &fixture.path("token")] {
             let before = fs::read_to_string(path).unwrap();
             fs::write(path, way(&before)).unwrap();
@@ -230,7 +230,7 @@ fn unusable_configuration_is_detected_before_startup() {
     fixture.write("token", &format!("{}\n", "t".repeat(32)), 0o600);
     fixture.write("two", &format!("{0}\n{0}\n", "t".repeat(32)), 0o600);
 
-    let bad: &[(&[(&str, &str)], &str)] = &[
+    let invalid_cases: &[(&[(&str, &str)], &str)] = &[
         (&[("https.listen", "[]")], "https.listen: must list at least one address"),
         (&[("https.listen", "['127.0.0.1:0']")], "https.listen: 127.0.0.1:0 has no port"),
         (&[("https.listen", "['127.0.0.1:1', '127.0.0.1:1']")], "is already used by https.listen"),
@@ -280,7 +280,7 @@ fn unusable_configuration_is_detected_before_startup() {
         (&[("certificates.forwarded", "true")], "certificates.forwarded: has no trusted proxies"),
         (&[("https.proxy_protocol", "true")], "https.proxy_protocol: has no trusted proxies"),
     ];
-    for (lines, expected) in bad {
+    for (lines, expected) in invalid_cases {
         let config = load_config(Some(&fixture.write_config(lines)), &[]).unwrap();
         let config_errors = errors(&config);
         assert!(config_errors.iter().any(|error| error.contains(expected)), "{lines:?}: {config_errors:?}");

@@ -132,8 +132,8 @@ async fn node_without_data_serves_only_operations_until_its_cluster_is_created()
     let response = request_over_socket(&node.socket(), "POST", "/v1/cluster/init").await.unwrap();
     assert_eq!(response.status, 201, "{response:?}");
     node.wait_for_status("/readyz", 200).await;
-    let again = request_over_socket(&node.socket(), "POST", "/v1/cluster/init").await.unwrap();
-    assert_eq!(again.status, 409, "{again:?}");
+    let second_init = request_over_socket(&node.socket(), "POST", "/v1/cluster/init").await.unwrap();
+    assert_eq!(second_init.status, 409, "{second_init:?}");
     node.stop().await;
 }
 
@@ -186,8 +186,8 @@ async fn shutdown_waits_a_limited_time_for_requests() {
     let mut slow = TcpStream::connect(node.https()).await.unwrap();
     slow.write_all(b"GET /livez HTTP/1.1\r\nhost:").await.unwrap();
     let https = node.https();
-    let took = node.stop().await;
-    assert!(took < Duration::from_secs(3), "{took:?}");
+    let elapsed = node.stop().await;
+    assert!(elapsed < Duration::from_secs(3), "{elapsed:?}");
     assert!(TcpStream::connect(https).await.is_err());
 }
 

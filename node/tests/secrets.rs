@@ -103,9 +103,9 @@ async fn no_secret_is_logged_at_any_level() {
     let client = r#"{"client_id":"robot","client":{"client_name":"a robot","grant_types":["client_credentials"],
         "scope":"openid","allow_introspection":true}}"#;
     let clients = "POST /v1/realms/vo/clients";
-    let wrong = format!("{OPERATOR_TOKEN}x");
+    let wrong_token = format!("{OPERATOR_TOKEN}x");
     let connect_tcp = async || TcpStream::connect(operations).await.unwrap();
-    assert_eq!(send_request(connect_tcp().await, clients, &operator_headers(&wrong), client).await.0, 401);
+    assert_eq!(send_request(connect_tcp().await, clients, &operator_headers(&wrong_token), client).await.0, 401);
     let (status, created) = send_request(connect_tcp().await, clients, &operator_headers(OPERATOR_TOKEN), client).await;
     assert_eq!(status, 201, "{created}");
     let old = created["client_secret"].as_str().unwrap().to_owned();

@@ -101,9 +101,9 @@ async fn new_certificate_is_served_and_invalid_one_is_ignored() {
 
     // A valid certificate is loaded again afterwards.
     let third = write_new_certificate(dir.path());
-    let good = metrics.tls.reloads.with_label_values(&["ok"]).get();
+    let reloads_before = metrics.tls.reloads.with_label_values(&["ok"]).get();
     now.notify_one();
-    wait_for_reloads(&metrics, "ok", good + 1).await;
+    wait_for_reloads(&metrics, "ok", reloads_before + 1).await;
     assert_eq!(handshake(address, &third).await.unwrap().0, third.to_vec());
 }
 

@@ -20,7 +20,7 @@ const STEP_PAUSE: Duration = Duration::from_millis(5);
 /// The background task that backfills late indexes while this node is the leader.
 pub(crate) struct BackfillTask {
     pub(crate) cluster: Arc<Cluster>,
-    pub(crate) pending: Vec<IndexBackfill>,
+    pub(crate) pending_backfills: Vec<IndexBackfill>,
     pub(crate) stop: CancellationToken,
 }
 
@@ -28,7 +28,7 @@ impl BackfillTask {
     /// Starts the task. It ends when cancelled, or once all indexes are complete.
     pub(crate) fn start(mut self) {
         tokio::spawn(async move {
-            while !self.pending.is_empty() {
+            while !self.pending_backfills.is_empty() {
                 if tokio::time::timeout(CHECK_INTERVAL, self.stop.cancelled()).await.is_ok() {
                     return;
                 }
@@ -39,10 +39,10 @@ impl BackfillTask {
 
     async fn run_pending(&mut self) {
         let is_leader = self.cluster.raft.as_leader().is_ok();
-        for index in std::mem::take(&mut self.pending) {
+        for index in std::mem::take(&mut self.pending_backfills) {
             let filled = self.is_complete(&index) || (is_leader && self.run_backfill(&index).await);
             if !filled {
-                self.pending.push(index);
+                self.pending_backfills.push(index);
             }
         }
     }

@@ -151,9 +151,9 @@ impl BackgroundTasks {
         others.retain(|voter| {
             *voter != leader && self.cluster.is_alive(*voter) && !self.cluster.quarantine.is_diverged(*voter)
         });
-        let Some(turn) = others.iter().position(|voter| *voter == self.cluster.node) else { return };
-        let turn = CAMPAIGN_STAGGER * u32::try_from(turn).unwrap_or(u32::MAX);
-        if self.freshness.age().is_some_and(|age| age >= LEADER_LEASE + turn) {
+        let Some(voter_position) = others.iter().position(|voter| *voter == self.cluster.node) else { return };
+        let campaign_delay = CAMPAIGN_STAGGER * u32::try_from(voter_position).unwrap_or(u32::MAX);
+        if self.freshness.age().is_some_and(|age| age >= LEADER_LEASE + campaign_delay) {
             drop(self.cluster.raft.trigger().elect(true).await);
         }
     }
@@ -358,7 +358,7 @@ impl BackgroundTasks {
     /// Builds a snapshot when the log size or time threshold is reached, and purges log entries that followers no
     /// longer need (docs/internals/store.md, rule 17).
     async fn compact(&self, mut ticks: tokio::time::Interval) {
-        let mut marks: VecDeque<(Instant, u64, u64)> = VecDeque::new();
+        let mut progress_samples: VecDeque<(Instant, u64, u64)> = VecDeque::new();
         let mut snapshot_bytes = 0;
         let mut snapshot_at = Instant::now();
         let mut snapshot_index = 0;
@@ -370,8 +370,8 @@ impl BackgroundTasks {
             }
             let bytes = self.log.appended_bytes();
             let applied = self.cluster.shared.applied_index().0;
-            if marks.back().is_none_or(|(_, index, _)| *index < applied) {
-                marks.push_back((Instant::now(), applied, bytes));
+            if progress_samples.back().is_none_or(|(_, index, _)| *index < applied) {
+                progress_samples.push_back((Instant::now(), applied, bytes));
             }
             let grown = bytes.saturating_sub(snapshot_bytes);
             // On a nearly full disk the log is kept short. A follower that lacks purged entries is sent the snapshot.
@@ -382,10 +382,10 @@ impl BackgroundTasks {
             } else {
                 self.compaction.snapshot_bytes
             };
-            let due = grown >= snapshot_threshold
+            let is_snapshot_due = grown >= snapshot_threshold
                 || (grown > 0 && disk_became_low)
                 || (grown > 0 && snapshot_at.elapsed() >= self.compaction.snapshot_interval);
-            if due && applied > snapshot_index {
+            if is_snapshot_due && applied > snapshot_index {
                 snapshot_bytes = bytes;
                 snapshot_at = Instant::now();
                 snapshot_index = applied;
@@ -395,15 +395,15 @@ impl BackgroundTasks {
                 let metrics = self.cluster.raft.metrics();
                 let metrics = metrics.borrow_watched();
                 let last = metrics.last_log_index.unwrap_or_default();
-                let purgeable = self.cluster.catching_up.purgeable_index(metrics.replication.as_ref(), last);
+                let purgeable = self.cluster.catch_up.purgeable_index(metrics.replication.as_ref(), last);
                 (metrics.snapshot.map_or(0, |id| id.index), purgeable)
             };
             let mut purge = 0;
-            while let Some((at, index, at_bytes)) = marks.front().copied() {
+            while let Some((sampled_at, index, at_bytes)) = progress_samples.front().copied() {
                 let grown = bytes.saturating_sub(at_bytes);
                 let is_past_retention = is_disk_low
                     || grown >= self.compaction.retention_bytes
-                    || at.elapsed() >= self.compaction.retention_period;
+                    || sampled_at.elapsed() >= self.compaction.retention_period;
                 // On a nearly full disk, entries are not retained for backups: a full disk would break more than the
                 // backups.
                 let archived = is_disk_low
@@ -413,7 +413,7 @@ impl BackgroundTasks {
                     break;
                 }
                 purge = index;
-                marks.pop_front();
+                progress_samples.pop_front();
             }
             if purge > 0 {
                 drop(self.cluster.raft.trigger().purge_log(purge).await);

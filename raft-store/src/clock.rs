@@ -17,7 +17,7 @@ struct ClockState {
     base: Timestamp,
     base_boot_time: Duration,
     /// The highest entry timestamp observed.
-    applied: Timestamp,
+    applied_time: Timestamp,
     /// The highest timestamp that a leader said it would assign, unless another leader has contradicted it since.
     leader_time: Timestamp,
 }
@@ -25,7 +25,7 @@ struct ClockState {
 impl ClockState {
     /// Returns a lower bound on cluster time, as far as this node knows.
     fn floor(&self) -> Timestamp {
-        self.applied.max(self.leader_time)
+        self.applied_time.max(self.leader_time)
     }
 }
 
@@ -45,13 +45,13 @@ pub(crate) struct ClusterClock {
 
 impl ClusterClock {
     pub(crate) fn new(env: SharedEnv) -> Self {
-        let at = env.boot_time();
+        let boot_time = env.boot_time();
         Self {
             env,
             state: Mutex::new(ClockState {
                 base: Timestamp(0),
-                base_boot_time: at,
-                applied: Timestamp(0),
+                base_boot_time: boot_time,
+                applied_time: Timestamp(0),
                 leader_time: Timestamp(0),
             }),
         }
@@ -70,20 +70,20 @@ impl ClusterClock {
     }
 
     /// Advances the clock to an entry's timestamp. An earlier timestamp changes nothing.
-    pub(crate) fn observe(&self, stamp: Timestamp) {
+    pub(crate) fn observe(&self, timestamp: Timestamp) {
         let mut state = self.state.lock();
-        state.applied = state.applied.max(stamp);
-        if stamp > self.extrapolate(&state) {
-            state.base = stamp;
+        state.applied_time = state.applied_time.max(timestamp);
+        if timestamp > self.extrapolate(&state) {
+            state.base = timestamp;
             state.base_boot_time = self.env.boot_time();
         }
     }
 
     /// Resets the clock to a timestamp that contradicted it, even if that is lower.
-    pub(crate) fn reset(&self, stamp: Timestamp) {
+    pub(crate) fn reset(&self, timestamp: Timestamp) {
         let mut state = self.state.lock();
-        state.leader_time = state.leader_time.min(stamp);
-        state.base = stamp.max(state.applied);
+        state.leader_time = state.leader_time.min(timestamp);
+        state.base = timestamp.max(state.applied_time);
         state.base_boot_time = self.env.boot_time();
     }
 
@@ -101,19 +101,21 @@ impl ClusterClock {
     /// `requested_at`. That timestamp counts as seen. A clock that is behind continues from it, and so does one that is
     /// further ahead than tolerated. While the leader's time is held back, the tolerance is close to zero: otherwise
     /// this clock would run ahead, and treat as expired what other nodes consider valid.
-    pub(crate) fn sync_to_leader(&self, stamp: Timestamp, requested_at: ClockSample) {
+    pub(crate) fn sync_to_leader(&self, timestamp: Timestamp, requested_at: ClockSample) {
         let mut state = self.state.lock();
-        let held = stamp <= state.floor();
-        let stamp = stamp.max(state.floor());
-        state.leader_time = stamp;
+        let is_held = timestamp <= state.floor();
+        let clamped_timestamp = timestamp.max(state.floor());
+        state.leader_time = clamped_timestamp;
         let local_time = self.extrapolate(&state);
         let boot = self.env.boot_time();
-        let max_lead = if held { MAX_LEAD_WHILE_HELD_MS } else { MAX_LEAD_MS };
-        if stamp > local_time {
-            state.base = stamp;
+        let max_lead = if is_held { MAX_LEAD_WHILE_HELD_MS } else { MAX_LEAD_MS };
+        if clamped_timestamp > local_time {
+            state.base = clamped_timestamp;
             state.base_boot_time = boot;
-        } else if local_time > add_duration(stamp, boot.saturating_sub(requested_at.boot_time)).plus_ms(max_lead) {
-            state.base = stamp;
+        } else if local_time
+            > add_duration(clamped_timestamp, boot.saturating_sub(requested_at.boot_time)).plus_ms(max_lead)
+        {
+            state.base = clamped_timestamp;
             state.base_boot_time = requested_at.boot_time;
         }
     }
@@ -127,8 +129,8 @@ impl ClusterClock {
     }
 }
 
-fn add_duration(time: Timestamp, by: Duration) -> Timestamp {
-    time.plus_ms(u64::try_from(by.as_millis()).unwrap_or(u64::MAX))
+fn add_duration(time: Timestamp, duration: Duration) -> Timestamp {
+    time.plus_ms(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX))
 }
 
 #[cfg(test)]

@@ -29,8 +29,8 @@ impl BackgroundTasks {
         if !self.cluster.disk_monitor.is_finite() {
             return;
         }
-        if self.cluster.sync.stalled_for() > DISK_HANG_TIMEOUT {
-            let stalled = self.cluster.sync.stalled_for().as_secs();
+        if self.cluster.sync_thread.stalled_for() > DISK_HANG_TIMEOUT {
+            let stalled = self.cluster.sync_thread.stalled_for().as_secs();
             self.fatal_errors().report(FatalError::Disk(format!("a sync has not completed for {stalled} s")));
             return;
         }

@@ -56,7 +56,7 @@ impl FatalError {
 
 /// Receives fatal errors and notifies the tasks that wait for one.
 pub(crate) struct FatalErrorSink {
-    first: watch::Sender<Option<FatalError>>,
+    first_error: watch::Sender<Option<FatalError>>,
     /// Whether the error has been recorded in the sentinel, or does not need to be.
     persisted: watch::Sender<bool>,
     sentinel: OnceLock<Arc<Sentinel>>,
@@ -64,7 +64,7 @@ pub(crate) struct FatalErrorSink {
 
 impl Default for FatalErrorSink {
     fn default() -> Self {
-        Self { first: watch::Sender::new(None), persisted: watch::Sender::new(false), sentinel: OnceLock::new() }
+        Self { first_error: watch::Sender::new(None), persisted: watch::Sender::new(false), sentinel: OnceLock::new() }
     }
 }
 
@@ -77,7 +77,7 @@ impl FatalErrorSink {
 
     /// Reports a fatal error. The first one takes the node out of service; later ones are its consequences.
     pub(crate) fn report(&self, fatal_error: FatalError) {
-        let is_first = self.first.send_if_modified(|first| {
+        let is_first = self.first_error.send_if_modified(|first| {
             let is_first = first.is_none();
             if is_first {
                 *first = Some(fatal_error.clone());
@@ -121,7 +121,7 @@ impl FatalErrorSink {
 
     /// Returns the first fatal error, if any.
     pub(crate) fn first(&self) -> Option<FatalError> {
-        self.first.borrow().clone()
+        self.first_error.borrow().clone()
     }
 
     /// Waits for a fatal error, and then briefly for it to be recorded in the sentinel.
@@ -134,7 +134,7 @@ impl FatalErrorSink {
     }
 
     async fn wait_for_first(&self) -> FatalError {
-        let mut receiver = self.first.subscribe();
+        let mut receiver = self.first_error.subscribe();
         loop {
             if let Some(error) = receiver.borrow_and_update().clone() {
                 return error;

@@ -41,8 +41,8 @@ pub struct Node {
     freshness: Arc<FreshnessTracker>,
     metrics: Arc<StoreMetrics>,
     failures: Arc<PeerFailureCounter>,
-    agreement: AgreementMetrics,
-    sync: Arc<SyncThread>,
+    agreement_metrics: AgreementMetrics,
+    sync_thread: Arc<SyncThread>,
     recovered: Arc<std::sync::atomic::AtomicBool>,
     stop: tokio_util::sync::CancellationToken,
     #[cfg(feature = "simulation")]
@@ -94,10 +94,10 @@ impl Node {
             quorum_age,
             apply_lag: committed.saturating_sub(applied),
             sealed: self.cluster.sealer.is_sealed(),
-            clock_offset_ms: self.cluster.offsets.skew_ms(self.cluster.node, &self.cluster.voters()),
-            storage_ok: metrics.running_state.is_ok() && !self.sync.stats().has_failed(),
+            clock_offset_ms: self.cluster.clock_offsets.skew_ms(self.cluster.node, &self.cluster.voters()),
+            storage_ok: metrics.running_state.is_ok() && !self.sync_thread.stats().has_failed(),
             quarantine_reason: self.cluster.quarantine.reason(),
-            fsync_stalled: self.sync.stalled_for() > crate::cluster::SYNC_STALL_THRESHOLD,
+            fsync_stalled: self.sync_thread.stalled_for() > crate::cluster::SYNC_STALL_THRESHOLD,
             disk: self.cluster.disk_monitor.usage().space,
             fatal_error: self.cluster.shared.database.fatal_errors.first().map(|fatal_error| fatal_error.to_string()),
         }
@@ -124,9 +124,9 @@ impl Node {
         let mut collectors = self.metrics.collectors();
         collectors.push(self.failures.collector());
         collectors.extend(self.cluster.shared.stats.collectors());
-        collectors.extend(self.sync.stats().collectors());
+        collectors.extend(self.sync_thread.stats().collectors());
         collectors.extend(self.cluster.shared.database.cache_stats.collectors());
-        collectors.extend(self.agreement.collectors());
+        collectors.extend(self.agreement_metrics.collectors());
         let source = crate::metrics::CollectorSource {
             cluster: Arc::clone(&self.cluster),
             freshness: Arc::clone(&self.freshness),

@@ -21,11 +21,11 @@ pub struct AcknowledgedWrites {
     /// The IDs of the clients that were created.
     pub clients: Vec<String>,
     /// Tokens that were revoked.
-    pub revoked: Vec<String>,
+    pub revoked_tokens: Vec<String>,
     /// The time of each acknowledgement, in order.
     pub timestamps: Vec<Instant>,
     /// The number of writes that got no response or an error.
-    pub unacknowledged: usize,
+    pub unacknowledged_count: usize,
 }
 
 fn lock<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -64,7 +64,7 @@ impl Writer {
         self.https.revoke(&self.client, &token).await?.expect_status(200)?;
         let mut shared = lock(&self.acknowledged);
         shared.timestamps.push(Instant::now());
-        shared.revoked.push(token);
+        shared.revoked_tokens.push(token);
         Ok(())
     }
 
@@ -75,7 +75,7 @@ impl Writer {
             }
             let result = if number % 2 == 0 { self.create_client(number).await } else { self.revoke_token().await };
             if result.is_err() {
-                lock(&self.acknowledged).unacknowledged += 1;
+                lock(&self.acknowledged).unacknowledged_count += 1;
                 tokio::time::sleep(FAILURE_BACKOFF).await;
             }
         }

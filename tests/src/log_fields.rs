@@ -40,12 +40,12 @@ struct ObservedField {
 /// A visitor that records the type of a JSON value and of all values nested in it.
 struct TypeCollector<'a> {
     path: String,
-    found: &'a mut Vec<(String, &'static str)>,
+    field_types: &'a mut Vec<(String, &'static str)>,
 }
 
 impl TypeCollector<'_> {
     fn record(self, kind: &'static str) {
-        self.found.push((self.path, kind));
+        self.field_types.push((self.path, kind));
     }
 }
 
@@ -95,7 +95,7 @@ impl<'de> Visitor<'de> for TypeCollector<'_> {
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<(), A::Error> {
         let path = format!("{}[]", self.path);
-        while list.next_element_seed(TypeCollector { path: path.clone(), found: self.found })?.is_some() {}
+        while list.next_element_seed(TypeCollector { path: path.clone(), field_types: self.field_types })?.is_some() {}
         self.record("a list");
         Ok(())
     }
@@ -105,9 +105,9 @@ impl<'de> Visitor<'de> for TypeCollector<'_> {
         while let Some(name) = object.next_key::<String>()? {
             let path = format!("{}.{name}", self.path);
             if !names.insert(name) {
-                self.found.push((path.clone(), "twice in a line"));
+                self.field_types.push((path.clone(), "twice in a line"));
             }
-            object.next_value_seed(TypeCollector { path, found: self.found })?;
+            object.next_value_seed(TypeCollector { path, field_types: self.field_types })?;
         }
         self.record("an object");
         Ok(())
@@ -119,7 +119,7 @@ impl LogSchema {
     fn add_lines<'a>(&mut self, lines: impl Iterator<Item = &'a str>) -> Result<()> {
         let mut found = Vec::new();
         for line in lines {
-            let collector = TypeCollector { path: String::new(), found: &mut found };
+            let collector = TypeCollector { path: String::new(), field_types: &mut found };
             // The last line of a killed node may be truncated.
             let parsed = collector.deserialize(&mut serde_json::Deserializer::from_str(line));
             for (path, kind) in found.drain(..).filter(|_| parsed.is_ok()) {

@@ -78,16 +78,22 @@ impl Node {
     /// When the file cannot be written.
     pub fn write_config(&self) -> Result<()> {
         let NodeSpec {
-            https, plain_http: plain, peer, advertise, node_settings: node, config_sections: sections, ..
+            https,
+            plain_http: is_plain_http,
+            peer,
+            peer_advertise,
+            node_settings: node,
+            config_sections: sections,
+            ..
         } = &self.spec;
         let certificate = self.dir.join("server.pem");
         let key = self.dir.join("server.key");
-        let tls_config = if *plain {
+        let tls_config = if *is_plain_http {
             "plain = true".to_owned()
         } else {
             format!("certificate = '{}'\nkey = '{}'", certificate.display(), key.display())
         };
-        let advertise = advertise.map(|address| format!("advertise = '{address}'\n")).unwrap_or_default();
+        let advertise = peer_advertise.map(|address| format!("advertise = '{address}'\n")).unwrap_or_default();
         let config = format!(
             "[node]\ndata_dir = '{}'\n{node}\n[https]\nlisten = ['{https}']\n{tls_config}\n\
              [peer]\nlisten = '{peer}'\n{advertise}[log]\nlevel = 'info,openraft=warn'\n{sections}",
@@ -125,7 +131,7 @@ impl Node {
     pub fn start(&mut self, join_token: Option<&str>) -> Result<()> {
         ensure!(self.child.is_none(), "node {} is already running", self.index + 1);
         let mut log = File::options().create(true).append(true).open(self.log_path())?;
-        writeln!(log, "{START_MARKER}{}", if self.spec.program.is_some() { OTHER_PROGRAM_MARKER } else { "" })?;
+        writeln!(log, "{START_MARKER}{}", if self.spec.binary.is_some() { OTHER_PROGRAM_MARKER } else { "" })?;
         let mut command = self.spec.command()?;
         command.arg("--config").arg(self.config_path());
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("WOAD_")) {

@@ -20,11 +20,11 @@ pub struct NodeSpec {
     /// The address of the peer listener.
     pub peer: SocketAddr,
     /// The address that other nodes connect to, if it differs from that of the peer listener.
-    pub advertise: Option<SocketAddr>,
+    pub peer_advertise: Option<SocketAddr>,
     /// The data directory. `None` uses `data` in the node's own directory.
     pub data_dir: Option<PathBuf>,
     /// The program to run instead of the one under test, such as that of an earlier release.
-    pub program: Option<PathBuf>,
+    pub binary: Option<PathBuf>,
     /// A wrapper command with its arguments that starts the node's program, such as `nsenter`. It must `exec` that
     /// program, so that signals reach it.
     pub wrapper: Vec<OsString>,
@@ -57,9 +57,9 @@ impl NodeSpec {
             https,
             plain_http: false,
             peer,
-            advertise: None,
+            peer_advertise: None,
             data_dir: None,
-            program: None,
+            binary: None,
             wrapper,
             environment,
             node_settings,
@@ -80,7 +80,7 @@ impl NodeSpec {
     /// # Errors
     /// When the program was not built.
     pub(crate) fn command(&self) -> Result<Command> {
-        let program = self.program.clone().map_or_else(|| find_program("woad"), Ok)?;
+        let program = self.binary.clone().map_or_else(|| find_program("woad"), Ok)?;
         let mut command = wrap_command(&self.wrapper, &program);
         command.envs(self.environment.iter().map(|(name, value)| (name, value)));
         Ok(command)

@@ -36,7 +36,7 @@ const MAX_QUEUED_FRAMES: usize = 1024;
 #[derive(Debug, Default)]
 struct ProxyFaults {
     /// The byte sequence that is corrupted in requests. If empty, nothing is corrupted.
-    corrupted_word: Mutex<Vec<u8>>,
+    corrupted_bytes: Mutex<Vec<u8>>,
     /// Whether responses are read but not forwarded.
     discard_responses: AtomicBool,
     discarded_frames: AtomicUsize,
@@ -55,7 +55,7 @@ impl ProxyFaults {
     }
 
     fn corrupt(&self, payload: &mut [u8]) {
-        let word = self.corrupted_word.lock().unwrap_or_else(PoisonError::into_inner);
+        let word = self.corrupted_bytes.lock().unwrap_or_else(PoisonError::into_inner);
         if word.is_empty() {
             return;
         }
@@ -78,8 +78,8 @@ type ScheduledFrame = (Instant, Vec<u8>);
 
 /// Forwards frames in order, each at its scheduled time.
 async fn forward_frames(mut frames: mpsc::Receiver<ScheduledFrame>, mut to: impl AsyncWrite + Unpin) -> Result<()> {
-    while let Some((due, frame)) = frames.recv().await {
-        tokio::time::sleep_until(due).await;
+    while let Some((deliver_at, frame)) = frames.recv().await {
+        tokio::time::sleep_until(deliver_at).await;
         to.write_all(&frame).await?;
         to.flush().await?;
     }
@@ -90,8 +90,8 @@ async fn forward_frames(mut frames: mpsc::Receiver<ScheduledFrame>, mut to: impl
 async fn read_frame(from: &mut (impl AsyncRead + Unpin)) -> Result<(u8, [u8; FRAME_HEADER_BYTES], Vec<u8>)> {
     let mut header = [0; FRAME_HEADER_BYTES];
     from.read_exact(&mut header).await?;
-    let [one, two, three, kind, ..] = header;
-    let mut payload = vec![0; usize::try_from(u32::from_be_bytes([0, one, two, three]))?];
+    let [length_high, length_middle, length_low, kind, ..] = header;
+    let mut payload = vec![0; usize::try_from(u32::from_be_bytes([0, length_high, length_middle, length_low]))?];
     from.read_exact(&mut payload).await?;
     Ok((kind, header, payload))
 }
@@ -159,7 +159,7 @@ impl PeerProxy {
 
     /// Changes one byte in the first occurrence of `word` in every request frame. The frame can still be parsed.
     pub fn corrupt(&self, word: &[u8]) {
-        *self.faults.corrupted_word.lock().unwrap_or_else(PoisonError::into_inner) = word.to_vec();
+        *self.faults.corrupted_bytes.lock().unwrap_or_else(PoisonError::into_inner) = word.to_vec();
     }
 
     /// Undoes [`Self::corrupt`].
@@ -168,9 +168,9 @@ impl PeerProxy {
     }
 
     /// Starts or stops discarding responses. Stopping also closes all connections, since the discarded frames are lost.
-    pub fn discard_responses(&self, on: bool) {
-        self.faults.discard_responses.store(on, Ordering::Relaxed);
-        if !on {
+    pub fn discard_responses(&self, is_enabled: bool) {
+        self.faults.discard_responses.store(is_enabled, Ordering::Relaxed);
+        if !is_enabled {
             self.reset_connections();
         }
     }

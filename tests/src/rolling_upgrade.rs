@@ -35,7 +35,7 @@ pub async fn run_rolling_upgrade(
         remaining.retain(|index| *index != next);
         let node = cluster.node_mut(next)?;
         node.terminate().await?;
-        node.spec.program = program.map(Path::to_owned);
+        node.spec.binary = program.map(Path::to_owned);
         node.start(None)?;
         node.wait_until_ready().await?;
     }

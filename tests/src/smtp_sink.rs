@@ -118,8 +118,8 @@ impl SmtpSink {
     }
 
     /// While this is on, no sender learns that its email has arrived.
-    pub fn hold_responses(&self, on: bool) {
-        self.responses_held.send_replace(on);
+    pub fn hold_responses(&self, is_enabled: bool) {
+        self.responses_held.send_replace(is_enabled);
     }
 
     /// Returns the number of emails that were received but not yet acknowledged to their senders.

@@ -11,14 +11,14 @@ pub(super) const PEER_NAME: &str = "tar, zstd, age of the same checkpoint";
 
 /// An encrypted archive of a directory.
 pub(super) struct Archive {
-    age: PathBuf,
+    age_binary: PathBuf,
     dir: PathBuf,
 }
 
 impl Archive {
     /// Creates an archive directory with a newly generated key.
     pub(super) fn new(age: &Path, dir: &Path) -> anyhow::Result<Self> {
-        let archive = Self { age: age.to_owned(), dir: dir.join("archive") };
+        let archive = Self { age_binary: age.to_owned(), dir: dir.join("archive") };
         std::fs::create_dir(&archive.dir)?;
         archive.run_shell("\"$AGE-keygen\" -o key 2>/dev/null; \"$AGE-keygen\" -y key >recipient", Path::new("/"))?;
         Ok(archive)
@@ -28,7 +28,7 @@ impl Archive {
     fn run_shell(&self, script: &str, checkpoint: &Path) -> anyhow::Result<Duration> {
         let mut command = Command::new("bash");
         command.args(["-euo", "pipefail", "-c", script]).current_dir(&self.dir);
-        command.env("AGE", &self.age).env("CHECKPOINT", checkpoint);
+        command.env("AGE", &self.age_binary).env("CHECKPOINT", checkpoint);
         let start = Instant::now();
         ensure!(command.status().context("bash")?.success(), "command failed: {script}");
         Ok(start.elapsed())

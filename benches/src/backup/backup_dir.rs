@@ -11,7 +11,7 @@ use woad_tests::{Node, find_program};
 /// A directory that holds one backup, and the recovery bundle that decrypts it.
 pub(super) struct BackupDir {
     backups: PathBuf,
-    pub(super) bundle: PathBuf,
+    pub(super) recovery_bundle: PathBuf,
 }
 
 /// The duration and size of a completed backup.
@@ -24,7 +24,7 @@ pub(super) struct BackupStats {
 impl BackupDir {
     /// Creates an empty backup directory.
     pub(super) fn new(dir: &Path) -> anyhow::Result<Self> {
-        let backup_dir = Self { backups: dir.join("backups"), bundle: dir.join("recovery-bundle.json") };
+        let backup_dir = Self { backups: dir.join("backups"), recovery_bundle: dir.join("recovery-bundle.json") };
         std::fs::create_dir(&backup_dir.backups)?;
         Ok(backup_dir)
     }
@@ -63,10 +63,10 @@ impl BackupDir {
 
     /// Restores the backup into a stopped node, and deletes the data that it replaced.
     pub(super) fn restore(&self, node: &Node) -> anyhow::Result<Duration> {
-        let new_bundle_path = self.bundle.with_extension("new");
+        let new_bundle_path = self.recovery_bundle.with_extension("new");
         let path_to_string = |path: &Path| path.to_str().map(str::to_owned).context("the path is not valid UTF-8");
         let from = path_to_string(&self.backups)?;
-        let bundle = path_to_string(&self.bundle)?;
+        let bundle = path_to_string(&self.recovery_bundle)?;
         let new = path_to_string(&new_bundle_path)?;
         let cluster = self.cluster_id()?;
         let args =
@@ -75,7 +75,7 @@ impl BackupDir {
         let output = node.run_command(&args)?;
         let elapsed = start.elapsed();
         ensure!(output.status.success(), "the restore failed: {}", String::from_utf8_lossy(&output.stderr));
-        std::fs::rename(new_bundle_path, &self.bundle)?;
+        std::fs::rename(new_bundle_path, &self.recovery_bundle)?;
         for entry in std::fs::read_dir(node.data_dir())? {
             let entry = entry?;
             if entry.file_name().to_string_lossy().starts_with("replaced-") {

@@ -24,12 +24,12 @@ const LOAD_FRACTION: f64 = 0.25;
 /// Repeats one request until another task has finished.
 struct BackgroundWorkload<'a> {
     tokens: RepeatWorkload<'a>,
-    ended: &'a Cell<bool>,
+    finished: &'a Cell<bool>,
 }
 
 impl Workload for BackgroundWorkload<'_> {
     fn next_request(&self, worker: usize) -> Option<RequestSpec> {
-        self.tokens.next_request(worker).filter(|_| !self.ended.get())
+        self.tokens.next_request(worker).filter(|_| !self.finished.get())
     }
 
     fn accept(&self, worker: usize, response: &Response<Bytes>) -> bool {
@@ -50,7 +50,7 @@ async fn measure_during_backup(
     let mut backup = backup.stdout(std::process::Stdio::null()).kill_on_drop(true).spawn()?;
     let ended = Cell::new(false);
     let workload =
-        BackgroundWorkload { tokens: RepeatWorkload::new(requests, BACKUP_TIMEOUT, TOKEN_MARKER), ended: &ended };
+        BackgroundWorkload { tokens: RepeatWorkload::new(requests, BACKUP_TIMEOUT, TOKEN_MARKER), finished: &ended };
     let wait_for_backup = async {
         let status = backup.wait().await;
         ended.set(true);
@@ -72,13 +72,17 @@ pub(super) async fn run(cluster: &BenchCluster, backup_dir: &BackupDir, report: 
     let target = target.with_think_time(Duration::from_secs_f64(readers / (peak.per_second * LOAD_FRACTION)));
     let mut runs = Vec::new();
     for _ in 0..RUNS {
-        let without = load::run(&target, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, TOKEN_MARKER)).await?;
-        let with = measure_during_backup(node, backup_dir, &target, &requests).await?;
-        runs.push((with.p99.as_secs_f64() / without.p99.as_secs_f64(), with, without));
+        let baseline = load::run(&target, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, TOKEN_MARKER)).await?;
+        let during_backup = measure_during_backup(node, backup_dir, &target, &requests).await?;
+        runs.push((during_backup.p99.as_secs_f64() / baseline.p99.as_secs_f64(), during_backup, baseline));
     }
-    let (ratio, with, without) = median(runs, |(ratio, ..)| *ratio)?;
+    let (ratio, during_backup, baseline) = median(runs, |(ratio, ..)| *ratio)?;
     let name = "tokens at a quarter of the maximum rate, during a backup";
-    let comparison = format!("p99 without a backup {}, ratio {ratio:.2}", format_duration(without.p99));
-    report.add(ResultRow::new(name, with.per_second, "/s").with_percentiles(&with).with_comparison(&comparison));
+    let comparison = format!("p99 without a backup {}, ratio {ratio:.2}", format_duration(baseline.p99));
+    report.add(
+        ResultRow::new(name, during_backup.per_second, "/s")
+            .with_percentiles(&during_backup)
+            .with_comparison(&comparison),
+    );
     Ok(())
 }

@@ -61,8 +61,8 @@ impl BenchCluster {
             node.write_config()?;
             node.start(None)?;
         }
-        let plain = self.nodes().iter().all(|node| node.spec.plain_http);
-        self.tls = (!plain).then(|| ClientTls::new(&self.processes.ca)).transpose()?;
+        let is_plain_http = self.nodes().iter().all(|node| node.spec.plain_http);
+        self.tls = (!is_plain_http).then(|| ClientTls::new(&self.processes.ca)).transpose()?;
         self.settle().await
     }
 

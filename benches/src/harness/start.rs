@@ -24,7 +24,7 @@ pub(crate) fn plain_site() -> anyhow::Result<NodeSpec> {
 /// Starts a cluster of `count` plain HTTP nodes, which run the current binary unless another is given. If the benchmark
 /// fails, the problems that they logged are shown.
 pub(crate) async fn start_nodes(count: usize, program: Option<&Path>, dir: &Path) -> anyhow::Result<Cluster> {
-    let build_spec = |_| Ok(NodeSpec { program: program.map(Path::to_owned), ..plain_site()? });
+    let build_spec = |_| Ok(NodeSpec { binary: program.map(Path::to_owned), ..plain_site()? });
     let sites = (0..count).map(build_spec).collect::<anyhow::Result<_>>()?;
     let mut cluster = Cluster::start_from_specs(sites, count, dir).await?;
     cluster.hide_info_logs();

@@ -24,7 +24,7 @@ const USERS_PER_BATCH: usize = 500;
 pub(crate) async fn run(
     cluster: &BenchCluster,
     count: usize,
-    flush: FlushLatency,
+    flush_latency: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let admin = cluster.admin()?;
@@ -35,7 +35,7 @@ pub(crate) async fn run(
         count.max(BASELINE_FAMILIES).div_ceil(MAX_FAMILIES_PER_USER),
     )
     .await?;
-    let plan = RotationPlan { in_flight: IN_FLIGHT, flush_delay: None, flush };
+    let plan = RotationPlan { in_flight: IN_FLIGHT, flush_delay: None, flush_latency };
     // Use a separate client, because a user's families are limited per client.
     let baseline = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Rotate).await?);
     let baseline_users = users.len().min(BASELINE_FAMILIES / BASELINE_FAMILIES_PER_USER);

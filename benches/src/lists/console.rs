@@ -48,8 +48,10 @@ pub(crate) async fn console_scenarios(
     // Use more searches than a node caches, so that each is a cache miss.
     let single_match_paths =
         |page: &str| sample_positions(users).map(|index| format!("{page}?search={}", user_name(index))).collect();
-    let short = (1..=2).flat_map(|length| (0..=EMAIL_DOMAIN.len() - length).map(move |index| index..index + length));
-    let short = short.filter_map(|part| EMAIL_DOMAIN.get(part)).map(|text| format!("/people?search={text}"));
+    let substring_ranges =
+        (1..=2).flat_map(|length| (0..=EMAIL_DOMAIN.len() - length).map(move |index| index..index + length));
+    let short_searches =
+        substring_ranges.filter_map(|part| EMAIL_DOMAIN.get(part)).map(|text| format!("/people?search={text}"));
     let without_matches = (0..SAMPLE_SIZE).map(|index| format!("/people?search=vogt{index}"));
     let members = sample_positions(ids.len()).filter_map(|index| ids.get(index)).map(|id| format!("/groups/{id}"));
     let next = "rel=\"next\"";
@@ -64,7 +66,7 @@ pub(crate) async fn console_scenarios(
         single_path_scenario("console: suspended users", "/people?only=suspended", "Nobody"),
         single_path_scenario("console: users with a role", "/people?only=role", "1 person"),
         scenario("console: search with one match", single_match_paths("/people"), "1 person"),
-        scenario("console: search for letters that match every user", short.collect(), next),
+        scenario("console: search for letters that match every user", short_searches.collect(), next),
         scenario("console: search with no match", without_matches.collect(), "Nobody"),
         scenario("console: search of users, groups and clients", single_match_paths("/search"), "1 person"),
         single_path_scenario("console: user with 200 groups", &format!("/people/{busy_user_id}"), "own-199"),

@@ -17,14 +17,14 @@ fn is_ok_and_contains(response: &Response<Bytes>, needle: &str) -> bool {
 pub(crate) struct RepeatWorkload<'a> {
     requests: &'a [RequestSpec],
     position: Cell<usize>,
-    until: Instant,
+    deadline: Instant,
     /// A string that every response must contain.
     needle: &'static str,
 }
 
 impl<'a> RepeatWorkload<'a> {
     pub(crate) fn new(requests: &'a [RequestSpec], duration: Duration, needle: &'static str) -> Self {
-        Self { requests, position: Cell::new(0), until: Instant::now() + duration, needle }
+        Self { requests, position: Cell::new(0), deadline: Instant::now() + duration, needle }
     }
 }
 
@@ -32,7 +32,7 @@ impl Workload for RepeatWorkload<'_> {
     fn next_request(&self, _: usize) -> Option<RequestSpec> {
         let position = self.position.get();
         self.position.set((position + 1) % self.requests.len());
-        self.requests.get(position).filter(|_| Instant::now() < self.until).cloned()
+        self.requests.get(position).filter(|_| Instant::now() < self.deadline).cloned()
     }
 
     fn accept(&self, _: usize, response: &Response<Bytes>) -> bool {

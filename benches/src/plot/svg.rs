@@ -66,7 +66,7 @@ fn render_panel(area: &DrawingArea<SVGBackend<'_>, Shift>, panel: &ChartPanel) -
         chart.draw_series(curve.points.iter().map(|point| {
             let position = (point.per_second, to_millis(point.p50));
             EmptyElement::at(position)
-                + Text::new(point.in_flight.to_string(), 7, 4, (FONT, 11).into_font().color(&colour))
+                + Text::new(point.in_flight.to_string(), (7, 4), (FONT, 11).into_font().color(&colour))
         }))?;
     }
     chart

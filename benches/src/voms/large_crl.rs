@@ -103,16 +103,20 @@ pub(super) async fn run(dir: &Path, cpu: Option<usize>, report: &mut Report) -> 
     let wrapper = ProcessWrapper { cpu, ..ProcessWrapper::default() };
     let ca = TestCa::new()?;
     let (user_pem, client) = ca.issue_user_certificate()?;
-    let (without, port) = start_node(&ca, 0, &user_pem, wrapper, dir).await?;
-    let (with, long_port) = start_node(&ca, REVOKED_COUNT, &user_pem, wrapper, dir).await?;
-    let mut short = RunSeries::default();
-    let mut long = RunSeries::default();
+    let (empty_crl_node, port) = start_node(&ca, 0, &user_pem, wrapper, dir).await?;
+    let (large_crl_node, long_port) = start_node(&ca, REVOKED_COUNT, &user_pem, wrapper, dir).await?;
+    let mut empty_crl_runs = RunSeries::default();
+    let mut large_crl_runs = RunSeries::default();
     for _ in 0..RUNS {
-        short.add(client.run(port, CLIENTS, RUN_DURATION).await?);
-        long.add(client.run(long_port, CLIENTS, RUN_DURATION).await?);
+        empty_crl_runs.add(client.run(port, CLIENTS, RUN_DURATION).await?);
+        large_crl_runs.add(client.run(long_port, CLIENTS, RUN_DURATION).await?);
     }
     let name = format!("VOMS attribute certificates, with {REVOKED_COUNT} entries in the CA's CRL");
-    report.add(ResultRow::from_series(name, &long)?.with_peer("with an empty CRL", &short, &long)?);
-    without.stop().await?;
-    with.stop().await
+    report.add(ResultRow::from_series(name, &large_crl_runs)?.with_peer(
+        "with an empty CRL",
+        &empty_crl_runs,
+        &large_crl_runs,
+    )?);
+    empty_crl_node.stop().await?;
+    large_crl_node.stop().await
 }

@@ -78,7 +78,7 @@ impl maintenance_server::Maintenance for KvService {
         // Report a leader only once there are three voters: until then the cluster is still being formed.
         let formed = status.members.iter().filter(|member| member.voter).count() == 3;
         let leader = status.leader.filter(|_| formed).map_or(0, |leader| leader.0);
-        let header = Some(ResponseHeader { member_id: status.node.0, revision: to_i64(status.applied) });
+        let header = Some(ResponseHeader { member_id: status.node.0, revision: to_i64(status.applied_index) });
         Ok(Response::new(StatusResponse { header, leader }))
     }
 }

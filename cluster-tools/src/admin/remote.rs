@@ -25,7 +25,7 @@ const MAX_FILE_BYTES: u64 = 1024 * 1024;
 
 /// The URL of an operations listener, with the credentials to call it.
 pub(crate) struct RemoteTransport {
-    base: Url,
+    base_url: Url,
     resolver: FailoverResolver,
     client: Client,
     token: HeaderValue,
@@ -41,14 +41,14 @@ impl RemoteTransport {
             let host = Some(url).filter(|url| !url.contains('@')).unwrap_or("HOST:PORT");
             return Err(CliError::Usage(format!("--url: the scheme is missing; write https://{host}")));
         }
-        let base = Url::parse(url).map_err(|error| CliError::Usage(format!("--url: {error}")))?;
-        let is_origin = base.path() == "/" && base.query().is_none() && base.fragment().is_none();
-        if !is_origin || !base.username().is_empty() || base.password().is_some() {
+        let base_url = Url::parse(url).map_err(|error| CliError::Usage(format!("--url: {error}")))?;
+        let is_origin = base_url.path() == "/" && base_url.query().is_none() && base_url.fragment().is_none();
+        if !is_origin || !base_url.username().is_empty() || base_url.password().is_some() {
             return Err(CliError::Usage("--url: only a scheme, host and port are allowed".to_owned()));
         }
-        match base.scheme() {
+        match base_url.scheme() {
             "https" => {}
-            "http" if is_loopback(&base) => {}
+            "http" if is_loopback(&base_url) => {}
             "http" => {
                 let reason = "--url: the operator token would be sent unencrypted; use https or a tunnel";
                 return Err(CliError::Usage(reason.to_owned()));
@@ -74,7 +74,7 @@ impl RemoteTransport {
         let client = builder.build().map_err(|error| CliError::Usage(format!("--url: TLS: {error}")))?;
         let token = load_token_header(connection.token_file.as_deref())?;
         let has_custom_ca = connection.ca_file.is_some();
-        Ok(Self { base, resolver, client, token, has_custom_ca })
+        Ok(Self { base_url, resolver, client, token, has_custom_ca })
     }
 
     /// Sends a request and streams the response, without an overall timeout.
@@ -104,7 +104,7 @@ impl RemoteTransport {
     }
 
     pub(super) fn base_url(&self) -> String {
-        self.base.as_str().trim_end_matches('/').to_owned()
+        self.base_url.as_str().trim_end_matches('/').to_owned()
     }
 
     async fn execute(&self, call: &ApiCall, timeout: Duration) -> Result<reqwest::Response, TransportError> {

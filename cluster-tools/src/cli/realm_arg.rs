@@ -158,9 +158,10 @@ impl RealmSlot {
         }
         let prefix_with_one = |name: &String| format!("one {name}");
         let others: Vec<String> = self.other_positionals.iter().map(prefix_with_one).collect();
-        let takes = others.join(" and ");
-        (self.is_positional && !others.is_empty())
-            .then(|| format!("This command takes {takes} at a time; an argument before that is read as the realm"))
+        let expected_arguments = others.join(" and ");
+        (self.is_positional && !others.is_empty()).then(|| {
+            format!("This command takes {expected_arguments} at a time; an argument before that is read as the realm")
+        })
     }
 
     fn insert_realm(&self, argv: &[OsString], realm: &OsStr) -> Result<Vec<OsString>, Error> {
@@ -310,8 +311,9 @@ fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, &Command
 fn takes_separate_value(command: &Command, word: &str) -> bool {
     let arg = command.get_arguments().find(|arg| {
         let mut names = arg.get_long().into_iter().chain(arg.get_all_aliases().unwrap_or_default());
-        let long = names.any(|name| word.strip_prefix("--") == Some(name));
-        long || arg.get_short().is_some_and(|name| word.strip_prefix('-') == Some(name.encode_utf8(&mut [0; 4])))
+        let matches_long_name = names.any(|name| word.strip_prefix("--") == Some(name));
+        matches_long_name
+            || arg.get_short().is_some_and(|name| word.strip_prefix('-') == Some(name.encode_utf8(&mut [0; 4])))
     });
     arg.is_some_and(|arg| arg.get_action().takes_values())
 }

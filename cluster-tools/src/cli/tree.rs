@@ -264,12 +264,12 @@ mod tests {
     fn every_command_has_a_valid_example() {
         let mut commands = Vec::new();
         collect_runnable(&build_command(), "", &mut commands);
-        let without: Vec<_> = commands
+        let missing_examples: Vec<_> = commands
             .iter()
             .filter(|(path, _)| !EXAMPLES.iter().any(|line| is_example_for(line, path)))
             .map(|(path, _)| path)
             .collect();
-        assert!(without.is_empty(), "cli/examples.rs has no example for {without:?}");
+        assert!(missing_examples.is_empty(), "cli/examples.rs has no example for {missing_examples:?}");
         for example in EXAMPLES {
             assert!(example.len() + 2 <= MAX_HELP_WIDTH, "the example is too long for one line: {example}");
             assert!(commands.iter().any(|(path, _)| is_example_for(example, path)), "no such command: {example}");
@@ -311,12 +311,15 @@ mod tests {
     #[test]
     fn every_command_accepts_the_realm_in_the_same_ways() {
         let root = build_command();
-        let mut all = Vec::new();
-        collect_runnable(&root, "", &mut all);
-        for (path, command) in &all {
+        let mut runnable_commands = Vec::new();
+        collect_runnable(&root, "", &mut runnable_commands);
+        for (path, command) in &runnable_commands {
             let Some(realm) = command.get_arguments().find(|arg| arg.get_id() == REALM_ARG) else { continue };
             let is_own = |example: &&&str| {
-                all.iter().find(|(path, _)| is_example_for(example, path)).is_some_and(|(owner, _)| owner == path)
+                runnable_commands
+                    .iter()
+                    .find(|(path, _)| is_example_for(example, path))
+                    .is_some_and(|(owner, _)| owner == path)
             };
             let example = EXAMPLES.iter().find(is_own).unwrap().strip_prefix(&format!("woadctl {path}")).unwrap();
             let (arguments, _) = example.split_once(" > ").unwrap_or((example, ""));

@@ -9,8 +9,8 @@ const SHORT_NAMES: [(&str, &str); 2] = [
 /// Expands the short name of a grant type. Any other value is passed on for the server to validate.
 #[expect(clippy::unnecessary_wraps, reason = "clap requires a fallible parser")]
 pub(crate) fn parse_grant_type(text: &str) -> Result<String, String> {
-    let long = SHORT_NAMES.iter().find(|(short, _)| *short == text).map(|(_, long)| *long);
-    Ok(long.unwrap_or(text).to_owned())
+    let full_name = SHORT_NAMES.iter().find(|(short, _)| *short == text).map(|(_, long)| *long);
+    Ok(full_name.unwrap_or(text).to_owned())
 }
 
 #[cfg(test)]

@@ -156,11 +156,11 @@ fn format_members(group: &Value) -> String {
     let mut names: Vec<String> =
         array_field(group, "members").iter().filter_map(Value::as_str).map(sanitise_text).collect();
     names.sort();
-    let more = if u64::try_from(names.len()).is_ok_and(|listed| listed < count) { ", …" } else { "" };
+    let ellipsis = if u64::try_from(names.len()).is_ok_and(|listed| listed < count) { ", …" } else { "" };
     match count {
         0 => "none".to_owned(),
-        MAX_COUNT.. => format!("{MAX_COUNT} or more: {}{more}", names.join(", ")),
-        _ => format!("{count}: {}{more}", names.join(", ")),
+        MAX_COUNT.. => format!("{MAX_COUNT} or more: {}{ellipsis}", names.join(", ")),
+        _ => format!("{count}: {}{ellipsis}", names.join(", ")),
     }
 }
 
@@ -169,8 +169,12 @@ fn render_tree(tree: &Value, indent: &str) -> String {
     let Some(groups) = tree.get("groups").and_then(Value::as_array) else { return String::new() };
     let last = groups.len().saturating_sub(1);
     let lines = groups.iter().enumerate().map(|(index, group)| {
-        let (branch, below) = if index == last { ("└── ", "    ") } else { ("├── ", "│   ") };
-        format!("{indent}{branch}{}\n{}", format_cell(group, "leaf"), render_tree(group, &format!("{indent}{below}")))
+        let (branch, child_indent) = if index == last { ("└── ", "    ") } else { ("├── ", "│   ") };
+        format!(
+            "{indent}{branch}{}\n{}",
+            format_cell(group, "leaf"),
+            render_tree(group, &format!("{indent}{child_indent}"))
+        )
     });
     lines.collect()
 }
@@ -210,12 +214,12 @@ pub(crate) async fn run(operator: &OperatorContext, command: GroupCommand) -> Re
 async fn not_empty_error(operator: &OperatorContext, args: &GroupArgs, failure: CliError) -> CliError {
     let Ok(group) = operator.call(args.build_call(&SHOW)).await else { return failure };
     let members = format_members(&group);
-    let below = format_cell(&group, "subgroups");
+    let subgroups_cell = format_cell(&group, "subgroups");
     let name = &args.group;
     failure.with_message(format!(
         "group {name} is not empty. Members: {members}; subgroups: {}. Remove them first: woadctl member \
          remove, woadctl group delete",
-        if below == "-" { "none" } else { &below }
+        if subgroups_cell == "-" { "none" } else { &subgroups_cell }
     ))
 }
 

@@ -102,11 +102,11 @@ pub(crate) async fn run(operator: &OperatorContext, command: KeyCommand) -> Resu
                     format!("Start signing with a new {alg} key in realm {realm} now? {IMMEDIATE_ROTATION_WARNING}.");
                 operator.confirm(&confirmation, ApiCall::new(&KEYS, &[&realm]), &question).await?;
             }
-            let body = RotateKeyRequest { alg: alg.to_ascii_uppercase(), at_once: immediately };
+            let body = RotateKeyRequest { alg: alg.to_ascii_uppercase(), immediate: immediately };
             operator.call_and_show(ApiCall::with_body(&ROTATE_KEY, &[&realm], &body), render_keys).await
         }
         KeyCommand::Import(ImportKeysArgs { realm, file, signs }) => {
-            let body = ImportKeysRequest { keystore: Secret(input::read_text(&file)?), signs };
+            let body = ImportKeysRequest { keystore: Secret(input::read_text(&file)?), signing_key_id: signs };
             operator.call_and_show(ApiCall::with_body(&IMPORT_KEYS, &[&realm], &body), render_keys).await
         }
         KeyCommand::AllowEddsa(AllowEddsaArgs { realm, confirmation }) => {

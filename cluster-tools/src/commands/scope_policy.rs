@@ -240,10 +240,10 @@ pub(crate) async fn run(operator: &OperatorContext, command: PolicyCommand) -> R
 async fn simulate(
     operator: &OperatorContext,
     realm: &str,
-    without: Option<u64>,
-    with: Option<ScopePolicyRequest>,
+    removed_policy_id: Option<u64>,
+    added_policy: Option<ScopePolicyRequest>,
 ) -> Result<(), CliError> {
-    let trial = SimulateScopePolicyRequest { without, with };
+    let trial = SimulateScopePolicyRequest { removed_policy_id, added_policy };
     report::show(operator, ReportFormatArgs::default(), || ApiCall::with_body(&SIMULATE_SCOPE_POLICY, &[realm], &trial))
         .await
 }

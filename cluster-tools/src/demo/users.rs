@@ -72,10 +72,10 @@ impl DemoUsers {
                 leaves.push(name);
             }
         }
-        let given = GIVEN_NAMES.iter().cycle();
+        let given_names = GIVEN_NAMES.iter().cycle();
         let family = FAMILY_NAMES.iter().cycle();
         let groups = leaves.iter().cycle();
-        for (number, ((given, family), group)) in (0..USER_COUNT).zip(given.zip(family).zip(groups)) {
+        for (number, ((given_name, family), group)) in (0..USER_COUNT).zip(given_names.zip(family).zip(groups)) {
             let login_user = match number {
                 0 => Some(&alice),
                 1 => Some(&bob),
@@ -84,7 +84,7 @@ impl DemoUsers {
             };
             let name = login_user.map_or_else(|| format!("user{number:04}"), |demo_user| demo_user.name.clone());
             let mut user = into_object(json!({
-                "user_name": name, "name": { "given": given, "family": family },
+                "user_name": name, "name": { "given": given_name, "family": family },
                 "emails": [{ "value": format!("{name}@example.org"), "primary": true, "verified": true }],
                 "affiliation": "Demo",
             }));

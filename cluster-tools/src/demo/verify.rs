@@ -184,7 +184,7 @@ mod tests {
     #[test]
     fn token_with_one_wrong_claim_is_rejected() {
         let issuer = TestIssuer::new();
-        for (claim, wrong) in [
+        for (claim, wrong_value) in [
             ("wlcg.ver", json!("2.0")),
             ("sub", json!("other")),
             ("client_id", json!("other")),
@@ -198,8 +198,8 @@ mod tests {
             ("jti", json!("")),
         ] {
             let mut claims = TestIssuer::claims();
-            claims[claim] = wrong.clone();
-            assert!(issuer.verifier.verify(1, &issuer.sign(&claims)).is_err(), "{claim} = {wrong}");
+            claims[claim] = wrong_value.clone();
+            assert!(issuer.verifier.verify(1, &issuer.sign(&claims)).is_err(), "{claim} = {wrong_value}");
         }
     }
 

@@ -100,7 +100,7 @@ impl ImportPlan {
             stage.push(PlanItem {
                 location: location.to_owned(),
                 label: label.to_owned(),
-                record: ImportRecord { key, thing: data },
+                record: ImportRecord { key, content: data },
             });
         } else if matches!(data, ImportRecordKind::User(_) | ImportRecordKind::Group(_) | ImportRecordKind::Client(_)) {
             self.reject((location, label), "an earlier row has the same id or name");
@@ -156,30 +156,30 @@ impl ImportPlan {
         let names = [&certificate.subject, &certificate.issuer, &certificate.pem];
         let name = if certificate.subject.is_empty() { names.get(2..) } else { names.get(..2) };
         let key = format!("certificate:{user}:{:?}", name.unwrap_or_default());
-        self.add_record(row_ref, key, ImportRecordKind::Certificate { person: user.to_owned(), certificate });
+        self.add_record(row_ref, key, ImportRecordKind::Certificate { user: user.to_owned(), certificate });
     }
 
     pub(super) fn add_ssh_key(&mut self, row_ref: RowRef<'_>, user: &str, ssh_key: SshKey) {
         self.add_record(
             row_ref,
             format!("ssh-key:{user}:{}", ssh_key.value),
-            ImportRecordKind::SshKey { person: user.to_owned(), ssh_key },
+            ImportRecordKind::SshKey { user: user.to_owned(), ssh_key },
         );
     }
 
     pub(super) fn add_linked_account(&mut self, row_ref: RowRef<'_>, user: &str, account: LinkedAccount) {
         let key = format!("linked:{user}:{} {}", account.issuer, account.subject);
-        self.add_record(row_ref, key, ImportRecordKind::LinkedAccount { person: user.to_owned(), account });
+        self.add_record(row_ref, key, ImportRecordKind::LinkedAccount { user: user.to_owned(), account });
     }
 
     pub(super) fn add_membership(&mut self, row_ref: RowRef<'_>, user: &str, group: &str) {
         let data =
-            ImportRecordKind::Membership { person: user.to_owned(), group: group.to_owned(), starts_ms: 0, ends_ms: 0 };
+            ImportRecordKind::Membership { user: user.to_owned(), group: group.to_owned(), starts_ms: 0, ends_ms: 0 };
         self.add_record(row_ref, format!("membership:{user}:{group}"), data);
     }
 
     pub(super) fn add_manager(&mut self, row_ref: RowRef<'_>, user: &str, group: &str) {
-        let data = ImportRecordKind::Manager { person: user.to_owned(), group: group.to_owned() };
+        let data = ImportRecordKind::Manager { user: user.to_owned(), group: group.to_owned() };
         self.add_record(row_ref, format!("manager:{user}:{group}"), data);
     }
 
@@ -187,12 +187,12 @@ impl ImportPlan {
         self.add_record(
             row_ref,
             format!("administrator:{user}"),
-            ImportRecordKind::Administrator { person: user.to_owned() },
+            ImportRecordKind::Administrator { user: user.to_owned() },
         );
     }
 
     pub(super) fn add_reader(&mut self, row_ref: RowRef<'_>, user: &str) {
-        self.add_record(row_ref, format!("reader:{user}"), ImportRecordKind::Reader { person: user.to_owned() });
+        self.add_record(row_ref, format!("reader:{user}"), ImportRecordKind::Reader { user: user.to_owned() });
     }
 
     /// Removes every certificate that two users share, so that it authenticates neither until an administrator decides.
@@ -200,7 +200,7 @@ impl ImportPlan {
     /// first user.
     pub(crate) fn resolve_duplicates(&mut self, unique_emails: bool) {
         let mut holders: BTreeMap<(String, String), usize> = BTreeMap::new();
-        let subject_and_issuer = |item: &PlanItem| match &item.record.thing {
+        let subject_and_issuer = |item: &PlanItem| match &item.record.content {
             ImportRecordKind::Certificate { certificate, .. } if !certificate.subject.is_empty() => {
                 Some((certificate.subject.clone(), certificate.issuer.clone()))
             }
@@ -223,7 +223,7 @@ impl ImportPlan {
                 );
             }
             for item in items {
-                let ImportRecordKind::User(user) = &mut item.record.thing else { continue };
+                let ImportRecordKind::User(user) = &mut item.record.content else { continue };
                 user.same_as_holder_of.retain(|certificate_ref| {
                     !is_shared(&(certificate_ref.subject.clone(), certificate_ref.issuer.clone()))
                 });

@@ -30,19 +30,25 @@ pub(crate) enum RowVerdict {
 struct ReportLine {
     verdict: RowVerdict,
     /// The location in the source: a table and row ID, or a file and line.
-    place: String,
+    #[serde(rename = "place")]
+    location: String,
     /// A human-readable label for the row.
-    what: String,
-    why: String,
+    #[serde(rename = "what")]
+    label: String,
+    #[serde(rename = "why")]
+    reason: String,
 }
 
 #[derive(Default, Serialize)]
 struct KindCount {
     kind: &'static str,
-    carried: u64,
-    there: u64,
+    #[serde(rename = "carried")]
+    imported: u64,
+    #[serde(rename = "there")]
+    existing: u64,
     kept: u64,
-    not_carried: u64,
+    #[serde(rename = "not_carried")]
+    not_imported: u64,
 }
 
 /// Returns the label for a record kind or a verdict. Scripts rely on the values in JSON output, so those keep their
@@ -75,7 +81,12 @@ pub(crate) struct ImportReport {
 impl ImportReport {
     /// Adds a line. None of its texts may contain a secret.
     pub(crate) fn add_line(&mut self, verdict: RowVerdict, location: &str, label: &str, reason: impl Into<String>) {
-        self.lines.push(ReportLine { verdict, place: location.to_owned(), what: label.to_owned(), why: reason.into() });
+        self.lines.push(ReportLine {
+            verdict,
+            location: location.to_owned(),
+            label: label.to_owned(),
+            reason: reason.into(),
+        });
     }
 
     /// Counts a record that was sent.
@@ -85,10 +96,10 @@ impl ImportReport {
         }
         let Some(count) = self.counts.last_mut() else { return };
         *match state {
-            ImportStatus::Carried => &mut count.carried,
-            ImportStatus::There => &mut count.there,
+            ImportStatus::Carried => &mut count.imported,
+            ImportStatus::There => &mut count.existing,
             ImportStatus::Differs => &mut count.kept,
-            ImportStatus::Refused | ImportStatus::Lacks => &mut count.not_carried,
+            ImportStatus::Refused | ImportStatus::Lacks => &mut count.not_imported,
         } += 1;
     }
 
@@ -99,15 +110,15 @@ impl ImportReport {
 
     /// Returns whether some of the users already existed in the realm.
     pub(crate) fn has_existing_users(&self) -> bool {
-        self.counts.iter().any(|count| count.kind == "people" && count.there + count.kept != 0)
+        self.counts.iter().any(|count| count.kind == "people" && count.existing + count.kept != 0)
     }
 
     /// Sorts the lines and returns the report as JSON.
     pub(crate) fn sort_and_serialize(&mut self, dry_run: bool) -> Value {
         // Requests complete in any order. Shorter locations sort first, so that row 9 comes before row 10.
         let sort_key = |line: &ReportLine| {
-            let table = line.place.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
-            (line.verdict, table, line.place.len(), line.place.clone(), line.what.clone())
+            let table = line.location.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
+            (line.verdict, table, line.location.len(), line.location.clone(), line.label.clone())
         };
         self.lines.sort_by_cached_key(sort_key);
         json!({ "dry_run": dry_run, "counts": self.counts, "lines": self.lines })

@@ -27,7 +27,7 @@ pub(crate) struct PlanSender<'a> {
 
 /// Returns whether the node must hash a password for this record, which takes longer than everything else.
 fn needs_password_hashing(item: &PlanItem) -> bool {
-    matches!(&item.record.thing, ImportRecordKind::User(user) if user.fields.password.is_some())
+    matches!(&item.record.content, ImportRecordKind::User(user) if user.fields.password.is_some())
 }
 
 /// Returns whether an error is about the records sent, and not about the caller, the realm or the cluster.
@@ -120,7 +120,7 @@ impl PlanSender<'_> {
 }
 
 fn choose_verdict(item: &PlanItem, state: ImportStatus, note: &str) -> RowVerdict {
-    match (state, &item.record.thing) {
+    match (state, &item.record.content) {
         (ImportStatus::Refused | ImportStatus::Lacks, _) => RowVerdict::NotCarried,
         (ImportStatus::Differs, _) => RowVerdict::Kept,
         (_, ImportRecordKind::User(user)) if user.known_password.is_some() && note.starts_with("without password") => {

@@ -316,7 +316,7 @@ fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
 
 fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
     let index_by_request = |table| vo.dump.index_by(table, "request_id");
-    let joins = index_by_request("vo_membership_req");
+    let membership_requests = index_by_request("vo_membership_req");
     let groups = index_by_request("group_membership_req");
     let roles = index_by_request("role_membership_req");
     let requesters = vo.dump.index_by("requester_info", "id");
@@ -338,12 +338,12 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
                 row_ref,
                 key,
                 ImportRecordKind::GroupRequest {
-                    person: vo.user_key(user),
+                    user: vo.user_key(user),
                     group: group_key(&group),
                     notes: row.text("user_message").to_owned(),
                 },
             );
-        } else if joins.find_first(id).is_some() && row.text("status") != "SUBMITTED" {
+        } else if membership_requests.find_first(id).is_some() && row.text("status") != "SUBMITTED" {
             let registration = ImportedRegistration {
                 user_name: format!("voms.applicant{id}"),
                 given: requester_text("name").to_owned(),

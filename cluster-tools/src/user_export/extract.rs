@@ -42,7 +42,7 @@ pub(crate) struct ExtractSummary {
 }
 
 /// The end dates that are on hold in the copy, by user and group. An entry without a group is the account's end time.
-type EndDates = HashMap<(String, Option<String>), u64>;
+type EndTimes = HashMap<(String, Option<String>), u64>;
 
 /// Writes the selected group or user. A group's ancestors are written too; an import leaves existing groups unchanged.
 pub(crate) async fn extract(
@@ -52,7 +52,7 @@ pub(crate) async fn extract(
     deleted: &DeletedUsers<'_>,
     out: &mut impl Write,
 ) -> Result<ExtractSummary, ExportError> {
-    let held_ends = fetch_held_end_dates(admin, realm).await?;
+    let held_ends = fetch_held_end_times(admin, realm).await?;
     let mut groups = Paginator::new(admin, "groups", || ApiCall::new(&group::LIST, &[realm])).fetch_all().await?;
     groups.sort_by_cached_key(|group| str_field(group, "full_name").to_owned());
     let user = match target {
@@ -147,16 +147,17 @@ fn select_branch(groups: Vec<Value>, root: &str) -> (Vec<Value>, Vec<Value>) {
 
 /// Fetches the end dates that a restore has put on hold because they may have been extended since. The records contain
 /// the original dates.
-async fn fetch_held_end_dates(admin: &AdminClient, realm: &str) -> Result<EndDates, CliError> {
-    let held = Paginator::new(admin, "held", || ApiCall::new(&user::HELD_END_DATES, &[realm])).fetch_all().await?;
-    let parse_end_date = |held: &Value| {
-        let group = held.get("group").and_then(Value::as_str).map(str::to_owned);
-        Some(((str_field(held, "user").to_owned(), group), held.get("end_ms")?.as_u64()?))
+async fn fetch_held_end_times(admin: &AdminClient, realm: &str) -> Result<EndTimes, CliError> {
+    let held_end_times =
+        Paginator::new(admin, "held", || ApiCall::new(&user::HELD_END_TIMES, &[realm])).fetch_all().await?;
+    let parse_end_time = |held_end_time: &Value| {
+        let group = held_end_time.get("group").and_then(Value::as_str).map(str::to_owned);
+        Some(((str_field(held_end_time, "user").to_owned(), group), held_end_time.get("end_ms")?.as_u64()?))
     };
-    Ok(held.iter().filter(|held| held.get("role").is_none()).filter_map(parse_end_date).collect())
+    Ok(held_end_times.iter().filter(|held| held.get("role").is_none()).filter_map(parse_end_time).collect())
 }
 
-fn write_user(out: &mut impl Write, mut user: Value, held_ends: &EndDates) -> std::io::Result<()> {
+fn write_user(out: &mut impl Write, mut user: Value, held_ends: &EndTimes) -> std::io::Result<()> {
     let end = held_ends.get(&(str_field(&user, "id").to_owned(), None));
     if let (Some(end), Some(user)) = (end, user.as_object_mut()) {
         user.insert("end_time_ms".to_owned(), json!(end));

@@ -30,9 +30,11 @@ pub struct AssignRoleRequest {
 #[schemars(rename = "ScopePolicyTrial")]
 pub struct SimulateScopePolicyRequest {
     /// The ID of a policy that would be replaced or deleted.
-    pub without: Option<u64>,
+    #[serde(rename = "without")]
+    pub removed_policy_id: Option<u64>,
     /// A policy that would be created, or would replace the one in `without`.
-    pub with: Option<ScopePolicyRequest>,
+    #[serde(rename = "with")]
+    pub added_policy: Option<ScopePolicyRequest>,
 }
 
 /// A decision in an access review.

@@ -23,7 +23,8 @@ pub struct BackupStatus {
     /// The node that runs the schedule.
     pub node: u64,
     /// The backup target.
-    pub place: String,
+    #[serde(rename = "place")]
+    pub target: String,
     /// The name of the latest backup.
     pub newest: Option<String>,
     /// Cluster time of the state in the latest backup, in ms.
@@ -37,13 +38,16 @@ pub struct BackupStatus {
     /// The last time at which nothing was left to save. Later writes are lost if all nodes are lost. Node clock, in ms.
     pub complete_ms: Option<u64>,
     /// The error with which backups fail. Empty if they succeed.
-    pub backup_fault: String,
+    #[serde(rename = "backup_fault")]
+    pub backup_error: String,
     /// The error with which saving the log fails. Empty if it succeeds.
-    pub log_fault: String,
+    #[serde(rename = "log_fault")]
+    pub log_error: String,
     /// The time at which the cluster's last successful restore drill finished. Cluster time, in ms.
     pub drilled_ms: Option<u64>,
     /// The reason why the backups are not proven to be restorable. Empty if they are, or if no drills are configured.
-    pub drill_fault: String,
+    #[serde(rename = "drill_fault")]
+    pub drill_error: String,
     /// The time at which the current failure began. Node clock, in ms.
     pub failing_since_ms: Option<u64>,
 }

@@ -122,8 +122,8 @@ pub struct DesiredItem {
     pub secrets: BTreeMap<String, Secret>,
     /// For `apply`: the `seen` value of the item's plan step. Without it, the item is only marked as applied, and is
     /// rejected if it would change.
-    #[serde(default)]
-    pub seen: Option<String>,
+    #[serde(rename = "seen", default)]
+    pub fingerprint: Option<String>,
 }
 
 /// The items to plan or apply.
@@ -173,7 +173,8 @@ pub struct PlanRejection {
     /// A human-readable explanation.
     pub detail: String,
     /// Whether another step may resolve the cause.
-    pub may_pass: bool,
+    #[serde(rename = "may_pass")]
+    pub retryable: bool,
 }
 
 /// A plan step: an item whose stored state differs from the files.
@@ -191,22 +192,27 @@ pub struct PlanStep {
     /// The names of the secrets that change.
     pub secrets: Vec<String>,
     /// The fields that differ but can be changed only by operators.
-    pub compared: Vec<FieldDifference>,
+    #[serde(rename = "compared")]
+    pub operator_only_changes: Vec<FieldDifference>,
     /// The number of objects that the step deletes.
     pub deletions: usize,
     /// The access that users lose, and the other items that are removed with this item.
     #[serde(default)]
     pub effects: Vec<String>,
     /// Whether the step would undo a manual change.
-    pub by_hand: bool,
+    #[serde(rename = "by_hand")]
+    pub reverts_manual_change: bool,
     /// Whether the item has ever been applied from files.
     pub applied: bool,
     /// The author and time (ms since the Unix epoch) of the last manual change, if recent audit events record it.
-    pub author: Option<(String, u64)>,
+    #[serde(rename = "author")]
+    pub last_manual_change: Option<(String, u64)>,
     /// The reason why the step would currently be rejected.
-    pub refusal: Option<PlanRejection>,
+    #[serde(rename = "refusal")]
+    pub rejection: Option<PlanRejection>,
     /// A fingerprint of the item's stored state.
-    pub seen: String,
+    #[serde(rename = "seen")]
+    pub fingerprint: String,
 }
 
 /// The plan for a set of items.
@@ -225,7 +231,8 @@ pub struct ConfigPlan {
 #[schemars(rename = "ConfigurationApplied")]
 pub struct ApplyConfigResponse {
     /// One entry per item: the reason for its rejection, or null if the item is in the desired state.
-    pub refusals: Vec<Option<PlanRejection>>,
+    #[serde(rename = "refusals")]
+    pub rejections: Vec<Option<PlanRejection>>,
 }
 
 endpoints! {

@@ -24,8 +24,8 @@ pub struct CreateSourceRequest {
     #[serde(default)]
     pub settings: SourceSettingValues,
     /// Save the source without testing the connection first.
-    #[serde(default)]
-    pub untested: bool,
+    #[serde(rename = "untested", default)]
+    pub skip_test: bool,
 }
 
 /// Changes to an identity source.
@@ -36,8 +36,8 @@ pub struct UpdateSourceRequest {
     /// The settings to change.
     pub settings: SourceSettingValues,
     /// Save the settings without testing the connection first.
-    #[serde(default)]
-    pub untested: bool,
+    #[serde(rename = "untested", default)]
+    pub skip_test: bool,
 }
 
 /// Identity source settings to test without saving them.
@@ -50,7 +50,8 @@ pub struct TestSourceRequest {
     /// The settings to override.
     pub settings: SourceSettingValues,
     /// For a preview: a user's name in a directory, or for other sources the user's claims as JSON.
-    pub person: String,
+    #[serde(rename = "person")]
+    pub user: String,
 }
 
 /// Options for an on-demand synchronisation.

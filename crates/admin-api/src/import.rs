@@ -216,36 +216,44 @@ pub enum ImportRecordKind {
     #[serde(rename = "person")]
     User(Box<ImportedUser>),
     Certificate {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         certificate: Certificate,
     },
     SshKey {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         ssh_key: SshKey,
     },
     LinkedAccount {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         account: LinkedAccount,
     },
     Membership {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         group: String,
         starts_ms: u64,
         ends_ms: u64,
     },
     Manager {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         group: String,
     },
     Administrator {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
     },
     Reader {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
     },
     Client(Box<ImportedClient>),
     Owner {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         client: String,
     },
     /// An application role, such as `wiki/editor`, or a realm role.
@@ -257,7 +265,8 @@ pub enum ImportRecordKind {
     /// An assignment of an application or realm role to a user or a group.
     AppRoleHolder {
         role: String,
-        person: Option<String>,
+        #[serde(rename = "person")]
+        user: Option<String>,
         group: Option<String>,
     },
     /// Indicates that the source lacks the scope policy that permits all scopes to all users, which every new realm
@@ -266,7 +275,8 @@ pub enum ImportRecordKind {
     ScopePolicy(ScopePolicyRequest),
     ExchangePolicy(ExchangePolicy),
     PairwiseSubject {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         sector: String,
         subject: String,
     },
@@ -274,7 +284,8 @@ pub enum ImportRecordKind {
     RefreshToken(ImportedGrant),
     Application(Box<ImportedRegistration>),
     GroupRequest {
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         group: String,
         notes: String,
     },
@@ -288,7 +299,8 @@ pub struct ImportRecord {
     /// The record's stable key in the source.
     pub key: String,
     /// The record's content.
-    pub thing: ImportRecordKind,
+    #[serde(rename = "thing")]
+    pub content: ImportRecordKind,
 }
 
 /// Records to import in one transaction.

@@ -86,8 +86,8 @@ pub struct RotateKeyRequest {
     pub alg: String,
     /// Whether the next key starts signing immediately, instead of two days after it is published. Services that cache
     /// the key set reject its tokens until they fetch the set again.
-    #[serde(default)]
-    pub at_once: bool,
+    #[serde(rename = "at_once", default)]
+    pub immediate: bool,
 }
 
 /// The token signing keys of a realm's previous server.
@@ -98,8 +98,8 @@ pub struct ImportKeysRequest {
     /// A JSON Web Key Set with private keys, such as INDIGO IAM's keystore.
     pub keystore: Secret,
     /// The ID of the key that signs from now on. If omitted, all imported keys are used only for verification.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub signs: Option<String>,
+    #[serde(rename = "signs", skip_serializing_if = "Option::is_none")]
+    pub signing_key_id: Option<String>,
 }
 
 endpoints! {

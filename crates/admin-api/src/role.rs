@@ -41,8 +41,8 @@ pub struct GrantRoleRequest {
     /// `administrator`, `reader`, `auditor`, `people-administrator`, `client-administrator` or `manager`.
     pub role: String,
     /// For `manager` only: the managed group, by ID or full name.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub of: Option<String>,
+    #[serde(rename = "of", skip_serializing_if = "Option::is_none")]
+    pub managed_group: Option<String>,
     /// The user who receives the role, by ID or user name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,

@@ -312,11 +312,11 @@ endpoints! {
     /// Remove an account's end time.
     CLEAR_END_TIME: Delete "/v1/realms/{realm}/users/{user}/end-time";
     /// List the end times of accounts and memberships that are on hold since a restore, for all users or one.
-    HELD_END_DATES: Get "/v1/realms/{realm}/held-end-dates" {"count" "after" "user"};
+    HELD_END_TIMES: Get "/v1/realms/{realm}/held-end-dates" {"count" "after" "user"};
     /// Reinstate a page of held end times. Accounts and memberships that are overdue expire immediately.
-    APPLY_HELD_END_DATES: Post "/v1/realms/{realm}/held-end-dates/apply" {"count" "after" "user"};
+    APPLY_HELD_END_TIMES: Post "/v1/realms/{realm}/held-end-dates/apply" {"count" "after" "user"};
     /// Permanently discard a page of held end times.
-    DROP_HELD_END_DATES: Post "/v1/realms/{realm}/held-end-dates/drop" {"count" "after" "user"};
+    DROP_HELD_END_TIMES: Post "/v1/realms/{realm}/held-end-dates/drop" {"count" "after" "user"};
     /// Grant a user the administrator or reader authority of the realm.
     GRANT: Put "/v1/realms/{realm}/users/{user}/authorities/{authority}";
     /// Revoke the administrator or reader authority from a user.

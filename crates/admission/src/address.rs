@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn network_contains_only_its_own_addresses() {
-        for (network, address, inside) in [
+        for (network, address, is_inside) in [
             ("10.0.0.0/24", "10.0.0.200", true),
             ("10.0.0.0/24", "10.0.1.0", false),
             ("10.0.0.0/24", "::ffff:10.0.0.9", true),
@@ -106,7 +106,7 @@ mod tests {
             ("::ffff:10.0.0.0/120", "10.0.1.9", false),
         ] {
             let parsed: IpNetwork = network.parse().unwrap();
-            assert_eq!(parsed.contains(address.parse().unwrap()), inside, "{network} {address}");
+            assert_eq!(parsed.contains(address.parse().unwrap()), is_inside, "{network} {address}");
         }
         for invalid in ["", "10.0.0.0/33", "10.0.0/24", "10.0.0.0/-1", "::/129", "::ffff:10.0.0.0/95", "example.org"] {
             assert!(invalid.parse::<IpNetwork>().is_err(), "{invalid}");

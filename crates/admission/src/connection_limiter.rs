@@ -351,10 +351,10 @@ mod tests {
         member.mark_authenticated();
         let strangers: Vec<ConnectionSlot> = (1..8).map(|last| limiter.acquire(test_ip(last)).unwrap()).collect();
         assert!(!is_evicted(&member).await);
-        let again = limiter.acquire(test_ip(9)).unwrap();
-        let more: Vec<ConnectionSlot> = (1..8).map(|last| limiter.acquire(test_ip(last)).unwrap()).collect();
-        assert!(!is_evicted(&again).await, "connections from unauthenticated sources are evicted first");
-        drop((strangers, more));
+        let reconnected_slot = limiter.acquire(test_ip(9)).unwrap();
+        let extra_slots: Vec<ConnectionSlot> = (1..8).map(|last| limiter.acquire(test_ip(last)).unwrap()).collect();
+        assert!(!is_evicted(&reconnected_slot).await, "connections from unauthenticated sources are evicted first");
+        drop((strangers, extra_slots));
     }
 
     #[tokio::test]
@@ -410,7 +410,7 @@ mod tests {
         let request = slot.begin_request();
         assert!(!slot.is_silent_for(Duration::ZERO) && slot.has_request_stalled_for(Duration::ZERO));
         let duration = Duration::from_secs(60);
-        let later = slot.begin_request();
+        let later_request = slot.begin_request();
         for since in slot.requests.lock().in_flight.values_mut() {
             *since -= duration;
         }
@@ -419,9 +419,9 @@ mod tests {
             slot.has_request_stalled_for(duration),
             "progress on one request does not hide another that has stalled"
         );
-        later.record_progress();
+        later_request.record_progress();
         assert!(!slot.has_request_stalled_for(duration));
-        drop((request, later));
+        drop((request, later_request));
         assert!(!slot.has_request_stalled_for(Duration::ZERO));
     }
 

@@ -44,9 +44,9 @@ pub(crate) struct ConnectionTable {
     by_source: HashMap<SourceAddress, SourceConnections>,
     /// The number of fresh connections of each unprivileged source. The last entry has the most.
     fresh_by_source: BTreeSet<(usize, SourceAddress)>,
-    fresh: usize,
+    fresh_count: usize,
     idle: BTreeSet<(u64, u64)>,
-    authenticated: VecDeque<SourceAddress>,
+    authenticated_sources: VecDeque<SourceAddress>,
 }
 
 /// The result of admitting a connection.
@@ -59,14 +59,14 @@ pub(crate) struct Admission {
 impl ConnectionTable {
     /// Returns whether a connection from this source has authenticated recently.
     pub(crate) fn is_authenticated(&self, source: SourceAddress) -> bool {
-        self.authenticated.contains(&source)
+        self.authenticated_sources.contains(&source)
     }
 
     pub(crate) fn mark_authenticated(&mut self, source: SourceAddress) {
-        self.authenticated.retain(|existing| *existing != source);
-        self.authenticated.push_back(source);
-        if self.authenticated.len() > MAX_AUTHENTICATED_SOURCES {
-            self.authenticated.pop_front();
+        self.authenticated_sources.retain(|existing| *existing != source);
+        self.authenticated_sources.push_back(source);
+        if self.authenticated_sources.len() > MAX_AUTHENTICATED_SOURCES {
+            self.authenticated_sources.pop_front();
         }
     }
 
@@ -82,7 +82,7 @@ impl ConnectionTable {
         let evicted = if !privileged && source_total >= caps.per_source {
             let oldest = group.and_then(|group| group.fresh.first().copied().or(group.idle.first().map(|(_, id)| *id)));
             Some(oldest.ok_or(AdmissionError::SourceLimitReached)?)
-        } else if self.fresh >= caps.fresh_per_source {
+        } else if self.fresh_count >= caps.fresh_per_source {
             Some(self.oldest_fresh(privileged).ok_or(AdmissionError::ListenerFull)?)
         } else if self.connections.len() >= caps.total {
             let idle = self.idle.first().map(|(_, id)| *id);
@@ -109,7 +109,7 @@ impl ConnectionTable {
         if let Some((_, source)) = self.fresh_by_source.last() {
             return oldest_connection(source);
         }
-        if self.fresh == 0 || !privileged {
+        if self.fresh_count == 0 || !privileged {
             return None;
         }
         self.by_source.values().filter_map(|group| group.fresh.first().copied()).min()
@@ -166,7 +166,7 @@ impl ConnectionTable {
                 if !changed {
                     return;
                 }
-                self.fresh = self.fresh + after - before;
+                self.fresh_count = self.fresh_count + after - before;
                 if !privileged {
                     self.fresh_by_source.remove(&(before, source));
                     if after > 0 {
@@ -195,7 +195,9 @@ impl ConnectionTable {
 
     /// Returns whether all collections and counters are empty.
     pub(crate) fn is_empty(&self) -> bool {
-        let Self { connections: table_entries, by_source: shares, fresh_by_source: heaviest, fresh, idle, .. } = self;
-        table_entries.is_empty() && shares.is_empty() && heaviest.is_empty() && *fresh == 0 && idle.is_empty()
+        let Self {
+            connections: table_entries, by_source: shares, fresh_by_source: heaviest, fresh_count, idle, ..
+        } = self;
+        table_entries.is_empty() && shares.is_empty() && heaviest.is_empty() && *fresh_count == 0 && idle.is_empty()
     }
 }

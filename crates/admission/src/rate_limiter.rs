@@ -67,13 +67,14 @@ impl KeyUsage {
         if limit == 0 || weighted_usage(ms) + MINUTE_MS <= limit * MINUTE_MS {
             return None;
         }
-        let room = limit - 1;
-        let time_until_room =
-            |count: u64, room: u64| MINUTE_MS - (room * MINUTE_MS).checked_div(count).unwrap_or(0).min(MINUTE_MS);
-        let wait = if now <= room {
-            time_until_room(previous, room - now).saturating_sub(ms)
+        let max_count = limit - 1;
+        let time_until_room = |count: u64, allowed_count: u64| {
+            MINUTE_MS - (allowed_count * MINUTE_MS).checked_div(count).unwrap_or(0).min(MINUTE_MS)
+        };
+        let wait = if now <= max_count {
+            time_until_room(previous, max_count - now).saturating_sub(ms)
         } else {
-            MINUTE_MS - ms + time_until_room(now, room)
+            MINUTE_MS - ms + time_until_room(now, max_count)
         };
         Some(Duration::from_millis(wait.max(1)))
     }

@@ -112,7 +112,7 @@ impl Throttle {
         if self.limits.burst == 0 {
             return Ok(());
         }
-        let over = {
+        let exceeded_bucket = {
             let failures = self.failures.lock();
             let failure_weight = |bucket_key| {
                 failures.get(&(source, bucket_key)).map_or(0, |failures| self.remaining_weight(failures, now))
@@ -121,7 +121,7 @@ impl Throttle {
                 .into_iter()
                 .find(|(weight, _)| weight + FAILURE_WEIGHT > max_weight)
         };
-        let Some((weight, unknown_principals_only)) = over else { return Ok(()) };
+        let Some((weight, unknown_principals_only)) = exceeded_bucket else { return Ok(()) };
         let valid = self.valid_credentials.lock();
         if valid.current.contains(&(source, credential)) || valid.previous.contains(&(source, credential)) {
             return Ok(());
@@ -218,52 +218,56 @@ mod tests {
     fn failures_of_a_known_client_do_not_throttle_other_clients() {
         let throttle = new_throttle();
         let now = Instant::now();
-        let here = SourceAddress::V6(1);
-        let wrong = throttle.hash_principal(b"outdated");
+        let source = SourceAddress::V6(1);
+        let outdated_principal = throttle.hash_principal(b"outdated");
         let neighbour = throttle.hash_principal(b"neighbour");
         for _ in 0..1_000 {
-            throttle.record_failure_at(here, Some(wrong), now);
+            throttle.record_failure_at(source, Some(outdated_principal), now);
         }
         let secret = throttle.hash_credential(b"", b"secret");
-        assert!(throttle.admit_at(here, wrong, secret, now).is_err_and(|throttled| !throttled.unknown_principals_only));
-        assert_eq!(throttle.admit_at(here, neighbour, secret, now), Ok(()));
+        assert!(
+            throttle
+                .admit_at(source, outdated_principal, secret, now)
+                .is_err_and(|throttled| !throttled.unknown_principals_only)
+        );
+        assert_eq!(throttle.admit_at(source, neighbour, secret, now), Ok(()));
     }
 
     #[test]
     fn recently_valid_credential_is_not_throttled_by_guesses_from_its_address() {
         let throttle = new_throttle();
         let start = Instant::now();
-        let here = SourceAddress::V6(1);
-        let elsewhere = SourceAddress::V6(2);
+        let source = SourceAddress::V6(1);
+        let other_source = SourceAddress::V6(2);
         let principal = throttle.hash_principal(b"robot");
-        let good = throttle.hash_credential(b"robot", b"secret");
+        let valid_credential = throttle.hash_credential(b"robot", b"secret");
         let new = throttle.hash_credential(b"robot", b"guess");
-        throttle.record_success_at(here, good, start);
+        throttle.record_success_at(source, valid_credential, start);
         for _ in 0..1_000 {
-            throttle.record_failure_at(here, None, start);
-            throttle.record_failure_at(elsewhere, None, start);
+            throttle.record_failure_at(source, None, start);
+            throttle.record_failure_at(other_source, None, start);
         }
-        assert!(throttle.admit_at(here, principal, good, start).is_ok());
-        assert!(throttle.admit_at(here, principal, new, start).is_err());
+        assert!(throttle.admit_at(source, principal, valid_credential, start).is_ok());
+        assert!(throttle.admit_at(source, principal, new, start).is_err());
         assert!(
-            throttle.admit_at(elsewhere, principal, good, start).is_err(),
+            throttle.admit_at(other_source, principal, valid_credential, start).is_err(),
             "a success from one source does not exempt the credential at another"
         );
         let later = start + CREDENTIAL_TTL;
-        throttle.record_success_at(elsewhere, new, later);
-        throttle.record_failure_at(here, None, later);
-        throttle.record_failure_at(here, None, later);
-        throttle.record_failure_at(here, None, later);
+        throttle.record_success_at(other_source, new, later);
+        throttle.record_failure_at(source, None, later);
+        throttle.record_failure_at(source, None, later);
+        throttle.record_failure_at(source, None, later);
         assert!(
-            throttle.admit_at(here, principal, good, later).is_ok(),
+            throttle.admit_at(source, principal, valid_credential, later).is_ok(),
             "the credential is still remembered one generation later"
         );
-        throttle.record_success_at(elsewhere, new, later + CREDENTIAL_TTL);
+        throttle.record_success_at(other_source, new, later + CREDENTIAL_TTL);
         for _ in 0..3 {
-            throttle.record_failure_at(here, None, later + CREDENTIAL_TTL);
+            throttle.record_failure_at(source, None, later + CREDENTIAL_TTL);
         }
         assert!(
-            throttle.admit_at(here, principal, good, later + CREDENTIAL_TTL).is_err(),
+            throttle.admit_at(source, principal, valid_credential, later + CREDENTIAL_TTL).is_err(),
             "a credential that is not used for two generations is forgotten"
         );
     }
@@ -279,8 +283,15 @@ mod tests {
         assert!(throttle.failures.lock().len() <= MAX_SOURCES);
         let valid = throttle.valid_credentials.lock();
         assert!(valid.current.len() <= MAX_CREDENTIALS && valid.previous.len() <= MAX_CREDENTIALS);
-        let off = Throttle::new(ThrottleLimits { burst: 0, per_minute: 0 });
-        off.record_failure(SourceAddress::Local, None);
-        assert_eq!(off.admit(SourceAddress::Local, off.hash_principal(b""), off.hash_credential(b"", b"")), Ok(()));
+        let disabled_throttle = Throttle::new(ThrottleLimits { burst: 0, per_minute: 0 });
+        disabled_throttle.record_failure(SourceAddress::Local, None);
+        assert_eq!(
+            disabled_throttle.admit(
+                SourceAddress::Local,
+                disabled_throttle.hash_principal(b""),
+                disabled_throttle.hash_credential(b"", b"")
+            ),
+            Ok(())
+        );
     }
 }

@@ -139,9 +139,9 @@ mod tests {
             (read.issuer(), read.validity().not_after),
             (user_certificate.subject(), user_certificate.validity().not_after)
         );
-        let carried =
+        let proxy_extension =
             read.extensions().iter().find(|extension| extension.oid.as_bytes() == id::CERTIFICATES_IN_PROXY).unwrap();
-        assert_eq!(crate::parse_proxy_extension(carried.value), Ok(vec![SAMPLE]));
+        assert_eq!(crate::parse_proxy_extension(proxy_extension.value), Ok(vec![SAMPLE]));
         let public = aws_lc_rs::signature::UnparsedPublicKey::new(
             &aws_lc_rs::signature::RSA_PKCS1_2048_8192_SHA256,
             alice_key.public_key(),

@@ -8,7 +8,8 @@ use crate::manifest::BackupManifest;
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct BackupCatalogue {
     /// One entry per cluster ID, sorted by ID.
-    pub lives: Vec<IncarnationBackups>,
+    #[serde(rename = "lives")]
+    pub incarnations: Vec<IncarnationBackups>,
 }
 
 /// The backups and log segments that one incarnation of a cluster has written.
@@ -79,12 +80,14 @@ pub struct DamagedBackup {
     /// The cluster time of that entry, in milliseconds since the Unix epoch, truncated to whole seconds.
     pub time_ms: u64,
     /// A description of the problem.
-    pub why: String,
+    #[serde(rename = "why")]
+    pub reason: String,
     /// Whether the backup was created by a newer version of Woad, which can restore it.
-    pub newer: bool,
+    #[serde(rename = "newer")]
+    pub from_newer_version: bool,
     /// Whether the backup may still become restorable: with a newer version, or once its manifest is readable again.
     #[serde(skip)]
-    pub(crate) may_be_whole: bool,
+    pub(crate) may_be_restorable: bool,
 }
 
 /// A contiguous run of log segments.
@@ -113,7 +116,7 @@ impl BackupCatalogue {
     /// Returns the backups and segments of the cluster with the given ID.
     #[must_use]
     pub fn find_incarnation(&self, cluster: &str) -> Option<&IncarnationBackups> {
-        self.lives.iter().find(|incarnation| incarnation.cluster == cluster)
+        self.incarnations.iter().find(|incarnation| incarnation.cluster == cluster)
     }
 }
 
@@ -144,7 +147,7 @@ impl IncarnationBackups {
     /// segments that continue from the newest backup.
     #[must_use]
     pub fn restorable_until(&self) -> Option<u64> {
-        let newest = &self.backups.last()?.manifest.about;
+        let newest = &self.backups.last()?.manifest.metadata;
         let shipped = self.segments_after(newest.index).segments.last().map(|segment| segment.last_ms);
         Some(newest.time_ms.max(shipped.unwrap_or_default()))
     }

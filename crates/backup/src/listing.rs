@@ -21,7 +21,7 @@ impl BackupTarget {
     /// # Errors
     /// When the target cannot be read. A problem with a single backup is reported in the catalogue instead.
     pub async fn load_catalogue(&self) -> Result<BackupCatalogue, TargetError> {
-        Ok(BackupCatalogue { lives: self.list_incarnations("").await? })
+        Ok(BackupCatalogue { incarnations: self.list_incarnations("").await? })
     }
 
     /// Returns the backups and segments of one cluster, if it has any. Other objects at the target are not read, so
@@ -134,7 +134,7 @@ impl BackupTarget {
         }
         drop(manifests);
         incarnation.backups.sort_by(|a, b| {
-            (a.manifest.about.index, &a.manifest.name).cmp(&(b.manifest.about.index, &b.manifest.name))
+            (a.manifest.metadata.index, &a.manifest.name).cmp(&(b.manifest.metadata.index, &b.manifest.name))
         });
         Ok(incarnation)
     }
@@ -159,10 +159,10 @@ enum BackupProblem {
 
 impl BackupProblem {
     fn into_damaged_backup(self, name: String, BackupName { time_ms, index }: BackupName) -> DamagedBackup {
-        let newer = matches!(self, Self::NewerVersion(_));
-        let may_be_whole = !matches!(self, Self::Corrupt(_));
+        let from_newer_version = matches!(self, Self::NewerVersion(_));
+        let may_be_restorable = !matches!(self, Self::Corrupt(_));
         let (Self::NewerVersion(reason) | Self::Unreadable(reason) | Self::Corrupt(reason)) = self;
-        DamagedBackup { name, index, time_ms, why: reason, newer, may_be_whole }
+        DamagedBackup { name, index, time_ms, reason, from_newer_version, may_be_restorable }
     }
 }
 
@@ -172,8 +172,8 @@ fn check_completeness(
     objects: &HashMap<String, StoredObject>,
     manifest: BackupManifest,
 ) -> Result<Backup, String> {
-    if manifest.about.cluster != cluster || manifest.name != name {
-        return Err(format!("its manifest belongs to {}/full/{}", manifest.about.cluster, manifest.name));
+    if manifest.metadata.cluster != cluster || manifest.name != name {
+        return Err(format!("its manifest belongs to {}/full/{}", manifest.metadata.cluster, manifest.name));
     }
     for part in &manifest.parts {
         match objects.get(&part.name) {

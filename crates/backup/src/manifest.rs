@@ -57,7 +57,7 @@ pub struct BackupManifest {
     pub name: String,
     /// The state that the backup contains.
     #[serde(flatten)]
-    pub about: BackupMetadata,
+    pub metadata: BackupMetadata,
     /// When the backup was started, by the creating node's clock, in milliseconds since the Unix epoch.
     pub made_ms: u64,
     /// The ID of the key that sealed and signed the backup.
@@ -116,7 +116,7 @@ impl BackupManifest {
 
     /// Checks that the manifest is internally consistent.
     fn validate(&self) -> Result<(), &'static str> {
-        if !is_valid_component(&self.about.cluster) || BackupName::parse(&self.name).is_none() {
+        if !is_valid_component(&self.metadata.cluster) || BackupName::parse(&self.name).is_none() {
             return Err("its cluster ID or backup name is invalid");
         }
         let mut names = HashSet::new();

@@ -96,7 +96,7 @@ impl BackupPacker {
         let manifest = BackupManifest {
             format: FORMAT_VERSION,
             name,
-            about: metadata,
+            metadata,
             made_ms,
             key: key.id().to_owned(),
             recipients: recipients.iter().skip(1).map(AgeRecipient::to_string).collect(),
@@ -118,9 +118,9 @@ impl BackupPacker {
     /// split across two parts.
     ///
     /// # Errors
-    /// When `plain` is larger than [`MAX_PLAINTEXT_BYTES`], or `section` is not valid in an object name.
-    pub fn write(&mut self, section: &str, plain: &[u8]) -> Result<Option<BackupObject>, PackError> {
-        let size = plain.len() as u64;
+    /// When `plaintext` is larger than [`MAX_PLAINTEXT_BYTES`], or `section` is not valid in an object name.
+    pub fn write(&mut self, section: &str, plaintext: &[u8]) -> Result<Option<BackupObject>, PackError> {
+        let size = plaintext.len() as u64;
         if size > MAX_PLAINTEXT_BYTES {
             return Err(PackError::InputTooLarge(size));
         }
@@ -144,9 +144,9 @@ impl BackupPacker {
                 })
             }
         };
-        open.sealer.write(plain)?;
+        open.sealer.write(plaintext)?;
         open.plain_bytes += size;
-        self.plaintext_hash.update(plain);
+        self.plaintext_hash.update(plaintext);
         Ok(finished)
     }
 
@@ -163,7 +163,7 @@ impl BackupPacker {
     }
 
     fn close_part(&mut self) -> Result<Option<BackupObject>, PackError> {
-        let Some(OpenPart { section, plain_bytes: plain, sealer }) = mem::take(&mut self.open_part) else {
+        let Some(OpenPart { section, plain_bytes: plaintext_size, sealer }) = mem::take(&mut self.open_part) else {
             return Ok(None);
         };
         let bytes = sealer.finish()?;
@@ -172,11 +172,11 @@ impl BackupPacker {
             name: format!("{section}-{number:04}"),
             section,
             sealed_bytes: bytes.len() as u64,
-            plain_bytes: plain,
+            plain_bytes: plaintext_size,
             sha256: Sha256::digest(&bytes),
         };
         let name = format!("{}/{}", self.manifest.dir_name(), part.name);
-        self.manifest.plain_bytes += plain;
+        self.manifest.plain_bytes += plaintext_size;
         self.manifest.parts.push(part);
         Ok(Some(BackupObject { name, bytes }))
     }

@@ -57,8 +57,8 @@ impl PartSealer {
         self.0.get_ref().get_ref().len()
     }
 
-    pub(crate) fn write(&mut self, plain: &[u8]) -> io::Result<()> {
-        io::Write::write_all(&mut self.0, plain)
+    pub(crate) fn write(&mut self, plaintext: &[u8]) -> io::Result<()> {
+        io::Write::write_all(&mut self.0, plaintext)
     }
 
     pub(crate) fn finish(self) -> io::Result<Bytes> {
@@ -93,8 +93,8 @@ pub(crate) fn verify_size_and_hash(sealed: &[u8], bytes: u64, sha256: Sha256) ->
 impl PartReader {
     pub(crate) fn new(keys: &BackupKeyRing, sealed: Bytes, plain_bytes: u64) -> Result<Self, PartError> {
         let identities: Vec<_> = keys.all().map(BackupKey::identity).collect();
-        let plain = Decryptor::new(sealed.reader(), &identities)?;
-        Ok(Self { decoder: zstd::Decoder::new(plain)?, remaining: plain_bytes })
+        let decryptor = Decryptor::new(sealed.reader(), &identities)?;
+        Ok(Self { decoder: zstd::Decoder::new(decryptor)?, remaining: plain_bytes })
     }
 }
 

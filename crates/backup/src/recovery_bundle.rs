@@ -66,12 +66,14 @@ mod tests {
 
     #[test]
     fn keys_are_derived_from_a_bundle_and_other_input_is_rejected() {
-        let [one, two] = [[1; 32], [2; 32]].map(|key| BASE64_STANDARD.encode(key));
-        let text = format!("{{\"format\":\"x\",\"cluster_key\":\"{one}\",\"earlier_cluster_keys\":[\"{two}\"]}}");
+        let [current_key, earlier_key] = [[1; 32], [2; 32]].map(|key| BASE64_STANDARD.encode(key));
+        let text = format!(
+            "{{\"format\":\"x\",\"cluster_key\":\"{current_key}\",\"earlier_cluster_keys\":[\"{earlier_key}\"]}}"
+        );
         let keys = BackupKeyRing::from_bundle(&format!("\u{feff}{text}\r\n")).unwrap();
         assert_eq!(keys.previous.len(), 1);
         assert_ne!(keys.current.id(), keys.previous[0].id());
-        for wrong in ["", "{}", "[]", &text.replace(&one, "AAAA"), &text.replace(&two, "!")] {
+        for wrong in ["", "{}", "[]", &text.replace(&current_key, "AAAA"), &text.replace(&earlier_key, "!")] {
             assert_eq!(BackupKeyRing::from_bundle(wrong).err(), Some(BundleError::Malformed), "{wrong}");
         }
     }

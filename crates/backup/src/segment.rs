@@ -47,7 +47,7 @@ pub struct SegmentHeader {
     pub format: u32,
     /// The entries that the segment contains.
     #[serde(flatten)]
-    pub about: SegmentMetadata,
+    pub metadata: SegmentMetadata,
     /// The ID of the key that sealed and signed the segment.
     pub key: String,
     /// The recipients that can decrypt the segment in addition to that key.
@@ -86,15 +86,15 @@ pub enum SegmentError {
 /// Packs a segment into an object. `random` distinguishes two segments that are shipped at the same time.
 ///
 /// # Errors
-/// When `plain` is larger than [`MAX_PLAINTEXT_BYTES`], and in the other cases of [`PackError`].
+/// When `plaintext` is larger than [`MAX_PLAINTEXT_BYTES`], and in the other cases of [`PackError`].
 pub fn pack_segment(
     keys: &BackupKeyRing,
     recipients: &[AgeRecipient],
     metadata: SegmentMetadata,
-    plain: &[u8],
+    plaintext: &[u8],
     random: [u8; 8],
 ) -> Result<BackupObject, PackError> {
-    let plain_bytes = plain.len() as u64;
+    let plain_bytes = plaintext.len() as u64;
     if plain_bytes > MAX_PLAINTEXT_BYTES {
         return Err(PackError::InputTooLarge(plain_bytes));
     }
@@ -102,7 +102,7 @@ pub fn pack_segment(
         return Err(PackError::InvalidClusterId(metadata.cluster));
     }
     let SegmentMetadata { last_ms, first_index, last_index, .. } = metadata;
-    if plain.is_empty() || first_index > last_index {
+    if plaintext.is_empty() || first_index > last_index {
         return Err(PackError::Empty);
     }
     let name = SegmentName { last_entry_at_ms: last_ms, first_index, last_index }
@@ -111,14 +111,14 @@ pub fn pack_segment(
     let key = &keys.current;
     let recipients = collect_recipients(key, recipients)?;
     let mut sealer = PartSealer::new(&recipients)?;
-    sealer.write(plain)?;
+    sealer.write(plaintext)?;
     let body = sealer.finish()?;
     let header = SegmentHeader {
         format: FORMAT_VERSION,
-        about: metadata,
+        metadata,
         key: key.id().to_owned(),
         recipients: recipients.iter().skip(1).map(AgeRecipient::to_string).collect(),
-        sha256: Sha256::digest(plain),
+        sha256: Sha256::digest(plaintext),
         plain_bytes,
         sealed_sha256: Sha256::digest(&body),
         sealed_bytes: body.len() as u64,
@@ -139,17 +139,17 @@ pub fn open_segment(
 ) -> Result<(SegmentHeader, Vec<u8>), SegmentError> {
     let (header, signature, body) = signed_document::read::<SegmentHeader>(DocumentKind::Segment, bytes)?;
     signature.verify(keys)?;
-    let SegmentMetadata { cluster, first_index, last_index, .. } = &header.about;
+    let SegmentMetadata { cluster, first_index, last_index, .. } = &header.metadata;
     if (cluster, *first_index, *last_index) != (&segment.cluster, segment.first_index, segment.last_index) {
         let first_index = *first_index;
         let last_index = *last_index;
         return Err(SegmentError::NameMismatch { cluster: cluster.clone(), first_index, last_index });
     }
     verify_size_and_hash(&body, header.sealed_bytes, header.sealed_sha256)?;
-    let mut plain = Vec::new();
-    PartReader::new(keys, body, header.plain_bytes)?.read_to_end(&mut plain).map_err(PartError::from)?;
-    if Sha256::digest(&plain) != header.sha256 {
+    let mut plaintext = Vec::new();
+    PartReader::new(keys, body, header.plain_bytes)?.read_to_end(&mut plaintext).map_err(PartError::from)?;
+    if Sha256::digest(&plaintext) != header.sha256 {
         return Err(PartError::HashMismatch.into());
     }
-    Ok((header, plain))
+    Ok((header, plaintext))
 }

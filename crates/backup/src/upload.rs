@@ -110,8 +110,8 @@ impl BackupUpload {
 
     async fn publish(&mut self, manifest: BackupObject) -> Result<Backup, UploadError> {
         let parsed = BackupManifest::parse(&manifest.bytes)?;
-        if parsed.about.cluster != self.cluster_id {
-            return Err(UploadError::ClusterMismatch(parsed.about.cluster));
+        if parsed.metadata.cluster != self.cluster_id {
+            return Err(UploadError::ClusterMismatch(parsed.metadata.cluster));
         }
         self.target.prepare_for_write().await?;
         let dir = format!("{}/{}", self.cluster_id, parsed.dir_name());

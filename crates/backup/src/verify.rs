@@ -102,10 +102,10 @@ fn hash_part(
     part: &BackupPart,
     sealed: Bytes,
 ) -> Result<Context, PartError> {
-    let mut plain = open_part(keys, part, sealed)?;
+    let mut part_reader = open_part(keys, part, sealed)?;
     let mut chunk = vec![0; HASH_CHUNK_BYTES];
     loop {
-        match plain.read(&mut chunk)? {
+        match part_reader.read(&mut chunk)? {
             0 => return Ok(hasher),
             count => hasher.update(chunk.get(..count).unwrap_or_default()),
         }

@@ -64,11 +64,11 @@ mod tests {
 
     #[test]
     fn both_sides_derive_the_same_secret() {
-        let one = Secp521r1.start().unwrap();
+        let first_exchange = Secp521r1.start().unwrap();
         let other = Secp521r1.start().unwrap();
-        let first_public = one.pub_key().to_vec();
+        let first_public = first_exchange.pub_key().to_vec();
         let second_public = other.pub_key().to_vec();
-        let secret = one.complete(&second_public).unwrap();
+        let secret = first_exchange.complete(&second_public).unwrap();
         // RFC 8446 §7.4.2: leading zeros are kept.
         assert_eq!(secret.secret_bytes().len(), 66);
         assert_eq!(secret.secret_bytes(), other.complete(&first_public).unwrap().secret_bytes());

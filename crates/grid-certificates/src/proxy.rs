@@ -99,10 +99,10 @@ pub(crate) fn validate_chain(chain: &[Certificate], now: i64) -> Result<ProxyCha
     let mut current = chain.first().ok_or(CertificateValidationError::NoCertificate)?;
     let mut proxy_chain = ProxyChain { end_entity_index: 0, proxy_indexes: Vec::new(), limited: false };
     while let Some(info) = &current.proxy {
-        let below = proxy_chain.proxy_indexes.len();
+        let proxy_count = proxy_chain.proxy_indexes.len();
         let invalid_proxy =
             |error| CertificateValidationError::InvalidProxy { subject: current.subject.clone(), cause: error };
-        if below == MAX_PROXIES {
+        if proxy_count == MAX_PROXIES {
             return Err(invalid_proxy(InvalidProxyError::TooMany));
         }
         current.check_validity(CertificateRole::Proxy, now)?;
@@ -110,7 +110,7 @@ pub(crate) fn validate_chain(chain: &[Certificate], now: i64) -> Result<ProxyCha
             return Err(CertificateValidationError::UnusableKey { role: CertificateRole::Proxy, cause: error });
         }
         check_form(current, info).map_err(invalid_proxy)?;
-        if info.path_length.is_some_and(|max| (below as u64) > max) {
+        if info.path_length.is_some_and(|max| (proxy_count as u64) > max) {
             return Err(invalid_proxy(InvalidProxyError::PathTooLong));
         }
         let (index, issuer) = find_issuer(chain, current, &proxy_chain.proxy_indexes)?;
@@ -166,11 +166,12 @@ fn check_issuer(issuer: &Certificate) -> Result<(), InvalidProxyError> {
 fn find_issuer<'c>(
     chain: &'c [Certificate],
     proxy: &Certificate,
-    below: &[usize],
+    visited_indexes: &[usize],
 ) -> Result<(usize, &'c Certificate), CertificateValidationError> {
     let other_certificates = || {
-        let is_other =
-            |(index, certificate): &(usize, &Certificate)| !below.contains(index) && !std::ptr::eq(*certificate, proxy);
+        let is_other = |(index, certificate): &(usize, &Certificate)| {
+            !visited_indexes.contains(index) && !std::ptr::eq(*certificate, proxy)
+        };
         chain.iter().enumerate().filter(is_other)
     };
     let mut rejection = None;

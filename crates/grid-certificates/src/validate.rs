@@ -192,18 +192,18 @@ impl<'a> CertificationPath<'a> {
             let ca = self.trusted_ca.certificate.subject.clone();
             return Err(CertificateValidationError::SigningPolicyViolation { subject: nearest.subject.clone(), ca });
         }
-        let mut below = self.chain.clone();
+        let mut full_chain = self.chain.clone();
         for ca in [self.trusted_ca].into_iter().chain(cas.ancestors(self.trusted_ca)) {
             let certificate = &ca.certificate;
             certificate.check_validity(CertificateRole::Ca(certificate.subject.clone()), now)?;
-            if let Some(nearest) = below.last() {
-                cas.check_revocation(ca, nearest, certificate_role(nearest, below.len()), now)?;
+            if let Some(nearest) = full_chain.last() {
+                cas.check_revocation(ca, nearest, certificate_role(nearest, full_chain.len()), now)?;
             }
-            below.push(certificate);
+            full_chain.push(certificate);
         }
-        for (index, certificate) in below.iter().enumerate() {
-            let (under, _) = below.split_at_checked(index).unwrap_or_default();
-            check_ca_constraints(certificate, under)?;
+        for (index, certificate) in full_chain.iter().enumerate() {
+            let (subordinates, _) = full_chain.split_at_checked(index).unwrap_or_default();
+            check_ca_constraints(certificate, subordinates)?;
         }
         Ok(())
     }
@@ -259,14 +259,14 @@ fn check_end_entity(leaf: &Certificate, caller_kind: CallerKind, now: i64) -> Re
 /// Checks an intermediate CA certificate that the client sent and that is not installed.
 fn check_intermediate_ca(
     ca: &Certificate,
-    below: &Certificate,
+    issued_certificate: &Certificate,
     caller_kind: CallerKind,
     now: i64,
 ) -> Result<(), CertificateValidationError> {
     if ca.is_ca != Some(true) || ca.key_usage.is_some_and(|usage| !usage.key_cert_sign) {
-        let subject = below.subject.clone();
+        let subject = issued_certificate.subject.clone();
         let issuer = ca.subject.clone();
-        return Err(if proxy::is_legacy(below) {
+        return Err(if proxy::is_legacy(issued_certificate) {
             CertificateValidationError::InvalidProxy { subject, cause: InvalidProxyError::Legacy }
         } else {
             CertificateValidationError::IssuerNotCa { subject, issuer }
@@ -293,11 +293,11 @@ fn has_purpose(certificate: &Certificate, caller_kind: CallerKind) -> bool {
 
 /// Checks a CA's path length and name constraints against the certificates below it, which are ordered with the nearest
 /// last.
-fn check_ca_constraints(ca: &Certificate, under: &[&Certificate]) -> Result<(), CertificateValidationError> {
+fn check_ca_constraints(ca: &Certificate, subordinates: &[&Certificate]) -> Result<(), CertificateValidationError> {
     // Self-issued intermediate certificates are exempt from both constraints.
     let is_constrained = |index: usize, item: &&Certificate| index == 0 || !item.is_self_issued();
     let constrained_certificates =
-        || under.iter().enumerate().filter(|(index, item)| is_constrained(*index, item)).map(|(_, item)| *item);
+        || subordinates.iter().enumerate().filter(|(index, item)| is_constrained(*index, item)).map(|(_, item)| *item);
     if ca.path_length.is_some_and(|max| constrained_certificates().count().saturating_sub(1) > max as usize) {
         return Err(CertificateValidationError::PathTooLong(ca.subject.clone()));
     }

@@ -96,8 +96,8 @@ async fn post_arrives_complete_and_any_2xx_status_is_a_success() {
     let server = Server::start().await;
     let outgoing = client_allowing(&server, &["127.0.0.0/8"]);
     let url = server.url("localhost");
-    let post = async |status: &str, more: &str| {
-        server.set_response(status, more, "thanks");
+    let post = async |status: &str, extra_headers: &str| {
+        server.set_response(status, extra_headers, "thanks");
         let headers =
             HeaderMap::from_iter([(http::header::CONTENT_TYPE, HeaderValue::from_static("application/json"))]);
         let result =

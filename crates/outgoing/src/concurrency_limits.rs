@@ -177,12 +177,12 @@ mod tests {
     use super::*;
 
     /// Acquires slots until none is left.
-    async fn acquire_all<S>(take: impl AsyncFn() -> io::Result<S>) -> Vec<S> {
-        let mut taken = Vec::new();
-        while let Ok(slot) = timeout(Duration::from_secs(1), take()).await {
-            taken.push(slot.unwrap());
+    async fn acquire_all<S>(acquire_slot: impl AsyncFn() -> io::Result<S>) -> Vec<S> {
+        let mut slots = Vec::new();
+        while let Ok(slot) = timeout(Duration::from_secs(1), acquire_slot()).await {
+            slots.push(slot.unwrap());
         }
-        taken
+        slots
     }
 
     #[tokio::test(start_paused = true)]

@@ -86,13 +86,13 @@ pub(crate) fn decrypt(container: &Element, keys: &SamlKeyPairs, is_signed: bool)
             continue;
         };
         let mut bytes = read_ciphertext(data)?;
-        let plain = match method {
+        let plaintext = match method {
             AES128_GCM => decrypt_gcm(&aead::AES_128_GCM, &key, &mut bytes),
             AES256_GCM => decrypt_gcm(&aead::AES_256_GCM, &key, &mut bytes),
             AES128_CBC => decrypt_cbc(&cipher::AES_128, &key, &mut bytes),
             _ => decrypt_cbc(&cipher::AES_256, &key, &mut bytes),
         };
-        return xml::parse(plain.ok_or(SamlError::DecryptionFailed)?, container.scope.clone());
+        return xml::parse(plaintext.ok_or(SamlError::DecryptionFailed)?, container.scope.clone());
     }
     Err(SamlError::DecryptionFailed)
 }

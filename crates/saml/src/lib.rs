@@ -7,7 +7,6 @@
 //! This crate knows nothing about accounts, does not read the clock, and opens no files or connections. Times are
 //! seconds since the Unix epoch.
 
-mod assertion;
 pub mod attribute;
 mod binding;
 pub mod certificate;
@@ -27,9 +26,9 @@ mod role_descriptor;
 mod saml_idp;
 mod saml_sp;
 mod signature;
+mod verify_assertion;
 mod xml;
 
-pub use assertion::VerifiedAssertion;
 pub use binding::{MAX_MESSAGE_BYTES, ReceivedMessage};
 pub use error::SamlError;
 pub use key_pair::{KeyPairError, SamlKeyPairs};
@@ -39,3 +38,4 @@ pub use logout::{LogoutRequest, SingleLogout};
 pub use name_id::NameId;
 pub use saml_idp::{SamlIdp, UnusableIdpError};
 pub use saml_sp::{SamlSp, VerifiedAuthnRequest};
+pub use verify_assertion::VerifiedAssertion;

@@ -110,7 +110,7 @@ impl LocalIdp {
             .child(ElementBuilder::new("saml:Issuer").text(&self.entity_id));
         let data = ElementBuilder::new("saml:SubjectConfirmationData")
             .attribute("NotOnOrAfter", &not_on_or_after)
-            .attribute("Recipient", &request.consumer)
+            .attribute("Recipient", &request.acs_url)
             .attribute("InResponseTo", &request.id);
         let bearer = ElementBuilder::new("saml:SubjectConfirmation")
             .attribute("Method", "urn:oasis:names:tc:SAML:2.0:cm:bearer");
@@ -164,7 +164,7 @@ impl LocalIdp {
             Err(FailureStatus::NoAuthnContext) => failure_status("NoAuthnContext"),
             Err(FailureStatus::InvalidNameIdPolicy) => failure_status("InvalidNameIDPolicy"),
         };
-        let head = message::begin("samlp:Response", id, &self.entity_id, &request.consumer, now);
+        let head = message::begin("samlp:Response", id, &self.entity_id, &request.acs_url, now);
         Ok(BASE64_STANDARD
             .encode(sign_element(head.attribute("InResponseTo", &request.id), rest, &self.keys)?.to_string()))
     }

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::assertion::VerifiedAssertion;
 use crate::binding::ReceivedMessage;
 use crate::encryption::decrypt;
 use crate::error::{SamlError, sanitize};
@@ -10,6 +9,7 @@ use crate::local_sp::LocalSp;
 use crate::namespaces::{ASSERTION, PROTOCOL, SUCCESS};
 use crate::saml_idp::SamlIdp;
 use crate::signature::verify_enveloped;
+use crate::verify_assertion::VerifiedAssertion;
 use crate::xml::Element;
 
 fn check_status(response: &Element) -> Result<(), SamlError> {

@@ -54,17 +54,22 @@ pub struct VerifiedAuthnRequest {
     /// The request ID, or empty if the service provider sent no request.
     pub id: String,
     /// The URL to send the response to. It has not yet been checked that the URL belongs to the service provider.
-    pub consumer: String,
+    #[serde(rename = "consumer")]
+    pub acs_url: String,
     /// Whether the user must authenticate again despite an existing session.
-    pub force: bool,
+    #[serde(rename = "force")]
+    pub force_authn: bool,
     /// Whether the identity provider must not show any page.
     pub passive: bool,
     /// The requested `NameID` format.
-    pub name_format: String,
+    #[serde(rename = "name_format")]
+    pub name_id_format: String,
     /// The requested authentication context classes.
-    pub contexts: Vec<String>,
+    #[serde(rename = "contexts")]
+    pub authn_contexts: Vec<String>,
     /// Whether one of these classes must match exactly, rather than by comparable strength.
-    pub exact: bool,
+    #[serde(rename = "exact")]
+    pub exact_context: bool,
 }
 
 fn is_true(element: &Element, attribute: &str) -> bool {
@@ -154,25 +159,28 @@ impl SamlSp {
         let requested_context = request.optional_child(PROTOCOL, "RequestedAuthnContext")?;
         let requested = VerifiedAuthnRequest {
             id: request.attribute("ID").filter(|id| !id.is_empty()).ok_or(SamlError::NotExactlyOne("ID"))?.to_owned(),
-            consumer: consumer.to_owned(),
-            force: is_true(request, "ForceAuthn"),
+            acs_url: consumer.to_owned(),
+            force_authn: is_true(request, "ForceAuthn"),
             passive: is_true(request, "IsPassive"),
-            name_format: request
+            name_id_format: request
                 .optional_child(PROTOCOL, "NameIDPolicy")?
                 .map_or("", |policy| policy.attribute_or_empty("Format"))
                 .to_owned(),
-            contexts: requested_context
+            authn_contexts: requested_context
                 .into_iter()
                 .flat_map(|context| context.children_named(ASSERTION, "AuthnContextClassRef"))
                 .map(Element::text)
                 .collect(),
-            exact: requested_context.is_some_and(|requested_context| {
+            exact_context: requested_context.is_some_and(|requested_context| {
                 ["", "exact"].contains(&requested_context.attribute_or_empty("Comparison"))
             }),
         };
-        let carried =
-            requested.contexts.iter().chain([&requested.id, &requested.name_format]).map(|text| text.len() + 3);
-        if carried.sum::<usize>() > MAX_CARRIED_BYTES {
+        let carried_lengths = requested
+            .authn_contexts
+            .iter()
+            .chain([&requested.id, &requested.name_id_format])
+            .map(|text| text.len() + 3);
+        if carried_lengths.sum::<usize>() > MAX_CARRIED_BYTES {
             return Err(SamlError::TooLarge("512 bytes for the ID, name format and context classes together"));
         }
         Ok(requested)

@@ -146,7 +146,7 @@ mod tests {
         let long = format!("x{}", "\u{1fae0}".repeat(5000));
         for text in ["", "a", "ab", "abc\r\n", "{\"name\": \"Zo\u{eb} \u{1fae0}\"}\n", long.as_str()] {
             let marked = format!("\u{feff}{text}");
-            let ways = [
+            let encoded_texts = [
                 text.as_bytes().to_vec(),
                 marked.clone().into_bytes(),
                 utf16(&marked, u16::to_le_bytes),
@@ -154,7 +154,7 @@ mod tests {
                 utf16(text, u16::to_le_bytes),
                 utf16(text, u16::to_be_bytes),
             ];
-            for way in ways {
+            for way in encoded_texts {
                 assert!(read_all(&way).unwrap() == text.as_bytes(), "{text:.20} {:x?}", way.iter().take(4));
             }
         }
@@ -169,11 +169,11 @@ mod tests {
 
     #[test]
     fn damaged_text_is_rejected_instead_of_truncated() {
-        let mut odd = utf16("\u{feff}abc", u16::to_le_bytes);
-        odd.pop();
-        let half = [&utf16("\u{feff}abc", u16::to_le_bytes)[..], &[0x00, 0xd8]].concat();
+        let mut odd_length_text = utf16("\u{feff}abc", u16::to_le_bytes);
+        odd_length_text.pop();
+        let unpaired_surrogate = [&utf16("\u{feff}abc", u16::to_le_bytes)[..], &[0x00, 0xd8]].concat();
         let utf32: Vec<u8> = "\u{feff}abc".chars().flat_map(|c| u32::from(c).to_le_bytes()).collect();
-        for bad in [odd, half, utf32.clone(), utf32[4..].to_vec()] {
+        for bad in [odd_length_text, unpaired_surrogate, utf32.clone(), utf32[4..].to_vec()] {
             assert_eq!(read_all(&bad).unwrap_err().kind(), io::ErrorKind::InvalidData, "{bad:x?}");
         }
     }

@@ -46,8 +46,8 @@ impl BackupService {
         let before = self.latest_backup();
         let outcome = self.restore_latest(schedule).await;
         let outcome =
-            outcome.unwrap_or_else(|error| DrillOutcome { fault: error.to_string(), ..DrillOutcome::default() });
-        (outcome.fault.is_empty() || self.latest_backup() == before).then_some(outcome)
+            outcome.unwrap_or_else(|error| DrillOutcome { error: error.to_string(), ..DrillOutcome::default() });
+        (outcome.error.is_empty() || self.latest_backup() == before).then_some(outcome)
     }
 
     async fn restore_latest(&self, schedule: &BackupSchedule) -> Result<DrillOutcome, BoxError> {
@@ -67,10 +67,10 @@ impl BackupService {
         let request = DrillRequest {
             to: schedule.to.clone(),
             credentials_file: schedule.credentials_file.clone(),
-            mark: schedule.mark.clone(),
+            target_id: schedule.target_id.clone(),
             cluster: self.source.cluster_id().to_owned(),
-            folder: self.data_dir.join(DRILL_DIR),
-            spared: self.reserved_disk_bytes()?,
+            dir: self.data_dir.join(DRILL_DIR),
+            reserved_bytes: self.reserved_disk_bytes()?,
             keys: keys.iter().map(|key| *key.expose()).collect(),
         };
         // A child process inherits the priority of the thread that spawns it.

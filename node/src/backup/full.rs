@@ -19,9 +19,9 @@ impl BackupWorker {
         let mut log = self.log_end.subscribe();
         loop {
             let immediately = log.borrow_and_update().has_gap;
-            let (at, step) = timetable.next_step(immediately);
+            let (due_at, step) = timetable.next_step(immediately);
             tokio::select! {
-                () = tokio::time::sleep_until(at) => {}
+                () = tokio::time::sleep_until(due_at) => {}
                 Ok(()) = log.changed() => continue,
             }
             let work = Arc::clone(&self);
@@ -41,7 +41,7 @@ impl BackupWorker {
                     match run_low_priority(async move || work.verify_and_prune(&backup).await).await {
                         Ok(None) => {
                             timetable.record_verified();
-                            self.status_board.update(|status| status.backup_fault.clear());
+                            self.status_board.update(|status| status.backup_error.clear());
                             continue;
                         }
                         Ok(Some(damage)) => {
@@ -56,7 +56,7 @@ impl BackupWorker {
                 }
             };
             tracing::warn!(error = message, place = self.schedule.to, "a scheduled backup failed and will be retried");
-            self.status_board.update(|status| status.backup_fault = message);
+            self.status_board.update(|status| status.backup_error = message);
         }
     }
 
@@ -96,7 +96,7 @@ impl BackupWorker {
             }
             Err(error) => return Err(format!("the latest backup cannot be read back: {error}").into()),
         }
-        let ms = backup.manifest.about.time_ms;
+        let ms = backup.manifest.metadata.time_ms;
         self.status_board.update(|status| status.verified_ms = Some(ms));
         tracing::info!(backup = name, bytes = backup.sealed_bytes, "a scheduled backup was created and verified");
         let removed = self.prune_old(&target, &keys, Some(name)).await;
@@ -125,12 +125,12 @@ impl BackupWorker {
         self.fence().await;
         let pruned = prune(target, &self.cluster, policy, keys, verified).await?;
         for removed in &pruned.removed {
-            tracing::info!(name = removed.name, why = removed.why, "an old backup was removed");
+            tracing::info!(name = removed.name, why = removed.reason, "an old backup was removed");
         }
-        for retained in &pruned.refused {
+        for retained in &pruned.undeletable {
             tracing::info!(
                 name = retained.name,
-                why = retained.why,
+                why = retained.reason,
                 "an old backup was kept because the backup target did not delete it"
             );
         }
@@ -138,7 +138,7 @@ impl BackupWorker {
     }
 
     fn record_backup(&self, backup: &Backup, started_ms: u64) {
-        let metadata = &backup.manifest.about;
+        let metadata = &backup.manifest.metadata;
         self.status_board.update(|status| {
             status.newest = Some(backup.manifest.name.clone());
             status.newest_ms = Some(metadata.time_ms);

@@ -16,7 +16,7 @@ pub(super) struct LogEnd {
 impl LogEnd {
     /// Returns the end of the saved log that follows `backup`.
     pub(super) fn after_backup(incarnation: &IncarnationBackups, backup: &Backup) -> Self {
-        let metadata = &backup.manifest.about;
+        let metadata = &backup.manifest.metadata;
         let last =
             incarnation.segments_after(metadata.index).segments.last().map(|last| (last.last_index, last.last_ms));
         let (index, ms) = last.unwrap_or((metadata.index, metadata.time_ms));
@@ -27,7 +27,7 @@ impl LogEnd {
     /// The previous leader may not have saved the log up to that backup.
     pub(super) fn unsaved_since(self, incarnation: &IncarnationBackups) -> Self {
         let mut newest_first = incarnation.backups.iter().rev();
-        let newest = newest_first.next().map_or(0, |newest| newest.manifest.about.index);
+        let newest = newest_first.next().map_or(0, |newest| newest.manifest.metadata.index);
         let before = newest_first.next().map(|backup| Self::after_backup(incarnation, backup));
         before.filter(|before| before.index < newest).unwrap_or(self)
     }

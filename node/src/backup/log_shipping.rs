@@ -37,12 +37,12 @@ impl BackupWorker {
         match self.ship(saved.saved_index, saved.saved_ms.unwrap_or_default()).await {
             Ok(false) => {}
             Ok(true) => self.status_board.update(|status| {
-                status.log_fault.clear();
+                status.log_error.clear();
                 status.complete_ms = Some(started_ms);
             }),
             Err(error) => {
                 tracing::warn!(target: LOG_TARGET, %error, place = self.schedule.to, "saving the log failed and will be retried");
-                self.status_board.update(|status| status.log_fault = error.to_string());
+                self.status_board.update(|status| status.log_error = error.to_string());
                 return false;
             }
         }
@@ -116,8 +116,8 @@ impl BackupWorker {
             node: self.node,
             version: crate::VERSION.to_owned(),
             level: self.control.status().level,
-            first_index: piece.first,
-            last_index: piece.last,
+            first_index: piece.first_index,
+            last_index: piece.last_index,
             term: piece.term,
             first_ms,
             last_ms,

@@ -7,10 +7,10 @@ use woad_admin::BackupStatus;
 /// Metrics of the backup schedule, with the same values on every node.
 #[derive(Clone, Debug)]
 pub struct BackupMetrics {
-    verified: IntGauge,
-    saved: IntGauge,
+    verified_timestamp: IntGauge,
+    saved_timestamp: IntGauge,
     failing: IntGaugeVec,
-    drilled: IntGauge,
+    drill_timestamp: IntGauge,
     not_proven: IntGauge,
 }
 
@@ -20,11 +20,11 @@ impl BackupMetrics {
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new() -> prometheus::Result<Self> {
-        let verified = IntGauge::new(
+        let verified_timestamp = IntGauge::new(
             "woad_backup_verified_timestamp_seconds",
             "Unix time of the state in the latest backup that was read back and verified; 0 if there is none.",
         )?;
-        let saved = IntGauge::new(
+        let saved_timestamp = IntGauge::new(
             "woad_backup_saved_timestamp_seconds",
             "Unix time up to which all writes are backed up; 0 if none are. Later writes exist only on the nodes.",
         )?;
@@ -33,7 +33,7 @@ impl BackupMetrics {
             "1 while full backups (`what` is `backup`) or continuous log backups (`what` is `log`) are failing.",
         );
         let failing = IntGaugeVec::new(failing, &["what"])?;
-        let drilled = IntGauge::new(
+        let drill_timestamp = IntGauge::new(
             "woad_backup_drilled_timestamp_seconds",
             "Unix time at which the cluster's last successful restore drill finished; 0 if never.",
         )?;
@@ -41,7 +41,7 @@ impl BackupMetrics {
             "woad_backup_not_proven",
             "1 if the last restore drill failed, or if none has finished for twice the configured interval.",
         )?;
-        let metrics = Self { verified, saved, failing, drilled, not_proven };
+        let metrics = Self { verified_timestamp, saved_timestamp, failing, drill_timestamp, not_proven };
         metrics.update(None);
         Ok(metrics)
     }
@@ -50,22 +50,22 @@ impl BackupMetrics {
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         vec![
-            Box::new(self.verified.clone()),
-            Box::new(self.saved.clone()),
+            Box::new(self.verified_timestamp.clone()),
+            Box::new(self.saved_timestamp.clone()),
             Box::new(self.failing.clone()),
-            Box::new(self.drilled.clone()),
+            Box::new(self.drill_timestamp.clone()),
             Box::new(self.not_proven.clone()),
         ]
     }
 
     pub(super) fn update(&self, status: Option<&BackupStatus>) {
         let to_seconds = |ms: Option<u64>| i64::try_from(ms.unwrap_or_default() / 1000).unwrap_or(i64::MAX);
-        self.verified.set(to_seconds(status.and_then(|status| status.verified_ms)));
-        self.saved.set(to_seconds(status.and_then(|status| status.complete_ms)));
-        self.drilled.set(to_seconds(status.and_then(|status| status.drilled_ms)));
+        self.verified_timestamp.set(to_seconds(status.and_then(|status| status.verified_ms)));
+        self.saved_timestamp.set(to_seconds(status.and_then(|status| status.complete_ms)));
+        self.drill_timestamp.set(to_seconds(status.and_then(|status| status.drilled_ms)));
         let has_error = |error_of: fn(&BackupStatus) -> &str| status.is_some_and(|status| !error_of(status).is_empty());
-        self.failing.with_label_values(&["backup"]).set(has_error(|status| &status.backup_fault).into());
-        self.not_proven.set(has_error(|status| &status.drill_fault).into());
-        self.failing.with_label_values(&["log"]).set(has_error(|status| &status.log_fault).into());
+        self.failing.with_label_values(&["backup"]).set(has_error(|status| &status.backup_error).into());
+        self.not_proven.set(has_error(|status| &status.drill_error).into());
+        self.failing.with_label_values(&["log"]).set(has_error(|status| &status.log_error).into());
     }
 }

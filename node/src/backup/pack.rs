@@ -106,9 +106,9 @@ fn spawn_reader(mut state: StateCopy) -> io::Result<queue::Receiver<ReadAheadRes
     let read_batches = move || {
         loop {
             let piece = state.next_batch().map(|piece| (piece, state.progress().0));
-            let more = matches!(piece, Ok((Some(_), _)));
+            let has_more = matches!(piece, Ok((Some(_), _)));
             // Sending fails when the consumer is gone.
-            if sender.send(piece).is_err() || !more {
+            if sender.send(piece).is_err() || !has_more {
                 return;
             }
         }

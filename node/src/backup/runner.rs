@@ -56,12 +56,12 @@ impl ScheduleRunner {
         control: Arc<dyn ClusterControl>,
         leadership: Leadership,
         schedule: BackupSchedule,
-        board: Arc<StatusBoard>,
+        shared_status_board: Arc<StatusBoard>,
     ) -> Self {
         let status = control.status();
         let cluster = status.cluster_id;
         let node = status.node.0;
-        board.set(Some(initial_status(board.get(), node, &schedule.to)));
+        shared_status_board.set(Some(initial_status(shared_status_board.get(), node, &schedule.to)));
         let stop = CancellationToken::new();
         let own_schedule = schedule.clone();
         let log = watch::Sender::default();
@@ -73,7 +73,7 @@ impl ScheduleRunner {
             schedule,
             cluster,
             node,
-            status_board: board,
+            status_board: shared_status_board,
             log_end: log,
         });
         let stop_token = stop.clone();
@@ -134,8 +134,8 @@ impl BackupWorker {
                     tracing::warn!(%error, place = self.schedule.to, "the backup target cannot be used");
                     let message = error.to_string();
                     self.status_board.update(|status| {
-                        status.backup_fault = message.clone();
-                        status.log_fault = message;
+                        status.backup_error.clone_from(&message);
+                        status.log_error = message;
                     });
                     tokio::time::sleep(MAX_TARGET_RETRY.min(self.ship_interval())).await;
                 }
@@ -147,7 +147,7 @@ impl BackupWorker {
     /// Reads the contents of the target and plans the next step.
     async fn inspect_target(&self) -> Result<BackupTimetable<Backup>, BoxError> {
         let target = target::open_checked(&self.schedule).await?;
-        if self.schedule.mark.is_empty() {
+        if self.schedule.target_id.is_empty() {
             self.record_marker(&target).await?;
             // This changed the schedule, so the scheduler will stop this runner and start a new one.
             std::future::pending::<()>().await;
@@ -166,7 +166,7 @@ impl BackupWorker {
             });
             return Ok(BackupTimetable::new(self.backup_interval(), now, None, now));
         };
-        let metadata = &newest.manifest.about;
+        let metadata = &newest.manifest.metadata;
         let end = LogEnd::after_backup(&incarnation, newest);
         self.log_end.send_replace(end);
         let saved = end.unsaved_since(&incarnation);
@@ -178,15 +178,15 @@ impl BackupWorker {
         });
         // The next backup is due within one interval, however wrong the clock was when the latest one was created.
         let age = self.control.status().clock.0.saturating_sub(metadata.time_ms);
-        let due = self.backup_interval().saturating_sub(Duration::from_millis(age));
+        let time_until_due = self.backup_interval().saturating_sub(Duration::from_millis(age));
         let unverified = (!self.is_newest_verified()).then(|| newest.clone());
-        if unverified.is_none() && !due.is_zero() {
+        if unverified.is_none() && !time_until_due.is_zero() {
             // Otherwise the next step shows whether the failure persists.
-            self.status_board.update(|status| status.backup_fault.clear());
+            self.status_board.update(|status| status.backup_error.clear());
         }
         // The schedule may have been changed to keep fewer backups because the target is full.
         self.prune_if_verified(&target, &target::key_ring(&self.source)?).await;
-        Ok(BackupTimetable::new(self.backup_interval(), now + due, unverified, now))
+        Ok(BackupTimetable::new(self.backup_interval(), now + time_until_due, unverified, now))
     }
 
     /// Returns whether the latest backup has been verified, by this node or by the previous leader.

@@ -43,7 +43,7 @@ impl BackupScheduler {
     pub(super) fn start(
         member: Arc<dyn ClusterMember>,
         source: BackupSource,
-        board: Arc<StatusBoard>,
+        shared_status_board: Arc<StatusBoard>,
         metrics: BackupMetrics,
     ) -> std::io::Result<Self> {
         let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -53,8 +53,14 @@ impl BackupScheduler {
             .enable_all()
             .build()?;
         let stop = CancellationToken::new();
-        let task =
-            SchedulerTask { store: member.store(), member, source, status_board: board, metrics, stop: stop.clone() };
+        let task = SchedulerTask {
+            store: member.store(),
+            member,
+            source,
+            status_board: shared_status_board,
+            metrics,
+            stop: stop.clone(),
+        };
         runtime.spawn(task.run());
         Ok(Self { stop, runtime: Some(runtime) })
     }
@@ -103,9 +109,15 @@ impl SchedulerTask {
                 let source = self.source.clone();
                 let control = self.member.control();
                 let store = self.store.clone();
-                let board = Arc::clone(&self.status_board);
-                runner =
-                    Some(ScheduleRunner::start(source, store, control, leadership.clone(), schedule.clone(), board));
+                let status_board = Arc::clone(&self.status_board);
+                runner = Some(ScheduleRunner::start(
+                    source,
+                    store,
+                    control,
+                    leadership.clone(),
+                    schedule.clone(),
+                    status_board,
+                ));
             }
             self.status_board.record_drills(&drills);
             let status = self.status_board.get();

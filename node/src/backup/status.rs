@@ -25,8 +25,8 @@ pub(super) fn log_retention(status: Option<&BackupStatus>, at_most: u64) -> Back
 /// same target is kept, even while the target is unreachable. A failure stays reported until this node has saved
 /// something itself, so that an alert does not restart.
 pub(super) fn initial_status(previous: Option<BackupStatus>, node: u64, target: &str) -> BackupStatus {
-    let previous = previous.filter(|previous| previous.place == target).unwrap_or_default();
-    BackupStatus { node, place: target.to_owned(), ..previous }
+    let previous = previous.filter(|previous| previous.target == target).unwrap_or_default();
+    BackupStatus { node, target: target.to_owned(), ..previous }
 }
 
 /// Returns the problems that need an operator's attention.
@@ -34,27 +34,27 @@ pub(super) fn findings(status: &BackupStatus) -> Vec<HealthFinding> {
     let seconds = status.failing_since_ms.map(|since| wall_ms().saturating_sub(since) / 1000);
     let finding =
         |code, message, remedy: &str| HealthFinding { code, node: None, message, remedy: remedy.to_owned(), seconds };
-    let target = &status.place;
-    let backup = (!status.backup_fault.is_empty()).then(|| {
+    let target = &status.target;
+    let backup = (!status.backup_error.is_empty()).then(|| {
         finding(
             "backup-failing",
-            format!("full backups are failing: {}", status.backup_fault),
+            format!("full backups are failing: {}", status.backup_error),
             "the backup is retried automatically; see \"A backup fails\" in docs/operate/runbook.md",
         )
     });
-    let log = (!status.log_fault.is_empty()).then(|| {
+    let log = (!status.log_error.is_empty()).then(|| {
         finding(
             "log-not-saved",
-            format!("the log cannot be saved to {target}: {}", status.log_fault),
+            format!("the log cannot be saved to {target}: {}", status.log_error),
             "new writes would be lost if all nodes were lost; see \"A backup fails\" in docs/operate/runbook.md",
         )
     });
-    let drill = (!status.drill_fault.is_empty()).then(|| HealthFinding {
+    let drill = (!status.drill_error.is_empty()).then(|| HealthFinding {
         // The start of the failure is unknown, because drills are infrequent.
         seconds: None,
         ..finding(
             "backup-not-proven",
-            format!("the newest backup may not be restorable: {}", status.drill_fault),
+            format!("the newest backup may not be restorable: {}", status.drill_error),
             "the restore drill is retried automatically; see \"A restore drill fails\" in docs/operate/runbook.md",
         )
     });
@@ -82,7 +82,7 @@ impl StatusBoard {
     pub(super) fn record_drills(&self, drills: &DrillStatus) {
         if let Some(status) = &mut *self.status.lock() {
             status.drilled_ms = drills.succeeded_ms;
-            status.drill_fault.clone_from(&drills.failure);
+            status.drill_error.clone_from(&drills.failure);
         }
     }
 
@@ -91,7 +91,7 @@ impl StatusBoard {
         let mut guard = self.status.lock();
         let status = guard.get_or_insert_default();
         change(status);
-        let is_failing = !status.backup_fault.is_empty() || !status.log_fault.is_empty();
+        let is_failing = !status.backup_error.is_empty() || !status.log_error.is_empty();
         if !is_failing {
             status.failing_since_ms = None;
         } else if status.failing_since_ms.is_none() {
@@ -107,7 +107,7 @@ mod tests {
     #[test]
     fn unsaved_log_is_retained_after_a_leader_change() {
         let previous =
-            BackupStatus { saved_index: 70, newest: Some("b".into()), place: "/backups".into(), ..Default::default() };
+            BackupStatus { saved_index: 70, newest: Some("b".into()), target: "/backups".into(), ..Default::default() };
         let next = initial_status(Some(previous.clone()), 2, "/backups");
         assert_eq!((next.node, next.newest.as_deref()), (2, Some("b")));
         assert_eq!(log_retention(Some(&next), 9), BackupLogRetention { last_saved_index: 70, max_bytes: 9 });
@@ -119,13 +119,13 @@ mod tests {
 
     #[test]
     fn failure_is_reported_until_it_is_resolved() {
-        let board = StatusBoard::default();
-        assert!(board.get().is_none());
-        board.update(|status| status.place = "/backups".to_owned());
-        assert!(findings(&board.get().unwrap()).is_empty());
-        board.update(|status| status.log_fault = "the disk is full".to_owned());
-        board.update(|status| status.backup_fault = "the disk is full".to_owned());
-        let reported = findings(&board.get().unwrap());
+        let status_board = StatusBoard::default();
+        assert!(status_board.get().is_none());
+        status_board.update(|status| status.target = "/backups".to_owned());
+        assert!(findings(&status_board.get().unwrap()).is_empty());
+        status_board.update(|status| status.log_error = "the disk is full".to_owned());
+        status_board.update(|status| status.backup_error = "the disk is full".to_owned());
+        let reported = findings(&status_board.get().unwrap());
         assert_eq!(
             reported.iter().map(|finding| finding.code).collect::<Vec<_>>(),
             ["backup-failing", "log-not-saved"]
@@ -133,9 +133,9 @@ mod tests {
         assert!(
             reported.iter().all(|finding| finding.seconds.is_some() && finding.message.contains("the disk is full"))
         );
-        board.record_drills(&DrillStatus { succeeded_ms: None, failure: "damaged".to_owned() });
-        assert!(findings(&board.get().unwrap()).last().unwrap().message.contains("damaged"));
-        board.update(|status| (status.log_fault, status.backup_fault) = Default::default());
-        assert_eq!(board.get().unwrap().failing_since_ms, None);
+        status_board.record_drills(&DrillStatus { succeeded_ms: None, failure: "damaged".to_owned() });
+        assert!(findings(&status_board.get().unwrap()).last().unwrap().message.contains("damaged"));
+        status_board.update(|status| (status.log_error, status.backup_error) = Default::default());
+        assert_eq!(status_board.get().unwrap().failing_since_ms, None);
     }
 }

@@ -81,7 +81,7 @@ pub(super) async fn ensure_marker(schedule: &BackupSchedule) -> Result<String, B
 /// different disk.
 pub(crate) async fn open_checked(schedule: &BackupSchedule) -> Result<BackupTarget, BackupTargetError> {
     let target = open(schedule)?;
-    target.expect_marker(Some(&schedule.mark).filter(|marker| !marker.is_empty()).map(String::as_str)).await?;
+    target.expect_marker(Some(&schedule.target_id).filter(|marker| !marker.is_empty()).map(String::as_str)).await?;
     Ok(target)
 }
 

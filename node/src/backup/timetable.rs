@@ -32,8 +32,8 @@ pub(super) struct BackupTimetable<B> {
 }
 
 impl<B: Clone> BackupTimetable<B> {
-    pub(super) const fn new(interval: Duration, due: Instant, unverified: Option<B>, now: Instant) -> Self {
-        Self { interval, due_at: due, not_before: now, unverified, failures: 0 }
+    pub(super) const fn new(interval: Duration, first_due_at: Instant, unverified: Option<B>, now: Instant) -> Self {
+        Self { interval, due_at: first_due_at, not_before: now, unverified, failures: 0 }
     }
 
     /// Returns the next step and its time. `immediately` requests a new backup before it is due.
@@ -96,8 +96,8 @@ mod tests {
         let mut created = Vec::new();
         let mut checks = 0;
         loop {
-            let (at, step) = timetable.next_step(false);
-            now = now.max(at);
+            let (due_at, step) = timetable.next_step(false);
+            now = now.max(due_at);
             if now >= started + DAY {
                 return (created, checks);
             }

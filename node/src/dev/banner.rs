@@ -25,15 +25,15 @@ pub(super) fn print(
     dir: &DevDataDir,
     socket: &Path,
     env_file: &EnvFile,
-    took: Duration,
+    elapsed: Duration,
 ) -> Result<(), DevError> {
     let issuer = settings.issuer();
     let secret = settings.secret()?;
-    let DevSettings { user, password, second, .. } = settings;
-    let leads = seed::LEADS;
+    let DevSettings { user, password, second_user, .. } = settings;
+    let leads_group = seed::LEADS;
     let team = seed::TEAM;
-    let users = match second {
-        Some(second) => format!("{user}, in the groups {team} and {leads}; or {second}, only in {team}"),
+    let users = match second_user {
+        Some(second) => format!("{user}, in the groups {team} and {leads_group}; or {second}, only in {team}"),
         None => user.clone(),
     };
     let exit_hint = if dir.is_temporary() {
@@ -68,7 +68,7 @@ Rejected requests are logged here with the reason.
 {exit_hint}
 
 ",
-        took = took.as_secs_f64(),
+        took = elapsed.as_secs_f64(),
         secret = secret.reveal(),
         paths = paths.join("\n  "),
         env_file = shell_quote(env_file.path()),

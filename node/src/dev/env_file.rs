@@ -110,6 +110,6 @@ fn build_variables(settings: &DevSettings) -> Result<Vec<(&'static str, String)>
         ("OAUTH2_PROXY_CLIENT_ID", CLIENT_ID),
         ("OAUTH2_PROXY_CLIENT_SECRET", secret),
     ];
-    let second = settings.second.clone().map(|second| ("OIDC_SECOND_USER", second));
+    let second = settings.second_user.clone().map(|second| ("OIDC_SECOND_USER", second));
     Ok(variables.map(|(name, value)| (name, value.to_owned())).into_iter().chain(second).collect())
 }

@@ -83,7 +83,7 @@ pub async fn run(args: &DevArgs) -> Result<(), DevError> {
     let _rest = crate::log::init_for_development(&config.log)?;
 
     let controls = NodeControls { stop: stop.clone(), ..NodeControls::default() };
-    let serving = Arc::clone(&controls.serving);
+    let serving = Arc::clone(&controls.serving_signal);
     let opener = DevOpener::new(store::default_opener(), SeedData::new(settings.clone(), &args.redirect_uris));
     let socket = config.socket_path();
     let node = runtime::run(config, Arc::new(opener), controls);

@@ -74,11 +74,12 @@ impl KeysAndPassword {
 
 /// Builds an email address for the user, because libraries expect one.
 fn build_email(user: &str) -> Email {
-    let plain: String = user.chars().filter(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_')).collect();
+    let local_part: String =
+        user.chars().filter(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_')).collect();
     let value = if user.contains('@') {
         user.to_owned()
     } else {
-        format!("{}@example.org", if plain.is_empty() { "user" } else { &plain })
+        format!("{}@example.org", if local_part.is_empty() { "user" } else { &local_part })
     };
     Email { value, primary: true, verified: true, ..Email::default() }
 }
@@ -121,7 +122,7 @@ impl SeedData {
         let user = UserId::from_random(random_bytes()?);
         let second = UserId::from_random(random_bytes()?);
         let team = GroupId::from_random(random_bytes()?);
-        let leads = GroupId::from_random(random_bytes()?);
+        let leads_group_id = GroupId::from_random(random_bytes()?);
         let client =
             NewClient { id: ClientId::parse(CLIENT_ID)?, fields: self.build_client(), dynamically_registered: false };
         let secret = self.settings.secret()?;
@@ -131,9 +132,9 @@ impl SeedData {
                 realm::create(tx, &new, &secrets.keys, &secret_key, &caller).into_result()?;
                 let realm = realm::get(tx, &new.id)?
                     .ok_or_else(|| AbortError::corrupt("the realm that was just created is missing"))?;
-                let mut groups = vec![(user, leads)];
+                let mut groups = vec![(user, leads_group_id)];
                 let mut users = vec![(user, &self.settings.user)];
-                if let Some(name) = &self.settings.second {
+                if let Some(name) = &self.settings.second_user {
                     users.push((second, name));
                     groups.push((second, team));
                 }
@@ -141,7 +142,7 @@ impl SeedData {
                     let new_user = NewUser { id, fields: build_user_patch(name), provenance: PROVENANCE };
                     user::create(tx, &realm, &new_user, Some(&secrets.password), &caller).into_result()?;
                 }
-                for (id, parent, name) in [(team, None, TEAM), (leads, Some(team), "leads")] {
+                for (id, parent, name) in [(team, None, TEAM), (leads_group_id, Some(team), "leads")] {
                     let new = NewGroup { id, parent, name: name.to_owned(), ..NewGroup::default() };
                     group::create(tx, &realm.key, &new, &caller).into_result()?;
                 }

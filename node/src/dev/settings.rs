@@ -26,8 +26,8 @@ pub(super) struct DevSettings {
     /// The password of both users.
     pub(super) password: String,
     /// A second user with fewer permissions, if the directory was created with one.
-    #[serde(default)]
-    pub(super) second: Option<String>,
+    #[serde(rename = "second", default)]
+    pub(super) second_user: Option<String>,
     /// The random bytes from which the client secret is derived.
     secret: Vec<u8>,
 }
@@ -60,7 +60,10 @@ impl DevSettings {
             UserName::parse(user).map_err(|reason| DevError::InvalidUser(user.to_owned(), reason))?.as_str().to_owned();
         let new = Self {
             port: ports::choose(args.port.unwrap_or(DEFAULT_PORT))?,
-            second: SECOND_USER_NAMES.into_iter().find(|name| !name.eq_ignore_ascii_case(&user)).map(str::to_owned),
+            second_user: SECOND_USER_NAMES
+                .into_iter()
+                .find(|name| !name.eq_ignore_ascii_case(&user))
+                .map(str::to_owned),
             user,
             password: generate_password()?,
             secret: random_bytes::<64>()?.into(),

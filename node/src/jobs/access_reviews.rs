@@ -28,7 +28,7 @@ impl Job for AccessReviewJob {
 
 async fn advance_due_reviews(ctx: &JobContext) -> Result<(), StoreError> {
     let reviews = ctx.store().view(&ctx.request(), Freshness::Local, review::find_due).await?.value;
-    ctx.metrics.reviews_held.set(i64::try_from(reviews.held).unwrap_or(i64::MAX));
+    ctx.metrics.reviews_held.set(i64::try_from(reviews.held_count).unwrap_or(i64::MAX));
     for campaign in reviews.due {
         let mut cursor = None;
         let caller = ctx.caller();

@@ -66,14 +66,14 @@ impl Job for LifecycleJob {
         });
         let Ok(realms) = realms.await else { return ctx.record_failure() };
         let mut waiting = 0;
-        let mut held = BTreeSet::new();
+        let mut blocked_realms = BTreeSet::new();
         let mut scan_time = Duration::ZERO;
         for realm in realms.value {
             match run_realm(ctx, &realm).await {
                 Ok(summary) => {
                     waiting += summary.awaiting_approval;
                     scan_time += summary.scan_time;
-                    held.extend(summary.is_outbox_full.then_some(realm.key));
+                    blocked_realms.extend(summary.is_outbox_full.then_some(realm.key));
                 }
                 Err(LifecycleRunError::Cancelled) => return,
                 Err(error) => {
@@ -82,7 +82,7 @@ impl Job for LifecycleJob {
                 }
             }
         }
-        ctx.report_backpressure(held);
+        ctx.report_backpressure(blocked_realms);
         ctx.metrics.expiries_awaiting_approval.set(i64::try_from(waiting).unwrap_or(i64::MAX));
         self.last_run = Some((SystemTime::now(), MIN_RUN_INTERVAL.max(scan_time * PAUSE_FACTOR)));
     }
@@ -100,7 +100,7 @@ struct RunSummary {
 
 /// Scans all users and clients of a realm, and applies the steps that are due.
 async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<RunSummary, LifecycleRunError> {
-    let mut due = Vec::new();
+    let mut due_actions = Vec::new();
     let mut users = ExpiryTally::default();
     let mut clients = ExpiryTally::default();
     let caller = ctx.caller();
@@ -108,7 +108,7 @@ async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<Run
     let mut after = None;
     loop {
         let page = read_page(ctx, |view| lifecycle::scan_users(view, realm, after, PAGE_SIZE, &caller)).await?;
-        due.extend(page.due);
+        due_actions.extend(page.due);
         users.merge(page.tally);
         after = page.next;
         if after.is_none() {
@@ -118,7 +118,7 @@ async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<Run
     let mut after = None;
     loop {
         let page = read_page(ctx, |view| lifecycle::scan_clients(view, realm, after.as_ref(), &caller)).await?;
-        due.extend(page.due);
+        due_actions.extend(page.due);
         clients.merge(page.tally);
         after = page.next;
         if after.is_none() {
@@ -127,14 +127,14 @@ async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<Run
     }
     let scan_time = started.elapsed();
     // Suspensions and removals first, then warnings, then reminders.
-    due.sort_by_key(|due| due.action.required_email());
+    due_actions.sort_by_key(|due| due.action.required_email());
     let mut is_held = false;
-    for due in due {
-        let tally = if matches!(due.subject, LifecycleSubject::User(_)) { users } else { clients };
-        if due.action.is_destructive() && !due.approved && tally.needs_approval() {
+    for due_action in due_actions {
+        let tally = if matches!(due_action.subject, LifecycleSubject::User(_)) { users } else { clients };
+        if due_action.action.is_destructive() && !due_action.approved && tally.needs_approval() {
             continue;
         }
-        match apply_step(ctx, realm, &due).await {
+        match apply_step(ctx, realm, &due_action).await {
             // The next run finds them again.
             Ok(()) | Err(LifecycleRunError::StepRejected(LifecycleActionError::LastAdministrator)) => {}
             // The remaining steps need emails that are no more urgent than this one.
@@ -169,21 +169,25 @@ async fn read_page<T: Send>(
     Ok(page)
 }
 
-async fn apply_step(ctx: &JobContext, realm: &StoredRecord<Realms>, due: &DueAction) -> Result<(), LifecycleRunError> {
+async fn apply_step(
+    ctx: &JobContext,
+    realm: &StoredRecord<Realms>,
+    due_action: &DueAction,
+) -> Result<(), LifecycleRunError> {
     if ctx.is_cancelled() {
         return Err(LifecycleRunError::Cancelled);
     }
     let random = ctx.services.random().map_err(|_| LifecycleRunError::NoRandomness)?;
     let caller = ctx.caller();
     let request = ctx.request();
-    if let Some(priority) = due.action.required_email() {
+    if let Some(priority) = due_action.action.required_email() {
         let has_room = |view: &View<'_>| outbox::has_room_for_email(view, &realm.key, priority);
         if !ctx.store().view(&request, Freshness::Local, has_room).await?.value {
             return Err(LifecycleActionError::Outbox(OutboxError::Full).into());
         }
     }
     let applied = ctx.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
-        Some(realm) => lifecycle::apply_action(tx, &realm, due, random, &caller),
+        Some(realm) => lifecycle::apply_action(tx, &realm, due_action, random, &caller),
         None => Ok(TxDecision::NoWrite(Ok(false))),
     });
     if applied.await?.value? {

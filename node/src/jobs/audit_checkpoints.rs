@@ -59,10 +59,10 @@ enum PreparedCheckpoint {
 async fn run_step(ctx: &JobContext, chain: &AuditChain) -> Result<bool, StoreError> {
     let request = ctx.request();
     let prepared = ctx.store().view(&request, Freshness::Local, |view| {
-        let Some(due) = audit::next_task(view, chain)? else { return Ok(PreparedCheckpoint::NotDue) };
-        Ok(match audit::sign_head(view, &due)? {
+        let Some(checkpoint_task) = audit::next_task(view, chain)? else { return Ok(PreparedCheckpoint::NotDue) };
+        Ok(match audit::sign_head(view, &checkpoint_task)? {
             None => PreparedCheckpoint::KeyMissing,
-            Some(Ok(jws)) => PreparedCheckpoint::Signed(due, jws),
+            Some(Ok(jws)) => PreparedCheckpoint::Signed(checkpoint_task, jws),
             Some(Err(error)) => {
                 tracing::error!(target: LOG_TARGET, %error, "a checkpoint could not be signed");
                 PreparedCheckpoint::NotDue

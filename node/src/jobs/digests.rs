@@ -29,11 +29,11 @@ impl Job for DigestJob {
         if self.paused_until.is_some_and(|until| started < until) {
             return;
         }
-        let due = ctx.store().view(&ctx.request(), Freshness::Local, find_due).await;
+        let view_result = ctx.store().view(&ctx.request(), Freshness::Local, find_due).await;
         self.paused_until = Some(Instant::now() + started.elapsed() * PAUSE_FACTOR);
-        let Ok(due) = due else { return ctx.record_failure() };
+        let Ok(due_digests) = view_result else { return ctx.record_failure() };
         let mut held_realms = BTreeSet::new();
-        for (realm, digest) in due.value {
+        for (realm, digest) in due_digests.value {
             if ctx.is_cancelled() {
                 return;
             }

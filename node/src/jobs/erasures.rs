@@ -102,16 +102,16 @@ mod tests {
     async fn erasure_completes_in_one_round_even_when_two_nodes_run_it() {
         let memory = MemoryStore::new(Timestamp(1_000), woad_http::tables());
         let realm = RealmId::parse("vo").unwrap();
-        let gone = UserId([1; 16]);
+        let deleted_id = UserId([1; 16]);
         let called = UserId([2; 16]);
         memory
             .run(|tx| {
                 // Status 3: being deleted.
-                tx.put::<Users>((realm.clone(), gone), User { status: 3, ..User::default() })?.unwrap();
-                let traces = Some(UserTraces { id: gone.0.to_vec(), ..UserTraces::default() });
+                tx.put::<Users>((realm.clone(), deleted_id), User { status: 3, ..User::default() })?.unwrap();
+                let traces = Some(UserTraces { id: deleted_id.0.to_vec(), ..UserTraces::default() });
                 tx.put::<ErasedUsers>((realm.clone(), called), ErasedUser { traces, ..ErasedUser::default() })?
                     .unwrap();
-                for (key, created_id) in [(1, gone), (2, called)] {
+                for (key, created_id) in [(1, deleted_id), (2, called)] {
                     let record = IdempotencyRecord {
                         created_id: created_id.to_string(),
                         expires_ms: u64::MAX,
@@ -124,15 +124,20 @@ mod tests {
             .unwrap();
         let ctx = JobContext::for_test(&memory, ErasureJob::NAME);
         let other = JobContext::for_test(&memory, ErasureJob::NAME);
-        let mut one = ErasureJob;
-        let mut two = ErasureJob;
-        tokio::join!(one.run_round(&ctx), two.run_round(&other));
-        let left = memory.with_view(|view| {
+        let mut first_job = ErasureJob;
+        let mut second_job = ErasureJob;
+        tokio::join!(first_job.run_round(&ctx), second_job.run_round(&other));
+        let final_state = memory.with_view(|view| {
             let erased = view.get::<ErasedUsers>(&(realm.clone(), called))?.unwrap().row;
             let keys = view.scan::<IdempotencyRecords>(&realm.to_string(), None, 9)?.len();
-            Ok((view.get::<Users>(&(realm.clone(), gone))?.is_some(), erased.traces.is_some(), erased.done_ms, keys))
+            Ok((
+                view.get::<Users>(&(realm.clone(), deleted_id))?.is_some(),
+                erased.traces.is_some(),
+                erased.done_ms,
+                keys,
+            ))
         });
-        assert_eq!(left.unwrap(), (false, false, 1_000, 1));
+        assert_eq!(final_state.unwrap(), (false, false, 1_000, 1));
         assert_eq!(ctx.metrics.steps(ErasureJob::NAME, "failed"), 0);
     }
 }

@@ -28,18 +28,18 @@ async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, Stor
     let request = ctx.request();
     let result = ctx.store().view(&request, Freshness::Local, |view| {
         let Some(stored) = realm::get(view, &realm)? else { return Ok(None) };
-        let due = group_request::list_due(view, &stored)?;
-        if due.is_empty() {
+        let due_requests = group_request::list_due(view, &stored)?;
+        if due_requests.is_empty() {
             return Ok(None);
         }
-        Ok(Some((stored, due, outbox::has_room_for_email(view, &realm, Priority::Bulk)?)))
+        Ok(Some((stored, due_requests, outbox::has_room_for_email(view, &realm, Priority::Bulk)?)))
     });
-    let Some((stored, due, has_room)) = result.await?.value else { return Ok(StepProgress::Idle) };
+    let Some((stored, due_requests, has_room)) = result.await?.value else { return Ok(StepProgress::Idle) };
     if !has_room {
         return Ok(StepProgress::OutboxFull);
     }
     let Ok(random) = ctx.services.random() else { return Ok(StepProgress::Idle) };
-    ctx.store().transact(&request, |tx| group_request::send_reminders(tx, &stored, &due, random)).await?;
+    ctx.store().transact(&request, |tx| group_request::send_reminders(tx, &stored, &due_requests, random)).await?;
     Ok(StepProgress::Advanced)
 }
 

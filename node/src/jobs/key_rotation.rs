@@ -32,9 +32,9 @@ impl Job for KeyRotationJob {
             return;
         }
         self.last_check = Some(now);
-        let due = ctx.store().view(&ctx.request(), Freshness::Local, find_due).await;
-        let Ok(due) = due else { return ctx.record_failure() };
-        for (realm, algs) in due.value {
+        let view_result = ctx.store().view(&ctx.request(), Freshness::Local, find_due).await;
+        let Ok(due_rotations) = view_result else { return ctx.record_failure() };
+        for (realm, algs) in due_rotations.value {
             if ctx.is_cancelled() {
                 return;
             }
@@ -50,11 +50,11 @@ impl Job for KeyRotationJob {
 }
 
 fn find_due(view: &View<'_>) -> Result<Vec<(RealmId, Vec<SigningAlg>)>, AbortError> {
-    let mut due = Vec::new();
+    let mut due_rotations = Vec::new();
     for realm in realm::list(view)? {
-        due.extend(keys::find_due_algorithms(view, &realm.key)?.map(|algs| (realm.key, algs)));
+        due_rotations.extend(keys::find_due_algorithms(view, &realm.key)?.map(|algs| (realm.key, algs)));
     }
-    Ok(due)
+    Ok(due_rotations)
 }
 
 async fn rotate_keys(ctx: &JobContext, realm: &RealmId, algs: Vec<SigningAlg>) -> Result<(), StoreError> {

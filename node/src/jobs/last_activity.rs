@@ -30,9 +30,9 @@ pub(super) async fn run(services: Services, stop: CancellationToken) {
 async fn flush(services: &Services) -> Result<(), StoreError> {
     let request = StoreRequest::new("uses");
     for active in services.activity.drain().chunks(LOOKUP_BATCH_SIZE) {
-        let due =
+        let due_subjects =
             services.store.view(&request, Freshness::Local, |view| activity::filter_due(view, active)).await?.value;
-        for batch in due.chunks(WRITE_BATCH_SIZE) {
+        for batch in due_subjects.chunks(WRITE_BATCH_SIZE) {
             services.store.transact(&request, |tx| activity::write(tx, batch)).await?;
         }
     }

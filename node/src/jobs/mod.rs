@@ -18,10 +18,10 @@ mod group_requests;
 mod key_rotation;
 mod last_activity;
 mod listings;
-mod logouts;
 mod metrics;
 mod notices;
 mod outbox;
+mod queue_backchannel_logouts;
 mod realm_steps;
 mod references;
 mod restore_drill;
@@ -68,7 +68,7 @@ const JOBS: &[JobDefinition] = &[
     declare::<expiring_memberships::ExpiringMembershipsJob>(),
     declare::<notices::NoticeJob>(),
     declare::<account_lifecycle::LifecycleJob>(),
-    declare::<logouts::LogoutJob>(),
+    declare::<queue_backchannel_logouts::LogoutJob>(),
     declare::<source_sync::SourceSyncJob>(),
     declare::<subscriptions::SubscriptionJob>(),
     declare::<access_reviews::AccessReviewJob>(),

@@ -26,16 +26,16 @@ impl Job for NoticeJob {
 
 async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, StoreError> {
     let request = ctx.request();
-    let due = ctx.store().view(&request, Freshness::Local, |view| {
+    let view_result = ctx.store().view(&request, Freshness::Local, |view| {
         let Some(stored) = realm::get(view, &realm)? else { return Ok(None) };
-        let Some(due) = notice::find_due(view, &stored)? else { return Ok(None) };
-        Ok(Some((due, outbox::has_room_for_email(view, &realm, Priority::Notice)?)))
+        let Some(due_notice) = notice::find_due(view, &stored)? else { return Ok(None) };
+        Ok(Some((due_notice, outbox::has_room_for_email(view, &realm, Priority::Notice)?)))
     });
-    let Some((due, has_room)) = due.await?.value else { return Ok(StepProgress::Idle) };
+    let Some((due_notice, has_room)) = view_result.await?.value else { return Ok(StepProgress::Idle) };
     if !has_room {
         return Ok(StepProgress::OutboxFull);
     }
     let Ok(random) = ctx.services.random() else { return Ok(StepProgress::Idle) };
-    let queued = ctx.store().transact(&request, |tx| notice::send_due(tx, &realm, &due, random)).await?;
+    let queued = ctx.store().transact(&request, |tx| notice::send_due(tx, &realm, &due_notice, random)).await?;
     Ok(StepProgress::from_accepted(queued.value))
 }

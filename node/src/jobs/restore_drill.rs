@@ -17,16 +17,16 @@ impl Job for RestoreDrillJob {
 
     async fn run_round(&mut self, ctx: &JobContext) {
         let Some(backups) = ctx.backups.as_ref().filter(|backups| backups.has_verified_backup()) else { return };
-        let due = ctx.store().view(&ctx.request(), Freshness::Local, |view| find_due_drill(view)).await;
-        let Ok(due) = due else { return ctx.record_failure() };
-        let Some(schedule) = due.value else { return };
+        let view_result = ctx.store().view(&ctx.request(), Freshness::Local, |view| find_due_drill(view)).await;
+        let Ok(due_drill) = view_result else { return ctx.record_failure() };
+        let Some(schedule) = due_drill.value else { return };
         if ctx.read_and_permit_send(|_| Ok(())).await.is_err() {
             return ctx.record_failure();
         }
         tracing::info!(place = schedule.to, "starting a restore drill");
         let Some(outcome) = backups.run_drill(&schedule).await else { return };
         let name = &outcome.backup;
-        let failure = &outcome.fault;
+        let failure = &outcome.error;
         if failure.is_empty() {
             tracing::info!(backup = name, "the latest backup was restored in a drill, and all checks passed");
         } else {

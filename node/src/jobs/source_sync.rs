@@ -37,7 +37,7 @@ pub(super) struct SourceSyncJob {
 struct SyncProgress {
     running: BTreeSet<(RealmId, SourceId)>,
     /// When the last synchronisation of each source completed.
-    finished: BTreeMap<(RealmId, SourceId), Instant>,
+    finished_at: BTreeMap<(RealmId, SourceId), Instant>,
 }
 
 /// Marks a source as being synchronised until it is dropped.
@@ -68,7 +68,7 @@ async fn sync_source(ctx: JobContext, remote: Arc<SourceConnector>, plan: SyncPl
     };
     match result {
         Ok(_) => {
-            running.0.lock().finished.insert(running.1.clone(), Instant::now());
+            running.0.lock().finished_at.insert(running.1.clone(), Instant::now());
             ctx.record_success();
         }
         Err(error) => {
@@ -101,10 +101,10 @@ impl Job for SourceSyncJob {
     async fn run_round(&mut self, ctx: &JobContext) {
         while self.runs.try_join_next().is_some() {}
         // Read before the view, so that a run that finishes in between does not appear to be due again.
-        let SyncProgress { running, finished } = self.progress.lock().clone();
+        let SyncProgress { running, finished_at } = self.progress.lock().clone();
         let count_warnings = self.last_counted.is_none_or(|at| at.elapsed() >= WARNING_COUNT_INTERVAL);
         let scan = |view: &View<'_>| {
-            let mut due = Vec::new();
+            let mut due_syncs = Vec::new();
             let mut warnings = 0;
             for source in list_sources(view)? {
                 warnings += if count_warnings { list_warnings(view, &source)?.len() } else { 0 };
@@ -112,18 +112,18 @@ impl Job for SourceSyncJob {
                 let plan = sync_runs::find_due(view, &source)?.or(metadata_sync::find_due(
                     view,
                     &source,
-                    finished.get(&key).map(Instant::elapsed),
+                    finished_at.get(&key).map(Instant::elapsed),
                 )?);
                 if let Some(plan) = plan.filter(|_| !running.contains(&key)) {
-                    due.extend(
+                    due_syncs.extend(
                         SourceConnector::get(&ctx.services, view, &key.0, &key.1)?.map(|remote| (key, remote, plan)),
                     );
                 }
             }
-            Ok((due, warnings))
+            Ok((due_syncs, warnings))
         };
         let Ok(scanned) = ctx.store().view(&ctx.request(), Freshness::Local, scan).await else { return };
-        let (due, warnings) = scanned.value;
+        let (due_syncs, warnings) = scanned.value;
         if count_warnings {
             self.last_counted = Some(Instant::now());
             ctx.metrics.source_warnings.set(i64::try_from(warnings).unwrap_or(i64::MAX));
@@ -131,7 +131,7 @@ impl Job for SourceSyncJob {
                 ctx.record_failure();
             }
         }
-        for (key, remote, plan) in due.into_iter().take(MAX_CONCURRENT_SYNCS.saturating_sub(running.len())) {
+        for (key, remote, plan) in due_syncs.into_iter().take(MAX_CONCURRENT_SYNCS.saturating_sub(running.len())) {
             self.progress.lock().running.insert(key.clone());
             self.runs.spawn(sync_source(ctx.clone(), remote, plan, SyncGuard(Arc::clone(&self.progress), key)));
         }

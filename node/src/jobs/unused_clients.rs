@@ -41,12 +41,12 @@ impl Job for UnusedClientsJob {
 /// Deletes one batch of clients, and returns their number.
 async fn delete_batch(ctx: &JobContext) -> Result<usize, StoreError> {
     let request = ctx.request();
-    let due = ctx.store().view(&request, Freshness::Local, registration::list_expired).await?.value;
-    if due.is_empty() {
+    let expired_clients = ctx.store().view(&request, Freshness::Local, registration::list_expired).await?.value;
+    if expired_clients.is_empty() {
         return Ok(0);
     }
     let caller = ctx.caller();
-    Ok(ctx.store().transact(&request, |tx| registration::expire(tx, &due, &caller)).await?.value)
+    Ok(ctx.store().transact(&request, |tx| registration::expire(tx, &expired_clients, &caller)).await?.value)
 }
 
 #[cfg(test)]
@@ -69,11 +69,11 @@ mod tests {
         for number in 0..UNUSED + 2 {
             // Of the last two clients, one never expires and the other expires later.
             let ends_ms = if number < UNUSED { 1_000 } else { 2_000 * u64::from(number - UNUSED) };
-            let at = (realm.clone(), ClientId::from_random([number; 16]));
+            let client_key = (realm.clone(), ClientId::from_random([number; 16]));
             let created = memory.run(|tx| {
-                tx.put::<Clients>(at.clone(), Client::default())?.unwrap();
+                tx.put::<Clients>(client_key.clone(), Client::default())?.unwrap();
                 tx.put::<Registrations>(
-                    at.clone(),
+                    client_key.clone(),
                     ClientRegistration { expires_at_ms: ends_ms, ..ClientRegistration::default() },
                 )?
                 .unwrap();
@@ -83,10 +83,10 @@ mod tests {
         }
         let ctx = JobContext::for_test(&memory, UnusedClientsJob::NAME);
         UnusedClientsJob.run_round(&ctx).await;
-        let left = memory.with_view(|view| {
+        let final_state = memory.with_view(|view| {
             Ok((view.count(<Clients as raft_store_core::Table>::ID)?, registration::list_expired(view)?))
         });
-        assert_eq!(left.unwrap(), (2, vec![]));
+        assert_eq!(final_state.unwrap(), (2, vec![]));
         assert_eq!(ctx.metrics.steps(UnusedClientsJob::NAME, "done"), 3);
     }
 }

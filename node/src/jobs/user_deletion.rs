@@ -84,8 +84,8 @@ mod tests {
                     let row = User { status, user_name: name.to_owned(), ..User::default() };
                     tx.put::<Users>((realm.clone(), id), row)?.unwrap();
                     for group in 0..MEMBERSHIPS {
-                        let at = (realm.clone(), id, GroupId([group; 16]));
-                        tx.put::<Memberships>(at, Membership::default())?.unwrap();
+                        let membership_key = (realm.clone(), id, GroupId([group; 16]));
+                        tx.put::<Memberships>(membership_key, Membership::default())?.unwrap();
                     }
                     Ok(TxDecision::Commit(()))
                 })
@@ -94,9 +94,9 @@ mod tests {
         // Two nodes may both believe that they are the leader.
         let ctx = JobContext::for_test(&memory, UserDeletionJob::NAME);
         let other = JobContext::for_test(&memory, UserDeletionJob::NAME);
-        let mut one = UserDeletionJob;
-        let mut two = UserDeletionJob;
-        tokio::join!(one.run_round(&ctx), two.run_round(&other));
+        let mut first_job = UserDeletionJob;
+        let mut second_job = UserDeletionJob;
+        tokio::join!(first_job.run_round(&ctx), second_job.run_round(&other));
 
         let remaining_rows = |id: UserId| {
             let user_key = (realm.clone(), id);

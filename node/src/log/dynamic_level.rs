@@ -21,7 +21,7 @@ static LEVEL_CONTROL: OnceLock<LevelControl> = OnceLock::new();
 
 struct LevelControl {
     reload: ReloadFilter,
-    configured: String,
+    configured_level: String,
     state: Mutex<LevelOverride>,
 }
 
@@ -45,7 +45,7 @@ struct LevelOverride {
 pub(super) fn install(configured: &str, reload: impl Fn(EnvFilter) + Send + Sync + 'static) {
     let _ = LEVEL_CONTROL.set(LevelControl {
         reload: Box::new(reload),
-        configured: configured.to_owned(),
+        configured_level: configured.to_owned(),
         state: Mutex::default(),
     });
 }
@@ -70,7 +70,7 @@ impl LevelControl {
     fn to_json(&self) -> String {
         let state = self.state.lock();
         let (level, until) = match &state.level {
-            None => (&self.configured, None),
+            None => (&self.configured_level, None),
             Some((level, until)) => (level, until.duration_since(UNIX_EPOCH).ok()),
         };
         let until_ms = until.and_then(|until| u64::try_from(until.as_millis()).ok());
@@ -79,7 +79,7 @@ impl LevelControl {
 
     fn set(&'static self, request: &SetLevelRequest) -> Result<(), LogLevelError> {
         let mut state = self.state.lock();
-        (self.reload)(parse_filter(request.level.as_ref().unwrap_or(&self.configured))?);
+        (self.reload)(parse_filter(request.level.as_ref().unwrap_or(&self.configured_level))?);
         state.generation += 1;
         let duration = Duration::from_secs(request.seconds);
         state.level = request.level.clone().map(|level| (level, SystemTime::now() + duration));
@@ -96,10 +96,10 @@ impl LevelControl {
             return;
         }
         // The configured level was already parsed successfully at startup.
-        if let Ok(filter) = parse_filter(&self.configured) {
+        if let Ok(filter) = parse_filter(&self.configured_level) {
             (self.reload)(filter);
         }
         state.level = None;
-        tracing::info!(target: LOG_TARGET, log_level = self.configured, "the configured log level applies again");
+        tracing::info!(target: LOG_TARGET, log_level = self.configured_level, "the configured log level applies again");
     }
 }

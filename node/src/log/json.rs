@@ -24,9 +24,9 @@ struct JsonEscaper<'a>(&'a mut dyn fmt::Write);
 impl fmt::Write for JsonEscaper<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         let mut rest = text;
-        while let Some(at) = rest.bytes().position(|byte| byte < 0x20 || byte == b'"' || byte == b'\\') {
-            let (plain, special) = rest.split_at(at);
-            self.0.write_str(plain)?;
+        while let Some(index) = rest.bytes().position(|byte| byte < 0x20 || byte == b'"' || byte == b'\\') {
+            let (unescaped_text, special) = rest.split_at(index);
+            self.0.write_str(unescaped_text)?;
             let mut chars = special.chars();
             match chars.next() {
                 Some('\n') => self.0.write_str("\\n")?,
@@ -47,8 +47,8 @@ impl fmt::Write for JsonEscaper<'_> {
 
 /// Writes an RFC 3339 timestamp in UTC with microseconds. Formatting macros take ten times as long, which matters at
 /// two lines per token.
-fn write_time(out: &mut dyn fmt::Write, at: SystemTime) -> fmt::Result {
-    let at = OffsetDateTime::from(at);
+fn write_time(out: &mut dyn fmt::Write, system_time: SystemTime) -> fmt::Result {
+    let date_time = OffsetDateTime::from(system_time);
     let mut text = *b"0000-00-00T00:00:00.000000Z";
     let mut put = |offset: usize, digits: usize, mut value: u32| {
         for digit in text.iter_mut().skip(offset).take(digits).rev() {
@@ -56,13 +56,13 @@ fn write_time(out: &mut dyn fmt::Write, at: SystemTime) -> fmt::Result {
             value /= 10;
         }
     };
-    put(0, 4, at.year().unsigned_abs());
-    put(5, 2, u8::from(at.month()).into());
-    put(8, 2, at.day().into());
-    put(11, 2, at.hour().into());
-    put(14, 2, at.minute().into());
-    put(17, 2, at.second().into());
-    put(20, 6, at.microsecond());
+    put(0, 4, date_time.year().unsigned_abs());
+    put(5, 2, u8::from(date_time.month()).into());
+    put(8, 2, date_time.day().into());
+    put(11, 2, date_time.hour().into());
+    put(14, 2, date_time.minute().into());
+    put(17, 2, date_time.second().into());
+    put(20, 6, date_time.microsecond());
     out.write_str(str::from_utf8(&text).map_err(|_| fmt::Error)?)
 }
 
@@ -274,11 +274,11 @@ mod tests {
     #[test]
     fn timestamp_matches_the_standard_format() {
         for micros in [0, 1, 951_782_399_999_999, 1_798_761_599_000_100, 4_102_444_800_123_456] {
-            let at = SystemTime::UNIX_EPOCH + std::time::Duration::from_micros(micros);
+            let system_time = SystemTime::UNIX_EPOCH + std::time::Duration::from_micros(micros);
             let mut text = String::new();
-            write_time(&mut text, at).unwrap();
+            write_time(&mut text, system_time).unwrap();
             let other = OffsetDateTime::parse(&text, &time::format_description::well_known::Rfc3339).unwrap();
-            assert_eq!((text.len(), other), (27, OffsetDateTime::from(at)), "{text}");
+            assert_eq!((text.len(), other), (27, OffsetDateTime::from(system_time)), "{text}");
         }
     }
 

@@ -158,9 +158,9 @@ impl<S: Subscriber + for<'a> LookupSpan<'a>> Layer<S> for FailedRequestsLayer {
 }
 
 fn record_failure(access: AccessLogVisitor, reasons: Vec<String>) {
-    let at = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    let since_epoch = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     let AccessLogVisitor { id, method, route, status } = access;
-    let at_ms = u64::try_from(at.as_millis()).unwrap_or_default();
+    let at_ms = u64::try_from(since_epoch.as_millis()).unwrap_or_default();
     let mut requests = FAILED_REQUESTS.lock();
     if requests.len() >= MAX_REQUESTS {
         requests.pop_front();

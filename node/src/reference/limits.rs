@@ -217,7 +217,7 @@ fn peer_limits() -> Vec<LimitRow> {
         ANONYMOUS_CONNECTIONS, FAILED_JOINS, HANDSHAKE_TIMEOUT, MAX_ANONYMOUS_BYTES, MAX_CONCURRENT_JOINS,
         MEMBER_CONNECTIONS,
     };
-    let joins = format!("{}, plus {} per minute", FAILED_JOINS.burst, FAILED_JOINS.per_minute);
+    let join_limit = format!("{}, plus {} per minute", FAILED_JOINS.burst, FAILED_JOINS.per_minute);
     vec![
         ("Connections on the peer port", MEMBER_CONNECTIONS.total.to_string(), "each member holds only a few"),
         (
@@ -246,7 +246,7 @@ fn peer_limits() -> Vec<LimitRow> {
             "a join request contains only a certificate request and a token",
         ),
         ("Concurrent join requests", MAX_CONCURRENT_JOINS.to_string(), "further nodes try another member"),
-        ("Failed join requests per IP address", joins, "a token cannot be guessed, but checking one has a cost"),
+        ("Failed join requests per IP address", join_limit, "a token cannot be guessed, but checking one has a cost"),
     ]
 }
 

@@ -29,7 +29,7 @@ pub const MAX_DELIVERY_CONNECTIONS: usize = 1024;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ResourcePlan {
     /// The number of bytes that the process may use.
-    pub memory: u64,
+    pub memory_bytes: u64,
     /// The maximum number of HTTPS connections.
     pub connections: usize,
     /// The maximum number of HTTPS connections from one source.
@@ -44,9 +44,9 @@ impl ResourcePlan {
     /// Reduces the configured limits to what the available file descriptors and memory allow.
     #[must_use]
     pub fn from_limits(limits: &LimitsConfig, files: u64, detected: u64) -> Self {
-        let memory = if limits.memory_mib == 0 { detected } else { u64::from(limits.memory_mib) * MIB };
+        let memory_bytes = if limits.memory_mib == 0 { detected } else { u64::from(limits.memory_mib) * MIB };
         let hashing = u64::from(limits.password_threads) * MEMORY_PER_HASH;
-        let available = memory.saturating_sub(BASE_MEMORY + hashing).max(MIN_REQUEST_MEMORY);
+        let available = memory_bytes.saturating_sub(BASE_MEMORY + hashing).max(MIN_REQUEST_MEMORY);
         let connections = u64::from(limits.connections);
         let connections =
             connections.min(https_share(files)).min((available / 2 / MEMORY_PER_CONNECTION).max(MIN_CONNECTIONS));
@@ -55,7 +55,7 @@ impl ResourcePlan {
         let deliveries = ((https_share(files) - connections) / 2).min(available / 16 / MEMORY_PER_CONNECTION);
         let to_usize = |value: u64| usize::try_from(value).unwrap_or(usize::MAX);
         Self {
-            memory,
+            memory_bytes,
             connections: to_usize(connections),
             connections_per_source: to_usize(connections.min(u64::from(limits.connections_per_source))),
             delivery_connections: to_usize(deliveries).clamp(MIN_DELIVERY_CONNECTIONS, MAX_DELIVERY_CONNECTIONS),

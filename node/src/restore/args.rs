@@ -6,7 +6,7 @@ use clap::Args;
 use woad_backup::TargetAddress;
 
 use super::copy::CopyArgs;
-use super::restore_point::{RestorePoint, parse_restore_point};
+use super::parse_restore_point::{RestorePoint, parse_restore_point};
 
 /// The backup to restore, the restore point, and further options.
 #[derive(Clone, Debug, Args)]

@@ -55,15 +55,18 @@ pub(super) struct RestoreReport {
     /// The cluster time of that entry, in ms.
     pub(super) time_ms: u64,
     /// The number of later revocations that were repeated.
-    pub(super) repeated: usize,
+    #[serde(rename = "repeated")]
+    pub(super) reapplied_revocations: usize,
     /// The number of later changes that narrowed access and were not repeated.
-    pub(super) reverted: usize,
+    #[serde(rename = "reverted")]
+    pub(super) reverted_restrictions: usize,
     /// The kinds of records that `woadctl backup extract` omits, by realm.
     pub(super) extract_omissions: BTreeMap<String, ExtractOmissions>,
     /// The later changes that `woadctl backup extract` warns about.
     pub(super) later_restrictions: Vec<LaterRestriction>,
     /// The users who were deleted after the restore point. They are restored as suspended.
-    pub(super) deleted_people: Vec<String>,
+    #[serde(rename = "deleted_people")]
+    pub(super) deleted_users: Vec<String>,
     /// The inventory of the records.
     #[serde(flatten)]
     pub(super) inventory: Inventory,
@@ -71,7 +74,8 @@ pub(super) struct RestoreReport {
     #[serde(flatten)]
     pub(super) chains: AuditChainCheck,
     /// The result of `--verify-replay`. `None` if it was not requested, or if no older backup leads to this one.
-    pub(super) proven: Option<ReplayProof>,
+    #[serde(rename = "proven")]
+    pub(super) replay_proof: Option<ReplayProof>,
     /// The time taken to read the backup.
     pub(super) read_seconds: f64,
     /// The time taken to create the new cluster.

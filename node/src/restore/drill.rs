@@ -20,7 +20,7 @@ use woad_identity::cluster_settings::BackupSchedule;
 use woad_identity::restore::{RestorePlan, check_signing, revocations_since};
 use zeroize::{Zeroize as _, Zeroizing};
 
-use super::build::{self, StateContents};
+use super::point_in_time::{self, StateContents};
 use super::{RestoreCommandError, key_ring, plan, remove_dir_with_retries, verify_replay};
 use crate::backup::{BackupTargetError, open_target};
 use crate::config::Config;
@@ -47,13 +47,16 @@ pub(crate) struct DrillRequest {
     /// The backup target, as in [`BackupSchedule`].
     pub(crate) to: String,
     pub(crate) credentials_file: String,
-    pub(crate) mark: String,
+    #[serde(rename = "mark")]
+    pub(crate) target_id: String,
     /// The cluster ID.
     pub(crate) cluster: String,
     /// The directory to restore into. It is removed before and after the drill.
-    pub(crate) folder: PathBuf,
+    #[serde(rename = "folder")]
+    pub(crate) dir: PathBuf,
     /// The number of bytes that must stay free on that disk.
-    pub(crate) spared: u64,
+    #[serde(rename = "spared")]
+    pub(crate) reserved_bytes: u64,
     /// The cluster keys that decrypt the backups, the current one first.
     pub(crate) keys: Vec<[u8; 32]>,
 }
@@ -70,7 +73,8 @@ pub(crate) struct DrillOutcome {
     /// The backup's name. Empty if none was found.
     pub(crate) backup: String,
     /// The reason why the backup cannot be relied on. Empty if the drill succeeded.
-    pub(crate) fault: String,
+    #[serde(rename = "fault")]
+    pub(crate) error: String,
 }
 
 /// The reason why a drill failed.
@@ -118,7 +122,7 @@ pub fn run() -> io::Result<ExitCode> {
     let mut line = Zeroizing::new(String::with_capacity(usize::try_from(MAX_REQUEST_BYTES).unwrap_or_default()));
     io::stdin().lock().take(MAX_REQUEST_BYTES).read_line(&mut line)?;
     let request: DrillRequest = serde_json::from_str(&line)?;
-    let dir = request.folder.clone();
+    let dir = request.dir.clone();
     exit_when_stdin_closes(dir.clone())?;
     let outcome = runtime.block_on(run_with_limits(request));
     runtime.shutdown_background();
@@ -152,8 +156,8 @@ fn min_free_bytes(free: u64, reserved: u64) -> u64 {
 
 /// Runs the drill within the limits on time and disk space.
 async fn run_with_limits(request: DrillRequest) -> DrillOutcome {
-    let dir = request.folder.clone();
-    let reserved = request.spared;
+    let dir = request.dir.clone();
+    let reserved = request.reserved_bytes;
     let (name, name_rx) = std::sync::mpsc::channel();
     let attempt = async {
         remove_dir_with_retries(&dir);
@@ -173,7 +177,7 @@ async fn run_with_limits(request: DrillRequest) -> DrillOutcome {
         }
     };
     let failure = attempt.await.err().map(|failure| failure.to_string()).unwrap_or_default();
-    DrillOutcome { backup: name_rx.try_recv().unwrap_or_default(), fault: failure }
+    DrillOutcome { backup: name_rx.try_recv().unwrap_or_default(), error: failure }
 }
 
 /// Restores the latest backup and checks it. Sends the backup's name as soon as it is known.
@@ -184,7 +188,7 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     let schedule = BackupSchedule {
         to: request.to.clone(),
         credentials_file: request.credentials_file.clone(),
-        mark: request.mark.clone(),
+        target_id: request.target_id.clone(),
         ..BackupSchedule::default()
     };
     let target = open_target(&schedule).await?;
@@ -194,8 +198,8 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     let manifest = &plan.to_restore_point.backup.manifest;
     let _ = name.send(manifest.name.clone());
     let needed = manifest.plain_bytes.saturating_mul(STATE_COPIES).saturating_add(DATABASE_OVERHEAD);
-    let free = free_bytes(&request.folder)?;
-    let available = free.saturating_sub(min_free_bytes(free, request.spared));
+    let free = free_bytes(&request.dir)?;
+    let available = free.saturating_sub(min_free_bytes(free, request.reserved_bytes));
     if needed > available {
         return Err(DrillError::InsufficientSpace {
             needed: needed >> 20,
@@ -205,16 +209,17 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     }
 
     let mut config = Config::default();
-    config.node.data_dir.clone_from(&request.folder);
+    config.node.data_dir.clone_from(&request.dir);
     let options = StoreOptions::from(&config);
     verify_replay::verify_replay(options.clone(), &target, incarnation, plan.to_restore_point.backup, &ring).await?;
     let restoring = RestoreSession::begin(options.into()).map_err(RestoreCommandError::from)?;
-    let states = build::rebuild_states(&restoring, &target, &plan, &ring, &keys).await?;
+    let states = point_in_time::rebuild_states(&restoring, &target, &plan, &ring, &keys).await?;
     // The changes that a restore would repeat or list must be readable too.
     let changes = states.compare(|past, last| RestorePlan::new(past, last, revocations_since(past, last)?))?;
     let StateContents { inventory, chains, .. } = states.inspect_contents(&changes)?;
     let signing = states.at_restore_point.view(check_signing).map_err(RestoreCommandError::from)?;
-    let problems: Vec<String> = inventory.faults.into_iter().chain(chains.broken_chains).chain(signing).collect();
+    let problems: Vec<String> =
+        inventory.inconsistencies.into_iter().chain(chains.broken_chains).chain(signing).collect();
     if problems.is_empty() { Ok(()) } else { Err(DrillError::ChecksFailed(problems.join("; "))) }
 }
 

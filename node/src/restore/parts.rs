@@ -28,15 +28,15 @@ pub(super) fn open_ahead(
         let keys = keys.clone();
         spawn(async move {
             let sealed = target.read_part(&backup, &part).await?;
-            let plain = block_in_place(|| {
-                let mut plain = Vec::new();
-                open_part(&keys, &part, sealed)?.read_to_end(&mut plain)?;
-                Ok::<_, PartError>(plain)
+            let read_result = block_in_place(|| {
+                let mut plaintext = Vec::new();
+                open_part(&keys, &part, sealed)?.read_to_end(&mut plaintext)?;
+                Ok::<_, PartError>(plaintext)
             });
             let backup = &backup.manifest.name;
-            let plain = plain
+            let plaintext = read_result
                 .map_err(|error| RestoreCommandError::damaged(&format!("{backup}/{}", part.name), backup, &error))?;
-            Ok((part, plain))
+            Ok((part, plaintext))
         })
     });
     opening.buffered(READ_AHEAD).map(|join_result| {

@@ -6,7 +6,7 @@ use woad_backup::{
     Backup, BackupCatalogue, BackupKeyRing, IncarnationBackups, LogGap, LogSegment, SignedDocumentError,
 };
 
-use super::restore_point::{RestorePoint, format_utc};
+use super::parse_restore_point::{RestorePoint, format_utc};
 
 /// The reason why a restore point cannot be reached.
 #[derive(Debug, thiserror::Error)]
@@ -90,7 +90,7 @@ pub(super) fn find_incarnation<'a>(
     bundle: &str,
 ) -> Result<&'a IncarnationBackups, ReplayPlanError> {
     let requested = cluster_id.map_or_else(|| bundle.to_owned(), |id| id.trim().to_ascii_lowercase());
-    let available: Vec<&str> = catalogue.lives.iter().map(|incarnation| incarnation.cluster.as_str()).collect();
+    let available: Vec<&str> = catalogue.incarnations.iter().map(|incarnation| incarnation.cluster.as_str()).collect();
     match catalogue.find_incarnation(&requested) {
         Some(incarnation) => Ok(incarnation),
         None if available.is_empty() => Err(ReplayPlanError::NoBackups),
@@ -106,7 +106,7 @@ pub(super) fn exclude(catalogue: &mut BackupCatalogue, names: &[String]) -> Resu
             is_known |= other == name;
             other != name
         };
-        for incarnation in &mut catalogue.lives {
+        for incarnation in &mut catalogue.incarnations {
             incarnation.backups.retain(|backup| is_other(&backup.manifest.name));
             incarnation.damaged.retain(|damaged| is_other(&damaged.name));
             incarnation.segments.retain(|segment| is_other(&segment.name));
@@ -129,12 +129,12 @@ pub(super) struct ReplayPath<'a> {
 
 impl<'a> ReplayPath<'a> {
     fn from_backup(incarnation: &'a IncarnationBackups, backup: &'a Backup) -> Self {
-        let chain = incarnation.segments_after(backup.manifest.about.index);
+        let chain = incarnation.segments_after(backup.manifest.metadata.index);
         Self { backup, log: chain.segments, gap: chain.gap }
     }
 
     fn end(&self) -> (u64, u64) {
-        let metadata = &self.backup.manifest.about;
+        let metadata = &self.backup.manifest.metadata;
         self.log.last().map_or((metadata.index, metadata.time_ms), |last| (last.last_index, last.last_ms))
     }
 }
@@ -143,7 +143,7 @@ impl<'a> ReplayPath<'a> {
 #[derive(Clone, Debug)]
 pub(super) struct ReplayPlan<'a> {
     pub(super) to_restore_point: ReplayPath<'a>,
-    pub(super) until: Option<RestorePoint>,
+    pub(super) restore_point: Option<RestorePoint>,
     /// The path from a newer backup. `None` if the log that leads to the restore point also leads to the last state.
     pub(super) to_last_known: Option<ReplayPath<'a>>,
 }
@@ -152,7 +152,7 @@ pub(super) struct ReplayPlan<'a> {
 fn no_backup_error(incarnation: &IncarnationBackups) -> ReplayPlanError {
     match (incarnation.damaged.last(), incarnation.incomplete.last()) {
         (Some(damaged), _) => {
-            ReplayPlanError::DamagedBackup { backup: damaged.name.clone(), reason: damaged.why.clone() }
+            ReplayPlanError::DamagedBackup { backup: damaged.name.clone(), reason: damaged.reason.clone() }
         }
         (None, Some(incomplete)) => ReplayPlanError::IncompleteBackup(incomplete.name.clone()),
         (None, None) => ReplayPlanError::NoBackups,
@@ -162,16 +162,16 @@ fn no_backup_error(incarnation: &IncarnationBackups) -> ReplayPlanError {
 /// Finds the latest backup from which the log leads to the restore point.
 pub(super) fn build_plan<'a>(
     incarnation: &'a IncarnationBackups,
-    until: Option<RestorePoint>,
+    restore_point: Option<RestorePoint>,
     keys: &BackupKeyRing,
 ) -> Result<ReplayPlan<'a>, ReplayPlanError> {
     let newest = incarnation.backups.last().ok_or_else(|| no_backup_error(incarnation))?;
-    let is_within_target = |index: u64, time_ms: u64| match until {
+    let is_within_target = |index: u64, time_ms: u64| match restore_point {
         None => true,
         Some(RestorePoint::Index(requested)) => index <= requested,
         Some(RestorePoint::Time(requested)) => time_ms <= requested,
     };
-    let metadata = |backup: &'a Backup| &backup.manifest.about;
+    let metadata = |backup: &'a Backup| &backup.manifest.metadata;
     let backup = incarnation
         .backups
         .iter()
@@ -185,7 +185,7 @@ pub(super) fn build_plan<'a>(
         is_next || damaged.index > metadata(newest).index
     });
     if let Some(damaged) = needed {
-        return Err(ReplayPlanError::DamagedBackup { backup: damaged.name.clone(), reason: damaged.why.clone() });
+        return Err(ReplayPlanError::DamagedBackup { backup: damaged.name.clone(), reason: damaged.reason.clone() });
     }
     let Some(backup) = backup else {
         let oldest = incarnation.backups.first().unwrap_or(newest);
@@ -193,7 +193,7 @@ pub(super) fn build_plan<'a>(
     };
     let point = ReplayPath::from_backup(incarnation, backup);
     let (index, time) = point.end();
-    let reached = match until {
+    let reached = match restore_point {
         None => point.gap.is_none(),
         Some(RestorePoint::Index(requested)) => requested <= index,
         // A segment's name has a resolution of whole seconds.
@@ -203,7 +203,7 @@ pub(super) fn build_plan<'a>(
         let next = incarnation.backups.iter().map(metadata).find(|next| next.index > index);
         let next = next.map(|next| (next.index, next.time_ms));
         let next = next.into_iter().chain(point.gap.map(|gap| (gap.before_index, gap.before_ms))).min();
-        return Err(match (next, until) {
+        return Err(match (next, restore_point) {
             (Some((before_index, _)), None) => ReplayPlanError::MissingLog { after_index: index, before_index },
             (Some((before_index, before)), _) => ReplayPlanError::InLogGap {
                 after: format_utc(time),
@@ -214,7 +214,7 @@ pub(super) fn build_plan<'a>(
             (None, _) => ReplayPlanError::TooLate { last: format_utc(time), index },
         });
     }
-    let is_newer = newest.manifest.about.index > backup.manifest.about.index;
+    let is_newer = newest.manifest.metadata.index > backup.manifest.metadata.index;
     let last = is_newer.then(|| ReplayPath::from_backup(incarnation, newest));
     for path in std::iter::once(&point).chain(&last) {
         let manifest = &path.backup.manifest;
@@ -224,19 +224,19 @@ pub(super) fn build_plan<'a>(
             changed => ReplayPlanError::DamagedBackup { backup, reason: format!("its manifest {changed}") },
         })?;
     }
-    Ok(ReplayPlan { to_restore_point: point, until, to_last_known: last })
+    Ok(ReplayPlan { to_restore_point: point, restore_point, to_last_known: last })
 }
 
 impl ReplayPlan<'_> {
     /// Returns whether the saved log ends within the requested second. Segment names have a resolution of whole
     /// seconds.
     fn ends_within_the_last_second(&self) -> bool {
-        matches!(self.until, Some(RestorePoint::Time(requested)) if requested / 1000 == self.to_restore_point.end().1 / 1000)
+        matches!(self.restore_point, Some(RestorePoint::Time(requested)) if requested / 1000 == self.to_restore_point.end().1 / 1000)
     }
 
     /// Writes a summary of what will be read.
     pub(super) fn write_summary(&self, out: &mut impl Write) -> io::Result<()> {
-        let metadata = &self.to_restore_point.backup.manifest.about;
+        let metadata = &self.to_restore_point.backup.manifest.metadata;
         writeln!(out, "cluster   {}", metadata.cluster)?;
         writeln!(
             out,
@@ -251,8 +251,11 @@ impl ReplayPlan<'_> {
         }
         if self.ends_within_the_last_second() {
             let (index, time) = self.to_restore_point.end();
-            let at = format_utc(time);
-            writeln!(out, "last      log entry {index}, at {at}: any later entries in the same second were not saved")?;
+            let formatted_time = format_utc(time);
+            writeln!(
+                out,
+                "last      log entry {index}, at {formatted_time}: any later entries in the same second were not saved"
+            )?;
         }
         Ok(())
     }
@@ -261,11 +264,11 @@ impl ReplayPlan<'_> {
 /// Returns the highest log index that each cluster has saved, including in damaged backups.
 pub(super) fn saved_indexes(catalogue: &BackupCatalogue) -> Vec<u64> {
     let highest_index = |incarnation: &IncarnationBackups| {
-        let backups = incarnation.backups.iter().map(|backup| backup.manifest.about.index);
+        let backups = incarnation.backups.iter().map(|backup| backup.manifest.metadata.index);
         let damaged = incarnation.damaged.iter().map(|backup| backup.index);
         incarnation.segments.iter().map(|segment| segment.last_index).chain(backups).chain(damaged).max()
     };
-    catalogue.lives.iter().filter_map(highest_index).collect()
+    catalogue.incarnations.iter().filter_map(highest_index).collect()
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use woad_backup::{BackupCatalogue, IncarnationBackups};
 use woad_identity::restore::{RestorePlan, Restriction, summarise_revocations};
 
 use super::RestoreArgs;
-use super::restore_point::format_utc;
+use super::parse_restore_point::format_utc;
 
 /// The number of reverted restrictions that are printed for each table, unless `--list-all` is given.
 const MAX_LISTED: usize = 20;
@@ -51,7 +51,7 @@ pub(super) fn write_newer_clusters(
     restored: &IncarnationBackups,
     out: &mut impl Write,
 ) -> io::Result<()> {
-    for other in &catalogue.lives {
+    for other in &catalogue.incarnations {
         if let Some(until) = other.restorable_until().filter(|until| Some(*until) > restored.restorable_until()) {
             writeln!(
                 out,
@@ -98,21 +98,21 @@ pub(super) fn write_plan(
     if !plan.revocations.is_empty() {
         writeln!(out, "Later revocations are repeated (--exclude-author AUTHOR excludes those of one author):")?;
         write!(out, "{}", summarise_revocations(&plan.revocations))?;
-    } else if plan.reverted.is_empty() {
+    } else if plan.reverted_restrictions.is_empty() {
         writeln!(out, "No later change is known to have narrowed access.")?;
     }
-    if !plan.reverted.is_empty() {
-        write_reverted(&plan.reverted, if args.list_all { usize::MAX } else { MAX_LISTED }, out)?;
+    if !plan.reverted_restrictions.is_empty() {
+        write_reverted(&plan.reverted_restrictions, if args.list_all { usize::MAX } else { MAX_LISTED }, out)?;
     }
-    if !plan.held.is_empty() {
+    if !plan.held_deadlines.is_empty() {
         writeln!(out, "\nOn hold, because later changes are lost:")?;
     }
-    for held in &plan.held {
-        writeln!(out, "{:>8}  {}", held.count.map(|count| count.to_string()).unwrap_or_default(), held.description)?;
+    for hold in &plan.held_deadlines {
+        writeln!(out, "{:>8}  {}", hold.count.map(|count| count.to_string()).unwrap_or_default(), hold.description)?;
     }
     writeln!(out)?;
-    write_names("Taken from the last known state", &plan.kept_latest, out)?;
-    write_names("Invalidated", &plan.invalidated, out)?;
+    write_names("Taken from the last known state", &plan.kept_latest_tables, out)?;
+    write_names("Invalidated", &plan.invalidated_tables, out)?;
     let tokens = if args.end_tokens {
         "All tokens are revoked. Users must sign in again."
     } else {
@@ -153,7 +153,7 @@ mod tests {
         let old = create_target_with(&[(10, 1_000)], &[(11, 30, 3_000)]).await;
         let mut new = create_target_with(&[(40, 5_000)], &[]).await;
         new.cluster = "successor".into();
-        let catalogue = BackupCatalogue { lives: vec![old.clone(), new.clone()] };
+        let catalogue = BackupCatalogue { incarnations: vec![old.clone(), new.clone()] };
         let warning = capture_output(|out| write_newer_clusters(&catalogue, &old, out));
         assert!(warning.contains("cluster successor has newer backups here"), "{warning}");
         assert_eq!(capture_output(|out| write_newer_clusters(&catalogue, &new, out)), "");

@@ -30,7 +30,7 @@ use woad_identity::restore::{
     set_shared_password, store_realm_secrets,
 };
 
-use super::build::{RebuiltStates, boxed_step};
+use super::point_in_time::{RebuiltStates, boxed_step};
 use super::preview::write_names;
 use super::{RestoreCommandError, remove_dir_with_retries};
 use crate::config::Config;
@@ -49,8 +49,8 @@ const MAX_COPY_ATTEMPTS: u32 = 12;
 
 /// A scrubbed restore in progress, with the locations of its two incarnations.
 pub(super) struct ScrubRun {
-    first_incarnation: StoreOptions,
-    second_incarnation: RestoreSession,
+    first_incarnation_options: StoreOptions,
+    second_incarnation_session: RestoreSession,
 }
 
 impl ScrubRun {
@@ -66,12 +66,12 @@ impl ScrubRun {
             cluster_key_file: None,
             ..StoreOptions::from(config)
         };
-        Ok(Self { first_incarnation: first, second_incarnation: second })
+        Ok(Self { first_incarnation_options: first, second_incarnation_session: second })
     }
 
     /// Begins the restore into the first incarnation's directory, where the states are built.
     pub(super) fn begin_first_incarnation(&self) -> Result<RestoreSession, RestoreCommandError> {
-        Ok(RestoreSession::begin(self.first_incarnation.clone().into())?)
+        Ok(RestoreSession::begin(self.first_incarnation_options.clone().into())?)
     }
 
     /// Creates the test copy. Every user gets the password, if one is given.
@@ -89,18 +89,19 @@ impl ScrubRun {
         let written = writeln!(out, "\nrewritten: {users} users, {groups} groups, {clients} clients");
         written.map_err(RestoreCommandError::io("standard output"))?;
         let member = default_opener()
-            .start(self.first_incarnation.clone())
+            .start(self.first_incarnation_options.clone())
             .await
             .map_err(|error| RestoreCommandError::Scrub(error.to_string()))?;
         let copied =
-            copy_retained(&*member, self.second_incarnation.load(RestoreStateKind::RestorePoint)?, newest).await;
+            copy_retained(&*member, self.second_incarnation_session.load(RestoreStateKind::RestorePoint)?, newest)
+                .await;
         member.shutdown().await;
         let state = tokio::task::block_in_place(|| copied?.finish().map_err(RestoreCommandError::from))?;
         state.unseal(std::slice::from_ref(&first.cluster_key))?;
         // The copy needs no earlier keys, because it has no earlier backups.
         let bundle = RecoveryBundle { earlier_keys: Vec::new(), ..first };
         tokio::task::block_in_place(|| {
-            create_second_incarnation(self.second_incarnation, state, &bundle, backup, scrubbed, password)
+            create_second_incarnation(self.second_incarnation_session, state, &bundle, backup, scrubbed, password)
         })
     }
 }
@@ -136,8 +137,8 @@ fn rewrite_records(
     let newest = last.view(keyring::next_key_id)?;
     let scrubbed = Cell::new(ScrubCounts::default());
     let finished = last.view(|latest| {
-        let build_steps = |past: &View<'_>| {
-            let (steps, counts) = scrub_steps(past, latest)?;
+        let build_steps = |restored_view: &View<'_>| {
+            let (steps, counts) = scrub_steps(restored_view, latest)?;
             scrubbed.set(counts);
             Ok(steps)
         };

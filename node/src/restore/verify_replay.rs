@@ -8,9 +8,9 @@ use serde::Serialize;
 use woad_backup::{Backup, BackupKeyRing, BackupTarget, IncarnationBackups};
 
 use super::RestoreCommandError;
-use super::build::load_state;
+use super::parse_restore_point::RestorePoint;
 use super::plan::ReplayPath;
-use super::restore_point::RestorePoint;
+use super::point_in_time::load_state;
 use crate::store::StoreOptions;
 
 /// The evidence that a state is identical when built in two ways.
@@ -19,7 +19,8 @@ pub(super) struct ReplayProof {
     /// The older backup.
     pub(super) from: String,
     /// The number of log segments between the two backups.
-    pub(super) segments: usize,
+    #[serde(rename = "segments")]
+    pub(super) segment_count: usize,
     /// The digest of the state.
     pub(super) digest: String,
     /// The time that the verification took.
@@ -28,10 +29,10 @@ pub(super) struct ReplayProof {
 
 /// Finds the latest older backup from which the log leads to `to`.
 fn find_replay_path<'a>(incarnation: &'a IncarnationBackups, to: &Backup) -> Option<ReplayPath<'a>> {
-    let end = to.manifest.about.index;
-    let older = incarnation.backups.iter().rev().filter(|backup| backup.manifest.about.index < end);
+    let end = to.manifest.metadata.index;
+    let older = incarnation.backups.iter().rev().filter(|backup| backup.manifest.metadata.index < end);
     older.into_iter().find_map(|backup| {
-        let mut log = incarnation.segments_after(backup.manifest.about.index).segments;
+        let mut log = incarnation.segments_after(backup.manifest.metadata.index).segments;
         log.last().filter(|last| last.last_index >= end)?;
         log.retain(|segment| segment.first_index <= end);
         Some(ReplayPath { backup, log, gap: None })
@@ -57,14 +58,14 @@ pub(super) async fn verify_replay(
         super::plan::ReplayPlanError::WrongKey { backup: name, error }
     })?;
     let restoring = RestoreSession::begin(options.into())?;
-    let end = RestorePoint::Index(backup.manifest.about.index);
+    let end = RestorePoint::Index(backup.manifest.metadata.index);
     let state = load_state(restoring.load(RestoreStateKind::LastKnown)?, target, &path, Some(end), keys).await?;
     let digest = HEXLOWER.encode(&tokio::task::block_in_place(|| state.digest())?);
     drop(state);
     if digest != backup.manifest.sha256.to_string() {
         return Err(RestoreCommandError::StateMismatch { from: from.name.clone(), to: backup.manifest.name.clone() });
     }
-    let segments = path.log.len();
+    let segment_count = path.log.len();
     let seconds = started.elapsed().as_secs_f64();
-    Ok(Some(ReplayProof { from: from.name.clone(), segments, digest, seconds }))
+    Ok(Some(ReplayProof { from: from.name.clone(), segment_count, digest, seconds }))
 }

@@ -15,9 +15,9 @@ pub struct NodeControls {
     /// Cancel this to stop the node gracefully.
     pub stop: CancellationToken,
     /// Notify this to reload the certificate.
-    pub reload: Arc<Notify>,
+    pub reload_signal: Arc<Notify>,
     /// Notified by the node once all its listeners are open.
-    pub serving: Arc<Notify>,
+    pub serving_signal: Arc<Notify>,
     /// The binary that the node may be told to restart into. `None`: the node cannot be restarted remotely.
     pub binary: Option<Arc<NodeBinary>>,
 }
@@ -32,13 +32,13 @@ impl NodeControls {
         let mut terminate = signal(SignalKind::terminate())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
         let mut hangup = signal(SignalKind::hangup())?;
-        let Self { stop, reload, .. } = self.clone();
+        let Self { stop, reload_signal, .. } = self.clone();
         tokio::spawn(async move {
             loop {
                 tokio::select! {
                     _ = terminate.recv() => request_stop(&stop, "SIGTERM"),
                     _ = interrupt.recv() => request_stop(&stop, "SIGINT"),
-                    _ = hangup.recv() => reload.notify_one(),
+                    _ = hangup.recv() => reload_signal.notify_one(),
                 }
             }
         });

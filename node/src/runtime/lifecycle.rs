@@ -27,7 +27,7 @@ pub struct StoreLifecycle(Arc<LifecycleState>);
 
 struct LifecycleState {
     status: Arc<ProcessStatus>,
-    opener: Arc<dyn StoreOpener>,
+    store_opener: Arc<dyn StoreOpener>,
     options: StoreOptions,
     dependencies: ServiceDependencies,
     services: OnceLock<Services>,
@@ -43,17 +43,17 @@ pub struct ServiceDependencies {
     /// The metrics of the protocols.
     pub http_metrics: woad_http::Metrics,
     /// The thread pool that hashes passwords.
-    pub passwords: PasswordPool,
+    pub password_pool: PasswordPool,
     /// Throttles failed authentications.
     pub throttle: Arc<Throttle>,
     /// The validation of client certificates.
     pub certificates: Option<Arc<ClientCertificates>>,
     /// The client for outgoing requests, such as those for clients' published keys.
-    pub outgoing: Arc<OutgoingClient>,
+    pub outgoing_client: Arc<OutgoingClient>,
     /// The binary that this process was started from.
     pub binary: Option<Arc<NodeBinary>>,
     /// This node's part of a support bundle.
-    pub support: Arc<SupportReporter>,
+    pub support_reporter: Arc<SupportReporter>,
 }
 
 impl LifecycleState {
@@ -63,10 +63,10 @@ impl LifecycleState {
         let backups = member.backup_source().map(|source| Arc::new(BackupService::new(source, &self.options)));
         let summary = ClusterSummaryProvider { status: Arc::downgrade(&self.status), backups: backups.clone() };
         let services = Services::new(member.store(), dependencies.http_metrics.clone())
-            .with_passwords(dependencies.passwords.clone())
+            .with_passwords(dependencies.password_pool.clone())
             .with_throttle(Arc::clone(&dependencies.throttle))
             .with_certificates(dependencies.certificates.clone())
-            .with_outgoing(Arc::clone(&dependencies.outgoing))
+            .with_outgoing(Arc::clone(&dependencies.outgoing_client))
             .with_session_check(woad_connectors::confirm_session)
             .with_cluster(Arc::new(summary));
         let _ = self.services.set(services.clone());
@@ -76,7 +76,7 @@ impl LifecycleState {
             services,
             metrics: Arc::clone(&dependencies.metrics),
             binary: dependencies.binary.clone(),
-            support: Arc::clone(&dependencies.support),
+            support_reporter: Arc::clone(&dependencies.support_reporter),
             backups: backups.clone(),
             foreign_peers: Arc::clone(&self.foreign_peers),
         };
@@ -87,7 +87,7 @@ impl LifecycleState {
 
     /// Creates the cluster. Runs to completion even if the caller stops waiting.
     async fn init(&self) -> Result<Zeroizing<String>, ClusterInitError> {
-        match self.opener.init(self.options.clone()).await {
+        match self.store_opener.init(self.options.clone()).await {
             Ok((member, bundle)) => {
                 self.on_opened(member);
                 Ok(bundle)
@@ -95,7 +95,7 @@ impl LifecycleState {
             Err(error) => {
                 tracing::error!(%error, "failed to create the cluster");
                 // Fails only if the node was told to stop in the meantime.
-                let _ = self.status.phases.enter(NodePhase::Uninitialised);
+                let _ = self.status.phase_tracker.enter(NodePhase::Uninitialised);
                 Err(ClusterInitError::Failed(error.to_string()))
             }
         }
@@ -103,7 +103,7 @@ impl LifecycleState {
 
     /// Joins a cluster. Runs to completion even if the caller stops waiting.
     async fn join(&self, token: SecretText) -> Result<(), ClusterInitError> {
-        match self.opener.join(self.options.clone(), token).await {
+        match self.store_opener.join(self.options.clone(), token).await {
             Ok(member) => {
                 self.on_opened(member);
                 Ok(())
@@ -111,7 +111,7 @@ impl LifecycleState {
             Err(error) => {
                 tracing::error!(%error, "failed to join the cluster");
                 // Fails only if the node was told to stop in the meantime.
-                let _ = self.status.phases.enter(NodePhase::Uninitialised);
+                let _ = self.status.phase_tracker.enter(NodePhase::Uninitialised);
                 Err(ClusterInitError::Failed(error.to_string()))
             }
         }
@@ -119,12 +119,12 @@ impl LifecycleState {
 
     /// Enters the starting phase to create or join a cluster, unless that has already happened.
     fn enter_starting(&self) -> Result<(), ClusterInitError> {
-        self.status.phases.enter(NodePhase::Starting).map_err(|transition: PhaseTransitionError| {
-            match transition.from {
+        self.status.phase_tracker.enter(NodePhase::Starting).map_err(
+            |transition: PhaseTransitionError| match transition.from {
                 NodePhase::Draining | NodePhase::Stopped => ClusterInitError::Failed(transition.to_string()),
                 _ => ClusterInitError::AlreadyInitialised,
-            }
-        })
+            },
+        )
     }
 }
 
@@ -133,13 +133,13 @@ impl StoreLifecycle {
     #[must_use]
     pub fn new(
         status: Arc<ProcessStatus>,
-        opener: Arc<dyn StoreOpener>,
+        store_opener: Arc<dyn StoreOpener>,
         options: StoreOptions,
         dependencies: ServiceDependencies,
     ) -> Self {
         Self(Arc::new(LifecycleState {
             status,
-            opener,
+            store_opener,
             options,
             dependencies,
             services: OnceLock::new(),
@@ -171,7 +171,7 @@ impl StoreLifecycle {
     /// # Errors
     /// When the store cannot be opened.
     pub async fn start(&self) -> Result<(), RunError> {
-        let member = self.0.opener.start(self.0.options.clone()).await?;
+        let member = self.0.store_opener.start(self.0.options.clone()).await?;
         self.0.on_opened(member);
         Ok(())
     }
@@ -181,8 +181,8 @@ impl StoreLifecycle {
     /// # Errors
     /// When the cluster does not admit this node.
     pub async fn join(&self, token: SecretText) -> Result<(), RunError> {
-        self.0.status.phases.enter(NodePhase::Starting)?;
-        let member = self.0.opener.join(self.0.options.clone(), token).await?;
+        self.0.status.phase_tracker.enter(NodePhase::Starting)?;
+        let member = self.0.store_opener.join(self.0.options.clone(), token).await?;
         self.0.on_opened(member);
         Ok(())
     }
@@ -190,7 +190,7 @@ impl StoreLifecycle {
 
 impl woad_admin::NodeLifecycle for StoreLifecycle {
     fn running(&self) -> Option<RunningNode> {
-        if !matches!(self.0.status.phases.current(), NodePhase::Starting | NodePhase::Running) {
+        if !matches!(self.0.status.phase_tracker.current(), NodePhase::Starting | NodePhase::Running) {
             return None;
         }
         let member = self.0.status.member()?;
@@ -202,7 +202,7 @@ impl woad_admin::NodeLifecycle for StoreLifecycle {
     }
 
     fn is_starting_or_stopping(&self) -> bool {
-        self.0.status.phases.current() != NodePhase::Uninitialised
+        self.0.status.phase_tracker.current() != NodePhase::Uninitialised
     }
 
     fn init(&self) -> BoxFuture<'_, Result<Zeroizing<String>, ClusterInitError>> {

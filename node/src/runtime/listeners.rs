@@ -47,7 +47,7 @@ pub(super) struct ListenerDependencies {
     pub(super) lifecycle: Arc<StoreLifecycle>,
     pub(super) http_metrics: woad_http::Metrics,
     pub(super) metrics: Arc<NodeMetrics>,
-    pub(super) plan: ResourcePlan,
+    pub(super) resource_plan: ResourcePlan,
     pub(super) load_shedder: Arc<LoadShedder>,
     /// The CAs that are trusted for client certificates.
     pub(super) ca_directory: Arc<CaDirectory>,
@@ -124,7 +124,7 @@ pub(super) fn open_operations(
     let listener_config = || ListenerConfig {
         connection_limiter: new_limiter(),
         drain_timeout: OPERATIONS_DRAIN_TIMEOUT,
-        load: None,
+        load_shedder: None,
         proxies: None,
         proxy_protocol: None,
     };
@@ -175,11 +175,11 @@ pub(super) fn open_https(
     let proxies = TrustedProxies::new(trusted.clone(), config.https.forwarded_header.into());
     let proxies = (!trusted.is_empty()).then_some(proxies);
     let proxy_protocol = config.https.proxy_protocol.then(|| Arc::new(ProxyProtocol::new(trusted.clone())));
-    let limiter = https_limiter(&shared.plan, trusted, shared);
+    let limiter = https_limiter(&shared.resource_plan, trusted, shared);
     let limits = ListenerConfig {
         connection_limiter: Arc::clone(&limiter),
         drain_timeout: DRAIN_TIMEOUT,
-        load: Some(Arc::clone(&shared.load_shedder)),
+        load_shedder: Some(Arc::clone(&shared.load_shedder)),
         proxies: proxies.clone().map(Arc::new),
         proxy_protocol,
     };

@@ -103,7 +103,7 @@ pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeCon
     let status = Arc::new(ProcessStatus::default());
     // Before the operations listener opens, because a member must never report that it belongs to no cluster.
     if presence == DataDirState::Member {
-        status.phases.enter(NodePhase::Starting)?;
+        status.phase_tracker.enter(NodePhase::Starting)?;
     }
     let http = woad_http::Metrics::register(metrics.registry())?;
     let limits = &config.limits;
@@ -114,31 +114,31 @@ pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeCon
         ResourcePlan::from_limits(&config.limits, resources::raise_open_file_limit()?, resources::memory_limit());
     tracing::info!(?plan, "resource limits of this machine");
     let outgoing = OutgoingClient::new(allowed, config.outgoing.authorities.clone());
-    let outgoing = Arc::new(outgoing.with_delivery_connections(plan.delivery_connections));
+    let outgoing_client = Arc::new(outgoing.with_delivery_connections(plan.delivery_connections));
     let smtp = config.mail.build_server(config.outgoing.authorities.clone());
     let smtp = smtp.map_err(|(key, reason)| RunError::File { key, reason })?;
-    let dispatcher = Arc::new(jobs::MessageDispatcher::new(smtp, Arc::clone(&outgoing)));
+    let dispatcher = Arc::new(jobs::MessageDispatcher::new(smtp, Arc::clone(&outgoing_client)));
     let dependencies = ServiceDependencies {
         metrics: Arc::clone(&metrics),
         http_metrics: http.clone(),
-        passwords: password_pool(&config, &http),
+        password_pool: password_pool(&config, &http),
         throttle: Arc::new(Throttle::new(throttle)),
         certificates: client_certificates(&config, &ca_directory, &metrics).map(Arc::new),
-        outgoing,
+        outgoing_client,
         binary: controls.binary.clone(),
-        support: Arc::new(SupportReporter::new(&config)),
+        support_reporter: Arc::new(SupportReporter::new(&config)),
     };
     let lifecycle = StoreLifecycle::new(Arc::clone(&status), opener, options, dependencies);
     let lifecycle = Arc::new(lifecycle);
     let load = LoadShedder::new(plan.load, metrics.load.clone());
-    let pressure = resources::watch(Arc::clone(&load), plan.memory, metrics.memory.clone());
+    let pressure = resources::watch(Arc::clone(&load), plan.memory_bytes, metrics.memory.clone());
     let pressure = tokio::spawn(pressure);
     let shared = listeners::ListenerDependencies {
         status,
         lifecycle,
         http_metrics: http,
         metrics,
-        plan,
+        resource_plan: plan,
         load_shedder: load,
         ca_directory,
         dispatcher,
@@ -206,7 +206,7 @@ struct RunningTasks {
     https: listeners::HttpsListeners,
     voms: Option<voms::VomsServer>,
     jobs: JobTasks,
-    rejections: Option<RejectionRecorderTask>,
+    rejection_recorder: Option<RejectionRecorderTask>,
     /// The backup scheduler.
     backups: Option<BackupScheduler>,
 }
@@ -242,7 +242,7 @@ impl RunningTasks {
             }
         };
         tokio::join!(self.https.drain(), voms, self.jobs.shut_down());
-        if let Some(rejections) = self.rejections {
+        if let Some(rejections) = self.rejection_recorder {
             rejections.finish().await;
         }
     }
@@ -270,22 +270,22 @@ async fn start(
     for collector in member.collectors() {
         shared.metrics.register(collector)?;
     }
-    let https = listeners::open_https(config, shared, &controls.reload)?;
+    let https = listeners::open_https(config, shared, &controls.reload_signal)?;
     let voms = voms::VomsServer::start(config, shared, &https)?;
     let start_recorder = |services: &woad_http::Services| {
         let callers = shared.lifecycle.foreign_peers();
         RejectionRecorderTask::start(services.clone(), Arc::clone(&member), callers, shared.metrics.rejections.clone())
     };
-    let rejections = shared.lifecycle.services().map(start_recorder);
+    let rejection_recorder = shared.lifecycle.services().map(start_recorder);
     let start_scheduler =
         |backups: Arc<BackupService>| backups.start_scheduler(Arc::clone(&member), shared.metrics.backups.clone());
     let backups = shared.lifecycle.backups().map(start_scheduler).transpose().map_err(RunError::Threads)?;
     let jobs = start_jobs(shared, member, config.node.data_dir.clone());
-    shared.status.phases.enter(NodePhase::Running)?;
+    shared.status.phase_tracker.enter(NodePhase::Running)?;
     drop(timeout_extension);
     supervisor::notify_ready("serving requests");
-    controls.serving.notify_one();
-    Ok(RunningTasks { https, voms, jobs, rejections, backups })
+    controls.serving_signal.notify_one();
+    Ok(RunningTasks { https, voms, jobs, rejection_recorder, backups })
 }
 
 fn start_jobs(

@@ -21,7 +21,7 @@ pub(super) struct PeerQueryHandler {
     pub(super) services: Services,
     pub(super) metrics: Arc<NodeMetrics>,
     pub(super) binary: Option<Arc<NodeBinary>>,
-    pub(super) support: Arc<SupportReporter>,
+    pub(super) support_reporter: Arc<SupportReporter>,
     pub(super) backups: Option<Arc<BackupService>>,
     pub(super) foreign_peers: Arc<ForeignPeers>,
 }
@@ -40,7 +40,7 @@ impl PeerQueryHandler {
                 Some(self.binary.as_ref()?.restart(self.node_snapshot()?.level))
             }
             NodeQuery::Restart(_) => None,
-            NodeQuery::SupportReport => self.support.report(),
+            NodeQuery::SupportReport => self.support_reporter.report(),
             NodeQuery::SupportMetrics(chunk) => support::metrics_chunk(&self.metrics, chunk),
             NodeQuery::Rates => rate_limit_sync::local_counts(&self.services),
             NodeQuery::ForeignCallers => self.foreign_peers.to_json(),

@@ -25,7 +25,7 @@ const TOTAL_TIMEOUT: Duration = Duration::from_millis(2700);
 /// that order.
 pub(super) async fn stop_gracefully(status: &ProcessStatus, serving: Option<RunningTasks>) -> Result<(), RunError> {
     let started = Instant::now();
-    status.phases.enter(NodePhase::Draining)?;
+    status.phase_tracker.enter(NodePhase::Draining)?;
     if let Some(serving) = serving {
         serving.drain().await;
     }
@@ -33,7 +33,7 @@ pub(super) async fn stop_gracefully(status: &ProcessStatus, serving: Option<Runn
         Some(member) => close_store(&member, started).await,
         None => Ok(()),
     };
-    status.phases.enter(NodePhase::Stopped)?;
+    status.phase_tracker.enter(NodePhase::Stopped)?;
     outcome
 }
 

@@ -59,7 +59,7 @@ struct FileVersion {
 #[derive(Debug)]
 pub struct CertificateReloader {
     files: CertificateFiles,
-    served: ArcSwap<CertifiedKey>,
+    served_certificate: ArcSwap<CertifiedKey>,
     last_versions: Mutex<[Option<FileVersion>; 2]>,
     reload_signal: Arc<Notify>,
     metrics: TlsMetrics,
@@ -81,7 +81,7 @@ impl CertificateReloader {
         metrics.certificate_not_after.set(loaded.not_after);
         Ok(Arc::new(Self {
             files,
-            served: ArcSwap::new(loaded.key),
+            served_certificate: ArcSwap::new(loaded.key),
             last_versions: Mutex::new(last_versions),
             reload_signal,
             metrics,
@@ -110,7 +110,7 @@ impl CertificateReloader {
         *last_versions = versions;
         match load_certificate(&self.files) {
             Ok(loaded) => {
-                self.served.store(loaded.key);
+                self.served_certificate.store(loaded.key);
                 self.metrics.certificate_not_after.set(loaded.not_after);
                 self.metrics.reloads.with_label_values(&["ok"]).inc();
                 tracing::info!(not_after = loaded.not_after, "certificate reloaded");
@@ -125,7 +125,7 @@ impl CertificateReloader {
 
 impl ResolvesServerCert for CertificateReloader {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        Some(self.served.load_full())
+        Some(self.served_certificate.load_full())
     }
 }
 

@@ -18,20 +18,20 @@ const POLL_INTERVAL: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub struct CaDirectory {
     path: PathBuf,
-    trust: ArcSwapOption<CaTrustStore>,
+    trust_store: ArcSwapOption<CaTrustStore>,
 }
 
 impl CaDirectory {
     /// Creates the loader for a directory, without reading it yet.
     #[must_use]
     pub fn from_path(path: PathBuf) -> Arc<Self> {
-        Arc::new(Self { path, trust: ArcSwapOption::empty() })
+        Arc::new(Self { path, trust_store: ArcSwapOption::empty() })
     }
 
     /// Returns the most recently loaded CAs, or `None` if the directory has never existed.
     #[must_use]
     pub fn current(&self) -> Option<Arc<CaTrustStore>> {
-        self.trust.load_full()
+        self.trust_store.load_full()
     }
 
     /// Keeps the CAs up to date. Runs indefinitely.
@@ -62,7 +62,7 @@ impl CaDirectory {
             let authorities = trust.trusted_cas();
             tracing::info!(target: LOG_TARGET, folder = %self.path.display(), count = authorities.len(), "certificate authorities loaded");
             let findings = authorities.findings().to_vec();
-            self.trust.store(Some(Arc::new(trust)));
+            self.trust_store.store(Some(Arc::new(trust)));
             findings
         };
         for finding in findings {

@@ -183,8 +183,8 @@ mod tests {
     }
 
     fn voters_with_hashes(voters: &[Option<StateHash>]) -> Vec<RoundParticipant> {
-        let to_participant = |(at, hash): (usize, &Option<StateHash>)| RoundParticipant {
-            node: NodeId(at as u64 + 1),
+        let to_participant = |(index, hash): (usize, &Option<StateHash>)| RoundParticipant {
+            node: NodeId(index as u64 + 1),
             voter: true,
             hash: hash.clone(),
             took_ms: 0,

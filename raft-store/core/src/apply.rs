@@ -102,7 +102,7 @@ pub fn apply(
     let attempt = AttemptId(attempt);
     position.applied = index;
     position.clock = position.clock.max(Timestamp(entry.timestamp_ms));
-    let stamp = position.clock;
+    let entry_timestamp = position.clock;
     outcomes.purge(position.clock, kv);
 
     if let Some(previous) = outcomes.get(attempt, kv)?
@@ -110,29 +110,29 @@ pub fn apply(
     {
         return Ok(AppliedEntry { attempt, duplicate: true, ..previous });
     }
-    let verdict = check_preconditions(kv, position.level, stamp, index, entry)?;
+    let verdict = check_preconditions(kv, position.level, entry_timestamp, index, entry)?;
     if verdict == ApplyVerdict::Committed {
         for change in &entry.mutations {
-            apply_mutation(kv, position, index, stamp, change)?;
+            apply_mutation(kv, position, index, entry_timestamp, change)?;
         }
         for event in &entry.audit {
-            append_audit_event(kv, index, stamp, event)?;
+            append_audit_event(kv, index, entry_timestamp, event)?;
         }
     }
     if !(Mutant::ConflictForgotten.is_active() && matches!(verdict, ApplyVerdict::Conflict(_))) {
-        outcomes.record(index, stamp, attempt, &verdict, kv);
+        outcomes.record(index, entry_timestamp, attempt, &verdict, kv);
     }
-    Ok(AppliedEntry { attempt, verdict, index, timestamp: stamp, duplicate: false })
+    Ok(AppliedEntry { attempt, verdict, index, timestamp: entry_timestamp, duplicate: false })
 }
 
 fn check_preconditions(
     kv: &dyn ReadKv,
     level: ClusterLevel,
-    stamp: Timestamp,
+    timestamp: Timestamp,
     index: Revision,
     entry: &wire::TxEntry,
 ) -> Result<ApplyVerdict, FatalApplyError> {
-    if stamp.0 > entry.deadline_ms {
+    if timestamp.0 > entry.deadline_ms {
         return Ok(ApplyVerdict::Late);
     }
     if level.0 != entry.level {
@@ -144,17 +144,17 @@ fn check_preconditions(
             guard::Kind::Absent(key) if kv.get(Keyspace::State, key)?.is_some() => {
                 return Ok(ApplyVerdict::Conflict(key.clone()));
             }
-            guard::Kind::Before(at) if stamp.0 >= *at => return Ok(ApplyVerdict::TimeGuard),
-            guard::Kind::NotBefore(at) if stamp.0 < *at => return Ok(ApplyVerdict::TimeGuard),
+            guard::Kind::Before(at) if timestamp.0 >= *at => return Ok(ApplyVerdict::TimeGuard),
+            guard::Kind::NotBefore(at) if timestamp.0 < *at => return Ok(ApplyVerdict::TimeGuard),
             _ => {}
         }
     }
     Ok(ApplyVerdict::Committed)
 }
 
-fn has_changed(kv: &dyn ReadKv, at: &wire::KeyRevision) -> Result<bool, KvError> {
-    let value = kv.get(Keyspace::State, &at.key)?;
-    Ok(value.as_deref().and_then(layout::parse_revision) != Some(Revision(at.revision)))
+fn has_changed(kv: &dyn ReadKv, key_revision: &wire::KeyRevision) -> Result<bool, KvError> {
+    let value = kv.get(Keyspace::State, &key_revision.key)?;
+    Ok(value.as_deref().and_then(layout::parse_revision) != Some(Revision(key_revision.revision)))
 }
 
 /// Returns the key of a guard that does not hold in this state, so that a conflict is detected before the entry is
@@ -177,15 +177,15 @@ fn apply_mutation(
     kv: &mut Overlay<'_>,
     position: &mut ApplyPosition,
     index: Revision,
-    stamp: Timestamp,
+    timestamp: Timestamp,
     change: &wire::Mutation,
 ) -> Result<(), FatalApplyError> {
     match change.kind.as_ref().ok_or(FatalApplyError::UnknownEntry(index))? {
         mutation::Kind::Put(put) => {
             remove_expiry_entry(kv, &put.key)?;
             let expires = (put.expires_ms != 0).then_some(Timestamp(put.expires_ms));
-            if let Some(at) = expires {
-                kv.set(Keyspace::State, layout::expiry_key(at, &put.key), Some(Vec::new()));
+            if let Some(expires_at) = expires {
+                kv.set(Keyspace::State, layout::expiry_key(expires_at, &put.key), Some(Vec::new()));
             }
             kv.set(Keyspace::State, put.key.clone(), Some(layout::row_value(index, expires, &put.fields)));
         }
@@ -202,8 +202,9 @@ fn apply_mutation(
         }
         mutation::Kind::DeleteIf(removal) => {
             let current = kv.get(Keyspace::State, &removal.key)?;
-            let same = current.as_deref().and_then(layout::parse_revision) == Some(Revision(removal.revision));
-            if same && stamp.0 >= removal.not_before_ms {
+            let is_same_revision =
+                current.as_deref().and_then(layout::parse_revision) == Some(Revision(removal.revision));
+            if is_same_revision && timestamp.0 >= removal.not_before_ms {
                 remove_expiry_entry(kv, &removal.key)?;
                 kv.set(Keyspace::State, removal.key.clone(), None);
                 for entry in &removal.index_entries {
@@ -231,8 +232,8 @@ fn apply_mutation(
 
 fn remove_expiry_entry(kv: &mut Overlay<'_>, row: &[u8]) -> Result<(), FatalApplyError> {
     let Some(old) = kv.get(Keyspace::State, row)? else { return Ok(()) };
-    if let Some(at) = RowValue::parse(&old)?.expires {
-        kv.set(Keyspace::State, layout::expiry_key(at, row), None);
+    if let Some(expires_at) = RowValue::parse(&old)?.expires_at {
+        kv.set(Keyspace::State, layout::expiry_key(expires_at, row), None);
     }
     Ok(())
 }
@@ -240,17 +241,17 @@ fn remove_expiry_entry(kv: &mut Overlay<'_>, row: &[u8]) -> Result<(), FatalAppl
 fn append_audit_event(
     kv: &mut Overlay<'_>,
     index: Revision,
-    stamp: Timestamp,
+    entry_timestamp: Timestamp,
     event: &wire::AuditEvent,
 ) -> Result<(), FatalApplyError> {
     let head_key = audit::head_key(&event.chain);
     let head = kv.get(Keyspace::State, &head_key)?.map_or(Ok(ChainHead::EMPTY), |bytes| ChainHead::parse(&bytes))?;
     let body_digest = audit::body_digest(&event.body);
-    let after = head.extend(index, audit::event_digest(stamp, body_digest));
+    let after = head.extend(index, audit::event_digest(entry_timestamp, body_digest));
     let stored = StoredEvent {
         number: after.count,
         index,
-        timestamp: stamp,
+        timestamp: entry_timestamp,
         body_digest,
         head: after.digest,
         body: event.body.clone(),

@@ -87,9 +87,9 @@ pub fn body_digest(body: &[u8]) -> [u8; 32] {
 
 /// Computes the digest of an event from its timestamp and the digest of its body.
 #[must_use]
-pub fn event_digest(stamp: Timestamp, body: [u8; 32]) -> [u8; 32] {
+pub fn event_digest(timestamp: Timestamp, body: [u8; 32]) -> [u8; 32] {
     let mut hash = Sha256::new();
-    hash.update(stamp.0.to_be_bytes());
+    hash.update(timestamp.0.to_be_bytes());
     hash.update(body);
     hash.finalize().into()
 }
@@ -197,13 +197,13 @@ impl StoredEvent {
     pub fn parse(number: u64, value: &[u8]) -> Result<Self, AbortError> {
         let corrupt_error = || AbortError::corrupt("audit event");
         let (index, rest) = value.split_first_chunk::<8>().ok_or_else(corrupt_error)?;
-        let (stamp, rest) = rest.split_first_chunk::<8>().ok_or_else(corrupt_error)?;
+        let (timestamp_bytes, rest) = rest.split_first_chunk::<8>().ok_or_else(corrupt_error)?;
         let (body_digest, rest) = rest.split_first_chunk::<32>().ok_or_else(corrupt_error)?;
         let (head, body) = rest.split_first_chunk::<32>().ok_or_else(corrupt_error)?;
         Ok(Self {
             number,
             index: Revision(u64::from_be_bytes(*index)),
-            timestamp: Timestamp(u64::from_be_bytes(*stamp)),
+            timestamp: Timestamp(u64::from_be_bytes(*timestamp_bytes)),
             body_digest: *body_digest,
             head: *head,
             body: body.to_vec(),

@@ -102,7 +102,7 @@ pub struct IndexBackfill {
     /// The index name, for log messages.
     pub name: &'static str,
     index: IndexId,
-    since: ClusterLevel,
+    since_level: ClusterLevel,
     table: TableId,
     entries: IndexEntriesFn,
 }
@@ -112,8 +112,8 @@ impl IndexBackfill {
     #[must_use]
     pub fn for_index<I: Index>() -> Self {
         let index = I::ID;
-        let since = I::SINCE;
-        Self { name: I::NAME, index, since, table: <I::Table as Table>::ID, entries: compute_index_entries::<I> }
+        let since_level = I::SINCE;
+        Self { name: I::NAME, index, since_level, table: <I::Table as Table>::ID, entries: compute_index_entries::<I> }
     }
 }
 
@@ -134,7 +134,7 @@ pub fn is_complete(read: &impl Read, index_backfill: &IndexBackfill) -> Result<b
     let initial_level = read
         .get::<Backfills>(&INITIAL_LEVEL_KEY)?
         .map_or(ClusterLevel::FIRST, |stored| ClusterLevel(stored.row.initial_level));
-    Ok(initial_level >= index_backfill.since
+    Ok(initial_level >= index_backfill.since_level
         || read.get::<Backfills>(&index_backfill.index.0)?.is_some_and(|stored| stored.row.done))
 }
 
@@ -155,7 +155,7 @@ pub enum BackfillProgress {
 /// # Errors
 /// An [`AbortError`], to be passed on with `?`.
 pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<BackfillProgress, AbortError> {
-    if tx.level() < index_backfill.since {
+    if tx.level() < index_backfill.since_level {
         return Ok(BackfillProgress::Idle);
     }
     if is_complete(tx, index_backfill)? {
@@ -176,11 +176,11 @@ pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<Backf
             reached_end = false;
             break;
         }
-        let typed = layout::typed_part(&physical).to_vec();
-        let entries = (index_backfill.entries)(&typed, RowValue::parse(&value)?.fields)?;
+        let encoded_key = layout::typed_part(&physical).to_vec();
+        let entries = (index_backfill.entries)(&encoded_key, RowValue::parse(&value)?.fields)?;
         written += entries.len();
-        tx.add_index_entries(physical, &typed, entries)?;
-        after = typed;
+        tx.add_index_entries(physical, &encoded_key, entries)?;
+        after = encoded_key;
     }
     let _ = tx.put::<Backfills>(
         index_backfill.index.0,

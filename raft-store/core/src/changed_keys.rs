@@ -26,7 +26,7 @@ pub struct ChangedKeys(Mutex<TrackerState>);
 struct TrackerState {
     /// The revision after the last batch.
     last_revision: Revision,
-    tracked: Vec<TrackedTable>,
+    tracked_tables: Vec<TrackedTable>,
 }
 
 #[derive(Debug)]
@@ -46,21 +46,21 @@ impl ChangedKeys {
         let revision = ApplyPosition::applied_index_after(batch).unwrap_or(Revision(u64::MAX));
         tables.last_revision = tables.last_revision.max(revision);
         if revision.0 == u64::MAX {
-            tables.tracked.clear();
+            tables.tracked_tables.clear();
         }
-        if tables.tracked.is_empty() {
+        if tables.tracked_tables.is_empty() {
             return;
         }
         for write in &batch.writes {
             match write {
                 WriteOp::Set(Keyspace::State, key, _) if KeyKind::from_key(key) == Some(KeyKind::Row) => {
                     let id = layout::parse_id(key);
-                    if let Some(table) = tables.tracked.iter_mut().find(|table| Some(table.id.0) == id) {
+                    if let Some(table) = tables.tracked_tables.iter_mut().find(|table| Some(table.id.0) == id) {
                         table.record_key(revision, layout::typed_part(key));
                     }
                 }
                 WriteOp::DeleteRange(Keyspace::State, ..) => {
-                    tables.tracked.clear();
+                    tables.tracked_tables.clear();
                     return;
                 }
                 WriteOp::Set(..) | WriteOp::DeleteRange(..) => {}
@@ -74,8 +74,8 @@ impl ChangedKeys {
     pub fn between(&self, table: TableId, since: Revision, until: Revision) -> Option<Vec<Box<[u8]>>> {
         let mut tables = self.0.lock();
         let last = tables.last_revision;
-        let Some(table) = tables.tracked.iter_mut().find(|tracked| tracked.id == table) else {
-            tables.tracked.push(TrackedTable { id: table, complete_after: last, keys: VecDeque::new() });
+        let Some(table) = tables.tracked_tables.iter_mut().find(|tracked| tracked.id == table) else {
+            tables.tracked_tables.push(TrackedTable { id: table, complete_after: last, keys: VecDeque::new() });
             return None;
         };
         if since < table.complete_after {
@@ -157,9 +157,9 @@ mod tests {
         assert_eq!(between(&changed, 1, u64::MAX), None);
         assert_eq!(between(&changed, 2, u64::MAX).map(|keys| keys.len()), Some(MAX_KEYS_PER_TABLE));
 
-        let mut gone = batch(1 << 41, &[]);
-        gone.writes.push(WriteOp::DeleteRange(Keyspace::State, vec![0], vec![9]));
-        changed.record_batch(&gone);
+        let mut range_delete_batch = batch(1 << 41, &[]);
+        range_delete_batch.writes.push(WriteOp::DeleteRange(Keyspace::State, vec![0], vec![9]));
+        changed.record_batch(&range_delete_batch);
         assert_eq!(between(&changed, 1 << 40, 1 << 41), None);
         assert_eq!(between(&changed, 1 << 41, 1 << 41), Some(vec![]));
 

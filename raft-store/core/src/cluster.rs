@@ -56,7 +56,7 @@ pub struct MemberStatus {
     /// Whether the member is believed to be the leader.
     pub leader: bool,
     /// The last log index known to be replicated to the member. Known only on the leader.
-    pub matched: Option<u64>,
+    pub matched_index: Option<u64>,
     /// Time since the member last responded to the leader, in ms. Known only on the leader.
     pub last_ack_ms: Option<u64>,
     /// The number of consecutive calls from this node, one per second, that the member has not responded to. A member
@@ -65,7 +65,7 @@ pub struct MemberStatus {
     /// The disk state that the member reported; `None` if it has not been heard from recently.
     pub disk: Option<DiskSpace>,
     /// The highest cluster level that the member reported to support; `None` if it has not been heard from recently.
-    pub supports: Option<u32>,
+    pub supported_level: Option<u32>,
     /// The software version that the member reported; `None` if it has not been heard from recently.
     pub version: Option<String>,
     /// Whether this node rejects the member because it has lost data that it once had. It must rejoin the cluster.
@@ -78,9 +78,9 @@ pub struct UpgradePlan {
     /// The current cluster level.
     pub level: u32,
     /// The highest level that every member supports; equal to `level` while there is a blocker.
-    pub possible: u32,
+    pub reachable_level: u32,
     /// The highest level that the responding node supports.
-    pub newest: u32,
+    pub supported_level: u32,
     /// The reasons the level cannot be raised to `newest`, with the remedy: one sentence per node.
     pub blockers: Vec<String>,
 }
@@ -89,7 +89,7 @@ pub struct UpgradePlan {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TrustStatus {
     /// When the node's peer certificate expires, in ms since the Unix epoch.
-    pub certificate_expires: Timestamp,
+    pub certificate_expires_at: Timestamp,
     /// The incarnation of the state. It increases with each recovery from a lost quorum and with each restore.
     pub incarnation: u64,
     /// Rotations in progress.
@@ -104,7 +104,7 @@ pub struct RotationStatus {
     /// The step that every node must complete now.
     pub stage: String,
     /// When the rotation started, in cluster time.
-    pub since: Timestamp,
+    pub started_at: Timestamp,
     /// The nodes that have not completed the step.
     pub waiting_for: Vec<NodeId>,
 }
@@ -123,13 +123,13 @@ pub struct ClusterStatus {
     /// The leader, if known.
     pub leader: Option<NodeId>,
     /// The last index in the node's log.
-    pub last_log: u64,
+    pub last_log_index: u64,
     /// The last applied index.
-    pub applied: u64,
+    pub applied_index: u64,
     /// The index up to which the log has been purged.
-    pub purged: u64,
+    pub purged_index: u64,
     /// The index of the latest snapshot.
-    pub snapshot: u64,
+    pub snapshot_index: u64,
     /// Cluster level.
     pub level: u32,
     /// Cluster time.
@@ -169,7 +169,7 @@ pub struct IssuedJoinToken {
     /// The token to start the new node with.
     pub token: String,
     /// When the token expires, in cluster time.
-    pub expires: Timestamp,
+    pub expires_at: Timestamp,
 }
 
 /// An error from a cluster operation.

@@ -12,12 +12,12 @@ use crate::wire::{TxEntry, guard, mutation};
 /// at which the transaction has read a record counts as a replacement.
 #[must_use]
 pub fn creates_records(entry: &TxEntry, writable: impl Fn(TableId) -> bool) -> bool {
-    let puts = entry.mutations.iter().filter_map(|change| match &change.kind {
+    let put_keys = entry.mutations.iter().filter_map(|change| match &change.kind {
         Some(mutation::Kind::Put(put)) => Some(put.key.as_slice()),
         _ => None,
     });
-    let mut puts = puts.filter(|key| !layout::parse_id(key).map(TableId).is_some_and(&writable)).peekable();
-    if puts.peek().is_none() {
+    let mut put_keys = put_keys.filter(|key| !layout::parse_id(key).map(TableId).is_some_and(&writable)).peekable();
+    if put_keys.peek().is_none() {
         return false;
     }
     let existing: BTreeSet<&[u8]> = entry
@@ -28,7 +28,7 @@ pub fn creates_records(entry: &TxEntry, writable: impl Fn(TableId) -> bool) -> b
             _ => None,
         })
         .collect();
-    puts.any(|key| !existing.contains(key))
+    put_keys.any(|key| !existing.contains(key))
 }
 
 #[cfg(test)]

@@ -154,11 +154,11 @@ impl ClusterHealth {
         if self.condition != ClusterCondition::NoQuorum
             && let Some(first) = self.findings.first()
         {
-            let more = match self.findings.len() - 1 {
+            let more_suffix = match self.findings.len() - 1 {
                 0 => String::new(),
                 more => format!(" (and {more} more)"),
             };
-            let summary = format!("degraded: {}{more}", first.message);
+            let summary = format!("degraded: {}{more_suffix}", first.message);
             return self.with_summary(ClusterCondition::Degraded, summary);
         }
         self
@@ -235,8 +235,8 @@ fn self_reported_findings(id: u64, report: &MemberReport) -> Vec<HealthFinding> 
     }
     if report.clock_offset_ms.unsigned_abs() > MAX_CLOCK_OFFSET_MS.unsigned_abs() {
         let seconds = report.clock_offset_ms.unsigned_abs() / 1000;
-        let side = if report.clock_offset_ms > 0 { "ahead of" } else { "behind" };
-        let message = format!("the clock of node {id} is {seconds} s {side} the other nodes");
+        let direction = if report.clock_offset_ms > 0 { "ahead of" } else { "behind" };
+        let message = format!("the clock of node {id} is {seconds} s {direction} the other nodes");
         out.push(finding("clock", message, "correct the clock, and check NTP on that node"));
     }
     out

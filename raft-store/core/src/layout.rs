@@ -77,9 +77,9 @@ pub fn marker_key(marker: MarkerId, key: &[u8]) -> Vec<u8> {
 
 /// Returns the physical key of a record's entry in the expiry index.
 #[must_use]
-pub fn expiry_key(at: Timestamp, row: &[u8]) -> Vec<u8> {
+pub fn expiry_key(expires_at: Timestamp, row: &[u8]) -> Vec<u8> {
     let mut out = vec![KeyKind::Expiry as u8];
-    out.extend_from_slice(&at.0.to_be_bytes());
+    out.extend_from_slice(&expires_at.0.to_be_bytes());
     out.extend_from_slice(row);
     out
 }
@@ -127,7 +127,7 @@ pub struct RowValue<'a> {
     /// The revision at which the record was written.
     pub revision: Revision,
     /// When the record expires; `None`: never.
-    pub expires: Option<Timestamp>,
+    pub expires_at: Option<Timestamp>,
     /// The encoded fields.
     pub fields: &'a [u8],
 }
@@ -148,7 +148,7 @@ impl<'a> RowValue<'a> {
         let expires = u64::from_be_bytes(*expires);
         Ok(Self {
             revision: Revision(u64::from_be_bytes(*revision)),
-            expires: (expires != 0).then_some(Timestamp(expires)),
+            expires_at: (expires != 0).then_some(Timestamp(expires)),
             fields,
         })
     }

@@ -36,7 +36,7 @@ type KvMap = BTreeMap<(Keyspace, Vec<u8>), Vec<u8>>;
 pub struct MemoryKv {
     pending: Arc<Mutex<Arc<KvMap>>>,
     durable: Arc<Mutex<Arc<KvMap>>>,
-    changed: Arc<ChangedKeys>,
+    changed_keys: Arc<ChangedKeys>,
 }
 
 /// A snapshot of a [`MemoryKv`].
@@ -47,13 +47,13 @@ impl MemoryKv {
     /// Returns a snapshot of the current state.
     #[must_use]
     pub fn snapshot(&self) -> MemorySnapshot {
-        MemorySnapshot(Arc::clone(&self.pending.lock()), Arc::clone(&self.changed))
+        MemorySnapshot(Arc::clone(&self.pending.lock()), Arc::clone(&self.changed_keys))
     }
 
     /// Returns an independent copy.
     fn fork(&self) -> Self {
         let copy_map = |map: &Mutex<Arc<KvMap>>| Arc::new(Mutex::new(Arc::clone(&map.lock())));
-        Self { pending: copy_map(&self.pending), durable: copy_map(&self.durable), changed: Arc::default() }
+        Self { pending: copy_map(&self.pending), durable: copy_map(&self.durable), changed_keys: Arc::default() }
     }
 
     /// Returns the state that would survive a power failure.
@@ -61,7 +61,7 @@ impl MemoryKv {
     pub fn after_power_cut(&self) -> Self {
         let durable = Arc::clone(&self.durable.lock());
         let pending = Arc::new(Mutex::new(Arc::clone(&durable)));
-        Self { pending, durable: Arc::new(Mutex::new(durable)), changed: Arc::default() }
+        Self { pending, durable: Arc::new(Mutex::new(durable)), changed_keys: Arc::default() }
     }
 
     /// Returns every pair, for comparing replicas byte by byte.
@@ -80,7 +80,7 @@ impl Kv for MemoryKv {
     }
 
     fn write(&self, batch: Batch) -> Result<(), KvError> {
-        self.changed.record_batch(&batch);
+        self.changed_keys.record_batch(&batch);
         let mut pending = self.pending.lock();
         let map = Arc::make_mut(&mut pending);
         for write in batch.writes {
@@ -131,21 +131,21 @@ impl ReadKv for MemorySnapshot {
 pub struct PlainSealer;
 
 impl Sealer for PlainSealer {
-    fn seal(&self, record: &[u8], plain: &[u8]) -> Result<SealedValue, SealError> {
+    fn seal(&self, record: &[u8], plaintext: &[u8]) -> Result<SealedValue, SealError> {
         let mut out = u32::try_from(record.len()).map_err(|_| SealError::InvalidCiphertext)?.to_be_bytes().to_vec();
         out.extend_from_slice(record);
-        out.extend(plain.iter().map(|byte| byte ^ 0x5a));
+        out.extend(plaintext.iter().map(|byte| byte ^ 0x5a));
         Ok(SealedValue(out))
     }
 
     fn open(&self, record: &[u8], sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, SealError> {
         let (len, rest) = sealed.0.split_first_chunk::<4>().ok_or(SealError::InvalidCiphertext)?;
         let len = usize::try_from(u32::from_be_bytes(*len)).map_err(|_| SealError::InvalidCiphertext)?;
-        let (bound, plain) = rest.split_at_checked(len).ok_or(SealError::InvalidCiphertext)?;
+        let (bound, plaintext) = rest.split_at_checked(len).ok_or(SealError::InvalidCiphertext)?;
         if bound != record {
             return Err(SealError::InvalidCiphertext);
         }
-        Ok(Zeroizing::new(plain.iter().map(|byte| byte ^ 0x5a).collect()))
+        Ok(Zeroizing::new(plaintext.iter().map(|byte| byte ^ 0x5a).collect()))
     }
 }
 

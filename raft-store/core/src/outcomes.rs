@@ -57,35 +57,35 @@ impl Outcomes {
         let value = kv.get(Keyspace::Outcomes, &index.0.to_be_bytes())?;
         let record = decode(&value.ok_or_else(|| AbortError::corrupt("outcome record is missing"))?)?;
         let verdict = ApplyVerdict::decode(record.verdict, record.conflict_key)?;
-        let stamp = Timestamp(record.timestamp_ms);
-        Ok(Some(AppliedEntry { attempt, verdict, index, timestamp: stamp, duplicate: false }))
+        let entry_timestamp = Timestamp(record.timestamp_ms);
+        Ok(Some(AppliedEntry { attempt, verdict, index, timestamp: entry_timestamp, duplicate: false }))
     }
 
     pub(crate) fn record(
         &mut self,
         index: Revision,
-        stamp: Timestamp,
+        timestamp: Timestamp,
         attempt: AttemptId,
         verdict: &ApplyVerdict,
         kv: &mut Overlay<'_>,
     ) {
         let (verdict, conflict) = verdict.encode();
         let record =
-            OutcomeRecord { attempt: attempt.0.to_vec(), timestamp_ms: stamp.0, verdict, conflict_key: conflict };
+            OutcomeRecord { attempt: attempt.0.to_vec(), timestamp_ms: timestamp.0, verdict, conflict_key: conflict };
         kv.set(Keyspace::Outcomes, index.0.to_be_bytes().to_vec(), Some(record.encode_to_vec()));
-        self.track(index, stamp, attempt);
+        self.track(index, timestamp, attempt);
     }
 
-    fn track(&mut self, index: Revision, stamp: Timestamp, attempt: AttemptId) {
+    fn track(&mut self, index: Revision, timestamp: Timestamp, attempt: AttemptId) {
         self.by_attempt.insert(attempt, index);
-        self.in_order.push_back((index, stamp, attempt));
+        self.in_order.push_back((index, timestamp, attempt));
     }
 
     /// Purges the [`OUTCOME_PURGE_STEP`] oldest outcomes with one range deletion, once all of them are more than
     /// [`OUTCOME_RETENTION_MS`] behind cluster time. Timestamps never decrease, so the oldest outcomes come first.
     pub(crate) fn purge(&mut self, clock: Timestamp, kv: &mut Overlay<'_>) {
-        let Some((last, stamp, _)) = self.in_order.get(OUTCOME_PURGE_STEP - 1).copied() else { return };
-        if stamp.0.saturating_add(OUTCOME_RETENTION_MS) >= clock.0 {
+        let Some((last, timestamp, _)) = self.in_order.get(OUTCOME_PURGE_STEP - 1).copied() else { return };
+        if timestamp.0.saturating_add(OUTCOME_RETENTION_MS) >= clock.0 {
             return;
         }
         let first = self.in_order.front().map_or(last, |(first, ..)| *first);

@@ -24,7 +24,7 @@ pub trait Sealer: Send + Sync {
     ///
     /// # Errors
     /// [`SealError::NodeSealed`].
-    fn seal(&self, record: &[u8], plain: &[u8]) -> Result<SealedValue, SealError>;
+    fn seal(&self, record: &[u8], plaintext: &[u8]) -> Result<SealedValue, SealError>;
 
     /// Decrypts a value that was sealed for the record at `record`.
     ///

@@ -36,7 +36,7 @@ pub fn build_next_entry(
         let orphan_error = || AbortError::corrupt("expiry index without record");
         let value = kv.get(Keyspace::State, &row)?.ok_or_else(orphan_error)?;
         let parsed = RowValue::parse(&value)?;
-        let expires = parsed.expires.filter(|at| layout::expiry_key(*at, &row) == key).ok_or_else(orphan_error)?;
+        let expires = parsed.expires_at.filter(|at| layout::expiry_key(*at, &row) == key).ok_or_else(orphan_error)?;
         let table = layout::parse_id(&row).unwrap_or_default();
         let descriptor = tables.iter().find(|descriptor| descriptor.id.0 == table);
         let descriptor = descriptor.ok_or_else(|| AbortError::corrupt("expired record of an unknown table"))?;

@@ -35,14 +35,14 @@ struct ReadSet {
 /// A buffered write of this transaction.
 #[derive(Clone)]
 enum PendingWrite {
-    Put { fields: Vec<u8>, expires: Option<Timestamp> },
+    Put { fields: Vec<u8>, expires_at: Option<Timestamp> },
     Deleted,
 }
 
 impl PendingWrite {
     fn put<T: Table>(fields: Vec<u8>, row: &T::Row) -> Self {
         // On disk, an expiry of zero means never.
-        Self::Put { fields, expires: T::expires(row).map(|at| at.max(Timestamp(1))) }
+        Self::Put { fields, expires_at: T::expires(row).map(|at| at.max(Timestamp(1))) }
     }
 }
 
@@ -58,10 +58,10 @@ pub struct Tx<'a> {
     reads: RefCell<ReadSet>,
     rows: BTreeMap<Vec<u8>, PendingWrite>,
     index: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
-    touched: BTreeSet<Vec<u8>>,
-    forgotten: BTreeSet<Vec<u8>>,
+    touched_keys: BTreeSet<Vec<u8>>,
+    forgotten_keys: BTreeSet<Vec<u8>>,
     level: Option<ClusterLevel>,
-    audit: Vec<wire::AuditEvent>,
+    audit_events: Vec<wire::AuditEvent>,
     audit_mutations: Vec<wire::mutation::Kind>,
 }
 
@@ -74,10 +74,10 @@ impl<'a> Tx<'a> {
             reads: RefCell::new(ReadSet { keys: BTreeMap::new(), before: None, not_before: None }),
             rows: BTreeMap::new(),
             index: BTreeMap::new(),
-            touched: BTreeSet::new(),
-            forgotten: BTreeSet::new(),
+            touched_keys: BTreeSet::new(),
+            forgotten_keys: BTreeSet::new(),
             level: None,
-            audit: Vec::new(),
+            audit_events: Vec::new(),
             audit_mutations: Vec::new(),
         }
     }
@@ -85,9 +85,10 @@ impl<'a> Tx<'a> {
     /// Returns whether a commit would change anything.
     #[must_use]
     pub fn has_written(&self) -> bool {
-        let written = !self.rows.is_empty() || !self.index.is_empty() || !self.touched.is_empty();
-        let more = !self.forgotten.is_empty() || !self.audit.is_empty() || !self.audit_mutations.is_empty();
-        written || more || self.level.is_some()
+        let written = !self.rows.is_empty() || !self.index.is_empty() || !self.touched_keys.is_empty();
+        let has_other_writes =
+            !self.forgotten_keys.is_empty() || !self.audit_events.is_empty() || !self.audit_mutations.is_empty();
+        written || has_other_writes || self.level.is_some()
     }
 
     fn guard(&self, key: Vec<u8>, revision: Option<Revision>) {
@@ -99,12 +100,12 @@ impl<'a> Tx<'a> {
 
     /// Adds a guard that the record is still live, or still expired, at commit time, whichever it was when it was read.
     fn guard_time(&self, raw: &RawRecord) {
-        let Some(at) = raw.expires.filter(|_| !Mutant::ReadThenWrite.is_active()) else { return };
+        let Some(expires_at) = raw.expires_at.filter(|_| !Mutant::ReadThenWrite.is_active()) else { return };
         let mut reads = self.reads.borrow_mut();
         if raw.is_live(self.view.now()) {
-            reads.before = Some(reads.before.map_or(at, |before| before.min(at)));
+            reads.before = Some(reads.before.map_or(expires_at, |before| before.min(expires_at)));
         } else {
-            reads.not_before = Some(reads.not_before.map_or(at, |after| after.max(at)));
+            reads.not_before = Some(reads.not_before.map_or(expires_at, |after| after.max(expires_at)));
         }
     }
 
@@ -125,7 +126,7 @@ impl<'a> Tx<'a> {
         key: &T::Key,
     ) -> Result<Option<StoredRecord<T>>, AbortError> {
         match pending {
-            PendingWrite::Put { fields, expires } if expires.is_none_or(|at| self.view.now() < at) => {
+            PendingWrite::Put { fields, expires_at } if expires_at.is_none_or(|at| self.view.now() < at) => {
                 Ok(Some(StoredRecord::uncommitted(key.clone(), decode::<T>(fields)?)))
             }
             PendingWrite::Put { .. } | PendingWrite::Deleted => Ok(None),
@@ -154,8 +155,8 @@ impl<'a> Tx<'a> {
         if self.level() < T::SINCE {
             return Err(AbortCause::LevelTooLow(T::NAME).into());
         }
-        let typed = key.to_bytes();
-        let physical = layout::row_key(T::ID, &typed);
+        let encoded_key = key.to_bytes();
+        let physical = layout::row_key(T::ID, &encoded_key);
         let old = self.find_existing(&physical)?;
         let old_row = old.as_ref().map(|old| decode::<T>(&old.fields)).transpose()?;
 
@@ -169,7 +170,9 @@ impl<'a> Tx<'a> {
         let added: Vec<&IndexEntry> = new_entries.iter().filter(|entry| !old_entries.contains(entry)).collect();
         let mut expired = Vec::new();
         for entry in added.iter().filter(|entry| entry.unique) {
-            let Some(owner) = self.find_unique_key_owner(&entry.key)?.filter(|owner| *owner != typed) else { continue };
+            let Some(owner) = self.find_unique_key_owner(&entry.key)?.filter(|owner| *owner != encoded_key) else {
+                continue;
+            };
             let owner = T::Key::from_bytes(&owner)?;
             if self.get::<T>(&owner)?.is_some() {
                 return Ok(Err(DuplicateKeyError { index: entry.name }));
@@ -185,7 +188,7 @@ impl<'a> Tx<'a> {
             }
         }
         for entry in added {
-            self.index.insert(entry.key.clone(), Some(typed.clone()));
+            self.index.insert(entry.key.clone(), Some(encoded_key.clone()));
         }
         self.touch_sets::<T>(&key, old_row.as_ref());
         self.touch_sets::<T>(&key, Some(&row));
@@ -226,22 +229,22 @@ impl<'a> Tx<'a> {
 
     /// Sets a marker's revision to that of this transaction's commit.
     pub fn touch<M: Marker>(&mut self, key: &M::Key) {
-        self.touched.insert(layout::marker_key(M::ID, &key.to_bytes()));
+        self.touched_keys.insert(layout::marker_key(M::ID, &key.to_bytes()));
     }
 
     /// Adds an event to a chain. It is written only if the transaction commits.
     pub fn audit(&mut self, chain: &AuditChain, event: EncodedEvent) {
-        self.audit.push(wire::AuditEvent { chain: chain.name().to_owned(), body: event.0 });
+        self.audit_events.push(wire::AuditEvent { chain: chain.name().to_owned(), body: event.0 });
     }
 
-    /// Removes the events `from` to `through` of a chain, at most [`crate::audit::MAX_PRUNED`] of them. Does nothing
-    /// unless `from` is the oldest remaining event. `checkpoint` attests to the head after `through`.
-    pub fn prune_audit(&mut self, chain: &AuditChain, from: u64, through: u64, checkpoint: Vec<u8>) {
+    /// Removes the events `from` to `last_pruned_number` of a chain, at most [`crate::audit::MAX_PRUNED`] of them. Does nothing
+    /// unless `from` is the oldest remaining event. `checkpoint` attests to the head after `last_pruned_number`.
+    pub fn prune_audit(&mut self, chain: &AuditChain, from: u64, last_pruned_number: u64, checkpoint: Vec<u8>) {
         let chain = chain.name().to_owned();
         self.audit_mutations.push(wire::mutation::Kind::AuditPrune(wire::AuditPrune {
             chain,
             first_number: from,
-            last_number: through,
+            last_number: last_pruned_number,
             checkpoint,
         }));
     }
@@ -256,8 +259,8 @@ impl<'a> Tx<'a> {
     ///
     /// # Errors
     /// When the node is sealed.
-    pub fn seal<T: Table>(&self, key: &T::Key, plain: &[u8]) -> Result<SealedValue, AbortError> {
-        Ok(self.view.sealer.seal(&layout::row_key(T::ID, &key.to_bytes()), plain)?)
+    pub fn seal<T: Table>(&self, key: &T::Key, plaintext: &[u8]) -> Result<SealedValue, AbortError> {
+        Ok(self.view.sealer.seal(&layout::row_key(T::ID, &key.to_bytes()), plaintext)?)
     }
 
     /// Raises the cluster level; a lower or equal one changes nothing. Later writes of this transaction already use the
@@ -275,12 +278,12 @@ impl<'a> Tx<'a> {
     pub(crate) fn add_index_entries(
         &mut self,
         physical: Vec<u8>,
-        typed: &[u8],
+        encoded_key: &[u8],
         entries: Vec<IndexEntry>,
     ) -> Result<(), AbortError> {
         let revision = self.view.get_raw(&physical)?.map(|raw| raw.revision);
         self.guard(physical, revision);
-        self.index.extend(entries.into_iter().map(|entry| (entry.key, Some(typed.to_vec()))));
+        self.index.extend(entries.into_iter().map(|entry| (entry.key, Some(encoded_key.to_vec()))));
         Ok(())
     }
 
@@ -288,8 +291,8 @@ impl<'a> Tx<'a> {
     fn find_existing(&self, physical: &[u8]) -> Result<Option<ExistingRecord>, AbortError> {
         let now = self.view.now();
         Ok(match self.rows.get(physical) {
-            Some(PendingWrite::Put { fields, expires }) => {
-                Some(ExistingRecord { fields: fields.clone(), live: expires.is_none_or(|at| now < at) })
+            Some(PendingWrite::Put { fields, expires_at }) => {
+                Some(ExistingRecord { fields: fields.clone(), live: expires_at.is_none_or(|at| now < at) })
             }
             Some(PendingWrite::Deleted) => None,
             None => self.read_base(physical)?.map(|raw| ExistingRecord { live: raw.is_live(now), fields: raw.fields }),
@@ -323,7 +326,7 @@ impl<'a> Tx<'a> {
         if let Some(row) = row.filter(|_| !Mutant::EpochUntouched.is_active()) {
             T::Sets::epochs(key, row, self.level(), &mut epochs);
         }
-        self.touched.extend(epochs);
+        self.touched_keys.extend(epochs);
     }
 }
 

@@ -144,9 +144,9 @@ mod tests {
             validate_single(absent_guard(), Some(mutation::Kind::Forget(row.clone()))),
             Err(MalformedEntryError::Mutation)
         );
-        let above = ClusterLevel::SUPPORTED.0 + 1;
+        let unsupported_level = ClusterLevel::SUPPORTED.0 + 1;
         assert_eq!(
-            validate_single(absent_guard(), Some(mutation::Kind::Level(above))),
+            validate_single(absent_guard(), Some(mutation::Kind::Level(unsupported_level))),
             Err(MalformedEntryError::Mutation)
         );
     }
@@ -154,13 +154,13 @@ mod tests {
     #[test]
     fn limits_also_apply_to_entries_from_other_nodes() {
         let row = layout::row_key(TableId(7), b"k");
-        let mut long = entry(Some(guard::Kind::Before(1)), Some(mutation::Kind::Delete(row)));
-        long.attempt.push(0);
-        assert_eq!(validate_entry(&long, |_| true), Err(MalformedEntryError::Attempt));
-        long.attempt.pop();
-        assert_eq!(validate_entry(&long, |_| true), Ok(()));
-        let guard = long.guards[0].clone();
-        long.guards = vec![guard; MAX_GUARDS + 1];
-        assert_eq!(validate_entry(&long, |_| true), Err(MalformedEntryError::TooLarge));
+        let mut oversized_entry = entry(Some(guard::Kind::Before(1)), Some(mutation::Kind::Delete(row)));
+        oversized_entry.attempt.push(0);
+        assert_eq!(validate_entry(&oversized_entry, |_| true), Err(MalformedEntryError::Attempt));
+        oversized_entry.attempt.pop();
+        assert_eq!(validate_entry(&oversized_entry, |_| true), Ok(()));
+        let guard = oversized_entry.guards[0].clone();
+        oversized_entry.guards = vec![guard; MAX_GUARDS + 1];
+        assert_eq!(validate_entry(&oversized_entry, |_| true), Err(MalformedEntryError::TooLarge));
     }
 }

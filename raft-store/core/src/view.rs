@@ -30,13 +30,13 @@ pub struct View<'a> {
 /// A record as stored. It may have expired.
 pub(crate) struct RawRecord {
     pub(crate) revision: Revision,
-    pub(crate) expires: Option<Timestamp>,
+    pub(crate) expires_at: Option<Timestamp>,
     pub(crate) fields: Vec<u8>,
 }
 
 impl RawRecord {
     pub(crate) fn is_live(&self, now: Timestamp) -> bool {
-        self.expires.is_none_or(|at| now < at)
+        self.expires_at.is_none_or(|at| now < at)
     }
 
     pub(crate) fn decode<T: Table>(&self, key: T::Key) -> Result<StoredRecord<T>, AbortError> {
@@ -64,7 +64,7 @@ impl<'a> View<'a> {
     pub(crate) fn get_raw(&self, physical: &[u8]) -> Result<Option<RawRecord>, AbortError> {
         let Some(value) = self.kv.get(Keyspace::State, physical)? else { return Ok(None) };
         let parsed = RowValue::parse(&value)?;
-        Ok(Some(RawRecord { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() }))
+        Ok(Some(RawRecord { revision: parsed.revision, expires_at: parsed.expires_at, fields: parsed.fields.to_vec() }))
     }
 
     /// Returns the stored records or index entries of a set, in key order.
@@ -119,8 +119,11 @@ impl<'a> View<'a> {
             let is_last_batch = pairs.len() < batch_size;
             for (key, value) in pairs {
                 let parsed = RowValue::parse(&value)?;
-                let raw =
-                    RawRecord { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() };
+                let raw = RawRecord {
+                    revision: parsed.revision,
+                    expires_at: parsed.expires_at,
+                    fields: parsed.fields.to_vec(),
+                };
                 if raw.is_live(self.now) && out.len() < limit {
                     out.push(raw.decode(T::Key::from_bytes(layout::typed_part(&key))?)?);
                 }
@@ -143,8 +146,10 @@ impl<'a> View<'a> {
         backfill::ensure_index_readable::<I::Table>(self, I::ID, I::NAME)?;
         let entries = self.kv.prefix(Keyspace::State, &layout::index_key(I::ID, &prefix.to_bytes()))?;
         let mut out = Vec::with_capacity(entries.len());
-        for typed in deduplicate(entries.into_iter().map(|(_, value)| layout::parse_index_target(&value).to_vec())) {
-            out.extend(self.get::<I::Table>(&<I::Table as Table>::Key::from_bytes(&typed)?)?);
+        for encoded_key in
+            deduplicate(entries.into_iter().map(|(_, value)| layout::parse_index_target(&value).to_vec()))
+        {
+            out.extend(self.get::<I::Table>(&<I::Table as Table>::Key::from_bytes(&encoded_key)?)?);
         }
         Ok(out)
     }

@@ -35,7 +35,7 @@ pub(crate) struct HashReport {
 pub(crate) struct StateHasher {
     latest_round: AtomicU64,
     stopped: AtomicBool,
-    running: Mutex<Option<JoinHandle<()>>>,
+    thread: Mutex<Option<JoinHandle<()>>>,
     sender: mpsc::UnboundedSender<HashReport>,
     /// Taken by the task that reports the hashes.
     pub(crate) receiver: Mutex<Option<mpsc::UnboundedReceiver<HashReport>>>,
@@ -47,7 +47,7 @@ impl Default for StateHasher {
         Self {
             latest_round: AtomicU64::new(0),
             stopped: AtomicBool::new(false),
-            running: Mutex::default(),
+            thread: Mutex::default(),
             sender: report_sender,
             receiver: Mutex::new(Some(report_receiver)),
         }
@@ -58,8 +58,8 @@ impl StateHasher {
     /// Takes a snapshot of the current state, at `index`, and hashes it in the background. Returns once the snapshot is
     /// taken, which takes as long as starting a thread. Hashing for an older round is abandoned.
     pub(crate) fn start_hashing(shared: &Arc<SharedState>, index: Revision) {
-        let this = &shared.hasher;
-        this.latest_round.store(index.0, Ordering::SeqCst);
+        let hasher = &shared.hasher;
+        hasher.latest_round.store(index.0, Ordering::SeqCst);
         if !shared.env.has_threads() {
             return Self::hash(shared, index, || (), &mut NoopPacer);
         }
@@ -80,7 +80,7 @@ impl StateHasher {
             Ok(thread) => {
                 // An error means that the thread has already exited.
                 let _ = snapshot_ready.recv();
-                *this.running.lock() = Some(thread);
+                *hasher.thread.lock() = Some(thread);
             }
             Err(error) => {
                 tracing::error!(%error, "failed to start the thread that hashes the state; this node will not report a hash");
@@ -119,7 +119,7 @@ impl StateHasher {
     /// Cancels hashing in progress and waits until it has released its view.
     pub(crate) fn stop(&self) {
         self.stopped.store(true, Ordering::SeqCst);
-        if let Some(thread) = self.running.lock().take() {
+        if let Some(thread) = self.thread.lock().take() {
             drop(thread.join());
         }
     }
@@ -139,12 +139,12 @@ pub(crate) trait Pacer {
 
 impl<F: FnMut() -> bool> Pacer for DutyCyclePacer<F> {
     fn pace(&mut self) -> ControlFlow<()> {
-        let worked = self.slice_started_at.elapsed();
-        if worked >= WORK_SLICE {
+        let work_duration = self.slice_started_at.elapsed();
+        if work_duration >= WORK_SLICE {
             if !(self.should_continue)() {
                 return ControlFlow::Break(());
             }
-            std::thread::sleep((worked * PAUSE_FACTOR).min(MAX_PAUSE));
+            std::thread::sleep((work_duration * PAUSE_FACTOR).min(MAX_PAUSE));
             self.slice_started_at = Instant::now();
         }
         ControlFlow::Continue(())

@@ -114,18 +114,18 @@ impl AgreementTasks {
             .participants
             .iter()
             .any(|requested| requested.node.0 == self.cluster.node && requested.hash.is_none());
-        let at = Revision(round.index);
-        (silent && !self.cluster.shared.hasher.has_reached(at)).then_some(at)
+        let round_revision = Revision(round.index);
+        (silent && !self.cluster.shared.hasher.has_reached(round_revision)).then_some(round_revision)
     }
 
     /// Returns whether the hourly round is due. Before the first round, the hour counts from the start of this process.
     fn is_hourly_round_due(&self, started: Duration) -> bool {
-        let every = Duration::from_millis(ROUND_INTERVAL_MS);
+        let round_interval = Duration::from_millis(ROUND_INTERVAL_MS);
         match self.status() {
             Some(AgreementStatus { round: Some(round), .. }) => {
                 self.cluster.shared.clock.now() >= round.started_at.plus_ms(ROUND_INTERVAL_MS)
             }
-            _ => self.cluster.env.boot_time().saturating_sub(started) >= every,
+            _ => self.cluster.env.boot_time().saturating_sub(started) >= round_interval,
         }
     }
 

@@ -48,14 +48,14 @@ mod tests {
         for part in [b"one".as_slice(), b"", b"three"] {
             write_part(&mut out, part);
         }
-        let mut whole = out.as_slice();
-        let read: Vec<_> = std::iter::from_fn(|| read_part(&mut whole).unwrap()).collect();
+        let mut full_input = out.as_slice();
+        let read: Vec<_> = std::iter::from_fn(|| read_part(&mut full_input).unwrap()).collect();
         assert_eq!(read, [b"one".to_vec(), Vec::new(), b"three".to_vec()]);
         for end in 1..out.len() {
-            let mut cut = &out[..end];
+            let mut truncated_input = &out[..end];
             let mut part_count = 0;
             let outcome = loop {
-                match read_part(&mut cut) {
+                match read_part(&mut truncated_input) {
                     Ok(Some(_)) => part_count += 1,
                     other => break other,
                 }

@@ -26,9 +26,9 @@ pub enum LogCopyError {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogCopy {
     /// Index of the first entry.
-    pub first: u64,
+    pub first_index: u64,
     /// Index of the last entry.
-    pub last: u64,
+    pub last_index: u64,
     /// Term of the last entry.
     pub term: u64,
     /// The cluster time of the first and last transaction, in ms; `None` if the entries include no transaction.
@@ -62,17 +62,17 @@ impl LogCopy {
         if first.log_id.index != after + 1 {
             return Err(LogCopyError::Purged(after));
         }
-        let mut plain = Vec::new();
+        let mut plaintext_buffer = Vec::new();
         for entry in &entries {
-            framing::write_part(&mut plain, &entry_to_proto(entry).encode_to_vec());
+            framing::write_part(&mut plaintext_buffer, &entry_to_proto(entry).encode_to_vec());
         }
         let times_ms = entries.iter().find_map(entry_timestamp).zip(entries.iter().rev().find_map(entry_timestamp));
         Ok(Some(Self {
-            first: first.log_id.index,
-            last: last.log_id.index,
+            first_index: first.log_id.index,
+            last_index: last.log_id.index,
             term: last.log_id.leader_id.term,
             times_ms,
-            plaintext: plain,
+            plaintext: plaintext_buffer,
         }))
     }
 }

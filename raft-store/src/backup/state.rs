@@ -24,7 +24,7 @@ pub struct StateCopy {
     chunks: ChunkReader,
     position: CopyPosition,
     /// The number of records, as estimated by the database.
-    records: u64,
+    estimated_records: u64,
 }
 
 impl StateCopy {
@@ -45,8 +45,8 @@ impl StateCopy {
         let database = &shared.database;
         let generation = database.generation.load();
         let estimate_keys = |family: &str| database.engine.property(family, "rocksdb.estimate-num-keys");
-        let records = generation.families().into_iter().filter_map(estimate_keys).sum();
-        Ok(Self { chunks: ChunkReader::open(&snapshot.snapshot, &heading)?, position, records })
+        let estimated_records = generation.families().into_iter().filter_map(estimate_keys).sum();
+        Ok(Self { chunks: ChunkReader::open(&snapshot.snapshot, &heading)?, position, estimated_records })
     }
 
     /// Returns the log position of the copy.
@@ -58,7 +58,7 @@ impl StateCopy {
     /// Returns the number of records read so far and the estimated total.
     #[must_use]
     pub fn progress(&self) -> (u64, u64) {
-        (self.chunks.pairs(), self.records.max(self.chunks.pairs()))
+        (self.chunks.pairs(), self.estimated_records.max(self.chunks.pairs()))
     }
 
     /// Reads the next records, about 1 MiB. Returns `None` at the end. This blocks on the disk, so do not call it on an
@@ -69,13 +69,13 @@ impl StateCopy {
     pub fn next_batch(&mut self) -> io::Result<Option<StateBatch>> {
         while let Some(chunk) = self.chunks.next_chunk()? {
             if let Some(Part::Run(run)) = chunk.part {
-                let mut plain = Vec::new();
+                let mut plaintext_buffer = Vec::new();
                 for pair in &run.pairs {
-                    framing::write_part(&mut plain, &pair.key);
-                    framing::write_part(&mut plain, &pair.value);
+                    framing::write_part(&mut plaintext_buffer, &pair.key);
+                    framing::write_part(&mut plaintext_buffer, &pair.value);
                 }
                 let section = if run.family == STATE_FAMILY { "state" } else { "outcomes" };
-                return Ok(Some(StateBatch { section, plaintext: plain }));
+                return Ok(Some(StateBatch { section, plaintext: plaintext_buffer }));
             }
         }
         Ok(None)

@@ -104,20 +104,20 @@ mod tests {
     #[test]
     fn log_is_released_after_a_rejected_snapshot_a_removal_or_a_leader_change() {
         let tracker = Arc::new(CatchUpTracker::default());
-        let two = replicated(&[(2, 0)]);
+        let node2_progress = replicated(&[(2, 0)]);
         let end: [&dyn Fn() -> u64; 3] = [
             &|| {
                 drop(tracker.start_transfer(2, 500));
-                tracker.purgeable_index(Some(&two), 900)
+                tracker.purgeable_index(Some(&node2_progress), 900)
             },
             &|| tracker.purgeable_index(Some(&BTreeMap::new()), 900),
             &|| tracker.purgeable_index(None, 900),
         ];
         for end in end {
             tracker.start_transfer(2, 500).complete();
-            assert_eq!(tracker.purgeable_index(Some(&two), 900), 500);
+            assert_eq!(tracker.purgeable_index(Some(&node2_progress), 900), 500);
             assert_eq!(end(), u64::MAX);
-            assert_eq!(tracker.purgeable_index(Some(&two), 900), u64::MAX);
+            assert_eq!(tracker.purgeable_index(Some(&node2_progress), 900), u64::MAX);
         }
     }
 }

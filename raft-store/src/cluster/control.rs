@@ -64,8 +64,8 @@ impl Cluster {
                 join_tokens::create(tx, &token, lifetime, None, join_options)?.map_err(|error| error.to_string());
             Ok(if created.is_ok() { TxDecision::Commit(created) } else { TxDecision::NoWrite(created) })
         });
-        let expires = created.await?.value.map_err(ClusterError::Unsafe)?;
-        Ok(IssuedJoinToken { token: token.to_text().to_string(), expires })
+        let expires_at = created.await?.value.map_err(ClusterError::Unsafe)?;
+        Ok(IssuedJoinToken { token: token.to_text().to_string(), expires_at })
     }
 }
 
@@ -122,7 +122,8 @@ impl ClusterControl for Cluster {
             let is_local = *id == self.node;
             let record = records.iter().find(|record| record.id == *id);
             let peer_info = self.peers.get_recent(*id, now);
-            let matched = metrics.replication.as_ref().and_then(|by_node| by_node.get(id)?.as_ref().map(|id| id.index));
+            let matched_index =
+                metrics.replication.as_ref().and_then(|by_node| by_node.get(id)?.as_ref().map(|id| id.index));
             let ack = metrics.heartbeat.as_ref().and_then(|by_node| by_node.get(id)?.as_ref().map(|at| at.elapsed()));
             MemberStatus {
                 id: NodeId(*id),
@@ -131,7 +132,7 @@ impl ClusterControl for Cluster {
                 read_replica: record.is_some_and(|record| record.state == NodeState::ReadReplica),
                 replaces: record.and_then(|record| record.replaces),
                 leader: metrics.current_leader == Some(*id),
-                matched,
+                matched_index,
                 last_ack_ms: ack.map(|ack| u64::try_from(ack.as_millis()).unwrap_or(u64::MAX)),
                 missed_calls: self.reachability.silent_seconds(*id),
                 disk: if is_local {
@@ -139,7 +140,7 @@ impl ClusterControl for Cluster {
                 } else {
                     peer_info.as_ref().map(|peer_info| peer_info.disk)
                 },
-                supports: if is_local {
+                supported_level: if is_local {
                     Some(ClusterLevel::SUPPORTED.0)
                 } else {
                     peer_info.as_ref().map(|peer_info| peer_info.supported_level.0)
@@ -166,16 +167,16 @@ impl ClusterControl for Cluster {
             .to_owned(),
             term: metrics.current_term,
             leader: metrics.current_leader.map(NodeId),
-            last_log: metrics.last_log_index.unwrap_or_default(),
-            applied: to_index(metrics.last_applied),
-            purged: to_index(metrics.purged),
-            snapshot: to_index(metrics.snapshot),
+            last_log_index: metrics.last_log_index.unwrap_or_default(),
+            applied_index: to_index(metrics.last_applied),
+            purged_index: to_index(metrics.purged),
+            snapshot_index: to_index(metrics.snapshot),
             level: position.level.0,
             clock: self.shared.clock.now(),
             sealed: self.sealer.is_sealed(),
             custody_confirmed: self.is_custody_confirmed(),
             trust: TrustStatus {
-                certificate_expires: self
+                certificate_expires_at: self
                     .credentials
                     .as_ref()
                     .map(|is_local| is_local.tls.certificate_expiry())
@@ -333,14 +334,14 @@ mod tests {
 
     #[test]
     fn node_is_a_voter_once_its_promotion_is_complete() {
-        let two = BTreeSet::from([1, 2]);
-        let three = BTreeSet::from([1, 2, 3]);
+        let two_voters = BTreeSet::from([1, 2]);
+        let three_voters = BTreeSet::from([1, 2, 3]);
         assert!(
-            !is_voter_in(&[two.clone(), three.clone()], 3),
+            !is_voter_in(&[two_voters.clone(), three_voters.clone()], 3),
             "node 2 may be lost before it accepts the new configuration"
         );
-        assert!(is_voter_in(std::slice::from_ref(&three), 3));
-        assert!(is_voter_in(&[three, two.clone()], 3), "the node still votes in a joint configuration");
-        assert!(!is_voter_in(&[two], 3) && !is_voter_in(&[], 3));
+        assert!(is_voter_in(std::slice::from_ref(&three_voters), 3));
+        assert!(is_voter_in(&[three_voters, two_voters.clone()], 3), "the node still votes in a joint configuration");
+        assert!(!is_voter_in(&[two_voters], 3) && !is_voter_in(&[], 3));
     }
 }

@@ -22,12 +22,12 @@ const MAX_FAILURE_CHARS: usize = 500;
 pub(crate) struct HealthReports {
     latest: Mutex<BTreeMap<u64, (Duration, MemberReport)>>,
     /// When this node started, in boot time.
-    started: Duration,
+    started_at: Duration,
 }
 
 impl HealthReports {
-    pub(crate) fn new(started: Duration) -> Self {
-        Self { latest: Mutex::default(), started }
+    pub(crate) fn new(started_at: Duration) -> Self {
+        Self { latest: Mutex::default(), started_at }
     }
 
     /// Stores a report unless a newer one is known.
@@ -84,16 +84,17 @@ impl Cluster {
         let failure = self.quarantine.reason();
         let failure = failure.or_else(|| self.shared.database.fatal_errors.first().map(|failure| failure.to_string()));
         let failure = failure.or_else(|| self.sealer.is_sealed().then(|| "it lacks the cluster key".to_owned()));
-        let is_stalled = || self.sync.stalled_for() > super::SYNC_STALL_THRESHOLD;
+        let is_stalled = || self.sync_thread.stalled_for() > super::SYNC_STALL_THRESHOLD;
         let others = self.members().into_iter().map(|(id, _)| (id, self.reachability.silent_seconds(id)));
         // A node that has just started does not count as cut off yet.
-        let age = self.freshness.age().unwrap_or_else(|| self.env.boot_time().saturating_sub(self.reports.started));
+        let age =
+            self.freshness.age().unwrap_or_else(|| self.env.boot_time().saturating_sub(self.health_reports.started_at));
         MemberReport {
             age: Duration::ZERO,
             has_quorum: age <= SILENCE_TIMEOUT,
             leader: metrics.current_leader,
             disk: self.disk_monitor.usage().space,
-            clock_offset_ms: self.offsets.skew_ms(self.node, &self.voters()).unwrap_or_default(),
+            clock_offset_ms: self.clock_offsets.skew_ms(self.node, &self.voters()).unwrap_or_default(),
             failure: failure.or_else(|| is_stalled().then(|| "its disk does not respond".to_owned())),
             missed_calls: others.filter(|(_, missed)| *missed > 0).collect(),
         }
@@ -101,7 +102,7 @@ impl Cluster {
 
     /// Returns the latest report of every member heard from recently, directly or through others.
     fn recent_reports(&self) -> BTreeMap<u64, MemberReport> {
-        let mut recent = self.reports.latest(self.env.boot_time());
+        let mut recent = self.health_reports.latest(self.env.boot_time());
         recent.retain(|_, report| report.age < SILENCE_TIMEOUT);
         recent.insert(self.node, self.own_report());
         recent
@@ -116,12 +117,12 @@ impl Cluster {
     pub(super) fn receive_reports(&self, from: u64, disk: DiskSpace, reports: Vec<proto::MemberReport>) {
         let now = self.env.boot_time();
         if reports.is_empty() {
-            self.reports.record(now, from, MemberReport { has_quorum: true, disk, ..MemberReport::default() });
+            self.health_reports.record(now, from, MemberReport { has_quorum: true, disk, ..MemberReport::default() });
         }
         for (node, report) in
             reports.into_iter().take(MAX_REPORTS).map(from_message).filter(|(node, _)| *node != self.node)
         {
-            self.reports.record(now, node, report);
+            self.health_reports.record(now, node, report);
         }
     }
 

@@ -68,20 +68,20 @@ pub(crate) struct Cluster {
     pub(crate) store: Store,
     pub(crate) channels: Arc<PeerChannels>,
     pub(crate) sealer: Arc<KeyringSealer>,
-    pub(crate) offsets: Arc<ClockOffsets>,
+    pub(crate) clock_offsets: Arc<ClockOffsets>,
     pub(crate) leader_reads: LeaderReads,
     pub(crate) proposer: Proposer,
     pub(crate) freshness: Arc<FreshnessTracker>,
     pub(crate) peers: Arc<PeerDirectory>,
     pub(crate) reachability: Arc<Reachability>,
-    pub(crate) catching_up: Arc<CatchUpTracker>,
-    pub(crate) reports: HealthReports,
+    pub(crate) catch_up: Arc<CatchUpTracker>,
+    pub(crate) health_reports: HealthReports,
     /// Handles queries from other members.
     pub(crate) query_handler: std::sync::OnceLock<Arc<QueryHandler>>,
     pub(crate) log: LogStore,
     pub(crate) disk_monitor: Arc<DiskMonitor>,
     pub(crate) gate: Arc<PeerGate>,
-    pub(crate) sync: Arc<SyncThread>,
+    pub(crate) sync_thread: Arc<SyncThread>,
     pub(crate) env: SharedEnv,
     pub(crate) version: String,
     pub(crate) rejected_peers: Arc<RejectedPeerCounter>,
@@ -121,7 +121,7 @@ impl Cluster {
     /// Returns the ID of the last entry that this member has, in its log or in a snapshot. It is never below the last
     /// applied entry, although the log ends earlier between a snapshot installation and the purge that follows it.
     pub(crate) fn last_stored_log_id(&self) -> Option<LogId> {
-        let installed = self.shared.installed.lock().filter(|_| !Mutant::InstalledForgotten.is_active());
+        let installed = self.shared.installed_snapshot.lock().filter(|_| !Mutant::InstalledForgotten.is_active());
         self.log.last_log_id().max(installed)
     }
 
@@ -133,13 +133,13 @@ impl Cluster {
 
     /// Returns whether this node has clock readings from a majority of the voters.
     pub(crate) fn has_clock_quorum(&self) -> bool {
-        self.offsets.median(self.node, &self.voters()).is_some()
+        self.clock_offsets.median(self.node, &self.voters()).is_some()
     }
 
     /// Returns the wall-clock time, corrected to the voters' median if this node's clock is clearly off. All nodes
     /// would reject a certificate issued with a wrong clock.
     pub(crate) fn corrected_wall_time(&self) -> Timestamp {
-        let skew = self.offsets.skew_ms(self.node, &self.voters()).unwrap_or_default();
+        let skew = self.clock_offsets.skew_ms(self.node, &self.voters()).unwrap_or_default();
         let wall = self.env.wall_ms();
         let time =
             if skew.abs() > raft_store_core::health::MAX_CLOCK_OFFSET_MS { wall.saturating_sub(skew) } else { wall };

@@ -22,9 +22,9 @@ pub(crate) struct PeerHello {
 }
 
 impl PeerHello {
-    pub(super) fn new(at: Duration, disk: u32, supports: u32, version: &str, address: &str) -> Self {
+    pub(super) fn new(received_time: Duration, disk: u32, supports: u32, version: &str, address: &str) -> Self {
         Self {
-            received_at: at,
+            received_at: received_time,
             disk: disk_space(disk),
             supported_level: ClusterLevel(supports),
             version: version.to_owned(),
@@ -38,8 +38,8 @@ impl PeerHello {
 pub(crate) struct PeerDirectory(Mutex<BTreeMap<u64, PeerHello>>);
 
 impl PeerDirectory {
-    pub(super) fn record(&self, node: u64, heard: PeerHello) {
-        self.0.lock().insert(node, heard);
+    pub(super) fn record(&self, node: u64, hello: PeerHello) {
+        self.0.lock().insert(node, hello);
     }
 
     /// Returns a peer's information, if it was received recently.
@@ -48,8 +48,8 @@ impl PeerDirectory {
     }
 
     /// Returns a peer's information, if it was received at or after the given boot time.
-    pub(crate) fn get_since(&self, node: u64, then: Duration) -> Option<PeerHello> {
-        self.0.lock().get(&node).filter(|heard| heard.received_at >= then).cloned()
+    pub(crate) fn get_since(&self, node: u64, since: Duration) -> Option<PeerHello> {
+        self.0.lock().get(&node).filter(|heard| heard.received_at >= since).cloned()
     }
 
     /// Returns a peer's disk state, if the peer was heard from recently.

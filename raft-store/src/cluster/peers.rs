@@ -94,7 +94,7 @@ impl Cluster {
                 };
                 let response = response.into_inner();
                 let now = self.env.boot_time();
-                self.offsets.record(id, response.wall_ms, now.saturating_sub(sent));
+                self.clock_offsets.record(id, response.wall_ms, now.saturating_sub(sent));
                 let info =
                     PeerHello::new(now, response.disk, response.supported_level, &response.version, &response.address);
                 self.receive_reports(id, info.disk, response.reports);

@@ -33,7 +33,7 @@ struct MissedCalls {
 #[derive(Default)]
 pub(crate) struct Reachability {
     /// The consecutive calls that each member did not respond to.
-    missed: Mutex<BTreeMap<u64, MissedCalls>>,
+    missed_calls: Mutex<BTreeMap<u64, MissedCalls>>,
     /// When each follower last reported that it cannot reach this leader, in boot time.
     unreachable_reports: Mutex<BTreeMap<u64, Duration>>,
 }
@@ -41,7 +41,7 @@ pub(crate) struct Reachability {
 impl Reachability {
     /// Records whether a member responded to the call that was sent at the boot time `sent`.
     pub(crate) fn record_call(&self, node: u64, sent: Duration, responded: bool) {
-        let mut missed = self.missed.lock();
+        let mut missed = self.missed_calls.lock();
         if responded {
             missed.remove(&node);
         } else {
@@ -53,13 +53,13 @@ impl Reachability {
 
     /// Returns the number of calls that a member has missed since it last responded.
     fn missed_calls(&self, node: u64) -> u32 {
-        self.missed.lock().get(&node).map_or(0, |calls| calls.count)
+        self.missed_calls.lock().get(&node).map_or(0, |calls| calls.count)
     }
 
     /// Returns for how many seconds a member has not responded. Members are called once a second, but more often at
     /// startup and during a membership change, so at most one call per second counts.
     pub(crate) fn silent_seconds(&self, node: u64) -> u32 {
-        self.missed.lock().get(&node).map_or(0, |calls| {
+        self.missed_calls.lock().get(&node).map_or(0, |calls| {
             let rounded =
                 (calls.last_sent_at.saturating_sub(calls.first_sent_at) + Duration::from_millis(500)).as_secs();
             calls.count.min(u32::try_from(rounded + 1).unwrap_or(u32::MAX))
@@ -72,12 +72,12 @@ impl Reachability {
     }
 
     /// Records whether a follower's heartbeat response said that it cannot reach this leader.
-    pub(crate) fn record_follower_report(&self, by: u64, now: Duration, is_unreachable: bool) {
+    pub(crate) fn record_follower_report(&self, reporter: u64, now: Duration, is_unreachable: bool) {
         let mut complaints = self.unreachable_reports.lock();
         if is_unreachable {
-            complaints.insert(by, now);
-        } else if complaints.contains_key(&by) {
-            complaints.remove(&by);
+            complaints.insert(reporter, now);
+        } else if complaints.contains_key(&reporter) {
+            complaints.remove(&reporter);
         }
     }
 
@@ -134,13 +134,13 @@ mod tests {
     #[test]
     fn leader_is_unreachable_when_the_voters_that_reach_it_are_no_quorum() {
         let now = Duration::from_secs(100);
-        let is_unreachable = |voters: &[u64], by: &[u64]| {
+        let is_unreachable = |voters: &[u64], reporters: &[u64]| {
             let reach = Reachability::default();
-            for by in by {
-                reach.record_follower_report(*by, now, true);
+            for reporter in reporters {
+                reach.record_follower_report(*reporter, now, true);
             }
-            let later = reach.is_unreachable_by_quorum(voters, now + UNREACHABLE_REPORT_TTL);
-            assert!(!later, "there is no recent report of unreachability");
+            let is_unreachable_later = reach.is_unreachable_by_quorum(voters, now + UNREACHABLE_REPORT_TTL);
+            assert!(!is_unreachable_later, "there is no recent report of unreachability");
             reach.is_unreachable_by_quorum(voters, now)
         };
         assert!(!is_unreachable(&[1], &[]) && !is_unreachable(&[1, 2, 3], &[]));

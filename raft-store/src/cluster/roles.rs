@@ -88,8 +88,10 @@ impl Cluster {
             }
             if tolerated_failures(remaining) < tolerated_failures(voters) && !force {
                 let now = format_failures(tolerated_failures(voters));
-                let then = format_failures(tolerated_failures(remaining));
-                let reason = format!("{voters} voters tolerate {now}; the remaining {remaining} would tolerate {then}");
+                let tolerated_after = format_failures(tolerated_failures(remaining));
+                let reason = format!(
+                    "{voters} voters tolerate {now}; the remaining {remaining} would tolerate {tolerated_after}"
+                );
                 return Ok(TxDecision::NoWrite(Err(ClusterError::ReducesFaultTolerance(reason))));
             }
             nodes::set_state(tx, node.0, NodeState::ReadReplica)?;

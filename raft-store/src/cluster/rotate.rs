@@ -371,8 +371,8 @@ impl Cluster {
 
     pub(super) fn build_recovery_bundle(&self, material: RotationMaterial) -> Result<RecoveryBundleText, ClusterError> {
         let RotationMaterial { new_key: cluster_key, previous_keys, ca, .. } = material;
-        let created = self.shared.clock.now();
-        RecoveryBundle { cluster: self.id, created, cluster_key, earlier_keys: previous_keys, ca }
+        let created_at = self.shared.clock.now();
+        RecoveryBundle { cluster: self.id, created_at, cluster_key, earlier_keys: previous_keys, ca }
             .to_text()
             .map_err(rotation_error)
     }
@@ -411,8 +411,8 @@ impl Cluster {
             return Err(ClusterError::Unsafe(reason));
         }
         let transaction = self.store.transact(cx, |tx| {
-            let any = rotation::skip_nodes(tx, &unresponsive)?;
-            Ok(if any { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
+            let has_skipped_nodes = rotation::skip_nodes(tx, &unresponsive)?;
+            Ok(if has_skipped_nodes { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
         });
         transaction.await?;
         Ok(unresponsive.into_iter().map(NodeId).collect())
@@ -442,7 +442,7 @@ impl Cluster {
                 out.push(RotationStatus {
                     subject: kind.name().to_owned(),
                     stage: stage.to_owned(),
-                    since: Timestamp(row.started_ms),
+                    started_at: Timestamp(row.started_ms),
                     waiting_for: waiting.into_iter().map(NodeId).collect(),
                 });
             }

@@ -13,7 +13,7 @@ impl Cluster {
     /// Returns why this leader should step down, and the node to transfer leadership to; 0 means the most up-to-date
     /// voter.
     pub(crate) fn find_step_down_reason(&self) -> Option<(&'static str, u64)> {
-        if self.sync.stalled_for() > SYNC_STALL_THRESHOLD {
+        if self.sync_thread.stalled_for() > SYNC_STALL_THRESHOLD {
             return Some(("the disk does not respond", 0));
         }
         let has_candidate = || !self.transfer_candidates().is_empty();

@@ -153,7 +153,7 @@ impl Cluster {
             }
         });
         waited.await.map_err(|_| {
-            if self.sync.stalled_for() > SYNC_STALL_THRESHOLD {
+            if self.sync_thread.stalled_for() > SYNC_STALL_THRESHOLD {
                 ClusterError::Unsafe(format!(
                     "the disk of node {} hangs, so the node cannot determine the leader: use another node",
                     self.node

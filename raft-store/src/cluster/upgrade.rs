@@ -41,7 +41,7 @@ impl Cluster {
             }
         }
         let possible = if has_silent_node { level } else { possible.max(level) };
-        UpgradePlan { level: level.0, possible: possible.0, newest: newest.0, blockers }
+        UpgradePlan { level: level.0, reachable_level: possible.0, supported_level: newest.0, blockers }
     }
 
     pub(super) fn plan_upgrade(&self) -> UpgradePlan {
@@ -76,12 +76,17 @@ impl Cluster {
         let since = self.refresh_peer_versions().await;
         let raised = self.store.transact(cx, |tx| {
             let plan = self.build_upgrade_plan(tx.level(), &current_node_ids(tx)?, since);
-            if plan.possible > plan.level {
-                tx.raise_level(ClusterLevel(plan.possible));
-                events::record(tx, events::LEVEL_RAISED, plan.possible.to_string(), format!("from={}", plan.level));
-                return Ok(TxDecision::Commit(Ok(plan.possible)));
+            if plan.reachable_level > plan.level {
+                tx.raise_level(ClusterLevel(plan.reachable_level));
+                events::record(
+                    tx,
+                    events::LEVEL_RAISED,
+                    plan.reachable_level.to_string(),
+                    format!("from={}", plan.level),
+                );
+                return Ok(TxDecision::Commit(Ok(plan.reachable_level)));
             }
-            if plan.level >= plan.newest {
+            if plan.level >= plan.supported_level {
                 return Ok(TxDecision::NoWrite(Ok(plan.level)));
             }
             Ok(TxDecision::NoWrite(Err(plan.blockers.join("; "))))

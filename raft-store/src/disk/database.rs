@@ -72,7 +72,7 @@ pub(crate) struct Generation {
     /// The cache of recently read values.
     pub cache: Arc<RecordCache>,
     /// The keys of recently written records.
-    pub changed: Arc<ChangedKeys>,
+    pub changed_keys: Arc<ChangedKeys>,
     /// The apply position as last read.
     pub position: ArcSwapOption<CachedPosition>,
     families: [String; 2],
@@ -90,7 +90,7 @@ impl Generation {
     pub(crate) fn with_cache_size(number: u64, bytes: u64) -> Self {
         let families = [format!("data.{number}"), format!("outcomes.{number}")];
         let cache = Arc::new(RecordCache::new(bytes));
-        Self { number, cache, changed: Arc::default(), position: ArcSwapOption::empty(), families }
+        Self { number, cache, changed_keys: Arc::default(), position: ArcSwapOption::empty(), families }
     }
 
     /// Returns the next generation.

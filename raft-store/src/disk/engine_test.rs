@@ -143,8 +143,8 @@ fn column_families_of_a_generation_exist_before_the_wal_is_synced() {
     let database = open_fake(&disk);
     let present = Arc::new(Mutex::new(Vec::new()));
     let seen = Arc::clone(&present);
-    let same = disk.clone();
-    disk.before_sync(move || *seen.lock() = same.open(&[]).families().unwrap());
+    let shared_disk = disk.clone();
+    disk.before_sync(move || *seen.lock() = shared_disk.open(&[]).families().unwrap());
     let next = Generation::new(2);
     database.create_generation(&next).unwrap();
     let synced = present.lock();

@@ -43,8 +43,8 @@ impl EntryCache {
     }
 
     /// Removes the entries up to and including this index.
-    pub(super) fn purge(&mut self, through: u64) {
-        while self.entries.front().is_some_and(|(first, _)| first.log_id.index <= through) {
+    pub(super) fn purge(&mut self, last_purged_index: u64) {
+        while self.entries.front().is_some_and(|(first, _)| first.log_id.index <= last_purged_index) {
             self.evict_oldest();
         }
     }

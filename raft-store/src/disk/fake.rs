@@ -36,8 +36,8 @@ fn apply(families: &mut Families, writes: &BatchWrites) {
             FakeWrite::Set(key, Some(value)) => drop(map.insert(key.clone(), value.clone())),
             FakeWrite::Set(key, None) => drop(map.remove(key)),
             FakeWrite::DeleteRange(from, to) => {
-                let gone: Vec<Bytes> = range(map, from, Some(&to[..])).map(|(key, _)| key.clone()).collect();
-                for key in &gone {
+                let deleted_keys: Vec<Bytes> = range(map, from, Some(&to[..])).map(|(key, _)| key.clone()).collect();
+                for key in &deleted_keys {
                     map.remove(key);
                 }
             }

@@ -25,7 +25,7 @@ pub(crate) struct StateView<'a> {
 /// Cached values of a snapshot, which avoid database reads.
 struct SnapshotCache<'a> {
     values: Arc<RecordCache>,
-    changed: Arc<ChangedKeys>,
+    changed_keys: Arc<ChangedKeys>,
     stats: &'a RecordCacheStats,
     /// The encoded apply position, which every view reads first.
     position: Vec<u8>,
@@ -64,8 +64,8 @@ impl<'a> SnapshotCache<'a> {
         Ok(position.and_then(|position| {
             let revision = ApplyPosition::parse_applied_index(&position)?.0;
             let values = Arc::clone(&generation.cache);
-            let changed = Arc::clone(&generation.changed);
-            Some(Self { values, changed, stats: &database.cache_stats, position, revision })
+            let changed_keys = Arc::clone(&generation.changed_keys);
+            Some(Self { values, changed_keys, stats: &database.cache_stats, position, revision })
         }))
     }
 }
@@ -156,7 +156,7 @@ impl ReadKv for StateView<'_> {
 
     fn changed_keys(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
         let cached = self.cache.as_ref()?;
-        cached.changed.between(table, since, Revision(cached.revision))
+        cached.changed_keys.between(table, since, Revision(cached.revision))
     }
 }
 
@@ -186,7 +186,7 @@ impl Kv for Database {
     fn write(&self, batch: Batch) -> Result<(), KvError> {
         let generation = self.generation.load();
         invalidate_cache(&generation.cache, &batch);
-        generation.changed.record_batch(&batch);
+        generation.changed_keys.record_batch(&batch);
         let mut out = self.engine.batch(generation.families()).map_err(to_kv_error)?;
         for write in batch.writes {
             match write {

@@ -47,7 +47,7 @@ impl LogBounds {
 #[derive(Clone)]
 pub(crate) struct LogStore {
     database: Arc<Database>,
-    sync: Arc<SyncThread>,
+    sync_thread: Arc<SyncThread>,
     bounds: Arc<Mutex<LogBounds>>,
     /// Bytes appended since startup, for the snapshot policy.
     appended_bytes: Arc<AtomicU64>,
@@ -59,13 +59,13 @@ impl LogStore {
     ///
     /// # Errors
     /// When the stored log IDs cannot be read.
-    pub(crate) fn open(database: Arc<Database>, sync: Arc<SyncThread>) -> io::Result<Self> {
+    pub(crate) fn open(database: Arc<Database>, sync_thread: Arc<SyncThread>) -> io::Result<Self> {
         let purged = read_log_id(&database, "purged")?;
         let last = read_last_log_id(&database)?;
         let log_bounds = LogBounds { last: last.max(purged), purged, cache: EntryCache::default() };
         Ok(Self {
             database,
-            sync,
+            sync_thread,
             bounds: Arc::new(Mutex::new(log_bounds)),
             appended_bytes: Arc::default(),
             sentinel: None,
@@ -155,13 +155,13 @@ impl LogStore {
 
     /// Returns a log ID beyond the one that may be purged, for [`Mutant::EarlyPurge`].
     fn log_id_beyond(&self, log_id: LogId) -> io::Result<LogId> {
-        let above = self.read(log_id.index + 1, None, MAX_APPEND_BYTES)?;
-        Ok(above.iter().rev().nth(1).map_or(log_id, |entry| entry.log_id))
+        let later_entries = self.read(log_id.index + 1, None, MAX_APPEND_BYTES)?;
+        Ok(later_entries.iter().rev().nth(1).map_or(log_id, |entry| entry.log_id))
     }
 
     async fn wait_for_sync(&self) -> io::Result<()> {
         let (sender, receiver) = oneshot::channel();
-        self.sync.enqueue(SyncWaiter::Saved(sender))?;
+        self.sync_thread.enqueue(SyncWaiter::Saved(sender))?;
         receiver.await.map_err(|_| io::Error::other("the sync thread has stopped"))?
     }
 
@@ -311,9 +311,9 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         }
         if Mutant::AcknowledgeEarly.is_active() {
             callback.io_completed(Ok(()));
-            return self.sync.enqueue(SyncWaiter::Saved(oneshot::channel().0));
+            return self.sync_thread.enqueue(SyncWaiter::Saved(oneshot::channel().0));
         }
-        self.sync.enqueue(SyncWaiter::Appended(callback))
+        self.sync_thread.enqueue(SyncWaiter::Appended(callback))
     }
 
     async fn truncate_after(&mut self, last_log_id: Option<LogId>) -> io::Result<()> {

@@ -21,7 +21,7 @@ use crate::types::{Entry, LeaderId, LogId, Proposal, TypeConfig, Vote};
 /// One node's storage, without Raft.
 struct TestStorage {
     database: Arc<Database>,
-    sync: Arc<SyncThread>,
+    sync_thread: Arc<SyncThread>,
     log: LogStore,
     machine: StateMachine,
 }
@@ -29,14 +29,14 @@ struct TestStorage {
 impl TestStorage {
     fn open(dir: &Path) -> std::io::Result<Self> {
         let database = Arc::new(Database::open(dir).map_err(std::io::Error::other)?);
-        let sync = SyncThread::start(Arc::clone(&database), None)?;
-        let log = LogStore::open(Arc::clone(&database), Arc::clone(&sync))?;
+        let sync_thread = SyncThread::start(Arc::clone(&database), None)?;
+        let log = LogStore::open(Arc::clone(&database), Arc::clone(&sync_thread))?;
         let machine = StateMachine::open(Arc::clone(&database), SharedEnv::system(), Arc::new(PlainSealer))?;
-        Ok(Self { database, sync, log, machine })
+        Ok(Self { database, sync_thread, log, machine })
     }
 
     fn close(self) {
-        self.sync.stop();
+        self.sync_thread.stop();
         self.database.close();
     }
 
@@ -180,7 +180,7 @@ async fn cached_entries_match_those_on_disk() {
                 disk.append(3, 31, 33).await;
             }
         }
-        let mut on_disk = LogStore::open(Arc::clone(&disk.database), Arc::clone(&disk.sync)).unwrap();
+        let mut on_disk = LogStore::open(Arc::clone(&disk.database), Arc::clone(&disk.sync_thread)).unwrap();
         for from in 0..34 {
             for to in from..34 {
                 let read = disk.log.try_get_log_entries(from..to).await.unwrap();
@@ -205,7 +205,7 @@ async fn a_hole_in_the_log_is_an_error_and_never_skipped() {
     remove(12);
     remove(6);
     // A log store with no cached entries.
-    let mut reader = LogStore::open(Arc::clone(&disk.database), Arc::clone(&disk.sync)).unwrap();
+    let mut reader = LogStore::open(Arc::clone(&disk.database), Arc::clone(&disk.sync_thread)).unwrap();
     assert!(reader.try_get_log_entries(10..15).await.is_err());
     assert!(reader.try_get_log_entries(6..8).await.is_err());
     assert!(reader.limited_get_log_entries(6, 8).await.is_err());
@@ -253,20 +253,25 @@ async fn losing_any_wal_tail_leaves_a_consistent_prefix() {
     let states = digests_by_index(101).await;
     let length = fs::metadata(latest_wal_path(recorded.path())).unwrap().len();
     // Irregular offsets cut every kind of record at every kind of position.
-    for cut in (0..=24).map(|step| length * step / 24 + step % 7).filter(|cut| *cut <= length) {
+    for truncated_length in (0..=24).map(|step| length * step / 24 + step % 7).filter(|cut| *cut <= length) {
         let dir = tempfile::tempdir().unwrap();
         copy_dir(recorded.path(), dir.path());
-        fs::OpenOptions::new().write(true).open(latest_wal_path(dir.path())).unwrap().set_len(cut).unwrap();
+        fs::OpenOptions::new()
+            .write(true)
+            .open(latest_wal_path(dir.path()))
+            .unwrap()
+            .set_len(truncated_length)
+            .unwrap();
         let mut disk = TestStorage::open(dir.path()).unwrap();
         let state = disk.state().await;
         let purged = state.last_purged_log_id.map_or(0, |id| id.index);
         let last = state.last_log_id.map_or(0, |id| id.index);
         let state_digest = digest(&disk.machine.0).unwrap();
         let applied = state_digest.0.0;
-        assert!(purged <= applied && applied <= last, "cut at {cut}: {purged} <= {applied} <= {last}");
+        assert!(purged <= applied && applied <= last, "cut at {truncated_length}: {purged} <= {applied} <= {last}");
         let expected: Vec<(u64, u64)> = (purged + 1..=last).map(|index| (1, index)).collect();
-        assert_eq!(disk.entries().await, expected, "cut at {cut}");
-        assert_eq!(state_digest, states[usize::try_from(applied).unwrap()], "cut at {cut}");
+        assert_eq!(disk.entries().await, expected, "cut at {truncated_length}");
+        assert_eq!(state_digest, states[usize::try_from(applied).unwrap()], "cut at {truncated_length}");
         // The log continues from there.
         disk.append(2, last + 1, last + 3).await;
         assert_eq!(disk.state().await.last_log_id, Some(id(2, last + 2)));
@@ -278,14 +283,14 @@ async fn losing_any_wal_tail_leaves_a_consistent_prefix() {
 async fn corruption_in_the_synced_wal_is_rejected_at_open() {
     let recorded = record_workload().await;
     let length = usize::try_from(fs::metadata(latest_wal_path(recorded.path())).unwrap().len()).unwrap();
-    for at in [length / 5, length / 2, length * 3 / 4] {
+    for offset in [length / 5, length / 2, length * 3 / 4] {
         let dir = tempfile::tempdir().unwrap();
         copy_dir(recorded.path(), dir.path());
         let path = latest_wal_path(dir.path());
         let mut bytes = fs::read(&path).unwrap();
-        bytes[at] ^= 0x10;
+        bytes[offset] ^= 0x10;
         fs::write(&path, bytes).unwrap();
-        assert!(TestStorage::open(dir.path()).is_err(), "flipped at {at} of {length}");
+        assert!(TestStorage::open(dir.path()).is_err(), "flipped at {offset} of {length}");
     }
 }
 

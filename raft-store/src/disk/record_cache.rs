@@ -75,7 +75,7 @@ impl RecordCacheStats {
 /// The cached values of one generation of the state.
 pub(crate) struct RecordCache {
     values: Cache<Box<[u8]>, CachedValue, ByteWeighter, UnseededHasher>,
-    stripes: Box<[AtomicU64]>,
+    stripe_revisions: Box<[AtomicU64]>,
 }
 
 impl std::fmt::Debug for RecordCache {
@@ -89,27 +89,27 @@ impl RecordCache {
     pub(crate) fn new(bytes: u64) -> Self {
         let items = usize::try_from(bytes / TYPICAL_WEIGHT).unwrap_or_default();
         let values = Cache::with(items, bytes, ByteWeighter, UnseededHasher::default(), DefaultLifecycle::default());
-        Self { values, stripes: (0..STRIPES).map(|_| AtomicU64::new(0)).collect() }
+        Self { values, stripe_revisions: (0..STRIPES).map(|_| AtomicU64::new(0)).collect() }
     }
 
     fn stripe(&self, key: &[u8]) -> Option<&AtomicU64> {
         let stripe = UnseededHasher::default().hash_one(key) % STRIPES;
-        self.stripes.get(usize::try_from(stripe).ok()?)
+        self.stripe_revisions.get(usize::try_from(stripe).ok()?)
     }
 
-    /// Returns the cached value of `key` for a snapshot at revision `at`. The outer `None` is a cache miss; the inner
+    /// Returns the cached value of `key` for a snapshot at revision `snapshot_revision`. The outer `None` is a cache miss; the inner
     /// `None` means that the key is absent.
     #[expect(clippy::option_option, reason = "a cached absence differs from a cache miss")]
-    pub(crate) fn get(&self, key: &[u8], at: u64) -> Option<Option<Vec<u8>>> {
+    pub(crate) fn get(&self, key: &[u8], snapshot_revision: u64) -> Option<Option<Vec<u8>>> {
         let cached = self.values.get(key)?;
         let changed = self.stripe(key)?.load(Ordering::Acquire);
-        (changed <= cached.revision.min(at)).then(|| cached.value.as_deref().map(<[u8]>::to_vec))
+        (changed <= cached.revision.min(snapshot_revision)).then(|| cached.value.as_deref().map(<[u8]>::to_vec))
     }
 
-    /// Caches a value read from a snapshot at revision `at`.
-    pub(crate) fn insert(&self, key: &[u8], value: Option<&[u8]>, at: u64) {
+    /// Caches a value read from a snapshot at revision `snapshot_revision`.
+    pub(crate) fn insert(&self, key: &[u8], value: Option<&[u8]>, snapshot_revision: u64) {
         if value.is_none_or(|value| value.len() <= MAX_VALUE_BYTES) {
-            self.values.insert(key.into(), CachedValue { revision: at, value: value.map(Arc::from) });
+            self.values.insert(key.into(), CachedValue { revision: snapshot_revision, value: value.map(Arc::from) });
         }
     }
 
@@ -123,7 +123,7 @@ impl RecordCache {
 
     /// Permanently invalidates everything that was read before `revision`.
     pub(crate) fn invalidate_all(&self, revision: u64) {
-        for changed in &self.stripes {
+        for changed in &self.stripe_revisions {
             changed.fetch_max(revision, Ordering::Release);
         }
     }
@@ -145,8 +145,8 @@ mod tests {
         assert_eq!(cache.get(b"none", 9), Some(None));
 
         cache.invalidate(b"k", 7);
-        for at in [3, 5, 6, 7, 8] {
-            assert_eq!(cache.get(b"k", at), None, "{at}");
+        for snapshot_revision in [3, 5, 6, 7, 8] {
+            assert_eq!(cache.get(b"k", snapshot_revision), None, "{snapshot_revision}");
         }
         // A snapshot from before the write caches what it read. That value is valid for no snapshot.
         cache.insert(b"k", Some(b"old"), 6);
@@ -170,8 +170,8 @@ mod tests {
         assert!(cache.values.weight() <= 64 * 1024);
         cache.insert(b"large", Some(&[0; MAX_VALUE_BYTES + 1]), 1);
         assert_eq!(cache.get(b"large", 1), None);
-        let none = RecordCache::new(0);
-        none.insert(b"k", Some(b"v"), 1);
-        assert_eq!(none.get(b"k", 1), None);
+        let disabled_cache = RecordCache::new(0);
+        disabled_cache.insert(b"k", Some(b"v"), 1);
+        assert_eq!(disabled_cache.get(b"k", 1), None);
     }
 }

@@ -57,7 +57,7 @@ struct SentinelRecord {
     boot_id: String,
     /// How far the write-ahead log was synced when `last` was recorded.
     #[prost(message, optional, tag = "9")]
-    synced: Option<WalPosition>,
+    synced_position: Option<WalPosition>,
 }
 
 /// The reason a node must not serve from a data directory.
@@ -118,13 +118,13 @@ pub(crate) struct SyncMark {
     change_count: u64,
     last_log_id: Option<LogId>,
     generation: u64,
-    synced: Option<WalPosition>,
+    synced_position: Option<WalPosition>,
 }
 
 impl SyncMark {
     /// Adds the current length of the database's write-ahead log.
     pub(super) fn with_wal_position(self, database: &Path) -> Self {
-        Self { synced: WalPosition::current_end(database), ..self }
+        Self { synced_position: WalPosition::current_end(database), ..self }
     }
 }
 
@@ -197,7 +197,9 @@ fn read_latest_record(dir: &Path) -> Option<SentinelRecord> {
 pub(super) fn expected_wal_tail(dir: &Path) -> (WalTail, Option<WalPosition>) {
     match read_latest_record(dir) {
         // A version that did not record the boot ID may have been writing until the power failed.
-        Some(record) if record.boot_id.is_empty() || record.boot_id != wal::boot_id() => (WalTail::Torn, record.synced),
+        Some(record) if record.boot_id.is_empty() || record.boot_id != wal::boot_id() => {
+            (WalTail::Torn, record.synced_position)
+        }
         _ => (WalTail::Intact, None),
     }
 }
@@ -332,7 +334,12 @@ impl Sentinel {
     /// after the change count is read.
     pub(crate) fn begin_sync(&self, generation: u64, last: impl FnOnce() -> Option<LogId>) -> Option<SyncMark> {
         let change_count = self.change_count.load(Ordering::SeqCst);
-        change_count.is_multiple_of(2).then(|| SyncMark { change_count, last_log_id: last(), generation, synced: None })
+        change_count.is_multiple_of(2).then(|| SyncMark {
+            change_count,
+            last_log_id: last(),
+            generation,
+            synced_position: None,
+        })
     }
 
     /// Returns whether recording the mark would change anything, as far as that is known without waiting for the disk.
@@ -353,8 +360,9 @@ impl Sentinel {
             return Ok(());
         }
         let last = mark.last_log_id.as_ref().map(log_id_to_proto);
-        let synced = mark.synced.or(locked.record.synced);
-        let record = SentinelRecord { last_log_id: last, generation: mark.generation, synced, ..locked.record.clone() };
+        let synced_position = mark.synced_position.or(locked.record.synced_position);
+        let record =
+            SentinelRecord { last_log_id: last, generation: mark.generation, synced_position, ..locked.record.clone() };
         if record == locked.record { Ok(()) } else { locked.write(record) }
     }
 

@@ -32,10 +32,10 @@ fn open_and_verify(dir: &TempDir, stored: &StoredRaftState) -> Result<(), Sentin
     Sentinel::open(dir.path())?.verify("c", 3, stored)
 }
 
-fn flip_bit(dir: &TempDir, at: usize) {
+fn flip_bit(dir: &TempDir, offset: usize) {
     let path = dir.path().join(FILE_NAME);
     let mut bytes = fs::read(&path).unwrap();
-    bytes[at] ^= 1;
+    bytes[offset] ^= 1;
     fs::write(path, bytes).unwrap();
 }
 
@@ -110,7 +110,7 @@ fn directory_of_another_node_or_with_a_recorded_fatal_error_is_rejected() {
 fn truncation_lowers_the_recorded_log_id_first() {
     let (dir, stored) = populated_sentinel();
     let sentinel = Sentinel::open(dir.path()).unwrap();
-    let early = sentinel.begin_sync(1, || Some(log_id(4, 100))).unwrap();
+    let early_mark = sentinel.begin_sync(1, || Some(log_id(4, 100))).unwrap();
     let guard = sentinel.begin_truncation(Some(log_id(3, 90))).unwrap();
     assert!(
         sentinel.begin_sync(1, || Some(log_id(4, 100))).is_none(),
@@ -118,15 +118,15 @@ fn truncation_lowers_the_recorded_log_id_first() {
     );
     // After a crash here, the log is either unchanged or truncated. Both are accepted.
     open_and_verify(&dir, &stored).unwrap();
-    let cut = StoredRaftState { last_log_id: Some(log_id(3, 90)), ..stored };
-    open_and_verify(&dir, &cut).unwrap();
+    let truncated_state = StoredRaftState { last_log_id: Some(log_id(3, 90)), ..stored };
+    open_and_verify(&dir, &truncated_state).unwrap();
     drop(guard);
     // A sync that started earlier completes now, but the entries that it covered are gone.
-    sentinel.record_sync(early).unwrap();
-    open_and_verify(&dir, &cut).unwrap();
+    sentinel.record_sync(early_mark).unwrap();
+    open_and_verify(&dir, &truncated_state).unwrap();
     let mark = sentinel.begin_sync(1, || Some(log_id(5, 91))).unwrap();
     sentinel.record_sync(mark).unwrap();
-    assert!(open_and_verify(&dir, &cut).is_err());
+    assert!(open_and_verify(&dir, &truncated_state).is_err());
 }
 
 #[test]

@@ -16,12 +16,12 @@ use crate::types::TypeConfig;
 struct StorageGuard {
     _dir: Option<TempDir>,
     database: Arc<Database>,
-    sync: Arc<SyncThread>,
+    sync_thread: Arc<SyncThread>,
 }
 
 impl Drop for StorageGuard {
     fn drop(&mut self) {
-        self.sync.stop();
+        self.sync_thread.stop();
         self.database.close();
     }
 }
@@ -40,10 +40,10 @@ impl StoreBuilder<TypeConfig, LogStore, StateMachine, StorageGuard> for TestStor
             (Some(dir), database)
         };
         let database = Arc::new(database);
-        let sync = SyncThread::start(Arc::clone(&database), None).unwrap();
-        let log = LogStore::open(Arc::clone(&database), Arc::clone(&sync)).unwrap();
+        let sync_thread = SyncThread::start(Arc::clone(&database), None).unwrap();
+        let log = LogStore::open(Arc::clone(&database), Arc::clone(&sync_thread)).unwrap();
         let machine = StateMachine::open(Arc::clone(&database), SharedEnv::system(), Arc::new(PlainSealer)).unwrap();
-        Ok((StorageGuard { _dir: dir, database, sync }, log, machine))
+        Ok((StorageGuard { _dir: dir, database, sync_thread }, log, machine))
     }
 }
 

@@ -96,7 +96,7 @@ pub(crate) struct SyncThread {
     queue: Mutex<Option<UnboundedSender<QueuedWaiter>>>,
     handle: Mutex<Option<JoinHandle<()>>>,
     stats: Arc<SyncStats>,
-    started: Instant,
+    started_at: Instant,
 }
 
 impl SyncThread {
@@ -120,7 +120,7 @@ impl SyncThread {
             queue: Mutex::new(Some(sender)),
             handle: Mutex::default(),
             stats: Arc::new(SyncStats::new().map_err(super::io_error)?),
-            started: Instant::now(),
+            started_at: Instant::now(),
         };
         Ok((Arc::new(this), receiver))
     }
@@ -147,7 +147,7 @@ impl SyncThread {
 
     /// Queues a waiter, which is notified once everything written before this call is durable.
     pub(crate) fn enqueue(&self, waiter: SyncWaiter) -> io::Result<()> {
-        let since = u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX) + 1;
+        let since = u64::try_from(self.started_at.elapsed().as_millis()).unwrap_or(u64::MAX) + 1;
         let _ = self.stats.oldest_waiter_ms.compare_exchange(0, since, Ordering::Relaxed, Ordering::Relaxed);
         let queue = self.queue.lock();
         let sent = queue.as_ref().map(|queue| queue.send(QueuedWaiter { queued_at_ms: since, waiter }));
@@ -162,7 +162,7 @@ impl SyncThread {
     pub(crate) fn stalled_for(&self) -> Duration {
         match self.stats.oldest_waiter_ms.load(Ordering::Relaxed) {
             0 => Duration::ZERO,
-            since => self.started.elapsed().saturating_sub(Duration::from_millis(since - 1)),
+            since => self.started_at.elapsed().saturating_sub(Duration::from_millis(since - 1)),
         }
     }
 

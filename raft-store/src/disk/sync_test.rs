@@ -40,26 +40,26 @@ async fn appends_that_arrive_during_a_sync_share_exactly_one_more() {
     let (started, resume) = pause_syncs(&disk);
     let before = disk.syncs();
 
-    let (flushed, early) = TypeConfig::oneshot();
+    let (flushed, early_flush) = TypeConfig::oneshot();
     append(1, flushed).await;
     started.recv().unwrap();
-    let mut late = Vec::new();
+    let mut late_flushes = Vec::new();
     for index in 2..2 + LATE {
         let (flushed, receiver) = TypeConfig::oneshot();
         append(index, flushed).await;
-        late.push(receiver);
+        late_flushes.push(receiver);
     }
     resume.send(()).unwrap();
-    early.await.unwrap().unwrap();
+    early_flush.await.unwrap().unwrap();
     started.recv().unwrap();
     assert!(
-        late.iter_mut().all(|late| late.try_recv().is_err()),
+        late_flushes.iter_mut().all(|late_flushes| late_flushes.try_recv().is_err()),
         "writes that arrive during a flush must wait for the next one"
     );
     // From here on, syncs are no longer paused.
     drop(resume);
-    for late in late {
-        late.await.unwrap().unwrap();
+    for late_flush in late_flushes {
+        late_flush.await.unwrap().unwrap();
     }
     sync.stop();
     assert_eq!(disk.syncs() - before, 2);

@@ -88,12 +88,12 @@ fn find_first_corrupt_record(mut log: impl Read) -> io::Result<Option<u64>> {
         let mut rest = block.as_slice();
         // The rest of a block is padding if it is too short for a header.
         while let Some((&[a, b, c, d, low, high, kind], after)) = rest.split_first_chunk::<HEADER_BYTES>() {
-            let at = block_offset + (block.len() - rest.len()) as u64;
+            let offset = block_offset + (block.len() - rest.len()) as u64;
             let Some((body, next)) = after.split_at_checked(usize::from(u16::from_le_bytes([low, high]))) else {
-                return Ok((block.len() == BLOCK_BYTES).then_some(at));
+                return Ok((block.len() == BLOCK_BYTES).then_some(offset));
             };
             if u32::from_le_bytes([a, b, c, d]) != mask_checksum(crc32c::crc32c_append(crc32c::crc32c(&[kind]), body)) {
-                return Ok(Some(at));
+                return Ok(Some(offset));
             }
             rest = next;
         }

@@ -161,7 +161,7 @@ fn apply_chunk(
     if internal_tables_changed {
         shared.notify_observer();
     }
-    shared.applied.send_replace(last_index);
+    shared.applied_index.send_replace(last_index);
     for applied in outcomes {
         shared.waiters.notify(applied);
     }

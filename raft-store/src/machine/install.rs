@@ -47,8 +47,8 @@ fn install_blocking(shared: &Arc<SharedState>, meta: &SnapshotMeta, source: Snap
     shared.clock.observe(progress.position.clock);
     shared.level.store(progress.position.level.0, Ordering::Relaxed);
     drop(progress);
-    *shared.installed.lock() = meta.last_log_id;
-    shared.applied.send_replace(applied);
+    *shared.installed_snapshot.lock() = meta.last_log_id;
+    shared.applied_index.send_replace(applied);
     apply::notify_waiters_from_outcomes(shared, &view);
     drop(view);
     shared.notify_observer();

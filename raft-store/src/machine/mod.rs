@@ -71,11 +71,11 @@ pub(crate) struct SharedState {
     /// A copy of the cluster level in `progress`, for callers that cannot wait for that lock.
     level: AtomicU32,
     /// The last index that is applied and readable.
-    pub(crate) applied: watch::Sender<u64>,
+    pub(crate) applied_index: watch::Sender<u64>,
     pub(crate) stats: ApplyStats,
     pub(crate) snapshots: SnapshotCatalog,
     /// The last log ID of the latest snapshot that this process has installed.
-    pub(crate) installed: Mutex<Option<LogId>>,
+    pub(crate) installed_snapshot: Mutex<Option<LogId>>,
     pub(crate) observer: Mutex<Option<Arc<dyn StateObserver>>>,
     pub(crate) hasher: StateHasher,
 }
@@ -121,7 +121,7 @@ impl StateMachine {
         };
         let clock = ClusterClock::new(env.clone());
         clock.observe(progress.position.clock);
-        let (applied, _) = watch::channel(progress.position.applied.0);
+        let (applied_index, _) = watch::channel(progress.position.applied.0);
         let snapshots = SnapshotCatalog::open(&database.volume, &database.data_dir)?;
         Ok(Self(Arc::new(SharedState {
             database,
@@ -131,10 +131,10 @@ impl StateMachine {
             sealer,
             level: AtomicU32::new(progress.position.level.0),
             progress: Mutex::new(progress),
-            applied,
+            applied_index,
             stats: ApplyStats::new().map_err(crate::disk::io_error)?,
             snapshots,
-            installed: Mutex::default(),
+            installed_snapshot: Mutex::default(),
             observer: Mutex::new(None),
             hasher: StateHasher::default(),
         })))
@@ -153,7 +153,7 @@ impl SharedState {
     }
 
     pub(crate) fn applied_index(&self) -> Revision {
-        Revision(*self.applied.borrow())
+        Revision(*self.applied_index.borrow())
     }
 
     pub(crate) fn notify_observer(&self) {

@@ -145,21 +145,21 @@ async fn run_steps(steps: Vec<TestStep>) {
                 views.push((StateView::open(cached_database).unwrap(), StateView::open(uncached_database).unwrap()));
             }
             TestStep::Read(number, view) => {
-                let at = view.index(views.len() + 1);
-                let (one, other) = match views.get(at) {
+                let view_index = view.index(views.len() + 1);
+                let (cached_value, other) = match views.get(view_index) {
                     Some((one, other)) => (read(one, number), read(other, number)),
                     None => (
                         read(&StateView::open(cached_database).unwrap(), number),
                         read(&StateView::open(uncached_database).unwrap(), number),
                     ),
                 };
-                assert_eq!(one, other, "key {number} in view {at} of {} at {index}", views.len());
+                assert_eq!(cached_value, other, "key {number} in view {view_index} of {} at {index}", views.len());
             }
         }
     }
     for number in 0..2 * KEYS {
-        for (one, other) in &views {
-            assert_eq!(read(one, number), read(other, number));
+        for (cached_view, other) in &views {
+            assert_eq!(read(cached_view, number), read(other, number));
         }
     }
     drop(views);

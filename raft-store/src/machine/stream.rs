@@ -64,8 +64,8 @@ pub(crate) struct ChunkReader {
     header: SnapshotHeader,
     position: ReadPosition,
     digest: Context,
-    pairs: u64,
-    runs: u64,
+    pair_count: u64,
+    run_count: u64,
 }
 
 impl ChunkReader {
@@ -88,12 +88,12 @@ impl ChunkReader {
         };
         let families = read_family_names(&*checkpoint)?;
         let digest = Context::new(&SHA256);
-        Ok(Self { checkpoint, families, header, position: ReadPosition::Header, digest, pairs: 0, runs: 0 })
+        Ok(Self { checkpoint, families, header, position: ReadPosition::Header, digest, pair_count: 0, run_count: 0 })
     }
 
     /// Returns the number of pairs read so far.
     pub(crate) const fn pairs(&self) -> u64 {
-        self.pairs
+        self.pair_count
     }
 
     /// Returns the run that starts at `from`, and the key at which the following run starts.
@@ -134,14 +134,14 @@ impl ChunkReader {
                     if !run.pairs.is_empty() {
                         run.crc32c = run_checksum(&run);
                         self.digest.update(&run.crc32c.to_be_bytes());
-                        self.pairs += run.pairs.len() as u64;
-                        self.runs += 1;
+                        self.pair_count += run.pairs.len() as u64;
+                        self.run_count += 1;
                         break Part::Run(run);
                     }
                 }
                 ReadPosition::Pairs(..) => {
                     let sha256 = self.digest.clone().finish().as_ref().to_vec();
-                    break Part::Trailer(SnapshotTrailer { pairs: self.pairs, runs: self.runs, sha256 });
+                    break Part::Trailer(SnapshotTrailer { pairs: self.pair_count, runs: self.run_count, sha256 });
                 }
                 ReadPosition::End => return Ok(None),
             }
@@ -160,11 +160,11 @@ struct OpenSortedRun {
 pub(crate) struct SnapshotReceiver {
     dir: Arc<StagedDir>,
     digest: Context,
-    pairs: u64,
-    runs: u64,
+    pair_count: u64,
+    run_count: u64,
     open_run: Option<OpenSortedRun>,
     /// The keys and values that the state must contain to be at the position given in the header.
-    expected: Vec<(Vec<u8>, Vec<u8>)>,
+    expected_pairs: Vec<(Vec<u8>, Vec<u8>)>,
     found_count: usize,
 }
 
@@ -184,21 +184,21 @@ impl SnapshotReceiver {
         let path = data_dir.join("staged").join(STREAMS.fetch_add(1, Ordering::Relaxed).to_string());
         drop(volume.remove_dir(&path));
         volume.create_dir(&path)?;
-        let mut expected = Vec::new();
+        let mut expected_pairs = Vec::new();
         if let Some(log_id) = &meta.last_log_id {
-            expected.push((layout::meta_key("log_id"), log_id_to_proto(log_id).encode_to_vec()));
+            expected_pairs.push((layout::meta_key("log_id"), log_id_to_proto(log_id).encode_to_vec()));
         }
         if meta.last_membership.log_id().is_some() {
             let membership = stored_membership_to_proto(&meta.last_membership).encode_to_vec();
-            expected.push((layout::meta_key("membership"), membership));
+            expected_pairs.push((layout::meta_key("membership"), membership));
         }
         Ok(Self {
             dir: Arc::new(StagedDir { volume: Arc::clone(volume), path }),
             digest: Context::new(&SHA256),
-            pairs: 0,
-            runs: 0,
+            pair_count: 0,
+            run_count: 0,
             open_run: None,
-            expected,
+            expected_pairs,
             found_count: 0,
         })
     }
@@ -228,7 +228,7 @@ impl SnapshotReceiver {
                 return Err(invalid_stream_error("keys are out of order"));
             }
             if run.family == STATE_FAMILY
-                && self.expected.iter().any(|(key, value)| *key == pair.key && *value == pair.value)
+                && self.expected_pairs.iter().any(|(key, value)| *key == pair.key && *value == pair.value)
             {
                 self.found_count += 1;
             }
@@ -236,8 +236,8 @@ impl SnapshotReceiver {
             open.last_key.clone_from(&pair.key);
         }
         self.digest.update(&run.crc32c.to_be_bytes());
-        self.pairs += run.pairs.len() as u64;
-        self.runs += 1;
+        self.pair_count += run.pairs.len() as u64;
+        self.run_count += 1;
         Ok(())
     }
 
@@ -255,10 +255,10 @@ impl SnapshotReceiver {
     pub(crate) fn finish(mut self, trailer: &SnapshotTrailer) -> io::Result<SnapshotSource> {
         self.close_run()?;
         let digest = self.digest.finish();
-        if trailer.pairs != self.pairs || trailer.runs != self.runs || trailer.sha256 != digest.as_ref() {
+        if trailer.pairs != self.pair_count || trailer.runs != self.run_count || trailer.sha256 != digest.as_ref() {
             return Err(invalid_stream_error("the received data does not match the trailer"));
         }
-        if self.found_count != self.expected.len() {
+        if self.found_count != self.expected_pairs.len() {
             return Err(invalid_stream_error("the state is not at the position given in the header"));
         }
         Ok(SnapshotSource::Staged(self.dir))

@@ -150,8 +150,8 @@ async fn corrupt_stream_is_rejected_and_leaves_nothing_behind() {
         damage(&mut sent);
         let error = receive_chunks(to.dir.path(), &meta, &sent);
         assert_eq!(error.unwrap_err().kind(), std::io::ErrorKind::InvalidData, "{case}");
-        let left = std::fs::read_dir(to.dir.path().join("staged")).unwrap().count();
-        assert_eq!(left, 0, "{case}");
+        let staged_count = std::fs::read_dir(to.dir.path().join("staged")).unwrap().count();
+        assert_eq!(staged_count, 0, "{case}");
     }
     assert_eq!(digest(&to.machine.0).unwrap(), before);
 }
@@ -233,8 +233,8 @@ async fn concurrent_snapshot_builds_do_not_interfere() {
             let shared = std::sync::Arc::clone(&from.machine.0);
             std::thread::spawn(move || snapshot::build(&shared).map(|built| built.meta.last_log_id))
         };
-        let both = [build(), build()];
-        for built in both {
+        let builds = [build(), build()];
+        for built in builds {
             assert_eq!(built.join().unwrap().unwrap().unwrap().index, 10 + round * 10);
         }
     }

@@ -26,8 +26,8 @@ pub struct StoreCollector {
     int_gauges: Vec<(&'static str, IntGauge)>,
     duration_gauges: Vec<(&'static str, Gauge)>,
     state: IntGaugeVec,
-    lag: IntGaugeVec,
-    acks: GaugeVec,
+    replication_lag: IntGaugeVec,
+    last_ack_seconds: GaugeVec,
     rocksdb: IntGaugeVec,
 }
 
@@ -117,12 +117,12 @@ impl StoreCollector {
                 "folder",
             )?,
             state: gauge_vec("woad_raft_state", "This node's Raft state: 1 for the current state.", "state")?,
-            lag: gauge_vec(
+            replication_lag: gauge_vec(
                 "woad_replication_lag_entries",
                 "Number of log entries by which a member lags behind the leader; reported only by the leader.",
                 "peer",
             )?,
-            acks: GaugeVec::new(
+            last_ack_seconds: GaugeVec::new(
                 Opts::new(
                     "woad_peer_last_ack_seconds",
                     "Time since a member last responded; reported only by the leader.",
@@ -197,20 +197,22 @@ impl StoreCollector {
             );
             self.state.with_label_values(&[state]).set(i64::from(is_current));
         }
-        self.lag.reset();
+        self.replication_lag.reset();
         for (peer, matched) in metrics.replication.iter().flatten() {
             let lag_entries = last.saturating_sub(matched.as_ref().map_or(0, |id| id.index));
-            self.lag.with_label_values(&[&peer.to_string()]).set(i64::try_from(lag_entries).unwrap_or(i64::MAX));
+            self.replication_lag
+                .with_label_values(&[&peer.to_string()])
+                .set(i64::try_from(lag_entries).unwrap_or(i64::MAX));
         }
-        self.acks.reset();
-        for (peer, at) in metrics.heartbeat.iter().flatten() {
-            let silent_seconds = match at {
+        self.last_ack_seconds.reset();
+        for (peer, last_heartbeat) in metrics.heartbeat.iter().flatten() {
+            let silent_seconds = match last_heartbeat {
                 Some(at) => at.elapsed().as_secs_f64(),
                 // The peer has not responded since this node became the leader. It misses one call per second.
                 None if *peer != cluster.node => cluster.reachability.silent_seconds(*peer).into(),
                 None => continue,
             };
-            self.acks.with_label_values(&[&peer.to_string()]).set(silent_seconds);
+            self.last_ack_seconds.with_label_values(&[&peer.to_string()]).set(silent_seconds);
         }
         self.refresh_storage(source);
     }
@@ -224,11 +226,11 @@ impl StoreCollector {
         self.set("woad_outcomes_remembered", remembered);
         self.set("woad_cluster_level", level);
         self.set("woad_sealed", i64::from(cluster.sealer.is_sealed()));
-        let skew = cluster.offsets.skew_ms(cluster.node, &cluster.voters()).unwrap_or_default();
+        let skew = cluster.clock_offsets.skew_ms(cluster.node, &cluster.voters()).unwrap_or_default();
         let skew = i32::try_from(skew).unwrap_or(i32::MAX);
         self.set_seconds("woad_clock_offset_seconds", f64::from(skew) / 1000.0);
         let floor = cluster.shared.clock.floor();
-        let held_ms = cluster.offsets.behind_ms(cluster.node, &cluster.voters(), floor).unwrap_or_default();
+        let held_ms = cluster.clock_offsets.behind_ms(cluster.node, &cluster.voters(), floor).unwrap_or_default();
         self.set_seconds("woad_cluster_time_held_seconds", std::time::Duration::from_millis(held_ms).as_secs_f64());
         let now = u64::try_from(cluster.env.wall_ms()).unwrap_or_default();
         let until = cluster.credentials.as_ref().map_or(now, |credentials| credentials.tls.certificate_expiry().0);
@@ -249,7 +251,13 @@ impl StoreCollector {
         let mut collectors: Vec<&dyn Collector> =
             self.int_gauges.iter().map(|(_, gauge)| gauge as &dyn Collector).collect();
         collectors.extend(self.duration_gauges.iter().map(|(_, gauge)| gauge as &dyn Collector));
-        collectors.extend([&self.disk_free as &dyn Collector, &self.state, &self.lag, &self.acks, &self.rocksdb]);
+        collectors.extend([
+            &self.disk_free as &dyn Collector,
+            &self.state,
+            &self.replication_lag,
+            &self.last_ack_seconds,
+            &self.rocksdb,
+        ]);
         collectors
     }
 }

@@ -30,7 +30,7 @@ pub struct StoreMetrics {
     read_index_failed: IntCounter,
     read_index_rounds: IntCounter,
     grace_reads: IntCounter,
-    rejected: IntCounterVec,
+    rejected_requests: IntCounterVec,
     member_connections: ConnectionMetrics,
     anonymous_connections: ConnectionMetrics,
 }
@@ -93,7 +93,7 @@ impl StoreMetrics {
                 "woad_grace_reads_total",
                 "Reads for token issuance served from local state within the grace period.",
             )?,
-            rejected: {
+            rejected_requests: {
                 let help = "Requests rejected immediately because the queue of waiting `writes` or `reads` was full.";
                 let rejected = IntCounterVec::new(Opts::new("woad_store_refused_total", help), &["kind"])?;
                 for kind in ["writes", "reads"] {
@@ -150,7 +150,7 @@ impl StoreMetrics {
     }
 
     pub(crate) fn record_rejection(&self, kind: &str) {
-        self.rejected.with_label_values(&[kind]).inc();
+        self.rejected_requests.with_label_values(&[kind]).inc();
     }
 
     pub(crate) fn collectors(&self) -> Vec<Box<dyn Collector>> {
@@ -168,7 +168,7 @@ impl StoreMetrics {
             Box::new(self.read_index_failed.clone()),
             Box::new(self.read_index_rounds.clone()),
             Box::new(self.grace_reads.clone()),
-            Box::new(self.rejected.clone()),
+            Box::new(self.rejected_requests.clone()),
         ];
         collectors.extend(connection_collectors);
         collectors

@@ -58,14 +58,14 @@ pub(crate) struct PeerChannels {
     /// Connections run on the peer runtime, regardless of which task requests them.
     runtime: Handle,
     addresses: Arc<AddressBook>,
-    open: Mutex<BTreeMap<(u64, ChannelPurpose), Channel>>,
+    open_channels: Mutex<BTreeMap<(u64, ChannelPurpose), Channel>>,
 }
 
 impl PeerChannels {
     /// Creates the channels. `hints` holds addresses to try in addition to those that the cluster knows.
     pub(crate) fn new(dialer: Arc<dyn PeerDialer>, hints: BTreeMap<u64, String>) -> Self {
         let addresses = Arc::new(AddressBook { hints: Mutex::new(hints), ..AddressBook::default() });
-        Self { dialer, runtime: Handle::current(), addresses, open: Mutex::default() }
+        Self { dialer, runtime: Handle::current(), addresses, open_channels: Mutex::default() }
     }
 
     /// Returns a client for the peer at `address`, which connects on first use. If the address changes, an open
@@ -77,7 +77,8 @@ impl PeerChannels {
                 recorded.insert(node, address.to_owned());
             }
         }
-        let channel = self.open.lock().entry((node, purpose)).or_insert_with(|| self.connect(node, purpose)).clone();
+        let channel =
+            self.open_channels.lock().entry((node, purpose)).or_insert_with(|| self.connect(node, purpose)).clone();
         PeerClient::new(channel)
             .max_decoding_message_size(MAX_MESSAGE_BYTES)
             .max_encoding_message_size(MAX_MESSAGE_BYTES)
@@ -123,7 +124,7 @@ impl PeerChannels {
 
     /// Drops the channels and addresses of a peer that is no longer a member.
     pub(crate) fn remove_peer(&self, node: u64) {
-        self.open.lock().retain(|(peer, _), _| *peer != node);
+        self.open_channels.lock().retain(|(peer, _), _| *peer != node);
         self.addresses.recorded.lock().remove(&node);
         self.addresses.hints.lock().remove(&node);
     }

@@ -45,22 +45,22 @@ fn index_or_zero(log_id: Option<&LogId>) -> u64 {
 struct StreamProgress {
     member: u64,
     /// The last entry whose commit the member may be waiting for. It is unknown before the first request.
-    awaited: Option<u64>,
+    awaited_index: Option<u64>,
     /// The last commit index sent to the member.
-    committed: u64,
+    commit_index: u64,
 }
 
 impl StreamProgress {
     fn can_delay(&self, request: &AppendRequest) -> bool {
-        request.entries.is_empty() && self.awaited.is_some_and(|awaited| awaited <= self.committed)
+        request.entries.is_empty() && self.awaited_index.is_some_and(|awaited| awaited <= self.commit_index)
     }
 
     fn record(&mut self, request: &AppendRequest) {
         // The entries sent on an earlier stream are unknown, so any of them may be awaited.
-        let awaited = self.awaited.unwrap_or_else(|| index_or_zero(request.prev_log_id.as_ref()));
+        let awaited = self.awaited_index.unwrap_or_else(|| index_or_zero(request.prev_log_id.as_ref()));
         let last = request.entries.iter().rev().find(|entry| may_await_commit(self.member, entry));
-        self.awaited = Some(last.map_or(awaited, |entry| entry.log_id.index));
-        self.committed = self.committed.max(index_or_zero(request.leader_commit.as_ref()));
+        self.awaited_index = Some(last.map_or(awaited, |entry| entry.log_id.index));
+        self.commit_index = self.commit_index.max(index_or_zero(request.leader_commit.as_ref()));
     }
 }
 
@@ -70,7 +70,7 @@ pub(super) fn coalesce_commits<S>(requests: S, member: u64) -> impl Stream<Item 
 where
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
 {
-    let progress = StreamProgress { member, awaited: None, committed: 0 };
+    let progress = StreamProgress { member, awaited_index: None, commit_index: 0 };
     unfold((requests.fuse(), progress), |(mut requests, mut progress)| async move {
         let mut request = requests.next().await?;
         let deadline = Instant::now() + MAX_COMMIT_DELAY;

@@ -18,9 +18,9 @@ struct RemovedNodes {
 pub(crate) struct PeerGate {
     removed_nodes: ArcSwap<RemovedNodes>,
     /// Nodes that this node, as the leader, found to have lost acknowledged entries.
-    behind: ArcSwap<BTreeSet<u64>>,
+    nodes_with_lost_data: ArcSwap<BTreeSet<u64>>,
     /// Removed nodes whose call has been logged. A removed node that is still running calls many times a second.
-    logged: parking_lot::Mutex<BTreeSet<u64>>,
+    logged_nodes: parking_lot::Mutex<BTreeSet<u64>>,
 }
 
 impl PeerGate {
@@ -37,7 +37,7 @@ impl PeerGate {
     /// Rejects a node from now on, because its log has lost entries that it had acknowledged (docs/internals/store.md,
     /// rule 15).
     pub(crate) fn reject_as_behind(&self, node: u64) {
-        self.behind.rcu(|lagging_nodes| {
+        self.nodes_with_lost_data.rcu(|lagging_nodes| {
             let mut lagging_nodes = BTreeSet::clone(lagging_nodes);
             lagging_nodes.insert(node);
             lagging_nodes
@@ -46,7 +46,7 @@ impl PeerGate {
 
     /// Returns whether the node was found to have lost acknowledged entries.
     pub(crate) fn has_lost_entries(&self, node: u64) -> bool {
-        self.behind.load().contains(&node)
+        self.nodes_with_lost_data.load().contains(&node)
     }
 
     /// Checks whether Raft may send to the node. It may send to a removed node, because a majority may need that node
@@ -61,7 +61,7 @@ impl PeerGate {
             return Ok(());
         }
         self.check_target(node)?;
-        if self.logged.lock().insert(node) {
+        if self.logged_nodes.lock().insert(node) {
             tracing::warn!(node, "rejected a call from a removed node");
         }
         Err(tonic::Status::permission_denied(REMOVED_MESSAGE))

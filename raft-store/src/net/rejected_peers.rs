@@ -45,12 +45,12 @@ mod tests {
     #[test]
     fn flood_uses_bounded_memory_and_is_counted_in_full() {
         let counter = RejectedPeerCounter::default();
-        for at in 0..1_000_u32 {
-            counter.record(RejectedPeerCounter::HANDSHAKE, Some(IpAddr::from(at.to_be_bytes())));
+        for index in 0..1_000_u32 {
+            counter.record(RejectedPeerCounter::HANDSHAKE, Some(IpAddr::from(index.to_be_bytes())));
         }
-        let taken = counter.take();
-        assert_eq!(taken.len(), MAX_ENTRIES + 1);
-        assert_eq!(taken.iter().map(|counter| counter.count).sum::<u64>(), 1_000);
+        let drained_counts = counter.take();
+        assert_eq!(drained_counts.len(), MAX_ENTRIES + 1);
+        assert_eq!(drained_counts.iter().map(|counter| counter.count).sum::<u64>(), 1_000);
         assert!(counter.take().is_empty());
     }
 }

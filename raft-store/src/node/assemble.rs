@@ -119,7 +119,7 @@ pub(crate) fn check_owner(database: &Database, node: u64, cluster: ClusterId, is
 /// A node's storage, and its inbound and outbound networking.
 pub(crate) struct NodeResources {
     pub(crate) database: Arc<Database>,
-    pub(crate) sync: Arc<SyncThread>,
+    pub(crate) sync_thread: Arc<SyncThread>,
     pub(crate) disk_monitor: Arc<DiskMonitor>,
     /// `None` in a simulation.
     pub(crate) sentinel: Option<Arc<Sentinel>>,
@@ -265,14 +265,14 @@ impl NodeBuilder {
             write_member_file(&self.options.data_dir, self.node, self.cluster)?;
         }
         let listener = TcpListener::bind(self.options.peer_listen).await?;
-        let sync = SyncThread::start(Arc::clone(&database), self.options.debug_fsync_delay)?;
+        let sync_thread = SyncThread::start(Arc::clone(&database), self.options.debug_fsync_delay)?;
         let tls =
             PeerTls::new(self.cluster, &ca_certificates, &identity, wall_clock(&self.env)).map_err(trust_error)?;
         let tls = Arc::new(tls);
         let dialer = Arc::new(TlsDialer::new(Arc::clone(&tls)));
         Ok(NodeResources {
             database,
-            sync,
+            sync_thread,
             disk_monitor,
             sentinel: Some(sentinel),
             dialer,
@@ -287,9 +287,10 @@ impl NodeBuilder {
         sealer: Arc<KeyringSealer>,
         resources: NodeResources,
     ) -> Result<Node, StartError> {
-        let NodeResources { database, sync, disk_monitor, sentinel, dialer, listener: peer_listener, tls } = resources;
+        let NodeResources { database, sync_thread, disk_monitor, sentinel, dialer, listener: peer_listener, tls } =
+            resources;
         let address = parse_advertised_address(&self.options)?;
-        let mut log = LogStore::open(Arc::clone(&database), Arc::clone(&sync))?;
+        let mut log = LogStore::open(Arc::clone(&database), Arc::clone(&sync_thread))?;
         if let Some(sentinel) = sentinel {
             log = log.with_sentinel(Arc::clone(&sentinel));
             database.fatal_errors.set_sentinel(sentinel);
@@ -359,7 +360,7 @@ impl NodeBuilder {
             .map_err(|error| classify_start_failure(&database, &error))?;
         replication.set_raft(&raft);
 
-        let offsets = Arc::new(ClockOffsets::new(self.env.clone()));
+        let clock_offsets = Arc::new(ClockOffsets::new(self.env.clone()));
         let freshness = Arc::new(FreshnessTracker::new(self.env.clone()));
         let internal_tables = [TableDescriptor::for_table::<Nodes>(), TableDescriptor::for_table::<Backfills>()]
             .into_iter()
@@ -378,13 +379,13 @@ impl NodeBuilder {
         let proposer = Proposer::start(
             raft.clone(),
             Arc::clone(&shared),
-            Arc::clone(&offsets),
+            Arc::clone(&clock_offsets),
             self.node,
             table_ids,
             disk_admission,
         );
         let forwarder = ProposalForwarder::new(self.node, proposer.clone(), Arc::clone(&channels));
-        let time = LeaderClock::new(self.node, Arc::clone(&shared), Arc::clone(&offsets));
+        let time = LeaderClock::new(self.node, Arc::clone(&shared), Arc::clone(&clock_offsets));
         let leader_reads = LeaderReads { raft: raft.clone(), acks, clock: time };
         let read_index = ReadIndexClient::start(
             raft.clone(),
@@ -419,19 +420,19 @@ impl NodeBuilder {
             store: Store::new(Arc::clone(&origin) as _).with_observer(audit_observer),
             channels,
             sealer,
-            offsets,
+            clock_offsets,
             leader_reads,
             proposer: proposer.clone(),
             freshness: Arc::clone(&freshness),
             peers,
             reachability,
-            catching_up: catch_up,
-            reports: HealthReports::new(self.env.boot_time()),
+            catch_up,
+            health_reports: HealthReports::new(self.env.boot_time()),
             query_handler: std::sync::OnceLock::new(),
             log: log.clone(),
             disk_monitor,
             gate: Arc::clone(&gate),
-            sync: Arc::clone(&sync),
+            sync_thread: Arc::clone(&sync_thread),
             env: self.env,
             version: self.options.version.clone(),
             rejected_peers: Arc::default(),
@@ -469,12 +470,17 @@ impl NodeBuilder {
             stop: stop.clone(),
         }
         .start();
-        BackfillTask { cluster: Arc::clone(&cluster), pending: self.options.late_indexes, stop: stop.clone() }.start();
-        let agreement = AgreementMetrics::new().map_err(metrics_error)?;
+        BackfillTask {
+            cluster: Arc::clone(&cluster),
+            pending_backfills: self.options.late_indexes,
+            stop: stop.clone(),
+        }
+        .start();
+        let agreement_metrics = AgreementMetrics::new().map_err(metrics_error)?;
         let agreement_tasks = AgreementTasks {
             cluster: Arc::clone(&cluster),
             internal_store,
-            metrics: agreement.clone(),
+            metrics: agreement_metrics.clone(),
             stop: stop.clone(),
         };
         agreement_tasks.start();
@@ -492,8 +498,8 @@ impl NodeBuilder {
             freshness,
             metrics,
             failures,
-            agreement,
-            sync,
+            agreement_metrics,
+            sync_thread,
             recovered,
             stop,
             #[cfg(feature = "simulation")]

@@ -76,9 +76,9 @@ mod tests {
         assert_eq!(inspect_data_dir(path).unwrap(), DataDirState::Fresh);
         assert_eq!(fs::read_to_string(target.join("db/CURRENT")).unwrap(), "x");
         assert!(target.join("member").exists() && target.join("sentinel").exists());
-        let mut left: Vec<_> = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().file_name()).collect();
-        left.sort();
-        assert_eq!(left, ["damaged-now", "woad.lock"]);
+        let mut remaining_files: Vec<_> = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().file_name()).collect();
+        remaining_files.sort();
+        assert_eq!(remaining_files, ["damaged-now", "woad.lock"]);
         assert_eq!(move_damaged_data(path, "later").unwrap(), None);
     }
 

@@ -144,7 +144,7 @@ pub async fn init(options: NodeOptions) -> Result<(Node, RecoveryBundle), StartE
         return Err(error);
     }
     tracing::info!(cluster = %id, "created a new cluster");
-    Ok((node, RecoveryBundle { cluster: id, created: now, cluster_key, earlier_keys: Vec::new(), ca: cluster_ca }))
+    Ok((node, RecoveryBundle { cluster: id, created_at: now, cluster_key, earlier_keys: Vec::new(), ca: cluster_ca }))
 }
 
 /// Makes the only node the leader and writes the cluster's first transaction. Only then is the node a member.

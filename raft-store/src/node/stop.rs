@@ -29,7 +29,7 @@ impl Node {
             tracing::warn!("the shutdown is waiting for a background task that is blocked on a file or a program");
             self.cluster.tasks.wait().await;
         }
-        let sync = std::sync::Arc::clone(&self.sync);
+        let sync = std::sync::Arc::clone(&self.sync_thread);
         let shared = std::sync::Arc::clone(&self.cluster.shared);
         let env = self.cluster.env.clone();
         let stopped = env.spawn_blocking(move || {

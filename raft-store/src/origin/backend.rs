@@ -43,7 +43,7 @@ pub(crate) struct ReplicatedBackend {
     env: SharedEnv,
     conflict_queues: ConflictQueues,
     in_flight: Semaphore,
-    waiting: Semaphore,
+    waiting_slots: Semaphore,
     metrics: Arc<StoreMetrics>,
     quarantine: Arc<Quarantine>,
 }
@@ -92,7 +92,7 @@ impl ReplicatedBackend {
             env,
             conflict_queues: ConflictQueues::default(),
             in_flight: Semaphore::new(MAX_IN_FLIGHT),
-            waiting: Semaphore::new(MAX_WAITING),
+            waiting_slots: Semaphore::new(MAX_WAITING),
             metrics,
             quarantine,
         }
@@ -132,7 +132,7 @@ impl ReplicatedBackend {
         if let Ok(permit) = self.in_flight.try_acquire() {
             return Ok(permit);
         }
-        let Ok(_waiting) = self.waiting.try_acquire() else {
+        let Ok(_waiting) = self.waiting_slots.try_acquire() else {
             self.metrics.record_rejection("writes");
             return Err(UNAVAILABLE);
         };

@@ -91,8 +91,8 @@ mod tests {
         let offsets = ClockOffsets::new(env.clone());
         offsets.record(2, env.wall_ms(), Duration::ZERO);
         offsets.record(3, env.wall_ms() + 3_600_000, Duration::ZERO);
-        let stamp = offsets.next_timestamp(1, &[1, 2, 3], Timestamp(0)).unwrap().0;
-        assert!(stamp.abs_diff(u64::try_from(env.wall_ms()).unwrap()) < 1_000);
+        let timestamp = offsets.next_timestamp(1, &[1, 2, 3], Timestamp(0)).unwrap().0;
+        assert!(timestamp.abs_diff(u64::try_from(env.wall_ms()).unwrap()) < 1_000);
     }
 
     #[test]

@@ -54,14 +54,14 @@ pub(super) trait ProposalSender: Send + Sync {
 /// Sends proposals to the leader, which may be this node.
 pub(crate) struct ProposalForwarder {
     node: u64,
-    local: Proposer,
+    local_proposer: Proposer,
     channels: Arc<PeerChannels>,
     streams: Mutex<BTreeMap<u64, LeaderStream>>,
 }
 
 impl ProposalForwarder {
-    pub(crate) fn new(node: u64, local: Proposer, channels: Arc<PeerChannels>) -> Self {
-        Self { node, local, channels, streams: Mutex::default() }
+    pub(crate) fn new(node: u64, local_proposer: Proposer, channels: Arc<PeerChannels>) -> Self {
+        Self { node, local_proposer, channels, streams: Mutex::default() }
     }
 
     async fn send_local(&self, attempt: EncodedAttempt, rejection_sender: oneshot::Sender<ProposalRejection>) {
@@ -71,7 +71,7 @@ impl ProposalForwarder {
         let bytes = attempt.bytes.len();
         let proposal =
             IncomingProposal { entry, encoded_len: bytes, is_resend: attempt.is_resend, origin: self.node, rejections };
-        self.local.submit(proposal).await;
+        self.local_proposer.submit(proposal).await;
         self.channels.runtime().spawn(async move {
             // `None` means that the entry was appended and applied, or that Raft has stopped. If the sender were
             // dropped, the send would count as lost.

@@ -9,7 +9,7 @@ use crate::env::SharedEnv;
 
 #[derive(Clone, Copy)]
 struct ClockReading {
-    boot: Duration,
+    boot_time: Duration,
     wall_ms: i64,
 }
 
@@ -42,13 +42,13 @@ impl FreshnessTracker {
 
     /// Returns the current time. Call this just before sending a `ReadIndex`.
     pub(crate) fn start_request(&self) -> SendTime {
-        SendTime(ClockReading { boot: self.env.boot_time(), wall_ms: self.env.wall_ms() })
+        SendTime(ClockReading { boot_time: self.env.boot_time(), wall_ms: self.env.wall_ms() })
     }
 
     /// Records that the `ReadIndex` sent at that time has succeeded, and that its index is applied on this node.
     pub(crate) fn record_success(&self, sent_at: SendTime) {
         let mut last = self.last_success.lock();
-        if last.is_none_or(|last| last.boot < sent_at.0.boot) {
+        if last.is_none_or(|last| last.boot_time < sent_at.0.boot_time) {
             *last = Some(sent_at.0);
         }
         self.cut_off.store(false, Ordering::Relaxed);
@@ -98,7 +98,7 @@ impl FreshnessTracker {
             return None;
         }
         let last = (*self.last_success.lock())?;
-        let boot = self.env.boot_time().saturating_sub(last.boot);
+        let boot = self.env.boot_time().saturating_sub(last.boot_time);
         let wall = u64::try_from(self.env.wall_ms().saturating_sub(last.wall_ms)).unwrap_or_default();
         Some(boot.max(Duration::from_millis(wall)))
     }

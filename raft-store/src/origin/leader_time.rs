@@ -15,12 +15,12 @@ use crate::machine::SharedState;
 pub(crate) struct LeaderClock {
     node: u64,
     shared: Arc<SharedState>,
-    offsets: Arc<ClockOffsets>,
+    clock_offsets: Arc<ClockOffsets>,
 }
 
 impl LeaderClock {
-    pub(crate) const fn new(node: u64, shared: Arc<SharedState>, offsets: Arc<ClockOffsets>) -> Self {
-        Self { node, shared, offsets }
+    pub(crate) const fn new(node: u64, shared: Arc<SharedState>, clock_offsets: Arc<ClockOffsets>) -> Self {
+        Self { node, shared, clock_offsets }
     }
 
     /// Returns the timestamp that this leader would give an entry now, and corrects the local cluster clock to it.
@@ -29,9 +29,9 @@ impl LeaderClock {
     pub(crate) fn current_time(&self, voters: &[u64]) -> Option<Timestamp> {
         let clock = &self.shared.clock;
         let sample = clock.sample();
-        let stamp = self.offsets.next_timestamp(self.node, voters, clock.floor())?;
-        clock.sync_to_leader(stamp, sample);
-        Some(stamp)
+        let timestamp = self.clock_offsets.next_timestamp(self.node, voters, clock.floor())?;
+        clock.sync_to_leader(timestamp, sample);
+        Some(timestamp)
     }
 }
 

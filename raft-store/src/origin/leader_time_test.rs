@@ -80,15 +80,15 @@ async fn result_evaluated_with_a_fast_clock_is_evaluated_again() {
 
     loop {
         set_clock_ahead();
-        let mut judged = Vec::new();
+        let mut evaluation_times = Vec::new();
         let transaction = store.transact(&request, |tx| {
-            judged.push(tx.now());
+            evaluation_times.push(tx.now());
             Ok(TxDecision::NoWrite(tx.now()))
         });
         let response = transaction.await.unwrap().value;
         assert!(response.0 <= wall_ms() + MAX_LEAD_MS, "the transaction must use the leader's time");
-        if is_ahead(judged[0]) {
-            assert_eq!(judged.len(), 2);
+        if is_ahead(evaluation_times[0]) {
+            assert_eq!(evaluation_times.len(), 2);
             break;
         }
     }

@@ -64,7 +64,7 @@ impl ProposalRejection {
 pub(crate) struct Proposer {
     queue: mpsc::Sender<IncomingProposal>,
     paused: Arc<AtomicBool>,
-    newer_origin: Arc<AtomicU64>,
+    newer_version_origin: Arc<AtomicU64>,
 }
 
 /// While this guard is held, the proposer appends nothing.
@@ -81,28 +81,28 @@ impl Proposer {
     pub(crate) fn start(
         raft: Raft,
         shared: Arc<SharedState>,
-        offsets: Arc<ClockOffsets>,
+        clock_offsets: Arc<ClockOffsets>,
         node: u64,
         tables: BTreeSet<TableId>,
         disk_admission: DiskAdmission,
     ) -> Self {
         let (sender, receiver) = mpsc::channel(QUEUE_SIZE);
         let paused = Arc::new(AtomicBool::new(false));
-        let newer_origin = Arc::new(AtomicU64::new(0));
+        let newer_version_origin = Arc::new(AtomicU64::new(0));
         let task = ProposerTask {
             raft,
             shared,
-            offsets,
+            clock_offsets,
             node,
             tables,
             disk_admission,
             paused: Arc::clone(&paused),
-            newer_origin: Arc::clone(&newer_origin),
+            newer_version_origin: Arc::clone(&newer_version_origin),
             ready_leader: None,
             last_timestamp: Timestamp(0),
         };
         tokio::spawn(task.run(receiver));
-        Self { queue: sender, paused, newer_origin }
+        Self { queue: sender, paused, newer_version_origin }
     }
 
     /// Queues a proposal, waiting while the queue is full.
@@ -113,7 +113,7 @@ impl Proposer {
     /// Returns and clears the last node whose proposal was rejected because it writes to a table that this version does
     /// not know.
     pub(crate) fn take_newer_origin(&self) -> Option<u64> {
-        Some(self.newer_origin.swap(0, Ordering::SeqCst)).filter(|node| *node != 0)
+        Some(self.newer_version_origin.swap(0, Ordering::SeqCst)).filter(|node| *node != 0)
     }
 
     /// Rejects new proposals while the returned guard is held. Their origins retry them.
@@ -126,7 +126,7 @@ impl Proposer {
 struct ProposerTask {
     raft: Raft,
     shared: Arc<SharedState>,
-    offsets: Arc<ClockOffsets>,
+    clock_offsets: Arc<ClockOffsets>,
     node: u64,
     /// All tables that this binary knows.
     tables: BTreeSet<TableId>,
@@ -134,7 +134,7 @@ struct ProposerTask {
     /// Set while leadership is being transferred.
     paused: Arc<AtomicBool>,
     /// See [`Proposer::take_newer_origin`]. Zero means none.
-    newer_origin: Arc<AtomicU64>,
+    newer_version_origin: Arc<AtomicU64>,
     /// The leadership of this node for which all entries of earlier leaders have been applied.
     ready_leader: Option<LeaderId>,
     last_timestamp: Timestamp,
@@ -168,7 +168,8 @@ impl ProposerTask {
             let mut stamped = Vec::with_capacity(batch.len());
             for incoming in batch.drain(..) {
                 let last_stamp = self.last_timestamp.max(self.shared.clock.floor());
-                self.last_timestamp = self.offsets.next_timestamp(self.node, &voters, last_stamp).unwrap_or(last_stamp);
+                self.last_timestamp =
+                    self.clock_offsets.next_timestamp(self.node, &voters, last_stamp).unwrap_or(last_stamp);
                 match self.find_rejection_reason(&incoming, level, &voters) {
                     Some(kind) => self.reject(&incoming, kind),
                     None => stamped.push(self.stamp_proposal(incoming)),
@@ -189,7 +190,7 @@ impl ProposerTask {
             return Some(leader);
         }
         let inherited = self.raft.metrics().borrow_watched().last_log_index.unwrap_or_default();
-        let mut applied = self.shared.applied.subscribe();
+        let mut applied = self.shared.applied_index.subscribe();
         let waited =
             tokio::time::timeout(INHERITED_ENTRIES_TIMEOUT, applied.wait_for(|applied| *applied >= inherited)).await;
         if !matches!(waited, Ok(Ok(_))) {
@@ -221,7 +222,7 @@ impl ProposerTask {
         let malformed = validate_entry(entry, |table| self.tables.contains(&table));
         if let Err(MalformedEntryError::Table(table)) = malformed {
             tracing::warn!(origin = incoming.origin, %table, "a proposal writes to a table that this version does not know");
-            self.newer_origin.store(incoming.origin, Ordering::SeqCst);
+            self.newer_version_origin.store(incoming.origin, Ordering::SeqCst);
             return Some(RejectionKind::RefusalUnknownTable);
         }
         if malformed.is_err() || incoming.encoded_len > MAX_ENTRY_BYTES {
@@ -268,14 +269,14 @@ impl ProposerTask {
             proposal.reject(RejectionKind::RefusalBusy);
             return;
         }
-        let StampedProposal { bytes, attempt, rejections, timestamp: stamp } = proposal;
+        let StampedProposal { bytes, attempt, rejections, timestamp: entry_timestamp } = proposal;
         let responder = CallbackResponder::new(move |result: openraft::raft::ClientWriteResult<_>| {
             let kind = match result {
                 Ok(_) => return,
                 Err(ClientWriteError::ForwardToLeader(_)) => RejectionKind::RefusalNotLeader,
                 Err(_) => RejectionKind::RefusalDiscarded,
             };
-            drop(rejections.try_send(ProposalRejection { attempt, kind, timestamp: stamp }));
+            drop(rejections.try_send(ProposalRejection { attempt, kind, timestamp: entry_timestamp }));
         });
         let sent = self.raft.write(Proposal(bytes.into())).with_leader(leader).responder(responder).await;
         if let Err(error) = sent {

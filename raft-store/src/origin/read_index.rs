@@ -118,7 +118,7 @@ impl ReadIndexClient {
                     break confirmed;
                 }
             };
-            let mut applied = self.shared.applied.subscribe();
+            let mut applied = self.shared.applied_index.subscribe();
             applied.wait_for(|applied| *applied >= index).await.map_err(|_| NoResponse)?;
             self.freshness.record_success(sent);
             Ok(Revision(index))
@@ -265,22 +265,22 @@ mod tests {
     #[tokio::test]
     async fn read_never_shares_a_read_index_sent_before_it_arrived() {
         let (readers, mut sent_requests) = TestReaders::new(2);
-        let early = readers.start_read();
+        let early_read = readers.start_read();
         let first = sent_requests.recv().await.unwrap();
-        let mut late = readers.start_read();
-        let mut later = readers.start_read();
+        let mut late_read = readers.start_read();
+        let mut later_read = readers.start_read();
         let (one_more, _) = oneshot::channel();
         assert!(
             matches!(readers.0.try_send(one_more), Err(TrySendError::Full(_))),
             "the queue of readers must be full"
         );
         first.send(Ok(7)).unwrap();
-        assert_eq!(early.await.unwrap().unwrap().0, 7);
+        assert_eq!(early_read.await.unwrap().unwrap().0, 7);
         let second = sent_requests.recv().await.unwrap();
-        assert!(late.try_recv().is_err() && later.try_recv().is_err());
+        assert!(late_read.try_recv().is_err() && later_read.try_recv().is_err());
         second.send(Ok(9)).unwrap();
-        assert_eq!(late.await.unwrap().unwrap().0, 9);
-        assert_eq!(later.await.unwrap().unwrap().0, 9);
+        assert_eq!(late_read.await.unwrap().unwrap().0, 9);
+        assert_eq!(later_read.await.unwrap().unwrap().0, 9);
         assert!(sent_requests.try_recv().is_err(), "both late readers share one request");
     }
 
@@ -288,14 +288,14 @@ mod tests {
     async fn any_number_of_waiting_reads_share_exactly_one_read_index() {
         for number in [1, 2, 64, MAX_READERS] {
             let (readers, mut sent_requests) = TestReaders::new(MAX_READERS);
-            let early = readers.start_read();
+            let early_read = readers.start_read();
             let first = sent_requests.recv().await.unwrap();
-            let late: Vec<_> = (0..number).map(|_| readers.start_read()).collect();
+            let late_reads: Vec<_> = (0..number).map(|_| readers.start_read()).collect();
             first.send(Ok(7)).unwrap();
-            assert_eq!(early.await.unwrap().unwrap().0, 7);
+            assert_eq!(early_read.await.unwrap().unwrap().0, 7);
             sent_requests.recv().await.unwrap().send(Ok(9)).unwrap();
-            for late in late {
-                assert_eq!(late.await.unwrap().unwrap().0, 9, "of {number}");
+            for late_read in late_reads {
+                assert_eq!(late_read.await.unwrap().unwrap().0, 9, "of {number}");
             }
             // Without readers the task ends, so no further request can arrive.
             drop(readers);

@@ -33,14 +33,20 @@ struct ScriptedSender {
 
 const ATTEMPT: AttemptId = AttemptId([9; 16]);
 
-fn late_outcome(stamp: u64) -> AppliedEntry {
-    AppliedEntry { verdict: ApplyVerdict::Late, timestamp: Timestamp(stamp), ..committed_outcome() }
+fn late_outcome(entry_timestamp: u64) -> AppliedEntry {
+    AppliedEntry { verdict: ApplyVerdict::Late, timestamp: Timestamp(entry_timestamp), ..committed_outcome() }
 }
 
 fn committed_outcome() -> AppliedEntry {
     let index = Revision(77);
-    let stamp = Timestamp(5);
-    AppliedEntry { attempt: ATTEMPT, verdict: ApplyVerdict::Committed, index, timestamp: stamp, duplicate: false }
+    let entry_timestamp = Timestamp(5);
+    AppliedEntry {
+        attempt: ATTEMPT,
+        verdict: ApplyVerdict::Committed,
+        index,
+        timestamp: entry_timestamp,
+        duplicate: false,
+    }
 }
 
 impl ProposalSender for ScriptedSender {

@@ -118,10 +118,10 @@ async fn force_new_cluster(
     let changes = new_cluster.finish(credentials.id, term)?;
     // The atomic write: state, log, vote and owner change together.
     survivor_data.database.begin_new_log(&kv, changes.state, &changes.meta)?;
-    let created = Timestamp(u64::try_from(survivor_data.env.wall_ms()).unwrap_or_default());
+    let created_at = Timestamp(u64::try_from(survivor_data.env.wall_ms()).unwrap_or_default());
     let cluster_key = (*cluster_key).clone();
     Ok((
         survivor,
-        RecoveryBundle { cluster: credentials.id, created, cluster_key, earlier_keys: earlier, ca: credentials.ca },
+        RecoveryBundle { cluster: credentials.id, created_at, cluster_key, earlier_keys: earlier, ca: credentials.ca },
     ))
 }

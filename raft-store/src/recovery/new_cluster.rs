@@ -77,12 +77,12 @@ impl<'a> NewClusterBuilder<'a> {
     pub(super) fn run_step(&mut self, f: &dyn Fn(&mut Tx<'_>) -> Result<(), AbortError>) -> Result<(), RecoveryError> {
         let FoundingNode { env, sealer, node, .. } = self.founder;
         let wall_ms = u64::try_from(env.wall_ms()).unwrap_or_default();
-        let stamp = self.progress.position.clock.max(Timestamp(wall_ms));
+        let timestamp = self.progress.position.clock.max(Timestamp(wall_ms));
         let entry = {
-            let mut tx = Tx::new(View::open(&self.overlay, sealer, stamp)?);
+            let mut tx = Tx::new(View::open(&self.overlay, sealer, timestamp)?);
             f(&mut tx)?;
-            let entry = tx.finish(AttemptId(env.random_id()), stamp.plus_ms(DEADLINE_MS))?;
-            wire::TxEntry { timestamp_ms: stamp.0, origin: node, ..entry }
+            let entry = tx.finish(AttemptId(env.random_id()), timestamp.plus_ms(DEADLINE_MS))?;
+            wire::TxEntry { timestamp_ms: timestamp.0, origin: node, ..entry }
         };
         match self.apply(self.next_index, &entry)? {
             ApplyVerdict::Committed => {

@@ -229,8 +229,8 @@ impl RestoreSession {
         files.store_key(&key).map_err(StartError::from)?;
         Sentinel::create(&dir, &credentials.id.to_string(), node)?;
         node::write_member_file(&dir, node, credentials.id)?;
-        let created = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
-        fs::write(self.work_dir.join("ready.tmp"), format!("{}{}", node::REPLACED_PREFIX, created.0))?;
+        let created_at = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
+        fs::write(self.work_dir.join("ready.tmp"), format!("{}{}", node::REPLACED_PREFIX, created_at.0))?;
         fs::File::open(self.work_dir.join("ready.tmp"))?.sync_all()?;
         fs::rename(self.work_dir.join("ready.tmp"), self.work_dir.join(READY_MARKER))?;
         fs::File::open(&self.work_dir)?.sync_all()?;
@@ -241,7 +241,7 @@ impl RestoreSession {
         });
         let bundle = RecoveryBundle {
             cluster: credentials.id,
-            created,
+            created_at,
             cluster_key: key,
             earlier_keys: earlier,
             ca: credentials.ca,

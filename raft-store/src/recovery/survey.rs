@@ -49,7 +49,7 @@ pub struct SurvivorReport {
     /// The index of the last entry in this node's log.
     pub last_index: u64,
     /// The last index that this node has applied. A recovery also applies the later entries in its log.
-    pub applied: u64,
+    pub applied_index: u64,
     /// Whether this node is a voter.
     pub is_voter: bool,
     /// The other voters.
@@ -186,7 +186,7 @@ impl SurvivorData {
             node: self.node,
             last_term: self.last_log_id.leader_id.term,
             last_index: self.last_log_id.index,
-            applied: self.machine.0.applied_index().0,
+            applied_index: self.machine.0.applied_index().0,
             is_voter: voters.contains(&self.node),
             other_voters,
             has_quorum,

@@ -91,7 +91,7 @@ impl Node {
     /// until then.
     #[must_use]
     pub fn is_installing_snapshot(&self) -> bool {
-        *self.cluster.shared.installed.lock() > self.log.log_bounds().0
+        *self.cluster.shared.installed_snapshot.lock() > self.log.log_bounds().0
     }
 
     /// Returns the last entry that the member would announce to a leader now.

@@ -75,7 +75,7 @@ impl SimulatedNodeParts {
             sealer.init_with_first_key(cluster_key(), first).map_err(to_start_error)?;
         }
         let database = Arc::new(Database::fake(&self.disk, &self.data_dir)?);
-        let sync = SyncThread::simulated(Arc::clone(&database), self.sync_latency)?;
+        let sync_thread = SyncThread::simulated(Arc::clone(&database), self.sync_latency)?;
         let options = NodeOptions {
             data_dir: self.data_dir,
             peer_listen: ([0, 0, 0, 0], 0).into(),
@@ -97,7 +97,7 @@ impl SimulatedNodeParts {
         let disk_monitor = Arc::new(crate::disk::DiskMonitor::unlimited());
         let resources = NodeResources {
             database,
-            sync,
+            sync_thread,
             disk_monitor,
             sentinel: None,
             dialer: self.dialer,

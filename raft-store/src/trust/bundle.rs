@@ -39,7 +39,7 @@ pub struct RecoveryBundle {
     /// The cluster ID.
     pub cluster: ClusterId,
     /// The creation time, in ms.
-    pub created: Timestamp,
+    pub created_at: Timestamp,
     /// The key that wraps the data keys.
     pub cluster_key: ClusterKey,
     /// The cluster keys that this one has replaced, which open the backups made while they were in use.
@@ -85,7 +85,7 @@ impl RecoveryBundle {
         let text = BundleJson {
             format: FORMAT.to_owned(),
             cluster_id: self.cluster.to_string(),
-            created_ms: self.created.0,
+            created_ms: self.created_at.0,
             cluster_key: self.cluster_key.to_text().as_str().to_owned(),
             earlier_cluster_keys: self.earlier_keys.iter().map(|key| key.to_text().as_str().to_owned()).collect(),
             ca_certificate: pem::encode(pem::CERTIFICATE, self.ca.certificate()).as_str().to_owned(),
@@ -117,7 +117,7 @@ impl RecoveryBundle {
         let mut key = key.map_err(|_| BundleError::InvalidCa)?;
         let ca = ClusterCa::from_parts(certificate, key.secret_pkcs8_der()).map_err(|_| BundleError::InvalidCa);
         key.zeroize();
-        Ok(Self { cluster, created: Timestamp(text.created_ms), cluster_key, earlier_keys: earlier, ca: ca? })
+        Ok(Self { cluster, created_at: Timestamp(text.created_ms), cluster_key, earlier_keys: earlier, ca: ca? })
     }
 }
 
@@ -130,7 +130,7 @@ mod tests {
         let cluster = testing::cluster(1);
         let ca = testing::ca(1);
         let earlier = vec![ClusterKey::generate(&fill), ClusterKey::generate(&fill)];
-        RecoveryBundle { cluster, created: NOW, cluster_key: ClusterKey::generate(&fill), earlier_keys: earlier, ca }
+        RecoveryBundle { cluster, created_at: NOW, cluster_key: ClusterKey::generate(&fill), earlier_keys: earlier, ca }
     }
 
     #[test]
@@ -138,13 +138,13 @@ mod tests {
         let bundle = bundle();
         let text = bundle.to_text().unwrap();
         assert!(text.is_ascii() && text.contains("-----BEGIN PRIVATE KEY-----\\n"));
-        let again = RecoveryBundle::from_text(&text).unwrap();
-        assert_eq!((again.cluster, again.created), (bundle.cluster, bundle.created));
-        assert_eq!(again.cluster_key.expose(), bundle.cluster_key.expose());
+        let parsed_bundle = RecoveryBundle::from_text(&text).unwrap();
+        assert_eq!((parsed_bundle.cluster, parsed_bundle.created_at), (bundle.cluster, bundle.created_at));
+        assert_eq!(parsed_bundle.cluster_key.expose(), bundle.cluster_key.expose());
         let key_ids = |keys: &[ClusterKey]| keys.iter().map(ClusterKey::id).collect::<Vec<_>>();
-        assert_eq!(key_ids(&again.earlier_keys), key_ids(&bundle.earlier_keys));
-        assert_eq!(again.ca.private_key(), bundle.ca.private_key());
-        assert_eq!(again.ca.certificate(), bundle.ca.certificate());
+        assert_eq!(key_ids(&parsed_bundle.earlier_keys), key_ids(&bundle.earlier_keys));
+        assert_eq!(parsed_bundle.ca.private_key(), bundle.ca.private_key());
+        assert_eq!(parsed_bundle.ca.certificate(), bundle.ca.certificate());
     }
 
     #[test]
@@ -157,7 +157,7 @@ mod tests {
             value.to_string()
         };
         let foreign = pem::encode(pem::CERTIFICATE, other.certificate());
-        for (wrong, error) in [
+        for (damaged_text, error) in [
             (String::new(), BundleError::Malformed),
             ("[]".to_owned(), BundleError::Malformed),
             (text[..text.len() - 2].to_owned(), BundleError::Malformed),
@@ -175,7 +175,7 @@ mod tests {
             (with_field("ca_private_key", ""), BundleError::InvalidCa),
             (" ".repeat(MAX_BYTES + 1), BundleError::Malformed),
         ] {
-            assert_eq!(RecoveryBundle::from_text(&wrong).err(), Some(error), "{error}");
+            assert_eq!(RecoveryBundle::from_text(&damaged_text).err(), Some(error), "{error}");
         }
     }
 }

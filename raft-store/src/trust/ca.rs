@@ -197,8 +197,8 @@ fn base_params(now: Timestamp, not_after: Timestamp, serial: CertificateSerial) 
     Ok(params)
 }
 
-fn to_date_time(at: Timestamp) -> Result<OffsetDateTime, CaError> {
-    let seconds = i64::try_from(at.seconds()).map_err(|_| CaError::TimeOutOfRange)?;
+fn to_date_time(timestamp: Timestamp) -> Result<OffsetDateTime, CaError> {
+    let seconds = i64::try_from(timestamp.seconds()).map_err(|_| CaError::TimeOutOfRange)?;
     OffsetDateTime::from_unix_timestamp(seconds).map_err(|_| CaError::TimeOutOfRange)
 }
 
@@ -294,18 +294,18 @@ mod tests {
         let lifetime_ms = NODE_LIFETIME_MS;
         let issue_at =
             |now| ca.issue(&CertificateRequest { csr: &csr, node, address: &address, now, serial, lifetime_ms });
-        let late = issue_at(Timestamp(end.0 - DAY_MS)).unwrap();
-        assert_eq!(x509::validity(&late).unwrap().1, end);
+        let late_certificate = issue_at(Timestamp(end.0 - DAY_MS)).unwrap();
+        assert_eq!(x509::validity(&late_certificate).unwrap().1, end);
         assert_eq!(issue_at(end).unwrap_err(), CaError::Expired);
-        let _ = identity::NodeIdentity::new(key, vec![late, ca.certificate().clone()]).unwrap();
+        let _ = identity::NodeIdentity::new(key, vec![late_certificate, ca.certificate().clone()]).unwrap();
     }
 
     #[test]
     fn ca_is_restored_only_from_a_matching_certificate_and_key() {
         let ca = testing::ca(1);
         let other = testing::ca(2);
-        let again = ClusterCa::from_parts(ca.certificate().clone(), ca.private_key()).unwrap();
-        assert_eq!(again.pin(), ca.pin());
+        let restored_ca = ClusterCa::from_parts(ca.certificate().clone(), ca.private_key()).unwrap();
+        assert_eq!(restored_ca.pin(), ca.pin());
         assert_ne!(ca.pin(), other.pin());
         let mixed = ClusterCa::from_parts(ca.certificate().clone(), other.private_key());
         assert_eq!(mixed.err(), Some(CaError::KeyMismatch));

@@ -19,8 +19,8 @@ pub struct ParseClusterIdError;
 impl ClusterId {
     /// Generates a new ID (RFC 9562 version 4).
     #[must_use]
-    pub fn generate(fill: FillRandom<'_>) -> Self {
-        Self(Builder::from_random_bytes(random_bytes(fill)).into_uuid())
+    pub fn generate(fill_random: FillRandom<'_>) -> Self {
+        Self(Builder::from_random_bytes(random_bytes(fill_random)).into_uuid())
     }
 }
 

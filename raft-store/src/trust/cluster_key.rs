@@ -53,8 +53,8 @@ pub struct ClusterKey(Zeroizing<[u8; KEY_BYTES]>);
 impl ClusterKey {
     /// Generates a new key.
     #[must_use]
-    pub fn generate(fill: FillRandom<'_>) -> Self {
-        Self(Zeroizing::new(random_bytes(fill)))
+    pub fn generate(fill_random: FillRandom<'_>) -> Self {
+        Self(Zeroizing::new(random_bytes(fill_random)))
     }
 
     /// Creates a key from raw bytes. Returns `None` unless there are exactly [`KEY_BYTES`].
@@ -127,8 +127,13 @@ impl ClusterKey {
     }
 
     /// Wraps the data key with the given ID. Returns the nonce, ciphertext and tag.
-    pub(super) fn wrap(&self, id: u32, key: &[u8; KEY_BYTES], fill: FillRandom<'_>) -> Result<Vec<u8>, KeyWrapError> {
-        seal(&self.aead_key()?, &wrap_aad(id), key, fill).map_err(|AeadError| KeyWrapError)
+    pub(super) fn wrap(
+        &self,
+        id: u32,
+        key: &[u8; KEY_BYTES],
+        fill_random: FillRandom<'_>,
+    ) -> Result<Vec<u8>, KeyWrapError> {
+        seal(&self.aead_key()?, &wrap_aad(id), key, fill_random).map_err(|AeadError| KeyWrapError)
     }
 
     /// Unwraps the data key with the given ID.
@@ -160,9 +165,9 @@ pub(super) fn seal(
     key: &LessSafeKey,
     aad: &[u8],
     plaintext: &[u8],
-    fill: FillRandom<'_>,
+    fill_random: FillRandom<'_>,
 ) -> Result<Vec<u8>, AeadError> {
-    let nonce: [u8; NONCE_LEN] = random_bytes(fill);
+    let nonce: [u8; NONCE_LEN] = random_bytes(fill_random);
     // Allocated up front, so that no reallocation leaves a copy of the plaintext behind.
     let mut body = Vec::with_capacity(plaintext.len() + key.algorithm().tag_len());
     body.extend_from_slice(plaintext);
@@ -226,11 +231,11 @@ mod tests {
         assert_eq!(key.unwrap(3, &wrapped).unwrap().as_slice(), data);
         assert_eq!(key.unwrap(4, &wrapped), Err(KeyWrapError), "another number");
         assert_eq!(other.unwrap(3, &wrapped), Err(KeyWrapError), "another cluster key");
-        for at in 0..wrapped.len() {
+        for offset in 0..wrapped.len() {
             let mut changed = wrapped.clone();
-            changed[at] ^= 1;
-            assert_eq!(key.unwrap(3, &changed), Err(KeyWrapError), "byte {at}");
-            assert_eq!(key.unwrap(3, &wrapped[..at]), Err(KeyWrapError), "cut at {at}");
+            changed[offset] ^= 1;
+            assert_eq!(key.unwrap(3, &changed), Err(KeyWrapError), "byte {offset}");
+            assert_eq!(key.unwrap(3, &wrapped[..offset]), Err(KeyWrapError), "cut at {offset}");
         }
         assert_ne!(key.id(), other.id());
         assert_eq!(key.id(), ClusterKey::from_bytes(key.expose()).unwrap().id());

@@ -222,8 +222,8 @@ mod tests {
         assert!(store.with_view(|view| get(view)).unwrap().is_none());
         assert!(store.with_view(|view| load_ca(view)).unwrap().is_none());
         store.run(|tx| create(tx, id, &cluster_ca).map(TxDecision::Commit)).unwrap().unwrap();
-        let again = store.run(|tx| create(tx, id, &cluster_ca).map(TxDecision::NoWrite)).unwrap();
-        assert_eq!(again, Err(ClusterExistsError));
+        let second_result = store.run(|tx| create(tx, id, &cluster_ca).map(TxDecision::NoWrite)).unwrap();
+        assert_eq!(second_result, Err(ClusterExistsError));
         let stored_record = store.with_view(|view| get(view)).unwrap().unwrap();
         assert_eq!((stored_record.id, stored_record.custody_confirmed), (id, false));
         assert_eq!(stored_record.ca_certificate, *cluster_ca.certificate());

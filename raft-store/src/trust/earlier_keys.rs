@@ -14,7 +14,7 @@ pub struct EarlierKeys;
 pub struct EarlierKeyRow {
     /// The key, sealed.
     #[prost(bytes = "vec", tag = "1")]
-    pub sealed: Vec<u8>,
+    pub sealed_key: Vec<u8>,
     /// The cluster time at which its rotation started, in ms.
     #[prost(uint64, tag = "2")]
     pub replaced_ms: u64,
@@ -40,9 +40,9 @@ pub fn archive(tx: &mut Tx<'_>, key: &ClusterKey) -> Result<(), AbortError> {
         return Ok(());
     }
     let id = u64::from_be_bytes(key.id().0);
-    let SealedValue(sealed) = tx.seal::<EarlierKeys>(&id, key.expose())?;
+    let SealedValue(sealed_key) = tx.seal::<EarlierKeys>(&id, key.expose())?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<EarlierKeys>(id, EarlierKeyRow { sealed, replaced_ms: tx.now().0 })?;
+    let _ = tx.put::<EarlierKeys>(id, EarlierKeyRow { sealed_key, replaced_ms: tx.now().0 })?;
     Ok(())
 }
 
@@ -54,7 +54,7 @@ pub fn list(view: &View<'_>) -> Result<Vec<ClusterKey>, AbortError> {
     let mut rows = view.scan::<EarlierKeys>(&(), None, usize::MAX)?;
     rows.sort_by_key(|stored| std::cmp::Reverse(stored.row.replaced_ms));
     let decrypt = |stored: &raft_store_core::StoredRecord<EarlierKeys>| {
-        let plaintext = view.open::<EarlierKeys>(&stored.key, &SealedValue(stored.row.sealed.clone()))?;
+        let plaintext = view.open::<EarlierKeys>(&stored.key, &SealedValue(stored.row.sealed_key.clone()))?;
         ClusterKey::from_bytes(&plaintext).ok_or_else(|| AbortError::corrupt("earlier cluster key"))
     };
     rows.iter().map(decrypt).collect()

@@ -226,15 +226,15 @@ mod tests {
     #[test]
     fn renewal_is_due_at_two_thirds() {
         let identity = testing::node(&testing::ca(1), 1, 3, NOW);
-        let due = NOW.0 + NODE_LIFETIME_MS / 3 * 2;
+        let renewal_due_ms = NOW.0 + NODE_LIFETIME_MS / 3 * 2;
         assert_eq!(identity.not_after(), NOW.plus_ms(NODE_LIFETIME_MS));
         assert!(!identity.is_renewal_due(NOW));
         assert!(
             identity.is_renewal_due(Timestamp(NOW.0 - BACKDATE_MS - 1)),
             "a certificate that is not yet valid must be renewed"
         );
-        assert!(!identity.is_renewal_due(Timestamp(due - 1)));
-        assert!(identity.is_renewal_due(Timestamp(due)));
+        assert!(!identity.is_renewal_due(Timestamp(renewal_due_ms - 1)));
+        assert!(identity.is_renewal_due(Timestamp(renewal_due_ms)));
         assert!(identity.is_renewal_due(identity.not_after().plus_ms(1)));
     }
 }

@@ -60,8 +60,8 @@ pub struct TokenSecret(Zeroizing<[u8; 32]>);
 impl TokenSecret {
     /// Generates a new secret.
     #[must_use]
-    pub fn generate(fill: FillRandom<'_>) -> Self {
-        Self(Zeroizing::new(random_bytes(fill)))
+    pub fn generate(fill_random: FillRandom<'_>) -> Self {
+        Self(Zeroizing::new(random_bytes(fill_random)))
     }
 
     /// Returns the raw secret, to be sent to the cluster.
@@ -119,11 +119,11 @@ pub struct JoinToken {
 impl JoinToken {
     /// Generates a new token. Returns `None` if there are no addresses, or too many.
     #[must_use]
-    pub fn generate(pin: CaPin, addresses: Vec<PeerAddress>, fill: FillRandom<'_>) -> Option<Self> {
+    pub fn generate(pin: CaPin, addresses: Vec<PeerAddress>, fill_random: FillRandom<'_>) -> Option<Self> {
         let is_valid_count = (1..=MAX_ADDRESSES).contains(&addresses.len());
         is_valid_count.then(|| Self {
-            id: TokenId(random_bytes(fill)),
-            secret: TokenSecret::generate(fill),
+            id: TokenId(random_bytes(fill_random)),
+            secret: TokenSecret::generate(fill_random),
             pin,
             addresses,
         })
@@ -203,14 +203,14 @@ mod tests {
     fn only_the_exact_format_parses() {
         let text = token().to_text();
         let parts: Vec<&str> = text.split('.').collect();
-        let replace_part = |at: usize, part: &str| {
+        let replace_part = |index: usize, part: &str| {
             let mut parts = parts.clone();
-            parts[at] = part;
+            parts[index] = part;
             parts.join(".")
         };
-        let many = vec!["10.0.0.1:1"; MAX_ADDRESSES + 1].join(",");
+        let too_many_addresses = vec!["10.0.0.1:1"; MAX_ADDRESSES + 1].join(",");
         let b64 = |text: &str| URL_SAFE_NO_PAD.encode(text);
-        for (case, wrong) in [
+        for (case, invalid_text) in [
             ("empty", String::new()),
             ("dots", "....".to_owned()),
             ("version", replace_part(0, "woad2")),
@@ -235,11 +235,11 @@ mod tests {
             ("bad address", replace_part(4, &b64("10.0.0.1"))),
             ("empty address", replace_part(4, &b64("10.0.0.1:1,"))),
             ("address with a space", replace_part(4, &b64("10.0.0.1:1, 10.0.0.2:1"))),
-            ("too many addresses", replace_part(4, &b64(&many))),
+            ("too many addresses", replace_part(4, &b64(&too_many_addresses))),
             ("addresses not UTF-8", replace_part(4, &URL_SAFE_NO_PAD.encode([0xff; 8]))),
             ("huge", format!("{}{}", *text, "A".repeat(MAX_TOKEN_BYTES))),
         ] {
-            assert_eq!(wrong.parse::<JoinToken>().err(), Some(ParseJoinTokenError), "{case}");
+            assert_eq!(invalid_text.parse::<JoinToken>().err(), Some(ParseJoinTokenError), "{case}");
         }
     }
 

@@ -186,8 +186,8 @@ mod tests {
     #[test]
     fn wrong_secret_is_rejected_and_does_not_consume_the_token() {
         let (store, token) = store_with_token(None);
-        let wrong = JoinToken { secret: TokenSecret::generate(&testing::fill), ..token.clone() };
-        assert_eq!(try_redeem(&store, &wrong, &address()), Err(JoinTokenRejection::WrongSecret));
+        let wrong_token = JoinToken { secret: TokenSecret::generate(&testing::fill), ..token.clone() };
+        assert_eq!(try_redeem(&store, &wrong_token, &address()), Err(JoinTokenRejection::WrongSecret));
         let unknown = JoinToken { id: TokenId([0; 8]), ..token.clone() };
         assert_eq!(try_redeem(&store, &unknown, &address()), Err(JoinTokenRejection::Unknown));
         assert_eq!(try_redeem(&store, &token, &address()), Ok(()));

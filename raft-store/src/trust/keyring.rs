@@ -70,8 +70,8 @@ pub struct DataKey {
 impl DataKey {
     /// Generates a new key.
     #[must_use]
-    pub fn generate(id: u32, fill: FillRandom<'_>) -> Self {
-        Self { id, key: Zeroizing::new(random_bytes(fill)) }
+    pub fn generate(id: u32, fill_random: FillRandom<'_>) -> Self {
+        Self { id, key: Zeroizing::new(random_bytes(fill_random)) }
     }
 
     /// Returns the key's ID.
@@ -109,8 +109,12 @@ pub enum KeyringError {
 ///
 /// # Errors
 /// When the crypto provider fails.
-pub fn wrap_key(key: &DataKey, wrapping_key: &ClusterKey, fill: FillRandom<'_>) -> Result<WrappedKey, KeyWrapError> {
-    let wrapped = wrapping_key.wrap(key.id, key.bytes(), fill)?;
+pub fn wrap_key(
+    key: &DataKey,
+    wrapping_key: &ClusterKey,
+    fill_random: FillRandom<'_>,
+) -> Result<WrappedKey, KeyWrapError> {
+    let wrapped = wrapping_key.wrap(key.id, key.bytes(), fill_random)?;
     Ok(WrappedKey { cluster_key: wrapping_key.id().0.to_vec(), wrapped })
 }
 
@@ -185,11 +189,11 @@ pub fn rewrap_all(
     view: &View<'_>,
     current: &ClusterKey,
     wrapping_key: &ClusterKey,
-    fill: FillRandom<'_>,
+    fill_random: FillRandom<'_>,
 ) -> Result<Result<Vec<(u32, WrappedKey)>, KeyringError>, AbortError> {
     let wrap = |unwrapped: UnwrappedKey| {
         let id = unwrapped.key.id();
-        wrap_key(&unwrapped.key, wrapping_key, fill)
+        wrap_key(&unwrapped.key, wrapping_key, fill_random)
             .map(|wrapping| (id, wrapping))
             .map_err(|_| KeyringError::Damaged(id))
     };

@@ -67,8 +67,8 @@ pub const TABLES: [TableDescriptor; 6] = [
 pub type FillRandom<'a> = &'a dyn Fn(&mut [u8]);
 
 /// Returns `N` random bytes.
-pub(crate) fn random_bytes<const N: usize>(fill: FillRandom<'_>) -> [u8; N] {
+pub(crate) fn random_bytes<const N: usize>(fill_random: FillRandom<'_>) -> [u8; N] {
     let mut bytes = [0; N];
-    fill(&mut bytes);
+    fill_random(&mut bytes);
     bytes
 }

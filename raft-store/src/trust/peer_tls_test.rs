@@ -69,14 +69,14 @@ fn member_tls(ca: &ClusterCa, cluster_number: u8, node: u64) -> PeerTls {
     tls_for(&testing::node(ca, cluster_number, node, NOW), ca, cluster_number)
 }
 
-/// Builds a client that trusts everything `side` trusts but presents `chain`, as a hostile client would.
+/// Builds a client that trusts everything `peer_tls` trusts but presents `chain`, as a hostile client would.
 fn client_presenting(
-    side: &PeerTls,
+    peer_tls: &PeerTls,
     expected: u64,
     chain: Vec<CertificateDer<'static>>,
     key: &[u8],
 ) -> Arc<ClientConfig> {
-    let mut config = Arc::unwrap_or_clone(side.client_config(NodeId(expected)).unwrap());
+    let mut config = Arc::unwrap_or_clone(peer_tls.client_config(NodeId(expected)).unwrap());
     let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(key)).clone_key();
     let presented = rustls::sign::CertifiedKey::from_der(chain, key, config.crypto_provider()).unwrap();
     config.client_auth_cert_resolver = Arc::new(rustls::sign::SingleCertAndKey::from(presented));
@@ -146,15 +146,15 @@ fn client_of_another_cluster_is_rejected() {
     let server = member_tls(&ca, 1, 1).server_config().unwrap();
     // This client accepts the server, so it is the server that must reject it.
     let foreign = testing::node(&other, 2, 2, NOW);
-    let side = member_tls(&ca, 1, 9);
-    let client = client_presenting(&side, 1, foreign.chain().to_vec(), foreign.private_key());
+    let peer_tls = member_tls(&ca, 1, 9);
+    let client = client_presenting(&peer_tls, 1, foreign.chain().to_vec(), foreign.private_key());
     assert_eq!(
         expect_rejection(handshake(client, Arc::clone(&server))),
         PeerCertificateError::ForeignCluster(foreign.name())
     );
     // Claiming this cluster's ID under the other CA does not help either.
     let forged = testing::node(&other, 1, 2, NOW);
-    let client = client_presenting(&side, 1, forged.chain().to_vec(), forged.private_key());
+    let client = client_presenting(&peer_tls, 1, forged.chain().to_vec(), forged.private_key());
     assert_eq!(expect_certificate_error(handshake(client, server)), CertificateError::UnknownIssuer);
 }
 
@@ -162,9 +162,9 @@ fn client_of_another_cluster_is_rejected() {
 fn identity_of_another_cluster_issued_by_our_ca_is_rejected() {
     let ca = testing::ca(1);
     let server = member_tls(&ca, 1, 1).server_config().unwrap();
-    let side = member_tls(&ca, 1, 9);
+    let peer_tls = member_tls(&ca, 1, 9);
     let mislabelled = testing::node(&ca, 2, 2, NOW);
-    let client = client_presenting(&side, 1, mislabelled.chain().to_vec(), mislabelled.private_key());
+    let client = client_presenting(&peer_tls, 1, mislabelled.chain().to_vec(), mislabelled.private_key());
     assert_eq!(expect_rejection(handshake(client, server)), PeerCertificateError::ForeignCluster(mislabelled.name()));
     let result = PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &mislabelled, clock_at(NOW));
     assert!(matches!(result, Err(PeerTlsError::IdentityMismatch { .. })));
@@ -223,8 +223,8 @@ fn self_signed_certificates_and_public_cas_are_rejected_on_both_sides() {
 #[test]
 fn ca_certificate_is_not_accepted_as_a_node() {
     let ca = testing::ca(1);
-    let side = member_tls(&ca, 1, 9);
-    let client = client_presenting(&side, 1, vec![ca.certificate().clone()], ca.private_key());
+    let peer_tls = member_tls(&ca, 1, 9);
+    let client = client_presenting(&peer_tls, 1, vec![ca.certificate().clone()], ca.private_key());
     assert!(handshake(client, member_tls(&ca, 1, 1).server_config().unwrap()).is_err());
 }
 
@@ -245,9 +245,9 @@ fn tls_1_2_is_rejected() {
 #[test]
 fn expired_and_not_yet_valid_certificates_are_rejected_on_both_sides() {
     let ca = testing::ca(1);
-    let early = Timestamp(NOW.0 - BACKDATE_MS - 1000);
+    let before_validity = Timestamp(NOW.0 - BACKDATE_MS - 1000);
     for (now, should_connect) in [
-        (early, false),
+        (before_validity, false),
         (NOW, true),
         (NOW.plus_ms(NODE_LIFETIME_MS - 1000), true),
         (NOW.plus_ms(NODE_LIFETIME_MS + 1000), false),
@@ -264,11 +264,11 @@ fn expired_and_not_yet_valid_certificates_are_rejected_on_both_sides() {
         let server_sees =
             handshake(build_tls(2, NOW).client_config(NodeId(1)).unwrap(), build_tls(1, now).server_config().unwrap());
         assert_eq!(server_sees.is_ok(), should_connect, "server at {now}");
-        let joins = handshake(
+        let join_result = handshake(
             join_client_config(ca.pin(), &clock_at(now)).unwrap(),
             build_tls(1, NOW).server_config().unwrap(),
         );
-        assert_eq!(joins.is_ok(), should_connect, "joining at {now}");
+        assert_eq!(join_result.is_ok(), should_connect, "joining at {now}");
     }
 }
 
@@ -372,7 +372,7 @@ fn both_cas_are_trusted_during_a_rotation_and_only_the_new_one_after() {
     let old = testing::ca(1);
     let new = ClusterCa::generate(testing::cluster(1), NOW, [9; 16]).unwrap();
     let identity_from = |ca: &ClusterCa, node| testing::node(ca, 1, node, NOW);
-    let both = [new.certificate().clone(), old.certificate().clone()];
+    let both_cas = [new.certificate().clone(), old.certificate().clone()];
     let node1 = member_tls(&old, 1, 1);
     let node2 = member_tls(&old, 1, 2);
     let connect = |node1: &PeerTls, node2: &PeerTls| {
@@ -381,23 +381,23 @@ fn both_cas_are_trusted_during_a_rotation_and_only_the_new_one_after() {
     let connected = connect(&node1, &node2).unwrap();
     let presented = connected.server.peer_certificates().unwrap().to_vec();
 
-    node1.set_trusted_cas(&both).unwrap();
+    node1.set_trusted_cas(&both_cas).unwrap();
     assert!(
         connect(&node1, &node2).is_ok() && node1.is_still_trusted(&presented),
         "the handshake works while only one node trusts the new CA"
     );
-    node2.set_trusted_cas(&both).unwrap();
+    node2.set_trusted_cas(&both_cas).unwrap();
     node2.replace_identity(&identity_from(&new, 2)).unwrap();
     assert_eq!(node2.issuer_pin(), Some(new.pin()));
     assert!(connect(&node1, &node2).is_ok(), "the handshake works between certificates from the old and the new CA");
     node1.replace_identity(&identity_from(&new, 1)).unwrap();
     let changes = node1.trust_version();
-    node1.set_trusted_cas(&both[..1]).unwrap();
+    node1.set_trusted_cas(&both_cas[..1]).unwrap();
     assert!(connect(&node1, &node2).is_ok());
     assert!(
         node1.trust_version() != changes && !node1.is_still_trusted(&presented),
         "certificates from the old CA are no longer trusted"
     );
     assert!(connect(&node1, &member_tls(&old, 1, 3)).is_err());
-    assert!(node1.trusts_exactly(&both[..1]) && !node1.trusts_exactly(&both));
+    assert!(node1.trusts_exactly(&both_cas[..1]) && !node1.trusts_exactly(&both_cas));
 }

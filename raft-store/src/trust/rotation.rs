@@ -178,8 +178,8 @@ pub fn trusted_cas(read: &impl Read) -> Result<Vec<CertificateDer<'static>>, Abo
     let Some(record) = cluster_record::get(read)? else { return Ok(Vec::new()) };
     let mut out = vec![record.ca_certificate];
     if let Some(row) = find_in_progress(read, RotationTarget::Ca)? {
-        let at = usize::from(!row.is_issuing);
-        out.insert(at, CertificateDer::from(row.ca_certificate));
+        let position = usize::from(!row.is_issuing);
+        out.insert(position, CertificateDer::from(row.ca_certificate));
     }
     Ok(out)
 }

@@ -32,8 +32,11 @@ struct OpenKeyring {
 }
 
 impl OpenKeyring {
-    fn from_keys<'a>(at: Revision, keys: impl Iterator<Item = (&'a DataKey, bool)>) -> Result<Self, KeyringError> {
-        let mut ring = Self { revision: at, sealing_key_id: 0, keys: BTreeMap::new() };
+    fn from_keys<'a>(
+        keyring_revision: Revision,
+        keys: impl Iterator<Item = (&'a DataKey, bool)>,
+    ) -> Result<Self, KeyringError> {
+        let mut ring = Self { revision: keyring_revision, sealing_key_id: 0, keys: BTreeMap::new() };
         for (key, is_active) in keys {
             let aead = cluster_key::aead_key(key.bytes()).map_err(|_| KeyringError::Damaged(key.id()))?;
             ring.keys.insert(key.id(), aead);
@@ -54,9 +57,13 @@ pub struct KeyringSealer {
 }
 
 impl KeyringSealer {
-    /// Creates a sealer for a node that has no cluster key yet. `fill` generates the nonces.
-    pub fn new(fill: impl Fn(&mut [u8]) + Send + Sync + 'static) -> Self {
-        Self { fill_random: Box::new(fill), cluster_key: ArcSwapOption::empty(), keyring: ArcSwapOption::empty() }
+    /// Creates a sealer for a node that has no cluster key yet. `random_source` generates the nonces.
+    pub fn new(random_source: impl Fn(&mut [u8]) + Send + Sync + 'static) -> Self {
+        Self {
+            fill_random: Box::new(random_source),
+            cluster_key: ArcSwapOption::empty(),
+            keyring: ArcSwapOption::empty(),
+        }
     }
 
     /// Initialises the sealer with the first data key of a new keyring before that is stored, because the transaction
@@ -173,8 +180,8 @@ mod tests {
         (sealer, key, data)
     }
 
-    fn add_data_key(store: &MemoryStore, data: &DataKey, under: &ClusterKey) {
-        let wrapping = keyring::wrap_key(data, under, &fill).unwrap();
+    fn add_data_key(store: &MemoryStore, data: &DataKey, wrapping_key: &ClusterKey) {
+        let wrapping = keyring::wrap_key(data, wrapping_key, &fill).unwrap();
         store.run(|tx| keyring::add(tx, data.id(), &wrapping).map(TxDecision::Commit)).unwrap();
     }
 
@@ -199,11 +206,11 @@ mod tests {
     fn every_modified_byte_is_detected() {
         let (sealer, ..) = new_sealer();
         let field = sealer.seal(b"row", b"secret").unwrap();
-        for at in 0..field.0.len() {
+        for offset in 0..field.0.len() {
             let mut changed = field.clone();
-            changed.0[at] ^= 0x80;
-            assert!(sealer.open(b"row", &changed).is_err(), "byte {at}");
-            assert!(sealer.open(b"row", &SealedValue(field.0[..at].to_vec())).is_err(), "cut at {at}");
+            changed.0[offset] ^= 0x80;
+            assert!(sealer.open(b"row", &changed).is_err(), "byte {offset}");
+            assert!(sealer.open(b"row", &SealedValue(field.0[..offset].to_vec())).is_err(), "cut at {offset}");
         }
     }
 
@@ -253,9 +260,9 @@ mod tests {
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
         add_data_key(&store, &data, &key);
         let sealer = KeyringSealer::new(fill);
-        let wrong = ClusterKey::generate(&fill);
-        let current = wrong.id();
-        let error = with_view(&store, |view| sealer.unseal(wrong, view).unwrap());
+        let wrong_key = ClusterKey::generate(&fill);
+        let current = wrong_key.id();
+        let error = with_view(&store, |view| sealer.unseal(wrong_key, view).unwrap());
         assert_eq!(error, Err(KeyringError::WrongClusterKey { held: current, needed: key.id().to_string() }));
         assert!(sealer.is_sealed() && sealer.cluster_key().is_none());
     }

@@ -89,8 +89,8 @@ pub(super) fn is_issued_by(
     let (Ok(parsed), Some((not_before, _))) = (ParsedCertificate::try_from(leaf), x509::validity(leaf)) else {
         return false;
     };
-    let at = UnixTime::since_unix_epoch(Duration::from_millis(not_before.0));
-    verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, at, algorithms).is_ok()
+    let verification_time = UnixTime::since_unix_epoch(Duration::from_millis(not_before.0));
+    verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, verification_time, algorithms).is_ok()
 }
 
 /// Detects a node of another cluster before its chain is verified, because that is the error that an operator needs to

@@ -25,14 +25,14 @@ async fn wait_until_addresses_are_known(members: &[TestMember]) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_with_a_new_address_is_found_again() {
     let mut members = start_cluster(|_| {}).await;
-    for at in [2, 0] {
-        members[at].stop().await;
-        change_address(&mut members[at]);
-        members[at].start().await;
+    for index in [2, 0] {
+        members[index].stop().await;
+        change_address(&mut members[index]);
+        members[index].start().await;
         wait_until_addresses_are_known(&members).await;
-        let id = 10 + at as u64;
+        let id = 10 + index as u64;
         assert!(insert(&members[1].store(), id, new_item(id)).await.unwrap());
-        assert_eq!(get(&members[at].store(), Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
+        assert_eq!(get(&members[index].store(), Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
     }
     for member in &mut members {
         member.stop().await;
@@ -47,7 +47,7 @@ async fn when_all_addresses_change_configuring_one_member_is_enough() {
         member.stop().await;
         change_address(member);
     }
-    let advertised_address = |at: usize| (at as u64 + 1, members[at].options.peer_advertise.clone());
+    let advertised_address = |index: usize| (index as u64 + 1, members[index].options.peer_advertise.clone());
     members[0].options.peer_addresses = BTreeMap::from([advertised_address(1), advertised_address(2)]);
     for member in &mut members {
         member.start().await;

@@ -30,8 +30,8 @@ fn alter_record(member: &TestMember, id: u64, mask: u8) {
     let key = layout::row_key(Items::ID, &id.to_bytes());
     let mut value = db.get_cf(&state, &key).unwrap().unwrap();
     // Changes a byte within the name, so that the record still decodes.
-    let at = value.windows(6).position(|part| part == b"thing-").unwrap();
-    value[at] ^= mask;
+    let offset = value.windows(6).position(|part| part == b"thing-").unwrap();
+    value[offset] ^= mask;
     db.put_cf(&state, &key, &value).unwrap();
 }
 
@@ -55,10 +55,10 @@ fn corrupt_block(member: &TestMember) {
     let path = dir.join(file.name.trim_start_matches('/'));
     let mut bytes = [0; 64];
     let mut writable_file = fs::OpenOptions::new().read(true).write(true).open(path).unwrap();
-    let at = SeekFrom::Start(file.size as u64 / 3);
-    writable_file.seek(at).unwrap();
+    let offset = SeekFrom::Start(file.size as u64 / 3);
+    writable_file.seek(offset).unwrap();
     writable_file.read_exact(&mut bytes).unwrap();
-    writable_file.seek(at).unwrap();
+    writable_file.seek(offset).unwrap();
     writable_file.write_all(&bytes.map(|byte| byte ^ 0x55)).unwrap();
     writable_file.sync_all().unwrap();
 }
@@ -91,12 +91,13 @@ async fn start_verification(members: &[TestMember]) -> Revision {
     control(&members[wait_for_leader(members).await]).verify(&StoreRequest::new("test")).await.unwrap()
 }
 
-fn agreement_at(member: &TestMember, at: Revision) -> Option<AgreementOutcome> {
-    control(member).agreement().round.filter(|round| round.index == at.0).map(|round| round.outcome)
+fn agreement_at(member: &TestMember, round_revision: Revision) -> Option<AgreementOutcome> {
+    control(member).agreement().round.filter(|round| round.index == round_revision.0).map(|round| round.outcome)
 }
 
-async fn wait_until_all_report(members: &[TestMember], at: Revision, expected: AgreementOutcome) {
-    wait_until(expected.name(), || members.iter().all(|member| agreement_at(member, at) == Some(expected))).await;
+async fn wait_until_all_report(members: &[TestMember], round_revision: Revision, expected: AgreementOutcome) {
+    wait_until(expected.name(), || members.iter().all(|member| agreement_at(member, round_revision) == Some(expected)))
+        .await;
 }
 
 fn is_quarantined(member: &TestMember) -> bool {
@@ -134,11 +135,11 @@ async fn equal_replicas_agree_during_writes() {
             insert(&store, id, new_item(id)).await.unwrap();
         }
     });
-    let at = start_verification(&members).await;
-    wait_until_all_report(&members, at, AgreementOutcome::Agreed).await;
+    let round_revision = start_verification(&members).await;
+    wait_until_all_report(&members, round_revision, AgreementOutcome::Agreed).await;
     writes.await.unwrap();
     let observed = control(&members[2]).agreement();
-    assert_eq!(observed.last_verified.0, at.0);
+    assert_eq!(observed.last_verified.0, round_revision.0);
     assert!(members.iter().all(|member| !is_quarantined(member)));
     stop_all(members).await;
 }
@@ -150,8 +151,8 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
     members[altered].stop().await;
     alter_record(&members[altered], 2, 1);
     members[altered].start().await;
-    let at = start_verification(&members).await;
-    wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
+    let round_revision = start_verification(&members).await;
+    wait_until_all_report(&members, round_revision, AgreementOutcome::Minority).await;
     let node = control(&members[altered]).status().node;
     let round = control(&members[wait_for_leader(&members).await]).agreement().round.unwrap();
     for participant in &round.participants {
@@ -163,9 +164,9 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
         get(&members[altered].store(), Freshness::Local, 2).await.is_err(),
         "a quarantined node must not serve reads"
     );
-    for (at, member) in members.iter().enumerate().filter(|(at, _)| *at != altered) {
+    for (index, member) in members.iter().enumerate().filter(|(at, _)| *at != altered) {
         assert!(!is_quarantined(member));
-        assert_eq!(get(&member.store(), Freshness::Linearizable, 2).await.unwrap(), Some(new_item(2)), "{at}");
+        assert_eq!(get(&member.store(), Freshness::Linearizable, 2).await.unwrap(), Some(new_item(2)), "{index}");
     }
     members[altered].stop().await;
     members[altered].start().await;
@@ -187,8 +188,8 @@ async fn altered_leader_transfers_leadership_before_quarantine() {
     alter_record(&members[altered], 1, 1);
     members[altered].start().await;
     make_leader(&members, altered).await;
-    let at = start_verification(&members).await;
-    wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
+    let round_revision = start_verification(&members).await;
+    wait_until_all_report(&members, round_revision, AgreementOutcome::Minority).await;
     wait_until("it leaves", || is_quarantined(&members[altered])).await;
     assert_ne!(control(&members[altered]).status().state, "leader", "another member is the leader by then");
     wait_until("another leads", || members.iter().any(|member| control(member).status().state == "leader")).await;
@@ -207,8 +208,8 @@ async fn when_all_replicas_differ_all_alarm_and_none_is_quarantined() {
         members[altered].start().await;
         wait_until("it is back", || control(&members[altered]).status().leader.is_some()).await;
     }
-    let at = start_verification(&members).await;
-    wait_until_all_report(&members, at, AgreementOutcome::NoMajority).await;
+    let round_revision = start_verification(&members).await;
+    wait_until_all_report(&members, round_revision, AgreementOutcome::NoMajority).await;
     wait_until("all alarm", || members.iter().all(has_mismatch_alarm)).await;
     assert!(members.iter().all(|member| !is_quarantined(member)));
     for member in &members {
@@ -227,16 +228,16 @@ async fn node_that_receives_the_round_in_a_snapshot_is_still_compared() {
     let offline = (wait_for_leader(&members).await + 1) % 3;
     members[offline].stop().await;
     let leader = wait_for_leader(&members).await;
-    let at = control(&members[leader]).verify(&StoreRequest::new("test")).await.unwrap();
+    let round_revision = control(&members[leader]).verify(&StoreRequest::new("test")).await.unwrap();
     let mut id = 1;
-    while control(&members[leader]).status().purged <= at.0 {
+    while control(&members[leader]).status().purged_index <= round_revision.0 {
         assert!(insert(&members[leader].store(), id, new_item(id)).await.unwrap());
         id += 1;
     }
     members[offline].start().await;
     let all_agree = |member: &TestMember| {
         let round = control(member).agreement().round;
-        round.is_some_and(|round| round.index > at.0 && round.outcome == AgreementOutcome::Agreed)
+        round.is_some_and(|round| round.index > round_revision.0 && round.outcome == AgreementOutcome::Agreed)
     };
     wait_until("all are compared", || members.iter().all(all_agree)).await;
     stop_all(members).await;
@@ -263,18 +264,18 @@ async fn corrupt_block_is_detected_and_its_node_leaves_service() {
         });
         stored.await.unwrap();
     }
-    let bad = (wait_for_leader(&members).await + 1) % 3;
+    let corrupted_index = (wait_for_leader(&members).await + 1) % 3;
     wait_until_all_have(&members, 2_999).await;
-    members[bad].stop().await;
-    corrupt_block(&members[bad]);
-    members[bad].start().await;
-    let at = start_verification(&members).await;
-    wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
-    let node: NodeId = control(&members[bad]).status().node;
+    members[corrupted_index].stop().await;
+    corrupt_block(&members[corrupted_index]);
+    members[corrupted_index].start().await;
+    let round_revision = start_verification(&members).await;
+    wait_until_all_report(&members, round_revision, AgreementOutcome::Minority).await;
+    let node: NodeId = control(&members[corrupted_index]).status().node;
     let round = control(&members[wait_for_leader(&members).await]).agreement().round.unwrap();
     let participant = round.participants.iter().find(|participant| participant.node == node).unwrap();
     assert_eq!(evaluate_replica(participant, &round.participants), ReplicaVerdict::Damaged, "{participant:?}");
-    wait_until("it leaves", || is_quarantined(&members[bad])).await;
-    assert!(members.iter().enumerate().all(|(other, member)| other == bad || !is_quarantined(member)));
+    wait_until("it leaves", || is_quarantined(&members[corrupted_index])).await;
+    assert!(members.iter().enumerate().all(|(other, member)| other == corrupted_index || !is_quarantined(member)));
     stop_all(members).await;
 }

@@ -22,27 +22,27 @@ struct BackupCopy {
 
 async fn copy_state(source: &BackupSource) -> BackupCopy {
     let mut copy = source.copy_state(&StoreRequest::new("test")).await.unwrap();
-    let at = copy.position().index;
+    let snapshot_index = copy.position().index;
     let mut state = Vec::new();
     while let Some(piece) = copy.next_batch().unwrap() {
         state.push((piece.section, piece.plaintext));
     }
-    BackupCopy { state, state_index: at, log: Vec::new(), last_log_index: at }
+    BackupCopy { state, state_index: snapshot_index, log: Vec::new(), last_log_index: snapshot_index }
 }
 
 impl BackupCopy {
     async fn copy_log(&mut self, source: &BackupSource) {
         while let Some(piece) = source.copy_log(self.last_log_index, 4096).await.unwrap() {
-            assert_eq!(piece.first, self.last_log_index + 1);
-            self.last_log_index = piece.last;
+            assert_eq!(piece.first_index, self.last_log_index + 1);
+            self.last_log_index = piece.last_index;
             self.log.push(piece.plaintext);
         }
     }
 
     fn load(&self, session: &RestoreSession) -> RebuiltState {
         let mut loader = session.load(RestoreStateKind::RestorePoint).unwrap();
-        for (section, plain) in &self.state {
-            loader.load_piece(section, &mut plain.as_slice()).unwrap();
+        for (section, plaintext) in &self.state {
+            loader.load_piece(section, &mut plaintext.as_slice()).unwrap();
         }
         loader.finish().unwrap()
     }
@@ -82,8 +82,10 @@ fn restore(
 async fn wait_until_applied(members: &[TestMember]) {
     get(&members[0].store(), Freshness::Linearizable, 1).await.unwrap();
     let target_index = members[0].node().state_digest().unwrap().0.0;
-    wait_until("all have applied it", || members.iter().all(|m| m.node().control().status().applied >= target_index))
-        .await;
+    wait_until("all have applied it", || {
+        members.iter().all(|m| m.node().control().status().applied_index >= target_index)
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -126,13 +128,13 @@ async fn cluster_is_restored_to_a_log_index_and_others_join_it() {
     }
     let restored = restore(&members[0], &copies, ReplayLimit::Index(point), &bundle).unwrap();
     assert_eq!(restored.node, 4);
-    let aside = restored.replaced_dir.unwrap();
-    assert!(aside.join("db").join("CURRENT").exists());
+    let replaced_dir = restored.replaced_dir.unwrap();
+    assert!(replaced_dir.join("db").join("CURRENT").exists());
 
     // Simulates a power failure while the remains of the restore are being removed.
     let rest = members[0].options.data_dir.join("restore");
     std::fs::create_dir_all(rest.join("last")).unwrap();
-    std::fs::write(rest.join("placing"), aside.file_name().unwrap().as_encoded_bytes()).unwrap();
+    std::fs::write(rest.join("placing"), replaced_dir.file_name().unwrap().as_encoded_bytes()).unwrap();
     members[0].start().await;
     assert!(!rest.exists());
     wait_until("it leads", || members[0].node().control().status().state == "leader").await;
@@ -214,11 +216,11 @@ async fn log_needed_by_backups_is_retained_up_to_a_limit() {
         }
         panic!("never: {description}");
     };
-    let snapshot = status().snapshot;
-    write_until("a snapshot that would allow a purge", &|| status().snapshot > snapshot.max(after) + 200).await;
-    assert!(source.copy_log(after, 1 << 20).await.unwrap().is_some_and(|copy| copy.first == after + 1));
+    let snapshot = status().snapshot_index;
+    write_until("a snapshot that would allow a purge", &|| status().snapshot_index > snapshot.max(after) + 200).await;
+    assert!(source.copy_log(after, 1 << 20).await.unwrap().is_some_and(|copy| copy.first_index == after + 1));
     source.set_log_retention(Some(BackupLogRetention { last_saved_index: after, max_bytes: 1024 }));
-    write_until("the limit lets it go", &|| status().purged > after).await;
+    write_until("the limit lets it go", &|| status().purged_index > after).await;
     assert!(source.copy_log(after, 1 << 20).await.is_err());
     member.stop().await;
 }

@@ -74,7 +74,7 @@ async fn a_certificate_is_renewed_while_the_node_runs() {
     wait_until("all have new ones", || {
         members.iter().zip(&first).all(|(member, first)| {
             let status = member.node().control().status();
-            status.trust.certificate_expires > *first && *first < now()
+            status.trust.certificate_expires_at > *first && *first < now()
         })
     })
     .await;
@@ -93,22 +93,22 @@ async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_res
     members[out].stop().await;
     install_expired_certificate(&members[out], &bundle);
     let key = members[out].options.data_dir.join("cluster.key");
-    let aside = key.with_extension("aside");
-    fs::rename(&key, &aside).unwrap();
+    let moved_key = key.with_extension("aside");
+    fs::rename(&key, &moved_key).unwrap();
     members[out].start().await;
 
     assert!(insert(&members[other].store(), 1, new_item(1)).await.unwrap());
-    let at = get(&members[other].store(), Freshness::Linearizable, 1).await.unwrap();
-    assert_eq!(at, Some(new_item(1)));
+    let item = get(&members[other].store(), Freshness::Linearizable, 1).await.unwrap();
+    assert_eq!(item, Some(new_item(1)));
     assert!(get(&members[out].store(), Freshness::Linearizable, 1).await.is_err());
     let status = members[out].node().control().status();
-    assert!(status.trust.certificate_expires < now() && status.sealed);
+    assert!(status.trust.certificate_expires_at < now() && status.sealed);
     assert_eq!(members[out].node().health().quorum_age, None, "the node must have no contact with its peers");
     let term = members[leader].node().control().status().term;
 
-    fs::rename(&aside, &key).unwrap();
+    fs::rename(&moved_key, &key).unwrap();
     let store = members[out].store();
-    wait_until("it has renewed", || members[out].node().control().status().trust.certificate_expires > now()).await;
+    wait_until("it has renewed", || members[out].node().control().status().trust.certificate_expires_at > now()).await;
     wait_until("it hears the leader", || members[out].node().control().status().leader.is_some()).await;
     assert!(insert(&store, 2, new_item(2)).await.unwrap());
     assert_eq!(get(&store, Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
@@ -121,19 +121,19 @@ async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_res
 #[tokio::test(flavor = "multi_thread")]
 async fn node_with_the_certificate_of_another_node_does_not_start() {
     let mut members = start_cluster(|_| {}).await;
-    let one = 0;
-    let two = 1;
-    members[one].stop().await;
-    members[two].stop().await;
-    let aside = peer_dir(&members[one]).with_extension("aside");
-    fs::rename(peer_dir(&members[one]), &aside).unwrap();
-    fs::rename(peer_dir(&members[two]), peer_dir(&members[one])).unwrap();
-    let error = raft_store::start(members[one].options.clone()).await;
+    let first_index = 0;
+    let second_index = 1;
+    members[first_index].stop().await;
+    members[second_index].stop().await;
+    let moved_dir = peer_dir(&members[first_index]).with_extension("aside");
+    fs::rename(peer_dir(&members[first_index]), &moved_dir).unwrap();
+    fs::rename(peer_dir(&members[second_index]), peer_dir(&members[first_index])).unwrap();
+    let error = raft_store::start(members[first_index].options.clone()).await;
     assert!(matches!(error, Err(StartError::MismatchedFiles(_))));
-    fs::rename(peer_dir(&members[one]), peer_dir(&members[two])).unwrap();
-    fs::rename(&aside, peer_dir(&members[one])).unwrap();
-    members[one].start().await;
-    members[two].start().await;
+    fs::rename(peer_dir(&members[first_index]), peer_dir(&members[second_index])).unwrap();
+    fs::rename(&moved_dir, peer_dir(&members[first_index])).unwrap();
+    members[first_index].start().await;
+    members[second_index].start().await;
     wait_until("a leader", || members.iter().all(|member| member.node().control().status().leader.is_some())).await;
     for member in &mut members {
         member.stop().await;

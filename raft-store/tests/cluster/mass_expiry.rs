@@ -50,11 +50,11 @@ async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
     let mut slowest = Duration::ZERO;
     let mut writes = 0u64;
     loop {
-        let began = Instant::now();
+        let started_at = Instant::now();
         assert!(insert(&store, 10_000_000 + writes, new_item(10_000_000 + writes)).await.unwrap());
-        slowest = slowest.max(began.elapsed());
+        slowest = slowest.max(started_at.elapsed());
         writes += 1;
-        if writes % 20 == 0 && count_remaining().await <= writes {
+        if writes.is_multiple_of(20) && count_remaining().await <= writes {
             break;
         }
     }

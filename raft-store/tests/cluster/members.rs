@@ -10,8 +10,8 @@ use raft_store_core::{Freshness, Read, StoreError, StoreRequest, TxDecision};
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_at_any_member_is_read_at_every_other() {
     let mut members = start_cluster(|_| {}).await;
-    for (at, writer) in members.iter().enumerate() {
-        let id = 100 + at as u64;
+    for (index, writer) in members.iter().enumerate() {
+        let id = 100 + index as u64;
         assert!(insert(&writer.store(), id, new_item(id)).await.unwrap());
         for reader in &members {
             let stored_item = get(&reader.store(), Freshness::Linearizable, id).await.unwrap();
@@ -44,8 +44,8 @@ async fn single_member_can_reread_a_revision_that_it_has_read() {
     let request = StoreRequest::new("test");
     while !writes.is_finished() {
         let observed = store.view(&request, Freshness::Linearizable, |view| Ok(view.revision())).await.unwrap().value;
-        let again = store.view(&request, Freshness::AtLeast(observed), |view| Ok(view.revision())).await;
-        assert!(again.unwrap().value >= observed);
+        let reread = store.view(&request, Freshness::AtLeast(observed), |view| Ok(view.revision())).await;
+        assert!(reread.unwrap().value >= observed);
     }
     writes.await.unwrap();
     member.stop().await;
@@ -207,7 +207,8 @@ async fn learner_that_joins_after_log_compaction_reads_the_same_data() {
         options.compaction.retention_bytes = 1024;
     };
     let mut node1 = init_member(compact_early).await;
-    let purged_index = |member: &crate::fixture::TestMember| member.node.as_ref().unwrap().control().status().purged;
+    let purged_index =
+        |member: &crate::fixture::TestMember| member.node.as_ref().unwrap().control().status().purged_index;
     let mut written = 0;
     // The newest log entries are retained for followers, so it takes more writes until these are purged.
     while written < 400 || purged_index(&node1) < 100 {
@@ -244,12 +245,12 @@ async fn learner_that_joins_after_log_compaction_reads_the_same_data() {
 async fn removed_member_is_rejected_by_the_others() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let gone = (leader + 1) % 3;
-    let id = members[gone].node.as_ref().unwrap().control().status().node;
+    let removed_index = (leader + 1) % 3;
+    let id = members[removed_index].node.as_ref().unwrap().control().status().node;
     let control = members[leader].node.as_ref().unwrap().control();
     control.remove(&StoreRequest::new("test"), id, true).await.unwrap();
     assert_eq!(control.status().members.len(), 2);
-    let error = insert(&members[gone].store(), 5, new_item(5)).await;
+    let error = insert(&members[removed_index].store(), 5, new_item(5)).await;
     assert!(error.is_err(), "{error:?}");
     let other = (leader + 2) % 3;
     assert!(insert(&members[other].store(), 6, new_item(6)).await.unwrap());
@@ -258,7 +259,7 @@ async fn removed_member_is_rejected_by_the_others() {
     let grace = Freshness::Issuing { grace: Duration::from_secs(600) };
     let mut serves = true;
     for _ in 0..200 {
-        serves = get(&members[gone].store(), grace, 6).await.is_ok();
+        serves = get(&members[removed_index].store(), grace, 6).await.is_ok();
         if !serves {
             break;
         }
@@ -296,14 +297,14 @@ async fn an_expired_record_is_absent_and_then_swept() {
         }
     }
     for _ in 0..100 {
-        let left = store
+        let remaining_count = store
             .view(&StoreRequest::new("test"), Freshness::Linearizable, |view| {
                 view.count(<Items as raft_store_core::Table>::ID)
             })
             .await
             .unwrap()
             .value;
-        if left == 0 {
+        if remaining_count == 0 {
             node1.stop().await;
             return;
         }

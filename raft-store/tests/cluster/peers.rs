@@ -69,8 +69,8 @@ fn error_code<T: std::fmt::Debug>(response: Result<T, tonic::Status>) -> Code {
 
 /// Asserts that every member still accepts writes.
 async fn assert_all_accept_writes(members: &[TestMember], id: u64) {
-    for (at, member) in members.iter().enumerate() {
-        let id = id + at as u64;
+    for (index, member) in members.iter().enumerate() {
+        let id = id + index as u64;
         assert!(insert(&member.store(), id, new_item(id)).await.unwrap());
     }
 }
@@ -286,12 +286,15 @@ async fn malformed_peer_messages_are_rejected_without_harm() {
         let rejections = propose_invalid(&mut client, proposal(&malformed)).await;
         assert_eq!(rejections, [RejectionKind::RefusalMalformed]);
     }
-    let mut far = sound.clone();
-    far.deadline_ms += 3_600_000;
-    assert_eq!(propose_invalid(&mut client, proposal(&far)).await, [RejectionKind::RefusalDeadlineTooFar]);
-    let mut late = sound.clone();
-    late.deadline_ms = 1;
-    assert_eq!(propose_invalid(&mut client, proposal(&late)).await, [RejectionKind::RefusalLate]);
+    let mut far_deadline_entry = sound.clone();
+    far_deadline_entry.deadline_ms += 3_600_000;
+    assert_eq!(
+        propose_invalid(&mut client, proposal(&far_deadline_entry)).await,
+        [RejectionKind::RefusalDeadlineTooFar]
+    );
+    let mut late_entry = sound.clone();
+    late_entry.deadline_ms = 1;
+    assert_eq!(propose_invalid(&mut client, proposal(&late_entry)).await, [RejectionKind::RefusalLate]);
     let mut newer = sound.clone();
     newer.level += 1;
     assert_eq!(propose_invalid(&mut client, proposal(&newer)).await, [RejectionKind::RefusalLevel]);
@@ -338,9 +341,9 @@ async fn attempt_resent_through_two_leaders_takes_effect_once() {
     .await;
     let next = wait_for_leader(&members).await;
     let mut client = connect_peer(&members[leader], &members[next]).await;
-    let applied = members[next].node().control().status().applied;
+    let applied = members[next].node().control().status().applied_index;
     assert_eq!(propose(&mut client, vec![send(true), send(true)]).await, []);
-    wait_until("both are in the log", || members[next].node().control().status().applied >= applied + 2).await;
+    wait_until("both are in the log", || members[next].node().control().status().applied_index >= applied + 2).await;
     for member in &members {
         assert_eq!(read(member.store()).await, first, "the attempt was applied twice");
     }
@@ -353,9 +356,9 @@ async fn attempt_resent_through_two_leaders_takes_effect_once() {
 async fn certificate_of_a_removed_member_is_rejected() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let gone = (leader + 1) % 3;
-    let id = node_id(&members[gone]);
-    let mut before = connect_peer(&members[gone], &members[leader]).await;
+    let removed_index = (leader + 1) % 3;
+    let id = node_id(&members[removed_index]);
+    let mut before = connect_peer(&members[removed_index], &members[leader]).await;
     let (request_sender, request_receiver) = tokio::sync::mpsc::channel(1);
     let mut responses =
         before.read_index(tokio_stream::wrappers::ReceiverStream::new(request_receiver)).await.unwrap().into_inner();
@@ -368,7 +371,7 @@ async fn certificate_of_a_removed_member_is_rejected() {
     wait_until("the other knows", || members[other].node().control().status().members.len() == 2).await;
 
     for to in [leader, other] {
-        let mut client = connect_peer(&members[gone], &members[to]).await;
+        let mut client = connect_peer(&members[removed_index], &members[to]).await;
         let request = VoteRequest { vote: Some(vote_for(id)), leadership_transfer: true, ..VoteRequest::default() };
         assert_eq!(error_code(client.vote(request).await), Code::PermissionDenied);
         assert_eq!(error_code(client.propose(tokio_stream::pending()).await), Code::PermissionDenied);

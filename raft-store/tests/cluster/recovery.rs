@@ -45,8 +45,9 @@ async fn survivor_starts_a_new_incarnation_and_old_members_stay_out() {
         assert!(insert(&members[0].store(), id, new_item(id)).await.unwrap());
     }
     let old = members[0].node().control().status().cluster_id;
-    let wait = members[0].node().control().status().applied;
-    wait_until("all have applied it", || members.iter().all(|m| m.node().control().status().applied >= wait)).await;
+    let wait = members[0].node().control().status().applied_index;
+    wait_until("all have applied it", || members.iter().all(|m| m.node().control().status().applied_index >= wait))
+        .await;
     stop_all(&mut members).await;
 
     let report = survey(members[0].options.clone()).await.unwrap();
@@ -85,21 +86,21 @@ async fn survivor_starts_a_new_incarnation_and_old_members_stay_out() {
     assert_eq!((now.term, now.members.len()), (status.term, 1));
     members[1].stop().await;
 
-    let mut two = join_member(&members[0], |_| {}).await;
-    let mut three = join_member(&members[0], |_| {}).await;
+    let mut node2 = join_member(&members[0], |_| {}).await;
+    let mut node3 = join_member(&members[0], |_| {}).await;
     wait_until("three voters again", || {
-        [&two, &three].iter().all(|member| {
+        [&node2, &node3].iter().all(|member| {
             let status = member.node().control().status();
             status.members.iter().filter(|member| member.voter).count() == 3
         })
     })
     .await;
-    assert_eq!(get(&two.store(), Freshness::Linearizable, 20).await.unwrap(), Some(new_item(20)));
-    assert!(two.node().control().status().node.0 > 3, "node IDs are never reused");
+    assert_eq!(get(&node2.store(), Freshness::Linearizable, 20).await.unwrap(), Some(new_item(20)));
+    assert!(node2.node().control().status().node.0 > 3, "node IDs are never reused");
     members[0].stop().await;
-    assert!(insert(&three.store(), 22, new_item(22)).await.is_ok());
-    two.stop().await;
-    three.stop().await;
+    assert!(insert(&node3.store(), 22, new_item(22)).await.is_ok());
+    node2.stop().await;
+    node3.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -125,14 +126,14 @@ async fn uncommitted_entries_in_the_survivors_log_are_kept() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
     assert!(insert(&members[leader].store(), 1, new_item(1)).await.unwrap());
-    for at in (0..3).filter(|at| *at != leader) {
-        members[at].stop().await;
+    for index in (0..3).filter(|at| *at != leader) {
+        members[index].stop().await;
     }
     // The entry is appended here, but no other member is running to acknowledge it.
     assert!(insert(&members[leader].store(), 2, new_item(2)).await.is_err());
     members[leader].stop().await;
     let report = survey(members[leader].options.clone()).await.unwrap();
-    assert!(report.last_index > report.applied);
+    assert!(report.last_index > report.applied_index);
     recover_member(&members[leader], &report).await;
     members[leader].start().await;
     wait_until_sole_leader(&members[leader]).await;

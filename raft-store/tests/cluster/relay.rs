@@ -64,12 +64,12 @@ async fn serve(listener: TcpListener, target: SocketAddr, conditions: watch::Rec
             let Ok(upstream) = TcpStream::connect(target).await else { return };
             stream.set_nodelay(true).unwrap();
             upstream.set_nodelay(true).unwrap();
-            let (from, back) = stream.into_split();
+            let (from, client_writer) = stream.into_split();
             let (responses, to) = upstream.into_split();
             let current_conditions = conditions.clone();
             tokio::select! {
                 () = forward(from, to, current_conditions.clone()) => {}
-                () = forward(responses, back, current_conditions) => {}
+                () = forward(responses, client_writer, current_conditions) => {}
                 _ = conditions.wait_for(|conditions| conditions.closed) => {}
             }
         });
@@ -83,19 +83,19 @@ async fn forward(
 ) {
     let bandwidth_conditions = conditions.clone();
     let final_conditions = conditions.clone();
-    let (pieces, mut due) = mpsc::unbounded_channel::<(Instant, Vec<u8>)>();
+    let (pieces, mut delayed_pieces) = mpsc::unbounded_channel::<(Instant, Vec<u8>)>();
     let read = async move {
         let mut buffer = vec![0; 64 * 1024];
         while let Ok(length @ 1..) = from.read(&mut buffer).await {
-            let at = Instant::now() + conditions.borrow().delay;
-            if pieces.send((at, buffer[..length].to_vec())).is_err() {
+            let deliver_at = Instant::now() + conditions.borrow().delay;
+            if pieces.send((deliver_at, buffer[..length].to_vec())).is_err() {
                 return;
             }
         }
     };
     let write = async move {
-        while let Some((at, piece)) = due.recv().await {
-            tokio::time::sleep_until(at).await;
+        while let Some((deliver_at, piece)) = delayed_pieces.recv().await {
+            tokio::time::sleep_until(deliver_at).await;
             if to.write_all(&piece).await.is_err() {
                 return;
             }

@@ -14,12 +14,12 @@ fn node_id(member: &TestMember) -> NodeId {
     member.node().control().status().node
 }
 
-async fn remove(at: &TestMember, node: NodeId) -> Result<(), ClusterError> {
-    at.node().control().remove(&StoreRequest::new("test"), node, true).await.map(drop)
+async fn remove(via_member: &TestMember, node: NodeId) -> Result<(), ClusterError> {
+    via_member.node().control().remove(&StoreRequest::new("test"), node, true).await.map(drop)
 }
 
-fn voter_count(at: &TestMember) -> usize {
-    at.node().control().status().members.iter().filter(|member| member.voter).count()
+fn voter_count(via_member: &TestMember) -> usize {
+    via_member.node().control().status().members.iter().filter(|member| member.voter).count()
 }
 
 async fn start_two_voters() -> (TestMember, TestMember) {
@@ -33,18 +33,18 @@ async fn start_two_voters() -> (TestMember, TestMember) {
 async fn stopped_member_can_be_removed() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let gone = (leader + 1) % 3;
+    let removed_index = (leader + 1) % 3;
     let other = (leader + 2) % 3;
-    let node = node_id(&members[gone]);
-    members[gone].stop().await;
+    let node = node_id(&members[removed_index]);
+    members[removed_index].stop().await;
     remove(&members[other], node).await.unwrap();
     wait_until("two voters", || voter_count(&members[leader]) == 2 && voter_count(&members[other]) == 2).await;
     assert!(insert(&members[other].store(), 1, new_item(1)).await.unwrap());
     // The member never learnt of its removal. When it returns, it is rejected and does not disturb the cluster.
     let leader_status = members[leader].node().control().status();
-    members[gone].start().await;
-    assert!(insert(&members[gone].store(), 2, new_item(2)).await.is_err());
-    assert!(get(&members[gone].store(), Freshness::Linearizable, 1).await.is_err());
+    members[removed_index].start().await;
+    assert!(insert(&members[removed_index].store(), 2, new_item(2)).await.is_err());
+    assert!(get(&members[removed_index].store(), Freshness::Linearizable, 1).await.is_err());
     let now = members[leader].node().control().status();
     assert_eq!((now.term, now.leader), (leader_status.term, leader_status.leader));
     for member in &mut members {
@@ -60,9 +60,9 @@ async fn removed_leader_transfers_leadership_first() {
     let start = Instant::now();
     remove(&members[leader], node).await.unwrap();
     assert!(start.elapsed() < Duration::from_secs(5));
-    let left: Vec<usize> = (0..3).filter(|at| *at != leader).collect();
-    wait_until("two voters", || left.iter().all(|at| voter_count(&members[*at]) == 2)).await;
-    assert!(insert(&members[left[0]].store(), 1, new_item(1)).await.unwrap());
+    let remaining_indexes: Vec<usize> = (0..3).filter(|at| *at != leader).collect();
+    wait_until("two voters", || remaining_indexes.iter().all(|at| voter_count(&members[*at]) == 2)).await;
+    assert!(insert(&members[remaining_indexes[0]].store(), 1, new_item(1)).await.unwrap());
     assert!(insert(&members[leader].store(), 2, new_item(2)).await.is_err());
     for member in &mut members {
         member.stop().await;

@@ -65,11 +65,11 @@ impl WriteLoad {
     fn start(stores: Vec<Store>) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let written = Arc::new(AtomicU64::new(0));
-        let spawn_writer = |(at, store): (usize, Store)| {
+        let spawn_writer = |(index, store): (usize, Store)| {
             let stop = Arc::clone(&stop);
             let written = Arc::clone(&written);
             tokio::spawn(async move {
-                let mut id = 1_000_000 * (at as u64 + 1);
+                let mut id = 1_000_000 * (index as u64 + 1);
                 while !stop.load(Ordering::Relaxed) {
                     id += 1;
                     assert!(insert(&store, id, new_item(id)).await.unwrap());
@@ -152,23 +152,23 @@ async fn both_rotate_under_load_and_no_write_fails() {
 async fn node_that_was_down_during_both_rotations_can_return() {
     let (mut members, first) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let down = (leader + 1) % 3;
-    let up = (leader + 2) % 3;
-    let id = control(&members[down]).status().node;
-    members[down].stop().await;
-    rotate_key(&members[up]).await;
+    let stopped_index = (leader + 1) % 3;
+    let running_index = (leader + 2) % 3;
+    let id = control(&members[stopped_index]).status().node;
+    members[stopped_index].stop().await;
+    rotate_key(&members[running_index]).await;
     wait_until("it waits for the one that is down", || pending_nodes(&members[leader]) == [vec![id]]).await;
-    let last = rotate_ca(&members[up]).await;
+    let last = rotate_ca(&members[running_index]).await;
     wait_until("both wait for the one that is down", || pending_nodes(&members[leader]) == [vec![id], vec![id]]).await;
     assert!(insert(&members[leader].store(), 1, new_item(1)).await.unwrap());
 
     // The leader may change, and processes may restart, in the meantime.
-    members[up].stop().await;
-    members[up].start().await;
-    wait_until("two are up", || control(&members[up]).status().leader.is_some()).await;
-    assert!(insert(&members[up].store(), 2, new_item(2)).await.unwrap());
+    members[running_index].stop().await;
+    members[running_index].start().await;
+    wait_until("two are up", || control(&members[running_index]).status().leader.is_some()).await;
+    assert!(insert(&members[running_index].store(), 2, new_item(2)).await.unwrap());
 
-    members[down].start().await;
+    members[stopped_index].start().await;
     wait_until_finished(&members).await;
     for member in &members {
         assert_eq!(issuer_pin(member), Some(last.ca.pin()));
@@ -176,7 +176,7 @@ async fn node_that_was_down_during_both_rotations_can_return() {
         assert!(!control(member).status().sealed);
     }
     assert_ne!(last.cluster_key.id(), first.cluster_key.id());
-    assert_eq!(get(&members[down].store(), Freshness::Linearizable, 2).await.unwrap(), Some(new_item(2)));
+    assert_eq!(get(&members[stopped_index].store(), Freshness::Linearizable, 2).await.unwrap(), Some(new_item(2)));
     stop_all(&mut members).await;
 }
 
@@ -184,27 +184,29 @@ async fn node_that_was_down_during_both_rotations_can_return() {
 async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
     let (mut members, _) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let down = (leader + 1) % 3;
-    let up = (leader + 2) % 3;
-    let id = control(&members[down]).status().node;
+    let stopped_index = (leader + 1) % 3;
+    let running_index = (leader + 2) % 3;
+    let id = control(&members[stopped_index]).status().node;
     let finish = || {
-        let control = control(&members[up]);
+        let control = control(&members[running_index]);
         async move { control.finish_rotation(&StoreRequest::new("test")).await }
     };
-    rotate_ca(&members[up]).await;
+    rotate_ca(&members[running_index]).await;
     assert!(finish().await.is_err(), "all members must respond");
     wait_until_finished(&members).await;
-    members[down].stop().await;
-    rotate_ca(&members[up]).await;
-    wait_until("it waits for the one that is down", || pending_nodes(&members[up]) == [vec![id]]).await;
+    members[stopped_index].stop().await;
+    rotate_ca(&members[running_index]).await;
+    wait_until("it waits for the one that is down", || pending_nodes(&members[running_index]) == [vec![id]]).await;
     tokio::time::sleep(Duration::from_millis(3_500)).await;
-    let control = control(&members[up]);
+    let control = control(&members[running_index]);
     assert_eq!(control.finish_rotation(&StoreRequest::new("test")).await.unwrap(), [id]);
-    wait_until("it has ended", || pending_nodes(&members[up]).is_empty() && pending_nodes(&members[leader]).is_empty())
-        .await;
-    members[down].start().await;
+    wait_until("it has ended", || {
+        pending_nodes(&members[running_index]).is_empty() && pending_nodes(&members[leader]).is_empty()
+    })
+    .await;
+    members[stopped_index].start().await;
     assert!(insert(&members[leader].store(), 1, new_item(1)).await.unwrap());
-    assert!(get(&members[down].store(), Freshness::Linearizable, 1).await.is_err());
+    assert!(get(&members[stopped_index].store(), Freshness::Linearizable, 1).await.is_err());
     stop_all(&mut members).await;
 }
 
@@ -212,31 +214,31 @@ async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
 async fn secrets_of_a_removed_node_are_useless() {
     let (mut members, first) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let gone = (leader + 1) % 3;
-    let left = (leader + 2) % 3;
-    let id = control(&members[gone]).status().node;
-    let token = control(&members[left])
+    let removed_index = (leader + 1) % 3;
+    let remaining_index = (leader + 2) % 3;
+    let id = control(&members[removed_index]).status().node;
+    let token = control(&members[remaining_index])
         .create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), JoinOptions::default())
         .await
         .unwrap();
 
     // A certificate in the leader's name, issued by the CA that the removed node knows.
     let key = NodeKey::generate().unwrap();
-    let name: PeerIdentity = load_identity(&members[left]).name();
+    let name: PeerIdentity = load_identity(&members[remaining_index]).name();
     let certificate = first
         .ca
         .issue(&CertificateRequest {
             csr: &key.create_csr().unwrap(),
             node: name,
             address: &"127.0.0.1:1".parse().unwrap(),
-            now: Timestamp(control(&members[left]).status().clock.0),
+            now: Timestamp(control(&members[remaining_index]).status().clock.0),
             serial: [9; 16],
             lifetime_ms: NODE_LIFETIME_MS,
         })
         .unwrap();
     let forged = NodeIdentity::new(key, vec![certificate, first.ca.certificate().clone()]).unwrap();
     let hello = HelloRequest {
-        cluster_id: control(&members[left]).status().cluster_id,
+        cluster_id: control(&members[remaining_index]).status().cluster_id,
         node: name.node.0,
         last: None,
         supported_level: 1,
@@ -246,17 +248,17 @@ async fn secrets_of_a_removed_node_are_useless() {
     let mut before = connect_peer_as(&forged, first.ca.certificate(), &members[leader]).await.unwrap();
     assert!(before.hello(hello.clone()).await.is_ok(), "the old certificate is accepted until the rotation");
 
-    let text = control(&members[left]).remove(&StoreRequest::new("test"), id, false).await.unwrap().unwrap();
+    let text = control(&members[remaining_index]).remove(&StoreRequest::new("test"), id, false).await.unwrap().unwrap();
     let bundle = RecoveryBundle::from_text(&text).unwrap();
-    members[gone].stop().await;
+    members[removed_index].stop().await;
     wait_until_finished(&members).await;
-    for at in [leader, left] {
-        assert_eq!(load_cluster_key(&members[at]).id(), bundle.cluster_key.id());
-        assert_eq!(issuer_pin(&members[at]), Some(bundle.ca.pin()));
+    for index in [leader, remaining_index] {
+        assert_eq!(load_cluster_key(&members[index]).id(), bundle.cluster_key.id());
+        assert_eq!(issuer_pin(&members[index]), Some(bundle.ca.pin()));
     }
     assert!(bundle.cluster_key.id() != first.cluster_key.id() && bundle.ca.pin() != first.ca.pin());
     wait_until("no member trusts the old CA", || {
-        [leader, left].iter().all(|at| {
+        [leader, remaining_index].iter().all(|at| {
             let trusted = std::fs::read(members[*at].options.data_dir.join("ca.der")).unwrap();
             trusted == bundle.ca.certificate().as_ref()
         })
@@ -264,24 +266,24 @@ async fn secrets_of_a_removed_node_are_useless() {
     .await;
 
     // Neither the existing connection nor a new one is served.
-    let mut cut = false;
+    let mut is_closed = false;
     for _ in 0..100 {
-        cut = before.hello(hello.clone()).await.is_err();
-        if cut {
+        is_closed = before.hello(hello.clone()).await.is_err();
+        if is_closed {
             break;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert!(cut, "the open connection must be closed");
-    if let Ok(mut again) = connect_peer_as(&forged, bundle.ca.certificate(), &members[leader]).await {
-        assert!(again.hello(hello).await.is_err());
+    assert!(is_closed, "the open connection must be closed");
+    if let Ok(mut new_connection) = connect_peer_as(&forged, bundle.ca.certificate(), &members[leader]).await {
+        assert!(new_connection.hello(hello).await.is_err());
     }
     let dir = tempfile::tempdir().unwrap();
-    let late = test_options(dir.path(), crate::fixture::free_port());
+    let joiner_options = test_options(dir.path(), crate::fixture::free_port());
     assert!(
-        raft_store::join(late, &token.token).await.is_err(),
+        raft_store::join(joiner_options, &token.token).await.is_err(),
         "join tokens from before the rotation must be invalid"
     );
-    assert!(insert(&members[left].store(), 1, new_item(1)).await.unwrap());
+    assert!(insert(&members[remaining_index].store(), 1, new_item(1)).await.unwrap());
     stop_all(&mut members).await;
 }

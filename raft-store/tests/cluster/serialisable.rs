@@ -50,13 +50,13 @@ fn op_strategy() -> impl Strategy<Value = Op> {
 struct Observations {
     increments: BTreeMap<u64, (u64, u64)>,
     ids_by_name: BTreeMap<u8, u64>,
-    unknown: u64,
+    unknown_outcomes: u64,
     succeeded: u64,
 }
 
 fn record_error(store_error: &StoreError, observations: &Mutex<Observations>) {
     match store_error {
-        StoreError::OutcomeUnknown { .. } => observations.lock().unknown += 1,
+        StoreError::OutcomeUnknown { .. } => observations.lock().unknown_outcomes += 1,
         StoreError::Unavailable { .. } | StoreError::Contended | StoreError::Stopped => {}
         other => panic!("{other}"),
     }
@@ -216,10 +216,10 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
     for (member, store) in stores.iter().enumerate() {
         running.extend(spawn_clients(store, &stop, &observations, member as u64));
     }
-    let wait_for_writes = |more: u64| {
+    let wait_for_writes = |additional_writes: u64| {
         let from = observations.lock().succeeded;
         let observations = Arc::clone(&observations);
-        async move { wait_until("writes go on", || observations.lock().succeeded >= from + more).await }
+        async move { wait_until("writes go on", || observations.lock().succeeded >= from + additional_writes).await }
     };
 
     for round in 0..3_usize {
@@ -232,22 +232,22 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
             members.iter().any(|member| member.node().control().status().state == "leader")
         })
         .await;
-        let gone = (wait_for_leader(&members).await + round) % 3;
-        *stores[gone].lock() = None;
-        members[gone].stop().await;
+        let restarted_index = (wait_for_leader(&members).await + round) % 3;
+        *stores[restarted_index].lock() = None;
+        members[restarted_index].stop().await;
         wait_for_writes(80).await;
         // The data directory is unlocked only when the last requests of the member's clients have released their
         // handles.
         let mut node = Err(raft_store::StartError::NotMember);
         for _ in 0..400 {
-            node = raft_store::start(members[gone].options.clone()).await;
+            node = raft_store::start(members[restarted_index].options.clone()).await;
             if node.is_ok() {
                 break;
             }
             tokio::time::sleep(Duration::from_millis(25)).await;
         }
-        members[gone].node = Some(node.unwrap());
-        *stores[gone].lock() = Some(members[gone].store());
+        members[restarted_index].node = Some(node.unwrap());
+        *stores[restarted_index].lock() = Some(members[restarted_index].store());
     }
     wait_for_writes(80).await;
     stop.store(true, Ordering::Relaxed);
@@ -263,7 +263,7 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
     assert_replicas_equal(&members).await;
     let store = members[2].store();
     let observations = std::mem::take(&mut *observations.lock());
-    eprintln!("{} acknowledged, {} unknown", observations.succeeded, observations.unknown);
+    eprintln!("{} acknowledged, {} unknown", observations.succeeded, observations.unknown_outcomes);
     let mut money = 0;
     for account in ACCOUNTS {
         money += get(&store, Freshness::Local, account).await.unwrap().unwrap().count;

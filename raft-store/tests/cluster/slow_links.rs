@@ -104,7 +104,7 @@ async fn a_slow_snapshot_arrives_while_the_leader_has_no_quorum() {
     let (mut learner, _relay) = join_over_slow_link(&leader, JOIN_LINK_RATE / 2).await;
     wait_until("it is a member", || status().members.len() == 4).await;
     stop_all(members).await;
-    wait_until("it has acknowledged the snapshot", || status().members[3].matched > Some(30)).await;
+    wait_until("it has acknowledged the snapshot", || status().members[3].matched_index > Some(30)).await;
     learner.stop().await;
     leader.stop().await;
 }
@@ -121,7 +121,7 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     });
-    wait_until("the log is purged", || node1.node().control().status().purged > 30).await;
+    wait_until("the log is purged", || node1.node().control().status().purged_index > 30).await;
     let (mut node2, _relay) = join_over_slow_link(&node1, JOIN_LINK_RATE).await;
     wait_until("it votes", || {
         node1.node().control().status().members.iter().filter(|member| member.voter).count() == 2
@@ -161,8 +161,8 @@ async fn a_follower_receives_an_entry_that_takes_longer_than_the_ping_timeout() 
     relays[follower].limit_bandwidth(SLOW_LINK_RATE);
     write_large_entry(&members[leader]).await;
     let status = |member: usize| members[member].node().control().status();
-    let entry = status(leader).last_log;
-    wait_until("the follower has applied the entry", || status(follower).applied >= entry).await;
+    let entry = status(leader).last_log_index;
+    wait_until("the follower has applied the entry", || status(follower).applied_index >= entry).await;
     stop_all(members).await;
 }
 
@@ -194,9 +194,9 @@ async fn unreachable_leader_transfers_leadership() {
             status().members.iter().any(|entry| entry.id == old && entry.missed_calls >= 3)
         })
         .await;
-        let heard =
+        let has_heard_from_all =
             status().members.iter().all(|entry| entry.disk.is_some() && (entry.missed_calls < 3 || entry.id == old));
-        assert!(heard, "{:?}", status().members);
+        assert!(has_heard_from_all, "{:?}", status().members);
         let health = status().health;
         let is_reported = health.findings.iter().any(|entry| entry.code == "unanswered" && entry.node == Some(old.0));
         assert!(health.condition == ClusterCondition::Degraded && is_reported, "{health:?}");
@@ -237,8 +237,8 @@ async fn isolated_member_does_not_increase_its_term() {
     let leader = wait_for_leader(&members).await;
     let isolated = (leader + 1) % members.len();
     // The leader stops last, because otherwise the two followers might elect the one that keeps running.
-    for at in [(leader + 2) % members.len(), leader] {
-        members[at].stop().await;
+    for index in [(leader + 2) % members.len(), leader] {
+        members[index].stop().await;
     }
     let term = || members[isolated].node().control().status().term;
     let before = term();

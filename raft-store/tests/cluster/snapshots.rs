@@ -12,8 +12,8 @@ use crate::fixture::{TestMember, get, init_member, insert, join_member, new_item
 
 /// Writes until the log is purged beyond every entry that it held before.
 pub(crate) async fn write_until_purged(member: &TestMember, next_id: &mut u64) {
-    let purged_index = || member.node().control().status().purged;
-    let last = member.node().control().status().applied;
+    let purged_index = || member.node().control().status().purged_index;
+    let last = member.node().control().status().applied_index;
     let deadline = Instant::now() + Duration::from_secs(60);
     while purged_index() <= last {
         assert!(Instant::now() < deadline, "the log was not purged beyond entry {last:?}");
@@ -53,8 +53,8 @@ async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follow
     node1.start().await;
     wait_until("it leads", || node1.node().control().status().state == "leader").await;
     let mut node2 = join_member(&node1, |_| {}).await;
-    let last = node1.node().control().status().applied;
-    wait_until("the follower has caught up", || node2.node().control().status().applied >= last).await;
+    let last = node1.node().control().status().applied_index;
+    wait_until("the follower has caught up", || node2.node().control().status().applied_index >= last).await;
     assert_eq!(get(&node2.store(), Freshness::Local, written - 1).await.unwrap(), Some(new_item(written - 1)));
     node2.stop().await;
     node1.stop().await;

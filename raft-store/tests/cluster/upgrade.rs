@@ -27,23 +27,23 @@ async fn cluster_level_is_not_raised_while_a_just_stopped_member_is_down() {
         node1.node().control().status().members.iter().any(|member| member.peer_address == node1.options.peer_advertise)
     })
     .await;
-    let mut two = join_member(&node1, |_| {}).await;
-    let mut three = join_member(&node1, |_| {}).await;
+    let mut node2 = join_member(&node1, |_| {}).await;
+    let mut node3 = join_member(&node1, |_| {}).await;
     let control = node1.node().control();
     wait_until("three vote", || control.status().members.iter().filter(|member| member.voter).count() == 3).await;
-    wait_until("all can do more", || control.upgrade_plan().possible > control.status().level).await;
+    wait_until("all can do more", || control.upgrade_plan().reachable_level > control.status().level).await;
 
-    three.stop().await;
+    node3.stop().await;
     let error = control.raise_level(&StoreRequest::new("test")).await;
     assert!(
         matches!(&error, Err(ClusterError::Unsafe(reason)) if reason.contains("node 3 does not respond")),
         "{error:?}"
     );
-    three.start().await;
-    wait_until("it is back", || control.upgrade_plan().possible > control.status().level).await;
+    node3.start().await;
+    wait_until("it is back", || control.upgrade_plan().reachable_level > control.status().level).await;
     let raised = control.raise_level(&StoreRequest::new("test")).await;
-    assert_eq!(raised, Ok(control.upgrade_plan().newest));
-    for member in [&mut node1, &mut two, &mut three] {
+    assert_eq!(raised, Ok(control.upgrade_plan().supported_level));
+    for member in [&mut node1, &mut node2, &mut node3] {
         member.stop().await;
     }
 }

@@ -28,10 +28,10 @@ fn set_sentinel_boot_id(copy: &DataDirCopy, boot: Option<&str>) {
         let mut body = slot[RECORD_OFFSET..RECORD_OFFSET + length].to_vec();
         // Field 8, a string of 36 characters.
         let field = [&[0x42, 36][..], boot_id().as_bytes()].concat();
-        let at =
+        let offset =
             body.windows(field.len()).position(|bytes| bytes == field).expect("the sentinel must record the boot ID");
         let other = boot.map_or_else(Vec::new, |boot| [&[0x42, 36][..], boot.as_bytes()].concat());
-        body.splice(at..at + field.len(), other);
+        body.splice(offset..offset + field.len(), other);
         let length = u32::try_from(body.len()).unwrap().to_be_bytes();
         let checksum = crc32c::crc32c_append(crc32c::crc32c(&length), &body).to_be_bytes();
         let record = [&slot[..8], &length, &checksum, &body].concat();
@@ -55,10 +55,10 @@ fn unsynced_record(written: usize) -> Vec<u8> {
     let rest = WAL_BLOCK_BYTES - written % WAL_BLOCK_BYTES;
     // If the rest of the block is too short for a header, it is padded.
     let first = if rest < WAL_HEADER_BYTES { vec![0; rest] } else { Vec::new() };
-    let room = if rest < WAL_HEADER_BYTES { WAL_BLOCK_BYTES } else { rest };
+    let block_space = if rest < WAL_HEADER_BYTES { WAL_BLOCK_BYTES } else { rest };
     [
         first,
-        wal_fragment(2, room - WAL_HEADER_BYTES),
+        wal_fragment(2, block_space - WAL_HEADER_BYTES),
         wal_fragment(3, WAL_BLOCK_BYTES - WAL_HEADER_BYTES),
         wal_fragment(4, WAL_BLOCK_BYTES / 2),
     ]

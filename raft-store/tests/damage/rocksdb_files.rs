@@ -62,12 +62,12 @@ fn missing_wal_is_rejected() {
 #[test]
 fn flipped_bit_in_the_manifest_never_loses_a_record_silently() {
     let mut rejections = 0;
-    for at in 0..20 {
+    for numerator in 0..20 {
         let copy = DataDirCopy::new();
         let manifest = copy.db_files(|name| name.starts_with("MANIFEST")).pop().unwrap();
-        flip_bit(&manifest, at, 20);
+        flip_bit(&manifest, numerator, 20);
         match copy.start() {
-            Ok(running) => assert_eq!(running.count_items_and_stop(), ITEM_COUNT, "flipped at {at}/20"),
+            Ok(running) => assert_eq!(running.count_items_and_stop(), ITEM_COUNT, "flipped at {numerator}/20"),
             Err(StartError::Damaged { reason }) => {
                 rejections += 1;
                 assert!(
@@ -75,7 +75,7 @@ fn flipped_bit_in_the_manifest_never_loses_a_record_silently() {
                     "{reason}"
                 );
             }
-            Err(error) => panic!("flipped at {at}/20: {error:?}"),
+            Err(error) => panic!("flipped at {numerator}/20: {error:?}"),
         }
     }
     assert!(rejections > 10, "only {rejections} of 20 flipped bits were detected at startup");
@@ -107,10 +107,10 @@ fn missing_sst_file_is_rejected_and_named() {
 fn flipped_bit_in_an_sst_file_never_reads_as_an_absent_record() {
     let mut fatal_errors = 0;
     let tables = DataDirCopy::new().db_files(|name| name.ends_with(".sst")).len();
-    for (number, at) in (0..tables).flat_map(|table| [1, 3].map(|at| (table, at))) {
+    for (number, numerator) in (0..tables).flat_map(|table| [1, 3].map(|at| (table, at))) {
         let copy = DataDirCopy::new();
         let table = copy.db_files(|name| name.ends_with(".sst")).remove(number);
-        flip_bit(&table, at, 8);
+        flip_bit(&table, numerator, 8);
         let running = match copy.start() {
             Ok(running) => running,
             Err(StartError::Damaged { reason }) => {
@@ -142,7 +142,7 @@ fn flipped_bit_in_an_sst_file_never_reads_as_an_absent_record() {
             let message = copy.expect_rejection();
             assert!(message.contains(".sst") && message.contains("woad rejoin"), "{message}");
         } else {
-            assert_eq!(absent, 0, "table {number} flipped at {at}/8");
+            assert_eq!(absent, 0, "table {number} flipped at {numerator}/8");
         }
     }
     assert!(fatal_errors > 0, "no read hit a flipped bit");

@@ -28,8 +28,8 @@ impl AuthenticatorApp {
     pub fn code_at(&self, seconds: u64) -> String {
         let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, &self.0);
         let tag = hmac::sign(&key, &(seconds / 30).to_be_bytes());
-        let at = usize::from(tag.as_ref()[19] % 16);
-        let number = u32::from_be_bytes(tag.as_ref()[at..at + 4].try_into().unwrap());
+        let offset = usize::from(tag.as_ref()[19] % 16);
+        let number = u32::from_be_bytes(tag.as_ref()[offset..offset + 4].try_into().unwrap());
         format!("{:06}", number % (1 << 31) % 1_000_000)
     }
 

@@ -68,7 +68,7 @@ async fn start_proxies(sites: &mut [NodeSpec]) -> Result<Vec<PeerProxy>> {
     let mut proxies = Vec::new();
     for (site, own_dir) in sites.iter_mut().zip(&data_dirs) {
         let address = SocketAddr::new(LAB_IP.into(), site.peer.port() + 1000 + u16::try_from(proxies.len())? * 100);
-        site.advertise = Some(address);
+        site.peer_advertise = Some(address);
         proxies.push(PeerProxy::start(address, site.peer, own_dir.clone(), data_dirs.clone()).await?);
     }
     Ok(proxies)
@@ -105,7 +105,7 @@ impl ClusterFixture {
         let (mut sites, disks) = testbed.create_node_specs(total, environment)?;
         for site in &mut sites {
             site.node_settings = format!("debug_snapshot_bytes = {SNAPSHOT_BYTES}");
-            site.program = (setup == ClusterSetup::LastRelease).then(released_binary).flatten();
+            site.binary = (setup == ClusterSetup::LastRelease).then(released_binary).flatten();
         }
         let proxies = if setup == ClusterSetup::Proxied { start_proxies(&mut sites).await? } else { Vec::new() };
         let mut cluster = Cluster::start_from_specs(sites, running, testbed.dir()).await?;

@@ -44,11 +44,11 @@ impl ScenarioReport {
         [
             self.scenario.fault_ids.join(" "),
             self.scenario.name.to_owned(),
-            stats.activated.to_string(),
-            stats.acknowledged.to_string(),
-            stats.lost.to_string(),
-            stats.histories.to_string(),
-            format_seconds(stats.unavailable),
+            stats.fault_activations.to_string(),
+            stats.acknowledged_writes.to_string(),
+            stats.lost_writes.to_string(),
+            stats.checked_histories.to_string(),
+            format_seconds(stats.longest_outage),
             format_seconds(stats.recovery_time),
             format_seconds(self.duration),
             self.verdict.label().to_owned(),
@@ -96,13 +96,13 @@ impl ScenarioReport {
         json!({
             "faults": self.scenario.fault_ids,
             "name": self.scenario.name,
-            "activated": stats.activated,
-            "acknowledged": stats.acknowledged,
-            "lost": stats.lost,
+            "activated": stats.fault_activations,
+            "acknowledged": stats.acknowledged_writes,
+            "lost": stats.lost_writes,
             "operations": stats.operations,
-            "unknown": stats.unknown,
-            "histories": stats.histories,
-            "longest_unavailability_ms": u64::try_from(stats.unavailable.as_millis()).unwrap_or(u64::MAX),
+            "unknown": stats.unknown_outcomes,
+            "histories": stats.checked_histories,
+            "longest_unavailability_ms": u64::try_from(stats.longest_outage.as_millis()).unwrap_or(u64::MAX),
             "time_to_heal_ms": u64::try_from(stats.recovery_time.as_millis()).unwrap_or(u64::MAX),
             "took_ms": u64::try_from(self.duration.as_millis()).unwrap_or(u64::MAX),
             "verdict": self.verdict.label(),
@@ -149,10 +149,10 @@ pub(crate) fn print_summary(
     let passed = count(0) - skipped;
     let failed = count(1);
     let broken = count(2);
-    let acknowledged = sum(|stats| stats.acknowledged);
-    let lost = sum(|stats| stats.lost);
+    let acknowledged = sum(|stats| stats.acknowledged_writes);
+    let lost = sum(|stats| stats.lost_writes);
     let operations = sum(|stats| stats.operations);
-    let histories = sum(|stats| stats.histories);
+    let histories = sum(|stats| stats.checked_histories);
     print_line("");
     print_line(&format!(
         "{} scenarios in {:.0} s: {passed} passed, {skipped} not possible here, {failed} failed or not \

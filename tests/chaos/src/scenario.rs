@@ -91,13 +91,15 @@ impl ScenarioRunner {
         let result = timed_run.await.unwrap_or_else(|_| Err(anyhow::anyhow!("timed out after {SCENARIO_TIMEOUT:?}")));
         let mut verdict = match result {
             Err(error) => Verdict::from_error(&error),
-            Ok(()) if ctx.stats.activated == 0 => Verdict::NotExercised("the fault was never activated".to_owned()),
+            Ok(()) if ctx.stats.fault_activations == 0 => {
+                Verdict::NotExercised("the fault was never activated".to_owned())
+            }
             Ok(()) => Verdict::Pass,
         };
         if !ctx.violations.is_empty() {
             let mut violations = std::mem::take(&mut ctx.violations);
-            if let Verdict::Fail(more) = verdict {
-                violations.extend(more);
+            if let Verdict::Fail(new_violations) = verdict {
+                violations.extend(new_violations);
             }
             verdict = Verdict::Fail(violations);
         }

@@ -44,21 +44,21 @@ pub(crate) fn recovery_timeout() -> Duration {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ScenarioStats {
     /// How many times the fault was active.
-    pub(crate) activated: usize,
+    pub(crate) fault_activations: usize,
     /// The number of acknowledged writes.
-    pub(crate) acknowledged: usize,
+    pub(crate) acknowledged_writes: usize,
     /// The number of acknowledged writes that were missing on some node at the end.
-    pub(crate) lost: usize,
+    pub(crate) lost_writes: usize,
     /// The number of operations of all kinds.
     pub(crate) operations: usize,
     /// The number of operations with an unknown outcome.
-    pub(crate) unknown: usize,
+    pub(crate) unknown_outcomes: usize,
     /// The number of histories of contended keys that were checked.
-    pub(crate) histories: usize,
+    pub(crate) checked_histories: usize,
     /// The kind of each single-use credential that was presented several times and accepted.
     pub(crate) accepted_kinds: Vec<single_use::CredentialKind>,
     /// The longest time without an acknowledged write.
-    pub(crate) unavailable: Duration,
+    pub(crate) longest_outage: Duration,
     /// The time from the end of the last fault until the cluster had recovered.
     pub(crate) recovery_time: Duration,
     /// Further measurements, as text.
@@ -123,7 +123,7 @@ impl ScenarioRun {
 
     /// Records that the fault was active.
     pub(crate) fn record_activations(&mut self, times: usize) {
-        self.stats.activated += times;
+        self.stats.fault_activations += times;
     }
 
     /// Adds a note that is printed with the scenario's result.
@@ -178,7 +178,7 @@ impl ScenarioRun {
         recovered.or_violation("I14", "after the fault")?;
         self.run_oracles();
         let expected = AcknowledgedWrites::from_records(&mut self.recorder().lock());
-        self.stats.lost = readback::verify(&self.traffic.participants, &expected, &mut self.violations)
+        self.stats.lost_writes = readback::verify(&self.traffic.participants, &expected, &mut self.violations)
             .await
             .or_violation("I14", "reading back")?;
         let names: Vec<String> = self.recorder().lock().creations_by_name.keys().cloned().collect();
@@ -237,14 +237,15 @@ impl ScenarioRun {
         self.violations
             .extend(records.registers.iter().filter_map(|(name, accesses)| linearizable::check(name, accesses)));
         let contended = records.presentations.values().filter(|presented| presented.is_contended()).count();
-        self.stats.histories = records.registers.len() + contended + records.suspensions.len();
+        self.stats.checked_histories = records.registers.len() + contended + records.suspensions.len();
         let accepted =
             records.presentations.values().filter(|presented| presented.is_contended() && presented.was_accepted());
         self.stats.accepted_kinds = accepted.map(|presented| presented.kind).collect();
         self.stats.operations = records.operations;
-        self.stats.unknown = records.unknown_outcomes;
-        self.stats.acknowledged = records.acknowledged_at.len();
-        self.stats.unavailable = unavailability::longest_gap(&records.acknowledged_at, self.started_at, Instant::now());
+        self.stats.unknown_outcomes = records.unknown_outcomes;
+        self.stats.acknowledged_writes = records.acknowledged_at.len();
+        self.stats.longest_outage =
+            unavailability::longest_gap(&records.acknowledged_at, self.started_at, Instant::now());
     }
 }
 

@@ -55,15 +55,15 @@ const BOUNDARY_VALUES: [u64; 14] = [
 /// A generator of new inputs that mutates a pool of existing ones.
 pub struct Mutator<'a> {
     rng: Rng,
-    pool: &'a [Vec<u8>],
+    corpus: &'a [Vec<u8>],
     dictionary: &'a [&'a str],
 }
 
 impl<'a> Mutator<'a> {
     /// Creates a mutator for a pool and a dictionary. The same arguments always produce the same inputs.
     #[must_use]
-    pub fn new(seed: u64, pool: &'a [Vec<u8>], dictionary: &'a [&'a str]) -> Self {
-        Self { rng: Rng::new(seed), pool, dictionary }
+    pub fn new(seed: u64, corpus: &'a [Vec<u8>], dictionary: &'a [&'a str]) -> Self {
+        Self { rng: Rng::new(seed), corpus, dictionary }
     }
 
     /// Returns the next mutated input.
@@ -80,8 +80,8 @@ impl<'a> Mutator<'a> {
     }
 
     fn pick_from_pool(&mut self) -> Vec<u8> {
-        let index = self.rng.below(self.pool.len());
-        self.pool.get(index).cloned().unwrap_or_default()
+        let index = self.rng.below(self.corpus.len());
+        self.corpus.get(index).cloned().unwrap_or_default()
     }
 
     /// Repeats one fragment up to the maximum input size, where costs that grow faster than the input become visible.
@@ -112,30 +112,32 @@ impl<'a> Mutator<'a> {
     }
 
     fn mutate_once(&mut self, input: &mut Vec<u8>) {
-        let at = self.rng.below(input.len() + 1);
+        let offset = self.rng.below(input.len() + 1);
         match self.rng.below(12) {
-            0 if at < input.len() => input[at] ^= 1 << self.rng.below(8),
-            1 if at < input.len() => input[at] = self.random_byte(),
-            2 if at < input.len() => input[at] = input[at].wrapping_add(if self.rng.below(2) == 0 { 1 } else { 255 }),
+            0 if offset < input.len() => input[offset] ^= 1 << self.rng.below(8),
+            1 if offset < input.len() => input[offset] = self.random_byte(),
+            2 if offset < input.len() => {
+                input[offset] = input[offset].wrapping_add(if self.rng.below(2) == 0 { 1 } else { 255 })
+            }
             3 => drop(input.drain(self.rng.random_range(input.len()))),
             4 => {
                 let copied = input[self.rng.random_range(input.len())].to_vec();
-                input.splice(at..at, copied);
+                input.splice(offset..offset, copied);
             }
             5 => {
                 let copied = input[self.rng.random_range(input.len())].to_vec();
-                let end = (at + copied.len()).min(input.len());
-                input.splice(at..end, copied);
+                let end = (offset + copied.len()).min(input.len());
+                input.splice(offset..end, copied);
             }
             6 => {
                 let other = self.pick_from_pool();
-                input.truncate(at);
+                input.truncate(offset);
                 input.extend_from_slice(&other[self.rng.below(other.len() + 1)..]);
             }
             7 => {
                 let other = self.pick_from_pool();
                 let part = other[self.rng.random_range(other.len())].to_vec();
-                input.splice(at..at, part);
+                input.splice(offset..offset, part);
             }
             8 => {
                 let edge = BOUNDARY_VALUES[self.rng.below(BOUNDARY_VALUES.len())];
@@ -143,18 +145,18 @@ impl<'a> Mutator<'a> {
                 let little_endian = edge.to_le_bytes();
                 let width = 1 << self.rng.below(4);
                 let bytes = if self.rng.below(2) == 0 { &big_endian[8 - width..] } else { &little_endian[..width] };
-                let end = (at + width).min(input.len());
-                input.splice(at..end, bytes.iter().copied());
+                let end = (offset + width).min(input.len());
+                input.splice(offset..end, bytes.iter().copied());
             }
             9 => {
                 let range = self.rng.random_range(input.len());
                 let word = self.random_word();
                 input.splice(range, word);
             }
-            10 => input.truncate(at),
+            10 => input.truncate(offset),
             _ => {
                 let word = self.random_word();
-                input.splice(at..at, word);
+                input.splice(offset..offset, word);
             }
         }
     }

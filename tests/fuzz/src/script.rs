@@ -27,8 +27,8 @@ impl<'a> InputScript<'a> {
     pub(crate) fn next_bytes(&mut self, max_length: u8) -> &'a [u8] {
         let length = usize::from(self.next_byte()) % (usize::from(max_length) + 1);
         let length = length.min(self.0.len());
-        let (taken, rest) = self.0.split_at(length);
+        let (bytes, rest) = self.0.split_at(length);
         self.0 = rest;
-        taken
+        bytes
     }
 }

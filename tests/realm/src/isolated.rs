@@ -15,12 +15,12 @@ impl TestRealm {
     /// `grace` is true, so do the reads for issuing tokens, with an age of one second. Everything else fails with
     /// `error`.
     pub fn isolated_store(&self, grace: bool, error: StoreError) -> Store {
-        Store::new(Arc::new(IsolatedBackend { memory: self.memory.clone(), is_within_grace: grace, error }))
+        Store::new(Arc::new(IsolatedBackend { memory_store: self.memory_store.clone(), is_within_grace: grace, error }))
     }
 }
 
 struct IsolatedBackend {
-    memory: Arc<MemoryStore>,
+    memory_store: Arc<MemoryStore>,
     is_within_grace: bool,
     error: StoreError,
 }
@@ -41,9 +41,9 @@ impl Backend for IsolatedBackend {
         f: &'a mut ViewFn<'_>,
     ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         match fresh {
-            Freshness::Local => self.memory.view(cx, fresh, f),
+            Freshness::Local => self.memory_store.view(cx, fresh, f),
             Freshness::Issuing { grace } if self.is_within_grace && grace == Duration::from_secs(10) => {
-                let result = self.memory.view(cx, fresh, f);
+                let result = self.memory_store.view(cx, fresh, f);
                 Box::pin(async { Ok(StoreResponse { age: Duration::from_secs(1), ..result.await? }) })
             }
             _ => Box::pin(ready(Err(self.error.clone()))),

@@ -13,7 +13,7 @@ use woad_identity::authentication::signin::{self, NewSession, PasswordProof};
 use woad_identity::clients::client::{self, ClientPatch, NewClient};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
-use woad_identity::restore::{HeldEndDate, HeldEndDates};
+use woad_identity::restore::{HeldEndTime, HeldEndTimes};
 use woad_identity::tokens::consent::{Consent, ConsentEntry, Consents};
 use woad_identity::users::identity_source::{IdentitySource, IdentitySources};
 use woad_identity::users::user::{self, Email, NewUser, Provenance, UserPatch};
@@ -24,7 +24,7 @@ use crate::{ANNA, HOST_NAME, NOW_MS, client_secret, new_realm, signing_keys, vo}
 /// The realm `vo` at [`HOST_NAME`], initially without clients or users. Every method panics on failure.
 pub struct TestRealm {
     /// The store, in which [`TestRealm::insert_realm`] can create further realms.
-    pub memory: Arc<MemoryStore>,
+    pub memory_store: Arc<MemoryStore>,
 }
 
 /// Returns the cheapest possible hash of `correct horse`, for users who only sign in through
@@ -36,24 +36,24 @@ pub fn cheap_password_hash() -> PasswordHash {
 impl TestRealm {
     /// Creates the realm on a new store with these tables.
     pub fn new(tables: Vec<TableDescriptor>) -> Self {
-        let test_realm = Self { memory: MemoryStore::new(Timestamp(NOW_MS), tables) };
+        let test_realm = Self { memory_store: MemoryStore::new(Timestamp(NOW_MS), tables) };
         test_realm.insert_realm("vo", HOST_NAME);
         test_realm
     }
 
     /// Returns the store in the form that servers take.
     pub fn store(&self) -> Store {
-        Store::new(self.memory.clone())
+        Store::new(self.memory_store.clone())
     }
 
     /// Runs a domain operation as a transaction, and returns its result.
     pub fn run_operation<T, E: Debug>(&self, f: impl FnMut(&mut Tx<'_>) -> TxResult<T, E>) -> T {
-        self.memory.run(f).unwrap().unwrap()
+        self.memory_store.run(f).unwrap().unwrap()
     }
 
     /// Runs a transaction that only writes.
     pub fn commit(&self, mut f: impl FnMut(&mut Tx<'_>)) {
-        let result = self.memory.run(|tx| {
+        let result = self.memory_store.run(|tx| {
             f(tx);
             Ok(TxDecision::Commit(()))
         });
@@ -62,20 +62,20 @@ impl TestRealm {
 
     /// Reads from `vo` as a caller with permission to read all of it.
     pub fn read_as_system<T>(&self, f: impl FnOnce(ReadAccess<'_, View<'_>>) -> Result<T, AbortError>) -> T {
-        self.memory
+        self.memory_store
             .with_view(|view| f(access::authorize_read(view, &vo(), &Caller::system(), Permission::ReadRealm)?))
             .unwrap()
     }
 
     /// Returns the revision of the last transaction that wrote something.
     pub fn revision(&self) -> Revision {
-        self.memory.with_view(|view| Ok(view.revision())).unwrap()
+        self.memory_store.with_view(|view| Ok(view.revision())).unwrap()
     }
 
     /// Advances cluster time, which otherwise stands still.
     pub fn advance_time(&self, duration: Duration) {
-        let now = self.memory.with_view(|view| Ok(view.now())).unwrap();
-        self.memory.set_now(now.plus_ms(u64::try_from(duration.as_millis()).unwrap()));
+        let now = self.memory_store.with_view(|view| Ok(view.now())).unwrap();
+        self.memory_store.set_now(now.plus_ms(u64::try_from(duration.as_millis()).unwrap()));
     }
 
     /// Creates a realm. All realms have the same signing keys.
@@ -127,9 +127,9 @@ impl TestRealm {
     }
 
     /// Holds the end date of a membership as a restore does. The membership must have inherited the end `meanwhile_ms`.
-    pub fn hold_end_date(&self, key: &(RealmId, UserId, GroupId), end_ms: u64, meanwhile_ms: u64) {
-        let held = HeldEndDate { end_ms, held_ms: NOW_MS, extended_ms: 0, inherited_ms: meanwhile_ms };
-        self.commit(|tx| tx.put::<HeldEndDates>(key.clone(), held.clone()).unwrap().unwrap());
+    pub fn hold_end_time(&self, key: &(RealmId, UserId, GroupId), end_ms: u64, meanwhile_ms: u64) {
+        let held_end_time = HeldEndTime { end_ms, held_ms: NOW_MS, extended_ms: 0, inherited_ms: meanwhile_ms };
+        self.commit(|tx| tx.put::<HeldEndTimes>(key.clone(), held_end_time.clone()).unwrap().unwrap());
     }
 
     /// Assigns a user to the OpenID Connect provider `uni`, and replaces that provider's settings.

@@ -38,7 +38,7 @@ impl TestRealm {
         let presented = PresentedCredentials { client_id: "robot", proof };
         let audience = Audience::from_params(&[], audience, &[]).unwrap();
         let scopes = ScopeList::parse(scopes).unwrap();
-        let token = self.memory.with_view(|view| {
+        let token = self.memory_store.with_view(|view| {
             let realm = realm::get(view, &vo())?.unwrap();
             let client = authenticate(view, &vo(), &presented)?.unwrap();
             let (subject, grant) = match subject_user {

@@ -38,7 +38,7 @@ fn parse_seeds(text: &str) -> VecDeque<u64> {
 #[derive(Default)]
 struct BatchSummary {
     passed: u64,
-    failed: Vec<u64>,
+    failed_seeds: Vec<u64>,
     coverage: Coverage,
 }
 
@@ -75,7 +75,7 @@ pub(crate) fn run(args: &BatchRunArgs) -> ExitCode {
                         summary.passed += 1;
                         continue;
                     }
-                    summary.failed.push(seed);
+                    summary.failed_seeds.push(seed);
                     let stderr = String::from_utf8_lossy(&output.stderr);
                     print!("{stdout}{stderr}");
                     println!("seed {seed} FAILED ({})", output.status);
@@ -95,13 +95,13 @@ pub(crate) fn run(args: &BatchRunArgs) -> ExitCode {
     println!(
         "{} seeds passed, {} failed {:?}, in {:.1} s; {}",
         summary.passed,
-        summary.failed.len(),
-        summary.failed,
+        summary.failed_seeds.len(),
+        summary.failed_seeds,
         start.elapsed().as_secs_f64(),
         summary.coverage
     );
     if !missing.is_empty() {
         println!("never activated: {missing:?}");
     }
-    if summary.failed.is_empty() && missing.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if summary.failed_seeds.is_empty() && missing.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

@@ -28,7 +28,7 @@ pub(crate) struct ClientPool {
     clients: Vec<SimulatedClient>,
     call_count: u64,
     /// Codes that were minted and are not known to be used.
-    codes: Vec<u64>,
+    unused_codes: Vec<u64>,
     /// The latest secret of each family.
     secrets: [u64; FAMILY_COUNT as usize],
     /// Issued tokens: the client, and the revision at which the token was issued.
@@ -48,7 +48,7 @@ impl ClientPool {
         Self {
             clients: client_states,
             call_count: 0,
-            codes: Vec::new(),
+            unused_codes: Vec::new(),
             secrets,
             tokens: Vec::new(),
             max_think_ticks,
@@ -100,7 +100,7 @@ impl ClientPool {
             CallOutcome::Committed { revision, result, .. } => {
                 client.highest_revision = client.highest_revision.max(revision.0);
                 match call.operation {
-                    Operation::Write(WriteOperation::IssueCode { code }) => self.codes.push(code),
+                    Operation::Write(WriteOperation::IssueCode { code }) => self.unused_codes.push(code),
                     Operation::Write(WriteOperation::Rotate { family, .. }) if result < NO_VALUE - 1 => {
                         self.secrets[usize::try_from(family % FAMILY_COUNT).unwrap()] = result;
                     }
@@ -126,12 +126,13 @@ impl ClientPool {
         let write = match rng.random_range(0..100) {
             0..8 => WriteOperation::IssueCode { code: id },
             8..18 => {
-                let Some(last) = self.codes.len().checked_sub(1) else {
+                let Some(last) = self.unused_codes.len().checked_sub(1) else {
                     return Operation::Write(WriteOperation::IssueCode { code: id });
                 };
                 // Sometimes two clients have the same code, and sometimes a code is used a second time.
                 let chosen = rng.random_range(last.saturating_sub(4)..=last);
-                let code = if rng.random_bool(0.3) { self.codes.remove(chosen) } else { self.codes[chosen] };
+                let code =
+                    if rng.random_bool(0.3) { self.unused_codes.remove(chosen) } else { self.unused_codes[chosen] };
                 WriteOperation::ConsumeCode { code }
             }
             18..26 => {
@@ -139,8 +140,8 @@ impl ClientPool {
                 let valid = self.secrets[usize::try_from(slot).unwrap()];
                 // A revoked family is restarted under another key after a while.
                 let family = slot + FAMILY_COUNT * (id / 400);
-                let presented = if rng.random_bool(0.9) { valid } else { valid.saturating_sub(1) };
-                WriteOperation::Rotate { family, presented }
+                let presented_secret = if rng.random_bool(0.9) { valid } else { valid.saturating_sub(1) };
+                WriteOperation::Rotate { family, presented_secret }
             }
             26..32 => WriteOperation::Increment { counter: random_below(rng, 3) },
             32..37 => WriteOperation::TakeSlot { slot: random_below(rng, 2) },

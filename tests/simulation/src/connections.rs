@@ -30,7 +30,7 @@ pub(crate) struct TrafficShaping {
     /// Added to the latency of each segment.
     pub(crate) delay: Duration,
     /// The least time between two segments. A backlog builds up while they arrive faster.
-    pub(crate) gap: Duration,
+    pub(crate) segment_gap: Duration,
 }
 
 /// The location of one end of a connection.
@@ -155,9 +155,9 @@ impl AsyncRead for ShapedStream {
             }
             state.receive(stream, cx);
             let Some((arrived, _)) = state.backlog.front() else { return Poll::Pending };
-            let due = (*arrived + state.shaping.delay).max(*last_delivery + state.shaping.gap);
-            if due > Instant::now() {
-                ready!(timer.insert(Box::pin(sleep_until(due))).as_mut().poll(cx));
+            let deliver_at = (*arrived + state.shaping.delay).max(*last_delivery + state.shaping.segment_gap);
+            if deliver_at > Instant::now() {
+                ready!(timer.insert(Box::pin(sleep_until(deliver_at))).as_mut().poll(cx));
             }
             let (arrived, segment) = state.backlog.pop_front().expect("the backlog is not empty");
             let mut segment = segment?;

@@ -67,12 +67,14 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
             }
             None => TxDecision::NoWrite(NO_VALUE),
         },
-        WriteOperation::Rotate { family, presented } => match tx.get::<Families>(&family)?.map(|record| record.row) {
-            None => put::<Families>(tx, family, row(id, 0), id)?,
-            Some(Row { b: 1, .. }) => TxDecision::NoWrite(NO_VALUE),
-            Some(existing) if existing.a == presented => put::<Families>(tx, family, row(id, 0), id)?,
-            Some(existing) => put::<Families>(tx, family, row(existing.a, 1), FAMILY_REVOKED)?,
-        },
+        WriteOperation::Rotate { family, presented_secret } => {
+            match tx.get::<Families>(&family)?.map(|record| record.row) {
+                None => put::<Families>(tx, family, row(id, 0), id)?,
+                Some(Row { b: 1, .. }) => TxDecision::NoWrite(NO_VALUE),
+                Some(existing) if existing.a == presented_secret => put::<Families>(tx, family, row(id, 0), id)?,
+                Some(existing) => put::<Families>(tx, family, row(existing.a, 1), FAMILY_REVOKED)?,
+            }
+        }
         WriteOperation::Increment { counter } => {
             let next = tx.get::<Counters>(&counter)?.map_or(0, |record| record.row.a) + 1;
             put::<Counters>(tx, counter, row(next, id), next)?

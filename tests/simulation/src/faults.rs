@@ -72,7 +72,7 @@ enum ScheduledAction {
 
 #[derive(Default)]
 pub(crate) struct FaultInjector {
-    scheduled: Vec<(u64, ScheduledAction)>,
+    scheduled_actions: Vec<(u64, ScheduledAction)>,
     /// Links that currently have a fault.
     links_with_faults: BTreeSet<(usize, usize)>,
     next_fault_tick: u64,
@@ -95,10 +95,10 @@ impl FaultInjector {
         let tick = simulation.shared.borrow().tick;
         self.advance_stranded_leaders(simulation, tick);
         self.advance_slow_drain(simulation, tick);
-        let (due, rest): (Vec<_>, Vec<_>) =
-            std::mem::take(&mut self.scheduled).into_iter().partition(|(at, _)| *at <= tick);
-        self.scheduled = rest;
-        for (_, scheduled) in due {
+        let (due_actions, rest): (Vec<_>, Vec<_>) =
+            std::mem::take(&mut self.scheduled_actions).into_iter().partition(|(at, _)| *at <= tick);
+        self.scheduled_actions = rest;
+        for (_, scheduled) in due_actions {
             self.run_action(simulation, scheduled);
         }
         self.apply_membership_changes(simulation, tick);
@@ -111,16 +111,16 @@ impl FaultInjector {
 
     /// Starts the hosts that were admitted, and schedules the shutdown of those that were removed.
     fn apply_membership_changes(&mut self, simulation: &mut SimulatedCluster, tick: u64) {
-        let admitted = std::mem::take(&mut simulation.shared.borrow_mut().admitted);
-        for (at, id) in admitted {
-            simulation.shared.borrow_mut().hosts[at].id = id;
-            simulation.start_host(at);
+        let admitted = std::mem::take(&mut simulation.shared.borrow_mut().admitted_hosts);
+        for (host_index, id) in admitted {
+            simulation.shared.borrow_mut().hosts[host_index].id = id;
+            simulation.start_host(host_index);
         }
-        for at in 0..HOSTS {
-            let is_removed = simulation.shared.borrow().hosts[at].is_removed;
-            if is_removed && self.removed_hosts.insert(at) {
+        for host_index in 0..HOSTS {
+            let is_removed = simulation.shared.borrow().hosts[host_index].is_removed;
+            if is_removed && self.removed_hosts.insert(host_index) {
                 let after = simulation.rng.random_range(100..3_000);
-                self.scheduled.push((tick + after, ScheduledAction::PowerOff(at)));
+                self.scheduled_actions.push((tick + after, ScheduledAction::PowerOff(host_index)));
             }
         }
     }
@@ -154,17 +154,17 @@ impl FaultInjector {
         for (a, b) in &links {
             simulation.sim.partition(format!("n{}", a + 1).as_str(), format!("n{}", b + 1).as_str());
         }
-        self.scheduled.push((until, ScheduledAction::RepairLinks(links)));
+        self.scheduled_actions.push((until, ScheduledAction::RepairLinks(links)));
         if simulation.rng.random_bool(0.4) {
-            let at = tick + simulation.rng.random_range(10..300);
-            self.scheduled.push((at, ScheduledAction::CrashHost(leader)));
+            let crash_tick = tick + simulation.rng.random_range(10..300);
+            self.scheduled_actions.push((crash_tick, ScheduledAction::CrashHost(leader)));
         }
     }
 
     #[expect(clippy::too_many_lines, reason = "one match arm per fault")]
     fn inject_random_fault(&mut self, simulation: &mut SimulatedCluster, tick: u64) {
-        let up: Vec<usize> = (0..HOSTS).filter(|at| simulation.shared.borrow().hosts[*at].is_up).collect();
-        let members: Vec<usize> = up.iter().copied().filter(|at| !self.removed_hosts.contains(at)).collect();
+        let running_hosts: Vec<usize> = (0..HOSTS).filter(|at| simulation.shared.borrow().hosts[*at].is_up).collect();
+        let members: Vec<usize> = running_hosts.iter().copied().filter(|at| !self.removed_hosts.contains(at)).collect();
         if members.len() < 2 {
             return;
         }
@@ -180,16 +180,17 @@ impl FaultInjector {
             FaultFocus::SlowDrain => return self.begin_slow_drain(simulation, tick, &members),
             FaultFocus::Mixed => {}
         }
-        let host_name = |at: usize| format!("n{}", at + 1);
+        let host_name = |host_index: usize| format!("n{}", host_index + 1);
         let a = host_name(target_host);
         let b = host_name(other);
         let random_end =
             |simulation: &mut SimulatedCluster, from: u64, to: u64| tick + simulation.rng.random_range(from..to);
         match simulation.rng.random_range(0..126) {
             0..16 => {
-                let long = simulation.rng.random_bool(0.35);
-                let until = if long { random_end(simulation, 2_000, 6_000) } else { random_end(simulation, 30, 600) };
-                let kind = if long { "crash-long" } else { "crash-short" };
+                let is_long = simulation.rng.random_bool(0.35);
+                let until =
+                    if is_long { random_end(simulation, 2_000, 6_000) } else { random_end(simulation, 30, 600) };
+                let kind = if is_long { "crash-long" } else { "crash-short" };
                 simulation.shared.borrow_mut().record_fault(kind, &format!("{a} until {until}"));
                 self.crash(simulation, target_host, until);
             }
@@ -209,54 +210,57 @@ impl FaultInjector {
             21..33 => {
                 let size = simulation.rng.random_range(1..=members.len() / 2);
                 let from = simulation.rng.random_range(0..members.len());
-                let side: Vec<usize> = (0..size).map(|step| members[(from + step) % members.len()]).collect();
-                let rest = members.iter().filter(|at| !side.contains(at));
+                let minority: Vec<usize> = (0..size).map(|step| members[(from + step) % members.len()]).collect();
+                let rest = members.iter().filter(|at| !minority.contains(at));
                 let links: Vec<(usize, usize)> = rest
-                    .flat_map(|b| side.iter().map(move |a| (*a, *b)))
+                    .flat_map(|b| minority.iter().map(move |a| (*a, *b)))
                     .filter(|(a, b)| self.claim_link(*a, *b))
                     .collect();
                 let until = random_end(simulation, 100, 4_000);
-                simulation.shared.borrow_mut().record_fault("partition", &format!("{side:?} until {until}"));
+                simulation.shared.borrow_mut().record_fault("partition", &format!("{minority:?} until {until}"));
                 for (a, b) in &links {
                     simulation.sim.partition(host_name(*a).as_str(), host_name(*b).as_str());
                 }
-                self.scheduled.push((until, ScheduledAction::RepairLinks(links)));
+                self.scheduled_actions.push((until, ScheduledAction::RepairLinks(links)));
             }
             33..41 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 100, 3_000);
                 simulation.shared.borrow_mut().record_fault("one-way", &format!("{a} to {b} until {until}"));
                 simulation.sim.partition_oneway(a.as_str(), b.as_str());
-                self.scheduled.push((until, ScheduledAction::RepairLinks(vec![(target_host, other)])));
+                self.scheduled_actions.push((until, ScheduledAction::RepairLinks(vec![(target_host, other)])));
             }
             41..50 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 50, 1_200);
                 simulation.shared.borrow_mut().record_fault("hold", &format!("{a} and {b} until {until}"));
                 simulation.sim.hold(a.as_str(), b.as_str());
-                self.scheduled.push((until, ScheduledAction::ReleaseLink(target_host, other)));
+                self.scheduled_actions.push((until, ScheduledAction::ReleaseLink(target_host, other)));
             }
             50..60 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 200, 3_000);
                 let ms = simulation.rng.random_range(30..400);
                 simulation.shared.borrow_mut().record_fault("latency", &format!("{a} and {b} {ms} ms until {until}"));
                 simulation.sim.set_link_latency(a.as_str(), b.as_str(), Duration::from_millis(ms));
-                self.scheduled.push((until, ScheduledAction::ResetLatency(target_host, other)));
+                self.scheduled_actions.push((until, ScheduledAction::ResetLatency(target_host, other)));
             }
             60..68 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 200, 2_000);
                 let rate = simulation.rng.random_range(0.005..0.1);
                 simulation.shared.borrow_mut().record_fault("loss", &format!("{a} and {b} {rate:.3} until {until}"));
                 simulation.sim.set_link_fail_rate(a.as_str(), b.as_str(), rate);
-                self.scheduled.push((until, ScheduledAction::EndPacketLoss(target_host, other)));
+                self.scheduled_actions.push((until, ScheduledAction::EndPacketLoss(target_host, other)));
             }
             68..76 => {
                 let until = random_end(simulation, 300, 3_000);
                 let ms = simulation.rng.random_range(10..1_300);
                 simulation.shared.borrow_mut().record_fault("slow-disk", &format!("{a} {ms} ms until {until}"));
                 simulation.shared.borrow().hosts[target_host].flush_us.set((ms * 100, ms * 1_000));
-                self.scheduled.push((until, ScheduledAction::ResetDiskLatency(target_host)));
+                self.scheduled_actions.push((until, ScheduledAction::ResetDiskLatency(target_host)));
             }
             76..82
-                if !self.scheduled.iter().any(|(_, scheduled)| matches!(scheduled, ScheduledAction::ResetClock(_))) =>
+                if !self
+                    .scheduled_actions
+                    .iter()
+                    .any(|(_, scheduled)| matches!(scheduled, ScheduledAction::ResetClock(_))) =>
             {
                 let target_host = *self.skewed_host.get_or_insert(target_host);
                 let a = host_name(target_host);
@@ -265,7 +269,7 @@ impl FaultInjector {
                 let ms = if simulation.rng.random_bool(0.5) { ms } else { -ms };
                 simulation.shared.borrow_mut().record_fault("clock-jump", &format!("{a} by {ms} ms until {until}"));
                 simulation.shared.borrow().hosts[target_host].env.skew_ms.set(ms);
-                self.scheduled.push((until, ScheduledAction::ResetClock(target_host)));
+                self.scheduled_actions.push((until, ScheduledAction::ResetClock(target_host)));
             }
             82..85 => {
                 simulation.shared.borrow_mut().trace_line(&"fault: corrupt the next run of a snapshot");
@@ -313,16 +317,19 @@ impl FaultInjector {
         self.links_with_faults.insert(ordered_pair(a, b))
     }
 
-    fn crash(&mut self, simulation: &mut SimulatedCluster, at: usize, until: u64) {
+    fn crash(&mut self, simulation: &mut SimulatedCluster, host_index: usize, until: u64) {
         let torn = simulation.rng.random_bool(0.5);
         let part: u64 = simulation.rng.random();
-        simulation.crash_host(at, |pending| if torn { usize::try_from(part).unwrap_or(0) % (pending + 1) } else { 0 });
-        self.scheduled.push((until, ScheduledAction::StartHost(at)));
+        simulation.crash_host(
+            host_index,
+            |pending| if torn { usize::try_from(part).unwrap_or(0) % (pending + 1) } else { 0 },
+        );
+        self.scheduled_actions.push((until, ScheduledAction::StartHost(host_index)));
     }
 
     fn run_action(&mut self, simulation: &mut SimulatedCluster, scheduled: ScheduledAction) {
         simulation.shared.borrow_mut().trace_line(&format!("scheduled action {scheduled:?}"));
-        let host_name = |at: usize| format!("n{}", at + 1);
+        let host_name = |host_index: usize| format!("n{}", host_index + 1);
         match scheduled {
             ScheduledAction::StartHost(at) => simulation.start_host(at),
             ScheduledAction::RepairLinks(links) => {
@@ -357,18 +364,18 @@ impl FaultInjector {
             ScheduledAction::ResetDiskLatency(at) => simulation.shared.borrow().hosts[at].flush_us.set(FLUSH_US),
             ScheduledAction::ResetClock(at) => simulation.shared.borrow().hosts[at].env.skew_ms.set(0),
             ScheduledAction::CrashHost(at) => {
-                let (tick, up) = (simulation.shared.borrow().tick, simulation.shared.borrow().hosts[at].is_up);
-                if up && !self.removed_hosts.contains(&at) {
+                let (tick, is_up) = (simulation.shared.borrow().tick, simulation.shared.borrow().hosts[at].is_up);
+                if is_up && !self.removed_hosts.contains(&at) {
                     let until = tick + simulation.rng.random_range(300..2_500);
                     self.crash(simulation, at, until);
                 }
             }
             ScheduledAction::PowerOff(at) => {
-                let up = simulation.shared.borrow().hosts[at].is_up;
-                if up {
+                let is_up = simulation.shared.borrow().hosts[at].is_up;
+                if is_up {
                     simulation.crash_host(at, |pending| pending);
                 }
-                self.scheduled.retain(|(_, scheduled)| *scheduled != ScheduledAction::StartHost(at));
+                self.scheduled_actions.retain(|(_, scheduled)| *scheduled != ScheduledAction::StartHost(at));
             }
         }
     }
@@ -378,7 +385,7 @@ impl FaultInjector {
         let tick = simulation.shared.borrow().tick;
         self.apply_membership_changes(simulation, tick);
         self.schedule_slow_drain_end(tick);
-        let mut scheduled = std::mem::take(&mut self.scheduled);
+        let mut scheduled = std::mem::take(&mut self.scheduled_actions);
         scheduled.sort_by_key(|(at, _)| *at);
         scheduled.retain(|(_, scheduled_action)| !matches!(scheduled_action, ScheduledAction::CrashHost(_)));
         for (_, scheduled_action) in &mut scheduled {
@@ -387,16 +394,14 @@ impl FaultInjector {
             }
         }
         // Hosts that are switched off stay off.
-        let off: Vec<usize> = scheduled
+        let powered_off_hosts: Vec<usize> = scheduled
             .iter()
-            .filter_map(
-                |(_, scheduled_action)| {
-                    if let ScheduledAction::PowerOff(at) = scheduled_action { Some(*at) } else { None }
-                },
-            )
+            .filter_map(|(_, scheduled_action)| {
+                if let ScheduledAction::PowerOff(host_index) = scheduled_action { Some(*host_index) } else { None }
+            })
             .collect();
         for (_, scheduled_action) in scheduled {
-            if !matches!(scheduled_action, ScheduledAction::StartHost(at) if off.contains(&at)) {
+            if !matches!(scheduled_action, ScheduledAction::StartHost(at) if powered_off_hosts.contains(&at)) {
                 self.run_action(simulation, scheduled_action);
             }
         }

@@ -57,16 +57,16 @@ impl SequentialModel {
     }
 
     /// Applies the transaction and returns its result. `Err` holds the result that it should have returned without
-    /// committing. The transaction was evaluated at `now` and applied at `stamp`.
+    /// committing. The transaction was evaluated at `now` and applied at `timestamp`.
     pub(crate) fn commit(
         &mut self,
         id: u64,
         write: WriteOperation,
         now: u64,
-        stamp: u64,
+        timestamp: u64,
         revision: u64,
     ) -> Result<u64, u64> {
-        if let Some(result) = self.result_without_write(write, now.max(stamp)) {
+        if let Some(result) = self.result_without_write(write, now.max(timestamp)) {
             return Err(result);
         }
         self.receipts.insert(id, revision);
@@ -76,10 +76,10 @@ impl SequentialModel {
                 0
             }
             WriteOperation::ConsumeCode { code } => self.codes.remove(&code).unwrap_or(NO_VALUE),
-            WriteOperation::Rotate { family, presented } => {
+            WriteOperation::Rotate { family, presented_secret } => {
                 let current = self.families.get(&family).copied();
                 match current {
-                    Some((valid, _)) if valid != presented => {
+                    Some((valid, _)) if valid != presented_secret => {
                         self.families.insert(family, (valid, true));
                         FAMILY_REVOKED
                     }

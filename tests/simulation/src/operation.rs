@@ -18,7 +18,7 @@ pub(crate) enum WriteOperation {
     /// Rotates a family's secret. `presented` must be the currently valid secret, or the family is revoked.
     Rotate {
         family: u64,
-        presented: u64,
+        presented_secret: u64,
     },
     Increment {
         counter: u64,

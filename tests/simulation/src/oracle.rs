@@ -79,19 +79,22 @@ impl Oracle {
         }
     }
 
-    fn record_revision(&mut self, revision: u64, at: Duration) {
+    fn record_revision(&mut self, revision: u64, finished_at: Duration) {
         if revision > self.highest_revision {
             self.highest_revision = revision;
             // Hosts run one after the other within a step.
-            let last = self.revision_history.last().map_or(at, |(last, _)| at.max(*last));
+            let last = self.revision_history.last().map_or(finished_at, |(last, _)| finished_at.max(*last));
             self.revision_history.push((last, revision));
         }
     }
 
     /// Returns the highest revision that any client had seen by the given time.
-    fn highest_revision_at(&self, at: Duration) -> u64 {
-        let later = self.revision_history.partition_point(|(when, _)| *when <= at);
-        later.checked_sub(1).and_then(|last| self.revision_history.get(last)).map_or(0, |(_, revision)| *revision)
+    fn highest_revision_at(&self, time: Duration) -> u64 {
+        let first_later_index = self.revision_history.partition_point(|(when, _)| *when <= time);
+        first_later_index
+            .checked_sub(1)
+            .and_then(|last| self.revision_history.get(last))
+            .map_or(0, |(_, revision)| *revision)
     }
 
     /// Records and checks the outcome of an operation. `true_ms` is the true time.
@@ -99,7 +102,7 @@ impl Oracle {
         &mut self,
         id: u64,
         outcome: CallOutcome,
-        at: Duration,
+        finished_at: Duration,
         true_ms: u64,
     ) -> Result<(), Violation> {
         let Some(PendingCall { call, min_revision }) = self.pending.remove(&id) else { return Ok(()) };
@@ -112,13 +115,13 @@ impl Oracle {
                     ));
                 }
                 check_clock_lead(&call, now, true_ms)?;
-                self.record_revision(revision.0, at);
+                self.record_revision(revision.0, finished_at);
                 TransactionStatus::Committed { revision: revision.0, result, now }
             }
             CallOutcome::ReadOnly { revision, result, now, age } => {
                 self.counts.read_only += 1;
                 check_clock_lead(&call, now, true_ms)?;
-                self.check_freshness(&call, min_revision, revision.0, age, at)?;
+                self.check_freshness(&call, min_revision, revision.0, age, finished_at)?;
                 self.check_receipt(&call, revision.0, result)?;
                 self.observations.push(Observation {
                     revision: revision.0,
@@ -127,7 +130,7 @@ impl Oracle {
                     now,
                     id,
                 });
-                self.record_revision(revision.0, at);
+                self.record_revision(revision.0, finished_at);
                 TransactionStatus::ReadOnly
             }
             CallOutcome::NotApplied => {
@@ -149,7 +152,7 @@ impl Oracle {
         &mut self,
         call: &ClientCall,
         min_revision: u64,
-        at: u64,
+        served_revision: u64,
         age: Duration,
         now: Duration,
     ) -> Result<(), Violation> {
@@ -172,23 +175,25 @@ impl Oracle {
         // The reported age is also a promise: the result must include everything that clients had seen that long ago.
         let aged = now.checked_sub(age.saturating_add(MAX_HOST_SKEW)).filter(|_| !age.is_zero());
         let required = required.max(aged.map_or(0, |earlier| self.highest_revision_at(earlier)));
-        if at < required {
+        if served_revision < required {
             return Err(format!(
-                "stale: {call:?} was served from revision {at} with age {age:?}, but must reflect revision {required}"
+                "stale: {call:?} was served from revision {served_revision} with age {age:?}, but must reflect revision {required}"
             ));
         }
         Ok(())
     }
 
     /// Checks a receipt that was read against the known status of its transaction.
-    fn check_receipt(&self, call: &ClientCall, at: u64, receipt_rev: u64) -> Result<(), Violation> {
+    fn check_receipt(&self, call: &ClientCall, served_revision: u64, receipt_rev: u64) -> Result<(), Violation> {
         let Operation::Read(ReadOperation::Receipt { transaction_id: call_id }, _) = call.operation else {
             return Ok(());
         };
         match self.transactions.get(&call_id).map(|(_, status)| *status) {
-            Some(TransactionStatus::Committed { revision, .. }) if revision <= at && receipt_rev != revision => {
+            Some(TransactionStatus::Committed { revision, .. })
+                if revision <= served_revision && receipt_rev != revision =>
+            {
                 Err(format!(
-                    "lost: transaction {call_id} was acknowledged at {revision}, but its receipt at {at} is {receipt_rev}"
+                    "lost: transaction {call_id} was acknowledged at {revision}, but its receipt at {served_revision} is {receipt_rev}"
                 ))
             }
             Some(TransactionStatus::NotApplied | TransactionStatus::ReadOnly) if receipt_rev != NO_VALUE => Err(
@@ -249,8 +254,8 @@ impl Oracle {
         let mut model = SequentialModel::default();
         self.observations.sort_by_key(|observed| (observed.revision, observed.id));
         let mut observed = self.observations.iter().peekable();
-        let mut check_reads = |model: &SequentialModel, below: u64| -> Result<(), Violation> {
-            while let Some(observation) = observed.next_if(|observation| observation.revision < below) {
+        let mut check_reads = |model: &SequentialModel, revision_limit: u64| -> Result<(), Violation> {
+            while let Some(observation) = observed.next_if(|observation| observation.revision < revision_limit) {
                 let expected = match observation.operation {
                     Operation::Write(write) => model.result_without_write(write, observation.now),
                     Operation::Read(read, _) => Some(model.read(read, observation.now)),
@@ -268,8 +273,8 @@ impl Oracle {
             check_reads(&model, *revision)?;
             // A transaction is evaluated at one time and applied at a later one. Records that expired in between may be
             // gone.
-            let stamp = stamps.get(revision).copied().unwrap_or(u64::MAX);
-            let expected = model.commit(*id, *write, *now, stamp, *revision);
+            let timestamp = stamps.get(revision).copied().unwrap_or(u64::MAX);
+            let expected = model.commit(*id, *write, *now, timestamp, *revision);
             if expected != Ok(*result) {
                 return Err(format!(
                     "{id} {write:?} committed at {revision} with {result}; in the order of revisions it is {expected:?}"

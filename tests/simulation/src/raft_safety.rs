@@ -152,16 +152,18 @@ impl RaftSafetyChecker {
         member.log.split_off(&from);
         member.log = member.log.split_off(&(purged + 1).min(from));
         let mut previous: Option<LogPosition> = None;
-        for (at, crc) in entries {
+        for (position, crc) in entries {
             if let Some(previous) = previous {
                 let observed = (crc, Some(previous));
-                let recorded = self.entries.entry((at.index, at.term, at.leader)).or_insert(observed);
+                let recorded = self.entries.entry((position.index, position.term, position.leader)).or_insert(observed);
                 if *recorded != observed {
-                    return Err(format!("log matching: node {id} has {at:?} {observed:?}, elsewhere {recorded:?}"));
+                    return Err(format!(
+                        "log matching: node {id} has {position:?} {observed:?}, elsewhere {recorded:?}"
+                    ));
                 }
             }
-            previous = Some(at);
-            member.log.insert(at.index, (at, crc));
+            previous = Some(position);
+            member.log.insert(position.index, (position, crc));
         }
         Ok(())
     }
@@ -204,16 +206,16 @@ impl RaftSafetyChecker {
         let upto = to_index(status.committed).max(to_index(status.applied));
         let from = if restarted { 0 } else { to_index(before.committed).max(to_index(before.applied)) };
         let Some(member) = self.members.get(&id) else { return Ok(()) };
-        for (at, entry) in member.log.range(from + 1..).take_while(|(at, _)| **at <= upto) {
-            let recorded = self.committed.entry(*at).or_insert(*entry);
+        for (log_index, entry) in member.log.range(from + 1..).take_while(|(at, _)| **at <= upto) {
+            let recorded = self.committed.entry(*log_index).or_insert(*entry);
             if recorded != entry {
                 return Err(format!("committed: node {id} has {entry:?} where {recorded:?} was committed"));
             }
         }
-        for at in [status.applied, status.committed].into_iter().flatten() {
-            if self.committed.get(&at.index).is_some_and(|(recorded, _)| *recorded != at) {
+        for position in [status.applied, status.committed].into_iter().flatten() {
+            if self.committed.get(&position.index).is_some_and(|(recorded, _)| *recorded != position) {
                 return Err(format!(
-                    "committed: node {id} is at {at:?}, which differs from the committed entry at that index"
+                    "committed: node {id} is at {position:?}, which differs from the committed entry at that index"
                 ));
             }
         }
@@ -222,12 +224,12 @@ impl RaftSafetyChecker {
 
     /// Compares the digest of a member's state with others' at the same index.
     pub(crate) fn check_digest(&mut self, id: u64, node: &Node) -> Result<(u64, [u8; 32]), Violation> {
-        let (at, digest) = node.state_digest().map_err(|error| format!("digest of node {id}: {error}"))?;
-        match self.digests.get(&at.0) {
-            None => drop(self.digests.insert(at.0, (digest, id))),
+        let (revision, digest) = node.state_digest().map_err(|error| format!("digest of node {id}: {error}"))?;
+        match self.digests.get(&revision.0) {
+            None => drop(self.digests.insert(revision.0, (digest, id))),
             Some((recorded, _)) if *recorded == digest => self.digests_compared += 1,
-            Some((_, other)) => return Err(format!("digest: nodes {id} and {other} differ at {at}")),
+            Some((_, other)) => return Err(format!("digest: nodes {id} and {other} differ at {revision}")),
         }
-        Ok((at.0, digest))
+        Ok((revision.0, digest))
     }
 }

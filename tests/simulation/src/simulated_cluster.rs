@@ -156,7 +156,7 @@ impl SimulatedCluster {
             violation: None,
             final_checks: FinalChecks::default(),
             is_changing_membership: false,
-            admitted: Vec::new(),
+            admitted_hosts: Vec::new(),
         };
         let shared = Rc::new(RefCell::new(state));
         let mut cluster = Self {
@@ -345,11 +345,11 @@ impl SimulatedCluster {
 
     fn has_healed(&mut self) -> Result<bool, Violation> {
         let open = self.open_hosts();
-        let up = (0..HOSTS).filter(|index| {
+        let running_hosts = (0..HOSTS).filter(|index| {
             let state = self.shared.borrow();
             state.hosts[*index].is_up && !state.hosts[*index].is_removed
         });
-        if up.count() != open.len() || open.is_empty() {
+        if running_hosts.count() != open.len() || open.is_empty() {
             return Ok(false);
         }
         if !open.iter().all(|index| self.shared.borrow().final_checks.is_live.get(index) == Some(&true)) {

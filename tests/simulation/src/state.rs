@@ -93,7 +93,7 @@ pub(crate) struct SimulationState {
     /// Whether a membership change is in progress.
     pub(crate) is_changing_membership: bool,
     /// Hosts that were admitted but not started yet, with their new member IDs.
-    pub(crate) admitted: Vec<(usize, u64)>,
+    pub(crate) admitted_hosts: Vec<(usize, u64)>,
 }
 
 impl SimulationState {
@@ -112,10 +112,11 @@ impl SimulationState {
     }
 
     fn finish_call(&mut self, call: ClientCall, outcome: CallOutcome) {
-        let at = turmoil::sim_elapsed().unwrap_or(Duration::from_millis(self.tick));
-        let true_ms = u64::try_from(crate::host_env::EPOCH_MS).unwrap() + u64::try_from(at.as_millis()).unwrap();
+        let finished_at = turmoil::sim_elapsed().unwrap_or(Duration::from_millis(self.tick));
+        let true_ms =
+            u64::try_from(crate::host_env::EPOCH_MS).unwrap() + u64::try_from(finished_at.as_millis()).unwrap();
         self.trace_line(&format!("call {} at n{} ended {outcome:?}", call.id, call.node));
-        if let Err(violation) = self.oracle.record_outcome(call.id, outcome, at, true_ms) {
+        if let Err(violation) = self.oracle.record_outcome(call.id, outcome, finished_at, true_ms) {
             self.record_violation(violation);
         }
         self.clients.record_outcome(call, outcome, self.tick);
@@ -143,7 +144,7 @@ impl Drop for CallGuard {
 }
 
 /// Runs one job at a member.
-pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, at: usize, job: HostJob) {
+pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, host_index: usize, job: HostJob) {
     let cx = StoreRequest::new("");
     match job {
         HostJob::Call(mut guard) => {
@@ -177,7 +178,7 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, at: usize, job
             if let Ok(id) = admitted {
                 state.coverage.increment("join");
                 state.hosts[host].has_member_id = true;
-                state.admitted.push((host, id));
+                state.admitted_hosts.push((host, id));
             }
         }
         HostJob::Remove { host } => {
@@ -196,8 +197,8 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, at: usize, job
             }
         }
         HostJob::CheckLiveness => {
-            let is_live = check_liveness(&node, at).await;
-            shared.borrow_mut().final_checks.is_live.insert(at, is_live);
+            let is_live = check_liveness(&node, host_index).await;
+            shared.borrow_mut().final_checks.is_live.insert(host_index, is_live);
         }
         HostJob::ReadReceipts => {
             if let Ok(stored_receipts) = read_receipts(&node.store(), Duration::from_secs(2)).await {
@@ -219,11 +220,11 @@ impl Drop for MembershipChangeGuard {
 }
 
 /// Performs a new write, and returns whether a linearizable read sees it.
-async fn check_liveness(node: &Node, at: usize) -> bool {
+async fn check_liveness(node: &Node, host_index: usize) -> bool {
     use crate::tables::{Registers, row};
     use raft_store_core::{Freshness, Read as _, TxDecision};
     let request = StoreRequest { id: String::new(), timeout: Duration::from_secs(3) };
-    let key = 1_000_000 + at as u64;
+    let key = 1_000_000 + host_index as u64;
     let store = node.store();
     let written = store.transact(&request, |tx| {
         let next = tx.get::<Registers>(&key)?.map_or(0, |record| record.row.a) + 1;

@@ -26,10 +26,10 @@ fn parse_attributes(attribute_text: &str) -> BTreeMap<&str, &str> {
 fn new_block(line: usize, attribute_text: &str) -> CommandBlock {
     let attributes = parse_attributes(attribute_text);
     let attribute = |name: &str| attributes.get(name).map(|value| (*value).to_owned());
-    let on = attributes.get("on").map(|hosts| hosts.split(',').map(str::to_owned).collect());
+    let target_hosts = attributes.get("on").map(|hosts| hosts.split(',').map(str::to_owned).collect());
     CommandBlock {
         line,
-        hosts: on.unwrap_or_default(),
+        hosts: target_hosts.unwrap_or_default(),
         save_as: attribute("save"),
         stdin: attribute("stdin"),
         text: String::new(),
@@ -45,17 +45,17 @@ pub fn extract_section(page: &str, heading: &str) -> Result<String> {
     let level = heading.chars().take_while(|character| *character == '#').count();
     let is_boundary =
         |line: &str| line.starts_with('#') && line.chars().take_while(|character| *character == '#').count() <= level;
-    let mut inside = false;
+    let mut is_in_section = false;
     let mut found = false;
     let mut fenced = false;
     let mut out = String::new();
     for line in page.lines() {
         fenced ^= line.starts_with("```") || line == "-->" || (line.starts_with("<!-- test ") && !line.contains("-->"));
         if !fenced && is_boundary(line) {
-            inside = line == heading;
-            found |= inside;
+            is_in_section = line == heading;
+            found |= is_in_section;
         }
-        out.push_str(if inside { line } else { "" });
+        out.push_str(if is_in_section { line } else { "" });
         out.push('\n');
     }
     ensure!(found, "no heading {heading:?}");

@@ -28,7 +28,7 @@ pub const SERVICE_HOST_NAME: &str = "iam.example.org";
 pub struct HostNetwork {
     dir: PathBuf,
     ca: TestCa,
-    running: Vec<SystemdHost>,
+    running_hosts: Vec<SystemdHost>,
 }
 
 /// A simulated host that runs systemd.
@@ -94,7 +94,7 @@ impl HostNetwork {
         let names: String = names.collect();
         fs::write(dir.join("share/hosts"), format!("127.0.0.1 localhost\n{names}"))?;
         fs::write(dir.join("boot.sh"), BOOT_SCRIPT)?;
-        Ok(Self { dir, ca: TestCa::new()?, running: Vec::new() })
+        Ok(Self { dir, ca: TestCa::new()?, running_hosts: Vec::new() })
     }
 
     /// Returns the directory that every host mounts at `/srv`.
@@ -119,7 +119,7 @@ impl HostNetwork {
     /// # Errors
     /// When the host does not come up.
     pub async fn boot_host(&mut self) -> Result<&SystemdHost> {
-        let number = self.running.len() + 1;
+        let number = self.running_hosts.len() + 1;
         let name = format!("iam{number}");
         let address = Ipv4Addr::new(10, 77, 1, u8::try_from(number)?);
         run_line(&format!("ip netns add {name}"))?;
@@ -156,18 +156,18 @@ impl HostNetwork {
         });
         let init_pid = init_pid.await.with_context(|| self.read_log(&name))?.0;
         let host = SystemdHost { name, address, init_pid, child };
-        let up = eventually("the host is up", std::time::Duration::from_secs(60), async || {
+        let boot_wait = eventually("the host is up", std::time::Duration::from_secs(60), async || {
             let state = host.output("systemctl is-system-running").ok()?;
             ["running", "degraded"].contains(&String::from_utf8_lossy(&state.stdout).trim()).then_some(())
         });
-        up.await.with_context(|| self.read_log(&host.name))?;
+        boot_wait.await.with_context(|| self.read_log(&host.name))?;
         let certificate = self.share_dir().join(&host.name);
         fs::create_dir(&certificate)?;
         let names = [SERVICE_HOST_NAME, crate::HOST, &format!("{}.example.org", host.name)];
         self.ca.issue(&names, &certificate)?;
         host.run(&format!("mv /srv/{}/server.* /root/ && rmdir /srv/{}", host.name, host.name))?;
-        self.running.push(host);
-        self.running.last().context("the host that was just added is missing")
+        self.running_hosts.push(host);
+        self.running_hosts.last().context("the host that was just added is missing")
     }
 
     fn read_log(&self, name: &str) -> String {
@@ -179,7 +179,7 @@ impl HostNetwork {
     /// # Errors
     /// When the host was not started.
     pub fn host(&self, number: usize) -> Result<&SystemdHost> {
-        self.running.get(number - 1).context("no such host")
+        self.running_hosts.get(number - 1).context("no such host")
     }
 
     /// Returns a client for the public service that connects only to this host.
@@ -194,7 +194,7 @@ impl HostNetwork {
 
 impl Drop for HostNetwork {
     fn drop(&mut self) {
-        for host in &mut self.running {
+        for host in &mut self.running_hosts {
             // The kernel then kills all other processes of the host.
             let _ = host.child.kill();
             let _ = host.child.wait();

@@ -20,7 +20,7 @@ async fn setup_todo_list(nodes: usize) -> Result<(Fixture, String)> {
     let files = ["cedarschema", "cedar", "json"]
         .map(|extension| format!("--file {}/todo/todo.{extension}", env!("CARGO_MANIFEST_DIR")));
     fixture.woadctl(&format!("app-policy update main todo {}", files.join(" ")))?;
-    let token = fixture.cluster.nodes[0].https.obtain_token(&fixture.todo).await?;
+    let token = fixture.cluster.nodes[0].https.obtain_token(&fixture.todo_client).await?;
     Ok((fixture, token))
 }
 
@@ -139,8 +139,8 @@ async fn assert_sample_routes_protected(fixture: &Fixture, mira: &TestUser) -> R
     let _application = ExternalProgram::python(&python, "todo_app.py")
         .env("WOAD", format!("https://{}", fixture.load_balancer.authority()))
         .env("WOAD_AUTHORITY", fixture.write_file("woad.pem", fixture.cluster.ca.pem())?)
-        .env("CLIENT_ID", &fixture.todo.id)
-        .env("CLIENT_SECRET", &fixture.todo.secret)
+        .env("CLIENT_ID", &fixture.todo_client.id)
+        .env("CLIENT_SECRET", &fixture.todo_client.secret)
         .env("PORT", address.port().to_string())
         .spawn()?;
     let portal =

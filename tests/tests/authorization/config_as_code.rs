@@ -81,8 +81,8 @@ async fn plan_is_empty_after_apply_and_the_existing_secret_works() -> Result<()>
         )
     };
     let before = audit_position().await?;
-    for same in [&text, &exported, &format!("\u{feff}{}", text.replace('\n', "\r\n"))] {
-        let output = fixture.run_config("apply main", same)?;
+    for equivalent_config in [&text, &exported, &format!("\u{feff}{}", text.replace('\n', "\r\n"))] {
+        let output = fixture.run_config("apply main", equivalent_config)?;
         ensure!(output == NO_CHANGES, "{output}");
     }
     ensure!(audit_position().await? == before);
@@ -95,10 +95,10 @@ async fn plan_is_empty_after_apply_and_the_existing_secret_works() -> Result<()>
     );
     fixture.run_config("apply main", &changed)?;
     ensure!(fixture.run_config("plan main", &changed)? == NO_CHANGES && fixture.accepts_secret(SECRET).await?);
-    let another = SECRET.to_uppercase();
-    fixture.write_file("todo.secret", &another)?;
+    let new_secret = SECRET.to_uppercase();
+    fixture.write_file("todo.secret", &new_secret)?;
     ensure!(fixture.run_config("apply main", &changed)?.contains("secret: will be written"));
-    ensure!(fixture.accepts_secret(&another).await? && !fixture.accepts_secret(SECRET).await?);
+    ensure!(fixture.accepts_secret(&new_secret).await? && !fixture.accepts_secret(SECRET).await?);
 
     for (old, new, expected_error) in [
         ("client_name:", "clientname:", "clientname"),
@@ -179,9 +179,10 @@ async fn manual_change_is_reported_with_its_author_and_not_overwritten() -> Resu
         .await?
         .expect_status(200)?;
     fixture.assert_config_rejected("apply main", &exported, "--overwrite")?;
-    let late = json!({ "items": [{ "section": "groups", "name": "atlas", "fields": {}, "seen": "0" }] });
-    let late = fixture.admin_request("POST", "/configuration/apply", &late).await?.expect_status(200)?.body;
-    ensure!(late.contains("after the plan was made"), "{late}");
+    let stale_plan = json!({ "items": [{ "section": "groups", "name": "atlas", "fields": {}, "seen": "0" }] });
+    let response_body =
+        fixture.admin_request("POST", "/configuration/apply", &stale_plan).await?.expect_status(200)?.body;
+    ensure!(response_body.contains("after the plan was made"), "{response_body}");
     fixture.cluster.finish().await
 }
 
@@ -220,7 +221,7 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     let read_token = obtain_token("iam:admin.read").await?;
     let write_token = obtain_token("iam:admin.write").await?;
     for (token, realm) in
-        [(&https.obtain_token(&fixture.todo).await?, "main"), (&read_token, "main"), (&write_token, "other")]
+        [(&https.obtain_token(&fixture.todo_client).await?, "main"), (&read_token, "main"), (&write_token, "other")]
     {
         let rejection = apply(token, realm)?.output(TIMEOUT).await.err().context("not rejected")?.to_string();
         ensure!(rejection.contains("exit status: 1"), "{rejection}");
@@ -228,7 +229,7 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     fixture.admin_request("GET", "/clients/c00000", &Value::Null).await?.expect_status(404)?;
 
     let first = apply(&write_token, "main")?.spawn()?;
-    let again = apply(&write_token, "main")?;
+    let retry_command = apply(&write_token, "main")?;
     let without_itself = apply(&write_token, "main")?;
     let has_begun = async || {
         fixture
@@ -243,7 +244,7 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     fixture.cluster.nodes[leader].kill().await?;
     fixture.cluster.nodes[leader].start(None)?;
     fixture.cluster.nodes[leader].wait_until_ready().await?;
-    let output = again.output(6 * TIMEOUT).await?;
+    let output = retry_command.output(6 * TIMEOUT).await?;
     ensure!(
         output.contains("access_token_alg: stays")
             && output.contains("issuer: stays")

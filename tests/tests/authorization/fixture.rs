@@ -17,7 +17,7 @@ pub(crate) struct Fixture {
     /// The load balancer at the issuer's address, which forwards to the last node.
     pub(crate) load_balancer: LoadBalancer,
     pub(crate) realm: Realm,
-    pub(crate) todo: Client,
+    pub(crate) todo_client: Client,
     /// The CA of the servers that the nodes call.
     pub(crate) external_ca: TestCa,
     pub(crate) dir: TempDir,
@@ -35,8 +35,8 @@ impl Fixture {
         let cluster = Cluster::start_with_config(ClusterSetup { nodes, ..ClusterSetup::default() }, &sections).await?;
         let load_balancer = LoadBalancer::start(vec![cluster.nodes[nodes - 1].https_address]).await?;
         let realm = cluster.create_realm_behind(&load_balancer, 0, json!({})).await?;
-        let todo = cluster.create_client(0, &realm, "todo").await?;
-        Ok(Self { cluster, load_balancer, realm, todo, external_ca, dir, admin_node: 0 })
+        let todo_client = cluster.create_client(0, &realm, "todo").await?;
+        Ok(Self { cluster, load_balancer, realm, todo_client, external_ca, dir, admin_node: 0 })
     }
 
     /// Sends a request to the operations socket. `path` is relative to the realm.

@@ -40,12 +40,12 @@ async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
             .access_token,
         );
     }
-    let input = json!({ "client_id": fixture.todo.id, "client_secret": fixture.todo.secret, "subject": mira.id, "tokens": tokens });
+    let input = json!({ "client_id": fixture.todo_client.id, "client_secret": fixture.todo_client.secret, "subject": mira.id, "tokens": tokens });
     let result = run_script(&fixture, "rucio_server.py", input).await?;
     ensure!(result["answers"] == json!([200, 401]), "{}", result["answers"]);
     let own_introspection = node
         .https
-        .introspect(&fixture.todo, result["own"].as_str().context("the service has no token of its own")?)
+        .introspect(&fixture.todo_client, result["own"].as_str().context("the service has no token of its own")?)
         .await?
         .json()?;
     ensure!(own_introspection["scope"] == "storage.read:/data", "{own_introspection}");

@@ -61,7 +61,8 @@ async fn token_contains_only_the_roles_for_its_audience() -> Result<()> {
     ensure!(keycloak["resource_access"] == json!({ "portal": { "roles": portal_roles } }), "{keycloak}");
     ensure!(keycloak["realm_access"]["roles"] == json!(["staff"]), "{keycloak}");
 
-    let fetch_roles = async || anyhow::Ok(node.https.introspect(&fixture.todo, &token).await?.json()?["roles"].take());
+    let fetch_roles =
+        async || anyhow::Ok(node.https.introspect(&fixture.todo_client, &token).await?.json()?["roles"].take());
     ensure!(fetch_roles().await? == json!(portal_roles));
     fixture.woadctl("app-role revoke main staff --user mira")?;
     ensure!(fetch_roles().await?.as_array().is_none_or(Vec::is_empty));

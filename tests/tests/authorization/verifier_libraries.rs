@@ -43,7 +43,7 @@ struct VerifierPair {
 impl VerifierPair {
     fn new(fixture: &Fixture, python: &Path) -> Result<Self> {
         let issuer = &fixture.realm.issuer;
-        let Client { id, secret } = &fixture.todo;
+        let Client { id, secret } = &fixture.todo_client;
         let trusted = [reqwest::Certificate::from_pem(fixture.cluster.ca.pem().as_bytes())?];
         let http = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
         let default_settings = Settings::new(issuer, AUDIENCE, id, secret);
@@ -89,8 +89,8 @@ impl VerifierPair {
             certificate: case_field("certificate").map(str::as_bytes),
         };
         let verifier = if case["patient"] == true { &self.long_cache_verifier } else { &self.default_verifier };
-        let at = UNIX_EPOCH + Duration::from_secs(case["at"].as_u64().context("no time")?);
-        let rust_result = match (verifier.check_at(&request, at), case_field("path"), case_field("group")) {
+        let check_time = UNIX_EPOCH + Duration::from_secs(case["at"].as_u64().context("no time")?);
+        let rust_result = match (verifier.check_at(&request, check_time), case_field("path"), case_field("group")) {
             (Err(error), ..) => json!(error.to_string()),
             (Ok(token), Some(path), _) => json!(token.allows("storage.read", path)),
             (Ok(token), _, Some(group)) => json!(token.is_in(group)),
@@ -192,8 +192,8 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
     // Enough revocations that the list is paginated for a verifier that reads all of it.
     let mut extra = Vec::new();
     for _ in 0..quick_or_full(1, 4100) {
-        extra.push(obtain_client_token(fixture, &fixture.todo).await?);
-        first.https.revoke(&fixture.todo, &extra[extra.len() - 1]).await?.expect_status(200)?;
+        extra.push(obtain_client_token(fixture, &fixture.todo_client).await?);
+        first.https.revoke(&fixture.todo_client, &extra[extra.len() - 1]).await?.expect_status(200)?;
     }
     let mut fresh_verifiers = VerifierPair::new(fixture, &find_python().context("no Python")?)?;
     fresh_verifiers.assert_result(&first_token, "stale", json!({})).await?;
@@ -204,7 +204,12 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
         fresh_verifiers.assert_result(token, "revoked", json!({})).await?;
     }
     first.https.post_as_client("/revocations", &portal.client, &[]).await?.expect_status(403)?;
-    first.https.post_as_client("/revocations", &fixture.todo, &[("page", "BAD")]).await?.expect_status(400).map(drop)
+    first
+        .https
+        .post_as_client("/revocations", &fixture.todo_client, &[("page", "BAD")])
+        .await?
+        .expect_status(400)
+        .map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -218,12 +223,12 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
         .expect_status(200)?;
     let lifetimes = json!({ "settings": { "default_profile": "wlcg", "access_token_seconds": 2 * DAY_SECONDS, "max_access_token_seconds": 2 * DAY_SECONDS } });
     fixture.admin_request("PATCH", "", &lifetimes).await?.expect_status(200)?;
-    let good = obtain_client_token(&fixture, &fixture.todo).await?;
+    let valid_token = obtain_client_token(&fixture, &fixture.todo_client).await?;
     let mut verifiers = VerifierPair::new(&fixture, &python)?;
     verifiers.refresh(true).await?;
     let cases = ExternalProgram::python(&python, "token_cases.py")
         .arg(fixture.write_file("keystore", &keystore)?)
-        .arg(&good)
+        .arg(&valid_token)
         .output(TIMEOUT)
         .await?;
     let cases: Vec<Value> = serde_json::from_str(&cases)?;
@@ -233,7 +238,7 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
     }
     let list = fixture.cluster.nodes[2]
         .https
-        .post_as_client("/revocations", &fixture.todo, &[])
+        .post_as_client("/revocations", &fixture.todo_client, &[])
         .await?
         .expect_status(200)?
         .body;
@@ -242,7 +247,7 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
     let others =
         ["/", "/data2", "data", "/data/../etc", "/data/..;x/etc", "/data/%2E%2e/etc", "/data//x", "/data/a\\..", "//"];
     for (path, expected) in allowed.into_iter().chain(others.map(|path| (path, false))) {
-        verifiers.assert_result(&good, expected, json!({ "path": path })).await?;
+        verifiers.assert_result(&valid_token, expected, json!({ "path": path })).await?;
     }
     assert_revocations_propagate(&fixture, &mut verifiers).await?;
 
@@ -250,14 +255,14 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
     fixture.admin_request("POST", "/keys", &json!({ "alg": "ES256" })).await?.expect_status(200)?;
     verifiers.refresh(true).await?;
     fixture.admin_request("POST", "/keys", &json!({ "alg": "ES256", "at_once": true })).await?.expect_status(200)?;
-    let next_key_token = obtain_client_token(&fixture, &fixture.todo).await?;
-    ensure!(next_key_token.split('.').next() != good.split('.').next());
+    let next_key_token = obtain_client_token(&fixture, &fixture.todo_client).await?;
+    ensure!(next_key_token.split('.').next() != valid_token.split('.').next());
     fixture.cluster.assert_logs_clean()?;
     for node in &mut fixture.cluster.nodes {
         node.kill().await?;
     }
     verifiers.refresh(false).await?;
-    for token in [&good, &next_key_token] {
+    for token in [&valid_token, &next_key_token] {
         verifiers.assert_result(token, "passed", json!({ "later": DAY_SECONDS, "patient": true })).await?;
         verifiers.assert_result(token, "stale", json!({ "later": DAY_SECONDS })).await?;
         verifiers.assert_result(token, "stale", json!({ "later": 3 * DAY_SECONDS, "patient": true })).await?;
@@ -269,7 +274,7 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
 async fn the_examples_of_both_libraries_run() -> Result<()> {
     let Some(python) = find_python() else { return skip_test("no Python") };
     let fixture = Fixture::new(1).await?;
-    let token = obtain_client_token(&fixture, &fixture.todo).await?;
+    let token = obtain_client_token(&fixture, &fixture.todo_client).await?;
     let http = reqwest::Client::builder().no_proxy().build()?;
     let example_program = |name: &str| {
         let script = repository_path(&format!("python/examples/{name}"));
@@ -281,7 +286,7 @@ async fn the_examples_of_both_libraries_run() -> Result<()> {
         let program = with_verifier_wheel(&fixture, program)?
             .env("ISSUER", &fixture.realm.issuer)
             .env("AUTHORIZATION", format!("Bearer {token}"));
-        anyhow::Ok(program.env("CLIENT_ID", &fixture.todo.id).env("CLIENT_SECRET", &fixture.todo.secret))
+        anyhow::Ok(program.env("CLIENT_ID", &fixture.todo_client.id).env("CLIENT_SECRET", &fixture.todo_client.secret))
     };
     for (check, service) in [("check", "axum"), ("check.py", "storage_fastapi.py")] {
         let address = free_address()?;

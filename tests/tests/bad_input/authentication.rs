@@ -34,37 +34,43 @@ pub(crate) async fn unauthenticated_clients_are_rejected(fixture: &mut Fixture) 
     let id = fixture.client.id.clone();
     let secret = fixture.client.secret.clone();
     let valid_header = basic_auth_header(format!("{id}:{secret}").as_bytes());
-    let none: &[(&str, &str)] = &[];
+    let no_parameters: &[(&str, &str)] = &[];
     let form_credentials = [("client_id", id.as_str()), ("client_secret", secret.as_str())];
     let assertion = [("client_assertion", "x"), ("client_assertion_type", "y")];
     let table: Vec<TestCase<'_>> = vec![
-        ("nothing", None, none, 401, "invalid_client"),
+        ("nothing", None, no_parameters, 401, "invalid_client"),
         ("an id alone", None, &form_credentials[..1], 401, "invalid_client"),
         ("a secret alone", None, &form_credentials[1..], 401, "invalid_client"),
-        ("no colon", Some(basic_auth_header(b"caller")), none, 401, "invalid_client"),
-        ("no base64", Some("Basic ???".to_owned()), none, 401, "invalid_client"),
-        ("no UTF-8", Some(basic_auth_header(b"\xff\xfe:x")), none, 401, "invalid_client"),
-        ("NUL", Some(basic_auth_header(b"caller:a\0b")), none, 401, "invalid_client"),
-        ("8 KiB", Some(basic_auth_header(&[b'x'; 8 * 1024])), none, 401, "invalid_client"),
-        ("another scheme", Some("Bearer abc".to_owned()), none, 401, "invalid_client"),
-        ("an empty header", Some(String::new()), none, 401, "invalid_client"),
-        ("a wrong secret", Some(basic_auth_header(format!("{id}:wrong").as_bytes())), none, 401, "invalid_client"),
-        ("an empty secret", Some(basic_auth_header(format!("{id}:").as_bytes())), none, 401, "invalid_client"),
+        ("no colon", Some(basic_auth_header(b"caller")), no_parameters, 401, "invalid_client"),
+        ("no base64", Some("Basic ???".to_owned()), no_parameters, 401, "invalid_client"),
+        ("no UTF-8", Some(basic_auth_header(b"\xff\xfe:x")), no_parameters, 401, "invalid_client"),
+        ("NUL", Some(basic_auth_header(b"caller:a\0b")), no_parameters, 401, "invalid_client"),
+        ("8 KiB", Some(basic_auth_header(&[b'x'; 8 * 1024])), no_parameters, 401, "invalid_client"),
+        ("another scheme", Some("Bearer abc".to_owned()), no_parameters, 401, "invalid_client"),
+        ("an empty header", Some(String::new()), no_parameters, 401, "invalid_client"),
+        (
+            "a wrong secret",
+            Some(basic_auth_header(format!("{id}:wrong").as_bytes())),
+            no_parameters,
+            401,
+            "invalid_client",
+        ),
+        ("an empty secret", Some(basic_auth_header(format!("{id}:").as_bytes())), no_parameters, 401, "invalid_client"),
         (
             "a secret and more",
             Some(basic_auth_header(format!("{id}:{secret}x").as_bytes())),
-            none,
+            no_parameters,
             401,
             "invalid_client",
         ),
         (
             "an unknown client",
             Some(basic_auth_header(format!("ghost:{secret}").as_bytes())),
-            none,
+            no_parameters,
             401,
             "invalid_client",
         ),
-        ("SQL", Some(basic_auth_header(b"' OR 1=1 --:x")), none, 401, "invalid_client"),
+        ("SQL", Some(basic_auth_header(b"' OR 1=1 --:x")), no_parameters, 401, "invalid_client"),
         ("header and another secret", Some(valid_header.clone()), &[("client_secret", "x")], 400, "invalid_request"),
         ("header and assertion", Some(valid_header.clone()), &assertion, 400, "invalid_request"),
         ("header and another id", Some(valid_header), &[("client_id", "other")], 401, "invalid_client"),
@@ -94,17 +100,21 @@ pub(crate) async fn unknown_disabled_and_foreign_clients_look_like_a_wrong_secre
     fixture.cluster.nodes[0].admin.post_empty(&path).await?.expect_status(200)?;
     let as_client = |id: &str, secret: &str| Client { id: id.to_owned(), secret: secret.to_owned() };
     let https = fixture.target().https.clone();
-    let wrong = https.request_token(&as_client(&fixture.client.id, "wrong"), "wlcg").await?;
+    let wrong_secret_response = https.request_token(&as_client(&fixture.client.id, "wrong"), "wlcg").await?;
     for (name, client) in [
         ("unknown", as_client("ghost", "wrong")),
         ("disabled, wrong secret", as_client(&disabled.id, "wrong")),
         ("of another realm", foreign.clone()),
     ] {
         let response = https.request_token(&client, "wlcg").await?;
-        fixture.check(name, (response.status, &response.body) == (wrong.status, &wrong.body), &response.body);
+        fixture.check(
+            name,
+            (response.status, &response.body) == (wrong_secret_response.status, &wrong_secret_response.body),
+            &response.body,
+        );
         let header_names =
             |response: &HttpResponse| response.headers.keys().map(ToString::to_string).collect::<Vec<_>>();
-        fixture.check(name, header_names(&response) == header_names(&wrong), "other headers");
+        fixture.check(name, header_names(&response) == header_names(&wrong_secret_response), "other headers");
     }
     let response = https.with_other_host().request_token(&foreign, "storage.read:/").await?;
     fixture.check_response("at home", &response, 200, "");

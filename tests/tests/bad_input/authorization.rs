@@ -82,7 +82,8 @@ async fn register_application(fixture: &Fixture, id: &str, redirect_uris: &[&str
 pub(crate) async fn unregistered_redirect_uris_are_never_redirected_to(fixture: &mut Fixture) -> Result<()> {
     let https = fixture.target().https.clone();
     let application = register_application(fixture, "rp", &["https://rp.example/cb"]).await?;
-    let two = register_application(fixture, "two", &["https://rp.example/cb", "https://rp.example/other"]).await?;
+    let two_uri_application =
+        register_application(fixture, "two", &["https://rp.example/cb", "https://rp.example/other"]).await?;
     let local = register_application(fixture, "local", &["http://127.0.0.1/cb"]).await?;
     let long = format!("https://rp.example/{}", "a".repeat(4_096));
 
@@ -90,10 +91,10 @@ pub(crate) async fn unregistered_redirect_uris_are_never_redirected_to(fixture: 
     for uri in MISMATCHED_REDIRECT_URIS.into_iter().chain([long.as_str()]) {
         requests.push((format!("{uri:?}"), application.authorization_url("openid", &[("redirect_uri", uri)])));
     }
-    requests.push(("none of two".into(), two.authorization_url("openid", &[("redirect_uri", "")])));
+    requests.push(("none of two".into(), two_uri_application.authorization_url("openid", &[("redirect_uri", "")])));
     requests.push((
         "an empty one".into(),
-        format!("{}&redirect_uri=", two.authorization_url("openid", &[("redirect_uri", "")])),
+        format!("{}&redirect_uri=", two_uri_application.authorization_url("openid", &[("redirect_uri", "")])),
     ));
     let valid_request = application.authorization_url("openid", &[]);
     requests.push(("two of them".into(), format!("{valid_request}&redirect_uri=https%3A%2F%2Frp.example%2Fcb")));

@@ -14,7 +14,7 @@ pub(crate) struct Fixture {
     pub(crate) client: Client,
     /// A second realm, which shares no users or clients with the first.
     pub(crate) other_realm: Realm,
-    provisioner: Client,
+    provisioning_client: Client,
     failures: Vec<String>,
 }
 
@@ -24,10 +24,10 @@ impl Fixture {
         let realm = cluster.create_realm(0, json!({})).await?;
         let client = cluster.create_client(1, &realm, "caller").await?;
         let other = cluster.create_other_realm(1).await?;
-        let provisioner = ScimClient::register_client(&cluster.nodes[0].admin, &realm).await?;
-        cluster.register_secret(&provisioner.secret);
+        let provisioning_client = ScimClient::register_client(&cluster.nodes[0].admin, &realm).await?;
+        cluster.register_secret(&provisioning_client.secret);
         cluster.register_secret(PASSWORD);
-        Ok(Self { cluster, realm, client, other_realm: other, provisioner, failures: Vec::new() })
+        Ok(Self { cluster, realm, client, other_realm: other, provisioning_client, failures: Vec::new() })
     }
 
     /// Returns the node that receives the bad input.
@@ -47,7 +47,7 @@ impl Fixture {
 
     /// Returns a SCIM client for the target node.
     pub(crate) async fn scim_client(&self) -> Result<ScimClient> {
-        ScimClient::connect(&self.target().https, &self.provisioner).await
+        ScimClient::connect(&self.target().https, &self.provisioning_client).await
     }
 
     /// Creates a user who can sign in.

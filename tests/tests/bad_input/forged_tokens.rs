@@ -91,9 +91,9 @@ pub(crate) async fn forged_truncated_and_foreign_tokens_are_inactive(fixture: &m
         table.push((format!("alg {alg:?}"), format!("{unsigned}.")));
         table.push((format!("alg {alg:?} and the old signature"), format!("{unsigned}.{signature}")));
     }
-    for (at, key) in public_key_encodings(jwk)?.iter().enumerate() {
+    for (index, key) in public_key_encodings(jwk)?.iter().enumerate() {
         table.push((
-            format!("HS256 with the public key {at}"),
+            format!("HS256 with the public key {index}"),
             sign_hs256(&parts.with_header(&json!({"alg": "HS256"})), key),
         ));
     }
@@ -157,11 +157,11 @@ pub(crate) async fn forged_truncated_and_foreign_tokens_are_inactive(fixture: &m
             &format!("{} {}", response.status, response.body),
         );
     }
-    for (name, at, client, token) in [
+    for (name, endpoint, client, token) in [
         ("the real one", &https, &fixture.client.clone(), &token),
         ("the foreign one at home", &https.with_other_host(), &foreign_client, &foreign_token),
     ] {
-        let response = at.introspect(client, token).await?;
+        let response = endpoint.introspect(client, token).await?;
         fixture.check(name, response.active() == Some(true), &response.body);
     }
     Ok(())
@@ -177,11 +177,11 @@ pub(crate) async fn client_revokes_only_its_own_tokens_and_introspects_only_with
     }});
     let created = admin.post("/v1/realms/main/clients", &body).await?.expect_status(201)?.json()?;
     let secret = created.get("client_secret").and_then(Value::as_str).context("no secret")?.to_owned();
-    let plain = woad_tests::Client { id: "plain".to_owned(), secret };
+    let unprivileged_client = woad_tests::Client { id: "plain".to_owned(), secret };
     let token = https.obtain_token(&fixture.client).await?;
-    let response = https.introspect(&plain, &token).await?;
+    let response = https.introspect(&unprivileged_client, &token).await?;
     fixture.check_response("introspection by a client that may not", &response, 403, "access_denied");
-    let response = https.revoke(&plain, &token).await?;
+    let response = https.revoke(&unprivileged_client, &token).await?;
     fixture.check_response("another client's token", &response, 200, "");
     let response = https.introspect(&fixture.client, &token).await?;
     fixture.check("it stays active", response.active() == Some(true), &response.body);

@@ -38,9 +38,9 @@ pub(crate) async fn frame_floods_close_only_their_own_connection(fixture: &mut F
     let rapid_reset: Vec<u8> = (0..2_000u32)
         .flat_map(|number| {
             let stream = number * 2 + 1;
-            let mut both = encode_frame(HEADERS, END_STREAM | END_HEADERS, stream, &block);
-            both.extend(encode_frame(RST_STREAM, 0, stream, &8u32.to_be_bytes()));
-            both
+            let mut frame_pair = encode_frame(HEADERS, END_STREAM | END_HEADERS, stream, &block);
+            frame_pair.extend(encode_frame(RST_STREAM, 0, stream, &8u32.to_be_bytes()));
+            frame_pair
         })
         .collect();
     let mut continuations = encode_frame(HEADERS, 0, 1, &block);

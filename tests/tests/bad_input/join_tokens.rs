@@ -29,8 +29,14 @@ async fn wrong_used_expired_and_foreign_join_tokens_are_rejected() -> Result<()>
     cluster.node_mut(1)?.start(Some(&used))?;
     cluster.node_mut(1)?.wait_until_ready().await?;
 
-    let short = json!({"valid_seconds": MIN_TOKEN_LIFETIME_SECONDS});
-    let created = cluster.node(0)?.admin.post("/v1/cluster/join-tokens", &short).await?.expect_status(201)?.json()?;
+    let short_lifetime_body = json!({"valid_seconds": MIN_TOKEN_LIFETIME_SECONDS});
+    let created = cluster
+        .node(0)?
+        .admin
+        .post("/v1/cluster/join-tokens", &short_lifetime_body)
+        .await?
+        .expect_status(201)?
+        .json()?;
     let until = created.get("expires_ms").and_then(Value::as_u64).context("no expiry")?;
     let expired = created.get("token").and_then(Value::as_str).context("no token")?.to_owned();
     let valid = cluster.create_join_token(0).await?;

@@ -150,8 +150,9 @@ pub(crate) async fn invalid_user_bodies_are_rejected_with_a_scim_error_type(fixt
     let after = scim.send(Method::GET, &path, None).await?.expect_status(200)?.body;
     fixture.check("all or nothing", before == after, &after);
 
-    let many = vec![json!({"value": "a@b.org"}); 100_000];
-    let body = json!({"schemas": [PATCH_SCHEMA], "Operations": [{"op": "add", "path": "emails", "value": many}]});
+    let many_emails = vec![json!({"value": "a@b.org"}); 100_000];
+    let body =
+        json!({"schemas": [PATCH_SCHEMA], "Operations": [{"op": "add", "path": "emails", "value": many_emails}]});
     let response = scim.send(Method::PATCH, &path, Some(&body)).await?;
     fixture.check("100 000 values", matches!(response.status, 400 | 413), &response.status.to_string());
     Ok(())
@@ -162,13 +163,13 @@ pub(crate) async fn malformed_json_and_unauthorized_tokens_are_rejected(fixture:
     let https = fixture.target().https.clone();
     let scim_json = "application/scim+json";
     let nested = format!("{}{}", "[".repeat(100_000), "]".repeat(100_000));
-    let twice = ScimClient::user_body("twice").to_string().replacen('{', "{\"userName\":\"other\",", 1);
+    let duplicate_key_body = ScimClient::user_body("twice").to_string().replacen('{', "{\"userName\":\"other\",", 1);
     let bodies: Vec<(&str, &str, Vec<u8>, u16)> = vec![
         ("nothing", scim_json, Vec::new(), 400),
         ("half", scim_json, b"{\"schemas\":".to_vec(), 400),
         ("an array", scim_json, b"[]".to_vec(), 400),
         ("nested 100 000 deep", scim_json, nested.into(), 400),
-        ("duplicate keys", scim_json, twice.into(), 400),
+        ("duplicate keys", scim_json, duplicate_key_body.into(), 400),
         ("trailing data", scim_json, format!("{} {{}}", ScimClient::user_body("trailing")).into(), 400),
         ("no UTF-8", scim_json, b"{\"userName\":\"\xff\"}".to_vec(), 400),
         ("XML", "application/xml", b"<a/>".to_vec(), 415),

@@ -5,7 +5,7 @@ use crate::fixture::Fixture;
 
 pub(crate) async fn no_spelling_of_a_scope_exceeds_the_allowed_scopes(fixture: &mut Fixture) -> Result<()> {
     // The client may request `storage.modify:/data`, `storage.read:/` and `wlcg`.
-    let many = vec!["storage.read:/a"; 10_000].join(" ");
+    let many_scopes = vec!["storage.read:/a"; 10_000].join(" ");
     let long = "a".repeat(2_049);
     let longest = "a".repeat(60 * 1024);
     let distinct = (0..600).map(|number| format!("storage.read:/{number}")).collect::<Vec<_>>().join(" ");
@@ -44,7 +44,7 @@ pub(crate) async fn no_spelling_of_a_scope_exceeds_the_allowed_scopes(fixture: &
     }
     let response = fixture.target().https.request_token(&fixture.client, "wlcg\tstorage.read:/").await?;
     fixture.check("tab", response.status == 400, &format!("{} {}", response.status, response.body));
-    let response = fixture.target().https.request_token(&fixture.client, &many).await?;
+    let response = fixture.target().https.request_token(&fixture.client, &many_scopes).await?;
     fixture.check(
         "10 000 scopes",
         [400, 413].contains(&response.status),

@@ -34,8 +34,8 @@ async fn new_leader_completes_a_group_deletion_that_a_killed_leader_started() ->
         let created = scim.send(Method::POST, "/Users", Some(&body)).await?.expect_status(201)?.json()?;
         users.push(created.get("id").and_then(Value::as_str).context("no id")?.to_owned());
     }
-    for some in users.chunks(MEMBERS_PER_REQUEST) {
-        let members: Vec<Value> = some.iter().map(|id| json!({ "value": id })).collect();
+    for user_batch in users.chunks(MEMBERS_PER_REQUEST) {
+        let members: Vec<Value> = user_batch.iter().map(|id| json!({ "value": id })).collect();
         scim.patch(&format!("/Groups/{group}"), json!({"op": "add", "path": "members", "value": members})).await?;
     }
 

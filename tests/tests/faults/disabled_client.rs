@@ -14,13 +14,13 @@ async fn after_a_client_is_disabled_no_replica_issues_tokens_or_reports_them_act
         let path = format!("{}/disable", fixture.realm.client_path(&client.id));
         fixture.node(admin_node).admin.post_empty(&path).await?.expect_status(200)?;
 
-        let [one, two, three] = [0, 1, 2].map(|index| fixture.node(index));
-        let (one, two, three) = tokio::join!(
-            one.https.request_token(&client, "storage.read:/"),
-            two.https.request_token(&client, "storage.read:/"),
-            three.https.request_token(&client, "storage.read:/"),
+        let [first_node, second_node, third_node] = [0, 1, 2].map(|index| fixture.node(index));
+        let (first_response, second_response, third_response) = tokio::join!(
+            first_node.https.request_token(&client, "storage.read:/"),
+            second_node.https.request_token(&client, "storage.read:/"),
+            third_node.https.request_token(&client, "storage.read:/"),
         );
-        for (index, response) in [one?, two?, three?].into_iter().enumerate() {
+        for (index, response) in [first_response?, second_response?, third_response?].into_iter().enumerate() {
             let status = response.status;
             let error = response.error();
             ensure!(status == 400 && error == "invalid_grant", "node {}: {status} {}", index + 1, response.body);
@@ -31,8 +31,8 @@ async fn after_a_client_is_disabled_no_replica_issues_tokens_or_reports_them_act
         }
         let enable = format!("{}/enable", fixture.realm.client_path(&client.id));
         fixture.node((admin_node + 2) % 3).admin.post_empty(&enable).await?.expect_status(200)?;
-        let again = fixture.node((admin_node + 1) % 3).https.obtain_token(&client).await?;
-        let response = fixture.node(admin_node).https.introspect(&fixture.client, &again).await?;
+        let new_token = fixture.node((admin_node + 1) % 3).https.obtain_token(&client).await?;
+        let response = fixture.node(admin_node).https.introspect(&fixture.client, &new_token).await?;
         ensure!(
             response.active() == Some(true),
             "a token issued after enabling the client is not active: {}",

@@ -15,7 +15,10 @@ const MAX_CONCURRENT_READS: usize = 16;
 impl Fixture {
     /// Checks that every acknowledged write is visible on every node.
     pub(crate) async fn assert_writes_durable(&self, acknowledged: &AcknowledgedWrites) -> Result<()> {
-        ensure!(!acknowledged.clients.is_empty() && !acknowledged.revoked.is_empty(), "no writes were acknowledged");
+        ensure!(
+            !acknowledged.clients.is_empty() && !acknowledged.revoked_tokens.is_empty(),
+            "no writes were acknowledged"
+        );
         let permits = Arc::new(Semaphore::new(MAX_CONCURRENT_READS));
         let mut reads: JoinSet<Result<()>> = JoinSet::new();
         for node in &self.cluster.nodes {
@@ -35,7 +38,7 @@ impl Fixture {
                     Ok(())
                 });
             }
-            for token in &acknowledged.revoked {
+            for token in &acknowledged.revoked_tokens {
                 let https = node.https.clone();
                 let client = self.client.clone();
                 let token = token.clone();
@@ -56,7 +59,7 @@ impl Fixture {
             read??;
         }
         let clients = acknowledged.clients.len();
-        let revoked = acknowledged.revoked.len();
+        let revoked = acknowledged.revoked_tokens.len();
         println!("read back at {} nodes: {clients} clients, {revoked} revocations", self.cluster.nodes.len());
         Ok(())
     }

@@ -34,16 +34,16 @@ async fn read_after_a_revocation_never_shares_an_earlier_read_index() -> Result<
         });
     }
     for round in 0..rounds {
-        let at = round % 3;
+        let revoking_node = round % 3;
         let next = (round + 1) % 3;
         let last = (round + 2) % 3;
         let token = fixture.node(last).https.obtain_token(&fixture.client).await?;
-        fixture.node(at).https.revoke(&fixture.client, &token).await?.expect_status(200)?;
-        let (one, two) = tokio::join!(
+        fixture.node(revoking_node).https.revoke(&fixture.client, &token).await?.expect_status(200)?;
+        let (next_response, last_response) = tokio::join!(
             fixture.node(next).https.introspect(&fixture.client, &token),
             fixture.node(last).https.introspect(&fixture.client, &token),
         );
-        for (node, response) in [(next, one?), (last, two?)] {
+        for (node, response) in [(next, next_response?), (last, last_response?)] {
             ensure!(response.active() == Some(false), "round {round}, node {}: {}", node + 1, response.body);
         }
     }

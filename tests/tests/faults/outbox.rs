@@ -135,10 +135,16 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
     );
 
     let hooks = count_by_id(hook.header_values("webhook-id")?);
-    let again: usize = hooks.values().map(|times| times - 1).sum();
+    let duplicate_count: usize = hooks.values().map(|times| times - 1).sum();
     ensure!(hooks.len() == written, "only {} of {written} webhooks arrived", hooks.len());
-    ensure!(again <= kills * WEBHOOK_CONCURRENCY, "{again} webhooks arrived twice after {kills} kills");
-    println!("{kills} kills: {written} mails, {} in doubt; {written} webhooks, {again} again", in_doubt.len());
+    ensure!(
+        duplicate_count <= kills * WEBHOOK_CONCURRENCY,
+        "{duplicate_count} webhooks arrived twice after {kills} kills"
+    );
+    println!(
+        "{kills} kills: {written} mails, {} in doubt; {written} webhooks, {duplicate_count} again",
+        in_doubt.len()
+    );
     cluster.finish().await
 }
 

@@ -65,8 +65,8 @@ async fn leader_paused_for_longer_than_an_election_serves_nothing_stale_after_re
         let check = async || node.https.revoke(client, &tokens[0]).await.ok().filter(|response| response.status == 200);
         eventually("a revocation is acknowledged without the leader", Duration::from_secs(10), check).await?.1
     };
-    for (at, token) in tokens.iter().enumerate().skip(1) {
-        let node = fixture.node(others[at % 2]);
+    for (index, token) in tokens.iter().enumerate().skip(1) {
+        let node = fixture.node(others[index % 2]);
         node.https.revoke(&fixture.client, token).await?.expect_status(200)?;
     }
     tokio::time::sleep(PAUSE.saturating_sub(stopped.elapsed())).await;

@@ -11,9 +11,12 @@ pub(crate) const SNAPSHOT_BYTES: u64 = 64 * 1024;
 const TIMEOUT: Duration = Duration::from_secs(45);
 
 impl Fixture {
-    pub(crate) async fn with_small_snapshots(spare: usize) -> Result<Self> {
-        Self::with_setup(ClusterSetup { nodes: 3, spare_nodes: spare, snapshot_bytes: Some(SNAPSHOT_BYTES) }, json!({}))
-            .await
+    pub(crate) async fn with_small_snapshots(spare_count: usize) -> Result<Self> {
+        Self::with_setup(
+            ClusterSetup { nodes: 3, spare_nodes: spare_count, snapshot_bytes: Some(SNAPSHOT_BYTES) },
+            json!({}),
+        )
+        .await
     }
 
     /// Writes on the given nodes until each of them has purged its log beyond `index`.

@@ -65,9 +65,13 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
     };
     let (members, _) = eventually("the old member is gone", TIMEOUT, members_without_old).await?;
     ensure!(members.len() == 3 && members.iter().all(|member| member["voter"] == true), "{members:?}");
-    let again =
+    let retry_output =
         tokio::time::timeout(TIMEOUT, spawn_replace_command(fixture.node(admin_node), old, &file)?.wait_with_output())
             .await??;
-    ensure!(again.status.success(), "repeating the command must succeed: {}", String::from_utf8(again.stderr)?);
+    ensure!(
+        retry_output.status.success(),
+        "repeating the command must succeed: {}",
+        String::from_utf8(retry_output.stderr)?
+    );
     fixture.cluster.finish().await
 }

@@ -101,9 +101,9 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
     // The test run's environment variables must not reach the program.
     command.env_clear().stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped());
     let mut child = command.spawn()?;
-    let mut typed = child.stdin.take().context("no standard input")?;
-    tokio::io::AsyncWriteExt::write_all(&mut typed, token.as_bytes()).await?;
-    drop(typed);
+    let mut child_stdin = child.stdin.take().context("no standard input")?;
+    tokio::io::AsyncWriteExt::write_all(&mut child_stdin, token.as_bytes()).await?;
+    drop(child_stdin);
     let output = child.wait_with_output().await?;
     let message = String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.success() && message.contains(", a voter") && message.contains("damaged-"), "{message}");

@@ -25,8 +25,8 @@ async fn user_stays_signed_in_when_the_leader_that_signed_them_in_is_killed() ->
         browser.set_cookie("__Host-woad", leader_browser.cookie("__Host-woad"));
         let page = browser.open(&application.authorization_url(SCOPE, &[("prompt", "none")])).await?;
         ensure!(!page.parameter("code").is_empty(), "not signed in: {page:?}");
-        let again = TokenSet::from_response(application.redeem_code(second_node, &page.parameter("code")).await?)?;
-        second_node.get_with_bearer("/userinfo", &again.access_token).await?.expect_status(200)?;
+        let new_tokens = TokenSet::from_response(application.redeem_code(second_node, &page.parameter("code")).await?)?;
+        second_node.get_with_bearer("/userinfo", &new_tokens.access_token).await?.expect_status(200)?;
     }
     // The code and refresh token that the killed node issued are valid, but only once.
     let redeemed = TokenSet::from_response(application.redeem_code(&others[0], &code).await?)?;

@@ -21,12 +21,12 @@ async fn wrong_credentials_are_throttled_by_client_or_ip_without_affecting_other
     ensure!(try_introspect(&endpoint, &fixture.client).await?.0 == 200);
     let token = endpoint.obtain_token(&fixture.client).await?;
 
-    let mut wrong = 0;
+    let mut rejected_count = 0;
     let mut limited = 0;
     for number in 0..100 {
         let guess = Client { secret: format!("guess {number}"), ..fixture.client.clone() };
         match try_introspect(&endpoint, &guess).await? {
-            (401, _) => wrong += 1,
+            (401, _) => rejected_count += 1,
             (429, retry_after) => {
                 ensure!((1..=10).contains(&retry_after), "Retry-After: {retry_after}");
                 limited += 1;
@@ -34,8 +34,8 @@ async fn wrong_credentials_are_throttled_by_client_or_ip_without_affecting_other
             (status, _) => anyhow::bail!("{status}"),
         }
     }
-    println!("{wrong} guesses were looked at, {limited} were not");
-    ensure!((20..40).contains(&wrong), "{wrong}");
+    println!("{rejected_count} guesses were looked at, {limited} were not");
+    ensure!((20..40).contains(&rejected_count), "{rejected_count}");
     let throttled = fixture.metric("woad_authentications_throttled_total", &[]).await?;
     ensure!(throttled >= 60.0, "{throttled}");
     // Only this client is throttled, because a whole institution may share the IP address.

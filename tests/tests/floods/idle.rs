@@ -38,7 +38,7 @@ async fn five_thousand_idle_connections_do_not_block_https_clients() -> Result<(
     println!("one address: {open} of {CONNECTIONS} connections are held");
     endpoint.obtain_token(&fixture.client).await?;
 
-    let many = open_idle_connections(
+    let many_sources = open_idle_connections(
         CONNECTIONS,
         |number| source_ip(u8::try_from(number % 200).unwrap_or_default()),
         target_address,
@@ -49,7 +49,7 @@ async fn five_thousand_idle_connections_do_not_block_https_clients() -> Result<(
     for _ in 0..20 {
         endpoint.obtain_token(&fixture.client).await?;
     }
-    drop((single_source, many));
+    drop((single_source, many_sources));
     fixture.finish().await
 }
 
@@ -128,10 +128,10 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
         }));
     }
     let others = (0..3).filter(|node_index| *node_index != leader).collect::<Vec<_>>();
-    let back = if others.contains(&TARGET) { TARGET } else { others[0] };
-    fixture.cluster.node_mut(back)?.terminate().await?;
-    fixture.cluster.node_mut(back)?.start(None)?;
-    let elapsed = fixture.cluster.node_mut(back)?.wait_until_ready().await?;
+    let restarted_index = if others.contains(&TARGET) { TARGET } else { others[0] };
+    fixture.cluster.node_mut(restarted_index)?.terminate().await?;
+    fixture.cluster.node_mut(restarted_index)?.start(None)?;
+    let elapsed = fixture.cluster.node_mut(restarted_index)?.wait_until_ready().await?;
     println!("a member is back after {elapsed:?} while {} connections were made", opened_count.load(Ordering::Relaxed));
     eventually("writes continue", TIMEOUT, async || (writers.count() > before).then_some(())).await?;
     stop.store(true, Ordering::Relaxed);

@@ -36,7 +36,7 @@ async fn two_hundred_concurrent_logins_do_not_slow_down_introspection() -> Resul
     fixture.cluster.register_secret(&portal.client.secret);
     fixture.cluster.register_secret(PASSWORD);
     let token = node.obtain_token(&fixture.client).await?;
-    let (alone, _) = measure_introspection_p99(&fixture, &token, || true).await?;
+    let (baseline_p99, _) = measure_introspection_p99(&fixture, &token, || true).await?;
 
     let mut forms = Vec::new();
     for number in 0..LOGINS {
@@ -65,7 +65,7 @@ async fn two_hundred_concurrent_logins_do_not_slow_down_introspection() -> Resul
     let (under_load, request_count) = measure_introspection_p99(&fixture, &token, || statuses.is_finished()).await?;
     let statuses = statuses.await?;
     println!(
-        "p99 of introspection: {alone:?} alone, {under_load:?} of {request_count} beside {LOGINS} logins: {statuses:?}"
+        "p99 of introspection: {baseline_p99:?} alone, {under_load:?} of {request_count} beside {LOGINS} logins: {statuses:?}"
     );
     let name = "woad_password_hashes_total";
     let computed = fixture.metric(name, &[("outcome", "computed")]).await?;

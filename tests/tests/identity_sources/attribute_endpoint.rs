@@ -80,7 +80,9 @@ async fn other_systems_read_groups_and_attributes_in_the_same_format() -> Result
     let body = look_up(&reader.id, &reader.secret, "alice").await?.expect_status(200)?.json()?;
     ensure!(body == json!({ "groups": [{ "name": "atlas" }], "authorizations": { "site": ["cern"] } }), "{body}");
     look_up(&reader.id, "another", "alice").await?.expect_status(401)?;
-    look_up(&fixture.storage.id, &fixture.storage.secret, "alice").await?.expect_status(403)?;
+    look_up(&fixture.introspection_client.id, &fixture.introspection_client.secret, "alice")
+        .await?
+        .expect_status(403)?;
     fixture.woadctl("user suspend alice")?;
     look_up(&reader.id, &reader.secret, "alice").await?.expect_status(404)?;
     fixture.cluster.finish().await

@@ -21,7 +21,7 @@ pub(crate) struct Fixture {
     pub(crate) realm: Realm,
     pub(crate) portal: TestApplication,
     /// A client that may introspect tokens.
-    pub(crate) storage: Client,
+    pub(crate) introspection_client: Client,
     /// The CA of the external servers. Nodes trust it only where an identity source's settings specify it.
     pub(crate) ca: TestCa,
     /// The index of the node that receives the test's requests.
@@ -87,7 +87,7 @@ impl Fixture {
         let realm = cluster.create_realm_behind(&gate, 0, json!({ "default_profile": "wlcg" })).await?;
         let portal =
             TestApplication::register(&cluster.node(0)?.admin, &realm, "portal", ClientType::Confidential).await?;
-        let storage = cluster.create_client(0, &realm, "storage").await?;
+        let introspection_client = cluster.create_client(0, &realm, "storage").await?;
         cluster.register_secret(PASSWORD);
         cluster.register_secret(Slapd::BIND_PASSWORD);
         Ok(Self {
@@ -95,7 +95,7 @@ impl Fixture {
             load_balancer: gate,
             realm,
             portal,
-            storage,
+            introspection_client,
             ca: TestCa::with_name("Other servers")?,
             node_index: nodes - 1,
         })
@@ -216,7 +216,7 @@ impl Fixture {
     /// Returns whether any node reports the access token as active.
     pub(crate) async fn is_active_anywhere(&self, tokens: &TokenSet) -> Result<bool> {
         for node in self.cluster.endpoints() {
-            if node.introspect(&self.storage, &tokens.access_token).await?.active() != Some(false) {
+            if node.introspect(&self.introspection_client, &tokens.access_token).await?.active() != Some(false) {
                 return Ok(true);
             }
         }

@@ -130,8 +130,8 @@ impl MockProvider {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn set_response(&self, at: &str, status: u16, body: Value) {
-        self.state().responses.insert(at.to_owned(), (status, body));
+    pub(crate) fn set_response(&self, path: &str, status: u16, body: Value) {
+        self.state().responses.insert(path.to_owned(), (status, body));
     }
 
     /// Returns the requests received at `path`.

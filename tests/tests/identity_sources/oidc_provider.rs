@@ -128,9 +128,9 @@ async fn id_token_needs_valid_issuer_audience_expiry_nonce_and_signature() -> Re
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn form_post_response_is_accepted_only_in_the_requesting_browser() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({ "form_post": "true" })).await?;
-    let mut own = fixture.browser();
+    let mut requesting_browser = fixture.browser();
     let mut other = fixture.browser();
-    let redirect = start_login(&fixture, &mut own, "op").await?;
+    let redirect = start_login(&fixture, &mut requesting_browser, "op").await?;
     start_login(&fixture, &mut other, "op").await?;
     let callback =
         BrowserPage::ExternalRedirect(format!("https://x{}", provider.callback_url(&redirect, &mira_claims())?));
@@ -141,8 +141,8 @@ async fn form_post_response_is_accepted_only_in_the_requesting_browser() -> Resu
         ensure!(!has_session(browser));
     }
     ensure!(redirect.parameter("response_mode") == "form_post" && provider.requests_to("/token").is_empty());
-    let page = own.submit(&form).await?;
-    fixture.finish_sign_in(&mut own, page).await?;
+    let page = requesting_browser.submit(&form).await?;
+    fixture.finish_sign_in(&mut requesting_browser, page).await?;
     fixture.cluster.finish().await
 }
 
@@ -236,7 +236,7 @@ async fn passwords_can_be_restricted_to_administrators_and_their_form_hidden() -
 async fn introspection_forwards_to_a_trusted_provider_only_its_own_tokens() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({})).await?;
     let token = sign_jwt(&provider.key, &json!({ "iss": provider.origin }))?;
-    let introspect = async |token: &str| fixture.endpoint().introspect(&fixture.storage, token).await;
+    let introspect = async |token: &str| fixture.endpoint().introspect(&fixture.introspection_client, token).await;
     provider.set_response("/introspect", 200, json!({ "active": true, "sub": "1001", "iss": fixture.realm.issuer }));
     ensure!(introspect(&token).await?.active() == Some(false));
     fixture.update_source("op", &json!({ "introspection": "true" })).await?;

@@ -45,9 +45,9 @@ async fn only_listed_microsoft_tenants_can_sign_in() -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn missing_groups_claim_is_handled_as_configured_and_overage_is_reported() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({ "groups_absent": "keep" })).await?;
-    let three = merge(&mira_claims(), &json!({ "groups": ["atlas", "/cms/production", "lhcb"] }));
+    let three_group_claims = merge(&mira_claims(), &json!({ "groups": ["atlas", "/cms/production", "lhcb"] }));
     let all_groups = "/op /op/atlas /op/cms /op/cms/production /op/lhcb";
-    ensure!(token_groups(&provider.sign_in(&fixture, "op", &three).await?)? == all_groups);
+    ensure!(token_groups(&provider.sign_in(&fixture, "op", &three_group_claims).await?)? == all_groups);
     ensure!(token_groups(&provider.sign_in(&fixture, "op", &mira_claims()).await?)? == all_groups);
     let (browser, page) = provider
         .log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "_claim_names": { "groups": "src1" } })))

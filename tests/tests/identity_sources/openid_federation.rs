@@ -145,8 +145,11 @@ async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires
         "metadata": { "openid_relying_party": { "client_name": "Notebook of the lab" } },
         "exp": unix_now() + 12,
     });
-    let below = metadata_policy(&json!({ "scope": { "subset_of": ["openid", "email", "offline_access"] } }));
-    federation.intermediate.publish_subordinate(&federation.relying_party, &merge(&with_client_name, &below))?;
+    let subordinate_policy =
+        metadata_policy(&json!({ "scope": { "subset_of": ["openid", "email", "offline_access"] } }));
+    federation
+        .intermediate
+        .publish_subordinate(&federation.relying_party, &merge(&with_client_name, &subordinate_policy))?;
     federation.relying_party.publish(&[&federation.intermediate], &federation.build_metadata(&NULL))?;
 
     let mut browser = federation.fixture.browser();
@@ -305,9 +308,9 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
         &issuers,
         &json!({ "trust_mark_owners": { SIRTFI: { "sub": federation.open_anchor.id, "jwks": federation.open_anchor.jwks() } } }),
     );
-    let delegation_claim = |by: &MockEntity| {
+    let delegation_claim = |delegator: &MockEntity| {
         anyhow::Ok(
-            json!({ "delegation": by.sign("trust-mark-delegation+jwt", &claims_about(&federation.intermediate))? }),
+            json!({ "delegation": delegator.sign("trust-mark-delegation+jwt", &claims_about(&federation.intermediate))? }),
         )
     };
     for (anchor, sent) in [
@@ -329,13 +332,16 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
         federation.strict_anchor.publish(&[], anchor)?;
         federation.assert_rejected(&sent, "no trust mark").await?;
     }
-    let soon = json!({ "exp": unix_now() + 300 });
+    let expiry_claim = json!({ "exp": unix_now() + 300 });
     for (anchor, sent) in [
-        (&NULL, trust_mark_claims(&federation.strict_anchor, &soon)?),
-        (&issuers, trust_mark_claims(&federation.intermediate, &soon)?),
+        (&NULL, trust_mark_claims(&federation.strict_anchor, &expiry_claim)?),
+        (&issuers, trust_mark_claims(&federation.intermediate, &expiry_claim)?),
         (
             &owned,
-            trust_mark_claims(&federation.intermediate, &merge(&soon, &delegation_claim(&federation.open_anchor)?))?,
+            trust_mark_claims(
+                &federation.intermediate,
+                &merge(&expiry_claim, &delegation_claim(&federation.open_anchor)?),
+            )?,
         ),
     ] {
         federation.strict_anchor.publish(&[], anchor)?;
@@ -343,7 +349,7 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
             decode_claims(
                 &federation.register(&federation.build_registration(&sent)?).await?.expect_status(200)?.body
             )?["exp"]
-                == soon["exp"]
+                == expiry_claim["exp"]
         );
     }
     federation.fixture.cluster.finish().await
@@ -358,13 +364,14 @@ async fn users_sign_in_at_a_provider_without_prior_registration() -> Result<()> 
         "issuer": provider_issuer, "trust_anchors": federation.open_anchor.to_pinned_anchor(), "newcomers": "create", "scopes": "openid profile email",
         "certificate": std::fs::read_to_string(&federation.ca_file)? + federation.fixture.cluster.ca.pem(),
     });
-    for side in [&fixture, &federation.fixture] {
-        side.update_realm_settings(&json!({ "federation_authorities": federation.intermediate.id })).await?;
+    for entity_fixture in [&fixture, &federation.fixture] {
+        entity_fixture.update_realm_settings(&json!({ "federation_authorities": federation.intermediate.id })).await?;
         let result = fixture.create_source("lab", "openid-federation", &settings).await;
         ensure!(result.is_err(), "the provider has no chain yet");
-        let base =
-            decode_claims(&side.endpoint().get("/.well-known/openid-federation").await?.expect_status(200)?.body)?;
-        federation.intermediate.publish_statement(&side.realm.issuer, &base["jwks"], &NULL)?;
+        let base = decode_claims(
+            &entity_fixture.endpoint().get("/.well-known/openid-federation").await?.expect_status(200)?.body,
+        )?;
+        federation.intermediate.publish_statement(&entity_fixture.realm.issuer, &base["jwks"], &NULL)?;
     }
     fixture.create_source("lab", "openid-federation", &settings).await?;
 

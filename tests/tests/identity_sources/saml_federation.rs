@@ -97,14 +97,14 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
         return skip_test("this needs xmlsec1");
     }
     let federation = FederationFixture::new(1).await?;
-    let half = quick_or_full(250, 5000);
+    let idps_per_source = quick_or_full(250, 5000);
     let fixture = &federation.fixture;
     let node = federation.fixture.cluster.node(0)?;
     let national = SamlKey::new()?;
-    let first = federation.build_metadata(&federation.signer, 0..half, DAY)?;
+    let first = federation.build_metadata(&federation.signer, 0..idps_per_source, DAY)?;
     let urls = [
         federation.server.put("/all", first.clone()),
-        federation.server.put("/own", federation.build_metadata(&national, half..2 * half, DAY)?),
+        federation.server.put("/own", federation.build_metadata(&national, idps_per_source..2 * idps_per_source, DAY)?),
     ];
     let certificates = format!("{}{}", federation.signer.certificate, national.certificate);
     let metadata_settings = |numbers: [u8; 2]| json!({ "metadata_urls": format!("{} {}\n{} {}", urls[0], numbers[0], urls[1], numbers[1]), "metadata_certificates": certificates });
@@ -121,10 +121,14 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     std::fs::write(format!("/proc/{}/clear_refs", node.process_id()?), "5")?;
     let before = read_memory_kib(node.process_id()?, "VmRSS")?;
     let report = federation.create_source(&metadata_settings([1, 2])).await?;
-    ensure!(report["created"] == 2 * half && report["fault"] == "", "{report}");
+    ensure!(report["created"] == 2 * idps_per_source && report["fault"] == "", "{report}");
     ensure!(page_contains(&fixture.browser().open("/login/with/fed").await?, "Type a few letters"));
     let extra = (read_memory_kib(node.process_id()?, "VmHWM")? - before) / 1024;
-    println!("{} identity providers in {} MiB of metadata: {extra} MiB more memory", 2 * half, (2 * first.len()) >> 20);
+    println!(
+        "{} identity providers in {} MiB of metadata: {extra} MiB more memory",
+        2 * idps_per_source,
+        (2 * first.len()) >> 20
+    );
     ensure!(extra <= 100);
 
     // Scheduled loads, which find nothing new.
@@ -158,7 +162,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
             as_text(&report["fault"]).contains(needle) && report["changed"] == 0 && report["removed"] == 0,
             "{report}"
         );
-        ensure!(federation.can_select(7).await? && federation.can_select(2 * half - 1).await?);
+        ensure!(federation.can_select(7).await? && federation.can_select(2 * idps_per_source - 1).await?);
     }
     ensure!(fixture.woadctl("source list")?.contains("its metadata could not be loaded"));
     eventually("the alarm", TIMEOUT, async || {
@@ -173,7 +177,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     ];
     federation.server.put("/all", saml::federation_metadata(&federation.signer, entities, DAY)?);
     let report = fixture.sync("fed").await?;
-    ensure!(report["changed"] == 1 && report["removed"] == half - 2 && report["left_out"] == 1, "{report}");
+    ensure!(report["changed"] == 1 && report["removed"] == idps_per_source - 2 && report["left_out"] == 1, "{report}");
     ensure!(!federation.can_select(3).await? && !fixture.woadctl("source list")?.contains("could not"));
     federation.fixture.cluster.finish().await
 }

@@ -120,12 +120,12 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
     let confirmation = browser.submit(&remove).await?.form("subject")?;
     browser.submit(&confirmation).await?;
     fixture.update_source("uni", &json!({ "newcomers": "refuse" })).await?;
-    let (mut stranger, page) = log_in_at_idp(&fixture, 0, &key, &[persistent, MIRA]).await?;
+    let (mut other_browser, page) = log_in_at_idp(&fixture, 0, &key, &[persistent, MIRA]).await?;
     ensure!(page_contains(&page, "No account is linked yet"), "{page:?}");
     // She links it again by signing in as before.
-    let page = stranger.open("/account/logins/link").await?;
-    let page = stranger.log_in(page, "mira", PASSWORD).await?;
-    stranger.submit(&page.form("sure")?).await?;
+    let page = other_browser.open("/account/logins/link").await?;
+    let page = other_browser.log_in(page, "mira", PASSWORD).await?;
+    other_browser.submit(&page.form("sure")?).await?;
     ensure!(sub_claim(&sign_in(&fixture, 0, &key, &[persistent]).await?)? == mira.id.as_str());
     fixture.cluster.finish().await
 }
@@ -170,9 +170,10 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
     // The principal name is ignored, because its domain does not belong to the IdP.
     ensure!(fixture.get_user("mira").await?["assurance"] == json!([high]));
 
-    let again = fixture.portal.authorization_url(SCOPE, &[("aarc_idp_hint", &entity_id(0)), ("prompt", "login")]);
+    let reauthentication_url =
+        fixture.portal.authorization_url(SCOPE, &[("aarc_idp_hint", &entity_id(0)), ("prompt", "login")]);
     for (signed_in_since, is_enough) in [(600, false), (0, true)] {
-        let page = browser.open(&again).await?;
+        let page = browser.open(&reauthentication_url).await?;
         ensure!(decode_message(&page, "SAMLRequest")?.contains(r#"ForceAuthn="true""#));
         let content = SamlResponseBuilder {
             authn_age_seconds: signed_in_since,

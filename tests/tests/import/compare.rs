@@ -31,9 +31,9 @@ async fn comparison_finds_exactly_the_planted_differences() -> Result<()> {
         old.origin(),
         new.origin()
     );
-    let same = new.woadctl(&compare).await?;
-    assert!(same.succeeded, "{same:?}");
-    assert_eq!(same.json, json!({ "sent": 4, "skipped": 2, "refused": 0, "differing": 0, "differences": [] }));
+    let comparison = new.woadctl(&compare).await?;
+    assert!(comparison.succeeded, "{comparison:?}");
+    assert_eq!(comparison.json, json!({ "sent": 4, "skipped": 2, "refused": 0, "differing": 0, "differences": [] }));
 
     assert_eq!(new.woadctl(&format!("{compare} --scope scim:read")).await?.json["refused"], 1);
 

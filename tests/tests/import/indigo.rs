@@ -250,14 +250,19 @@ async fn every_dump_option_gives_the_same_result() -> Result<()> {
     ] {
         site.fixture.write_file("iam.sql", site.database.dump(options)?)?;
         tools::run("gzip", &["-f".as_ref(), site.fixture.dir.path().join("iam.sql").as_os_str()])?;
-        let again = site.fixture.import(&IMPORT_ARGS.replace("iam.sql", "iam.sql.gz")).await?;
-        assert_eq!(again.lines("not carried"), first.lines("not carried"), "{options}: {}", again.stderr);
-        assert_eq!((again.count("", "carried"), again.lines("kept")), (0, vec![]), "{options}");
+        let second_import = site.fixture.import(&IMPORT_ARGS.replace("iam.sql", "iam.sql.gz")).await?;
+        assert_eq!(
+            second_import.lines("not carried"),
+            first.lines("not carried"),
+            "{options}: {}",
+            second_import.stderr
+        );
+        assert_eq!((second_import.count("", "carried"), second_import.lines("kept")), (0, vec![]), "{options}");
     }
     site.fixture.call("PATCH", "", &json!({ "settings": { "access_token_alg": "ES256" } })).await?;
     site.import().await?.assert_line("see to this", &["access tokens, ES256", "--access-token-alg RS256"])?;
-    let whole = site.database.dump("")?;
-    site.fixture.write_file("iam.sql", &whole[..whole.len() / 2])?;
+    let full_dump = site.database.dump("")?;
+    site.fixture.write_file("iam.sql", &full_dump[..full_dump.len() / 2])?;
     site.fixture.import(IMPORT_ARGS).await?.assert_aborted("the dump is truncated")?;
     site.fixture.cluster.finish().await
 }

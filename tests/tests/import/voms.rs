@@ -189,8 +189,8 @@ async fn users_are_matched_by_certificate_and_never_by_email() -> Result<()> {
 
     // A second run keeps local changes.
     fixture.call("DELETE", "/groups/name:test.vo/members/name:voms.2", &Value::Null).await?;
-    let again = import(&fixture, &old_database, "--hex-blob --compact").await?;
-    again.assert_line("kept", &["Bert Other", "removed here"])?;
-    assert_eq!((again.count("", "carried"), fixture.list_group_names("voms.2").await?.as_str()), (0, ""));
+    let second_import = import(&fixture, &old_database, "--hex-blob --compact").await?;
+    second_import.assert_line("kept", &["Bert Other", "removed here"])?;
+    assert_eq!((second_import.count("", "carried"), fixture.list_group_names("voms.2").await?.as_str()), (0, ""));
     fixture.cluster.finish().await
 }

@@ -92,9 +92,9 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     ensure!(status.contains("2 voters"), "{status}");
 
     if woad_tests::quick_or_full(false, true) {
-        let again = run_playbook()?;
-        let log = String::from_utf8_lossy(&again.stdout);
-        ensure!(again.status.success() && log.matches("changed=0").count() == HOSTS, "{log}");
+        let second_run = run_playbook()?;
+        let log = String::from_utf8_lossy(&second_run.stdout);
+        ensure!(second_run.status.success() && log.matches("changed=0").count() == HOSTS, "{log}");
     }
     Ok(())
 }

@@ -158,8 +158,8 @@ async fn upgrade(hosts: &HostNetwork) -> Result<()> {
 
     let upgraded = run_json(hosts.host(2)?, "woadctl upgrade run --yes -o json")?;
     ensure!(json_at(&upgraded, "/restarted").as_array().is_some_and(|nodes| nodes.len() == 2), "{upgraded}");
-    let again = run_json(hosts.host(2)?, "woadctl upgrade run --yes -o json")?;
-    ensure!(*json_at(&again, "/restarted") == json!([]), "{again}");
+    let second_run = run_json(hosts.host(2)?, "woadctl upgrade run --yes -o json")?;
+    ensure!(*json_at(&second_run, "/restarted") == json!([]), "{second_run}");
     Ok(())
 }
 
@@ -211,9 +211,14 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     replace_host(&mut hosts).await?;
 
     let results = load.stop().await;
-    ensure!(results.failed.is_empty(), "{} requests failed twice: {:#?}", results.failed.len(), results.failed.first());
-    ensure!(results.created.len() > 20 && results.tokens > 20, "hardly any load: {results:?}");
-    for id in &results.created {
+    ensure!(
+        results.failures.is_empty(),
+        "{} requests failed twice: {:#?}",
+        results.failures.len(),
+        results.failures.first()
+    );
+    ensure!(results.created_clients.len() > 20 && results.tokens > 20, "hardly any load: {results:?}");
+    for id in &results.created_clients {
         admin.get_json(&realm.client_path(id)).await.with_context(|| format!("{id} was acknowledged"))?;
     }
 

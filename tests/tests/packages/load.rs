@@ -12,10 +12,10 @@ use woad_tests::{AdminClient, Client, HttpsEndpoint, Realm, quick_or_full};
 #[derive(Debug, Default)]
 pub(crate) struct LoadResults {
     /// The IDs of the clients whose creation was acknowledged.
-    pub(crate) created: Vec<String>,
+    pub(crate) created_clients: Vec<String>,
     pub(crate) tokens: usize,
     /// Requests that failed twice.
-    pub(crate) failed: Vec<String>,
+    pub(crate) failures: Vec<String>,
 }
 
 /// A continuous stream of user and operator requests.
@@ -79,8 +79,8 @@ impl LoadGenerator {
                     }
                     let Ok(mut results) = results.lock() else { return };
                     match (errors.len(), is_write) {
-                        (2, _) => results.failed.push(format!("{id}: {}", errors.join("; then "))),
-                        (_, true) => results.created.push(id),
+                        (2, _) => results.failures.push(format!("{id}: {}", errors.join("; then "))),
+                        (_, true) => results.created_clients.push(id),
                         (_, false) => results.tokens += 1,
                     }
                 }

@@ -29,8 +29,8 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
         if dir.starts_with("/srv") {
             ensure!(output.status.success(), "{dir}: {message}");
         } else {
-            let remedy = message.contains("systemctl edit woad") || message.contains("use another directory");
-            ensure!(!output.status.success() && remedy, "{dir}: {message}");
+            let has_remedy = message.contains("systemctl edit woad") || message.contains("use another directory");
+            ensure!(!output.status.success() && has_remedy, "{dir}: {message}");
         }
     }
     // The remedy works.

@@ -39,7 +39,7 @@ pub(crate) struct Substitutions<'a> {
     /// Each node's HTTPS address, and the address at which it requests client certificates.
     pub(crate) nodes: &'a [(SocketAddr, SocketAddr)],
     /// The same two addresses for the proxy to listen on.
-    pub(crate) proxy: (SocketAddr, SocketAddr),
+    pub(crate) proxy_addresses: (SocketAddr, SocketAddr),
 }
 
 impl ProxyExample {
@@ -67,8 +67,8 @@ impl ProxyExample {
         }
         let directive = if self.is_nginx() { "listen " } else { "bind :" };
         let listen = directive.trim_end_matches(':');
-        replacements.push((format!("{directive}443"), format!("{listen}{}", substitutions.proxy.0)));
-        replacements.push((format!("{directive}8444"), format!("{listen}{}", substitutions.proxy.1)));
+        replacements.push((format!("{directive}443"), format!("{listen}{}", substitutions.proxy_addresses.0)));
+        replacements.push((format!("{directive}8444"), format!("{listen}{}", substitutions.proxy_addresses.1)));
         if self.is_nginx() {
             replacements.push(("/run/nginx.pid".to_owned(), format!("{dir}/nginx.pid")));
             replacements.push(("/var/log/nginx".to_owned(), dir.to_string()));
@@ -106,13 +106,14 @@ impl ProxyExample {
         } else {
             // HAProxy needs the certificate and the key in one file.
             let pem = substitutions.dir.join("server.pem");
-            let both = fs::read_to_string(&pem)? + &fs::read_to_string(substitutions.dir.join("server.key"))?;
-            fs::write(pem, both)?;
+            let certificate_and_key =
+                fs::read_to_string(&pem)? + &fs::read_to_string(substitutions.dir.join("server.key"))?;
+            fs::write(pem, certificate_and_key)?;
             command.arg("-db").arg("-f").arg(&file);
         }
         command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output).kill_on_drop(true);
         let proxy = Proxy { log, _process: command.spawn()? };
-        let probe = async || TcpStream::connect(substitutions.proxy.1).await.ok().map(drop);
+        let probe = async || TcpStream::connect(substitutions.proxy_addresses.1).await.ok().map(drop);
         eventually("the proxy listens", START_TIMEOUT, probe).await.with_context(|| proxy.log_tail())?;
         Ok(proxy)
     }

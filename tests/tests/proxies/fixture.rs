@@ -46,7 +46,7 @@ impl Fixture {
         fs::copy(pki_dir().join("certificates/4cfec168.0"), ca_dir.join("4cfec168.0"))?;
         fs::copy(pki_dir().join("certificates/4cfec168.0"), dir.path().join("clients.pem"))?;
 
-        let proxy = (free_address()?, free_address()?);
+        let proxy_addresses = (free_address()?, free_address()?);
         let mut sites = Vec::new();
         let mut nodes = Vec::new();
         for _ in 0..3 {
@@ -60,7 +60,7 @@ impl Fixture {
             site.config_sections = format!(
                 "[certificates]\nauthorities = '{}'\n{certificate_setting}\npublic_port = {}\n",
                 ca_dir.display(),
-                proxy.1.port()
+                proxy_addresses.1.port()
             );
             site.environment.push(("WOAD_HTTPS_TRUSTED_PROXIES".to_owned(), "127.0.0.1".to_owned()));
             site.environment.push(("WOAD_HTTPS_PROXY_PROTOCOL".to_owned(), example.passthrough.to_string()));
@@ -74,19 +74,19 @@ impl Fixture {
         if let Some(lossy) = &lossy {
             nodes[0].0 = lossy.address;
         }
-        let substitutions = Substitutions { dir: dir.path(), nodes: &nodes, proxy };
+        let substitutions = Substitutions { dir: dir.path(), nodes: &nodes, proxy_addresses };
         let process = example.start(&substitutions).await?;
 
         let admin = &cluster.node(0)?.admin;
-        let hosts = [proxy.0, proxy.1].map(|address| format!("{HOST}:{}", address.port()));
+        let hosts = [proxy_addresses.0, proxy_addresses.1].map(|address| format!("{HOST}:{}", address.port()));
         let realm = Realm::create(admin, "main", &hosts, json!({})).await?;
         let user = TestUser::create(admin, &realm, "alice").await?;
         cluster.register_secret(&user.password);
         let read_pem = |name: &str| fs::read_to_string(pki_dir().join(name));
         let identity = read_pem("user.cert.pem")? + &read_pem("user.key.pem")?;
         let ca = cluster.ca.pem();
-        let https = HttpsEndpoint::with_source_ip(USER_IP, proxy.0, ca, None)?;
-        let certificates = HttpsEndpoint::with_source_ip(USER_IP, proxy.1, ca, Some(&identity))?;
+        let https = HttpsEndpoint::with_source_ip(USER_IP, proxy_addresses.0, ca, None)?;
+        let certificates = HttpsEndpoint::with_source_ip(USER_IP, proxy_addresses.1, ca, Some(&identity))?;
         Ok(Self {
             cluster,
             proxy: process,

@@ -13,7 +13,7 @@ use tokio::task::{JoinHandle, JoinSet};
 #[derive(Default)]
 struct LinkState {
     is_dropping: AtomicBool,
-    dropped: AtomicUsize,
+    dropped_count: AtomicUsize,
 }
 
 /// Forwards connections to a node. It does not parse TLS: everything that the node sends after the handshake is treated
@@ -48,7 +48,7 @@ impl LossyLink {
 
     /// Returns the number of dropped responses.
     pub(crate) fn dropped_count(&self) -> usize {
-        self.state.dropped.load(Ordering::Relaxed)
+        self.state.dropped_count.load(Ordering::Relaxed)
     }
 }
 
@@ -66,24 +66,24 @@ async fn forward(mut proxy: TcpStream, node: SocketAddr, state: &LinkState) -> i
     let mut request_buf = vec![0; 64 * 1024];
     let mut response_buf = vec![0; 64 * 1024];
     // The handshake is complete once the proxy has sent, then the node, then the proxy again.
-    let mut turns = 0;
+    let mut request_count = 0;
     loop {
         tokio::select! {
             read = proxy.read(&mut request_buf) => match read? {
                 0 => return Ok(()),
                 length => {
-                    turns += 1;
+                    request_count += 1;
                     node.write_all(&request_buf[..length]).await?;
                 }
             },
             read = node.read(&mut response_buf) => match read? {
                 // The node has responded and closed the connection.
                 0 => break,
-                length if turns < 2 => proxy.write_all(&response_buf[..length]).await?,
+                length if request_count < 2 => proxy.write_all(&response_buf[..length]).await?,
                 _ => {}
             },
         }
     }
-    state.dropped.fetch_add(1, Ordering::Relaxed);
+    state.dropped_count.fetch_add(1, Ordering::Relaxed);
     Ok(())
 }

@@ -26,7 +26,7 @@ fn client_count() -> usize {
 
 /// A client that fails at the first response that is not a new token.
 struct RefreshingClient {
-    application: TestApplication,
+    client: TestApplication,
     endpoint: HttpsEndpoint,
     token: String,
     refreshes: AtomicU64,
@@ -35,17 +35,17 @@ struct RefreshingClient {
 impl RefreshingClient {
     async fn refresh(&self, token: &str) -> Result<String> {
         for _ in 1..MAX_ATTEMPTS {
-            if let Ok(response) = self.application.refresh(&self.endpoint, token).await {
+            if let Ok(response) = self.client.refresh(&self.endpoint, token).await {
                 return Ok(TokenSet::from_response(response)?.refresh_token);
             }
         }
-        Ok(TokenSet::from_response(self.application.refresh(&self.endpoint, token).await?)?.refresh_token)
+        Ok(TokenSet::from_response(self.client.refresh(&self.endpoint, token).await?)?.refresh_token)
     }
 
     async fn run(self: Arc<Self>, stop: CancellationToken) -> Result<()> {
         let mut token = self.token.clone();
         while !stop.is_cancelled() {
-            let name = &self.application.client.id;
+            let name = &self.client.client.id;
             token = self.refresh(&token).await.with_context(|| format!("a client of {name} gave up"))?;
             self.refreshes.fetch_add(1, Ordering::Relaxed);
             tokio::time::sleep(PAUSE).await;
@@ -97,10 +97,10 @@ async fn create_clients(
     let application = fixture.register_application(id, kind).await?;
     let tokens = fixture.collect_refresh_tokens(&application, count).await?;
     let build_client = |token| {
-        let application = application.clone();
+        let client = application.clone();
         let endpoint = fixture.https.clone();
         let refreshes = AtomicU64::new(0);
-        Arc::new(RefreshingClient { application, endpoint, token, refreshes })
+        Arc::new(RefreshingClient { client, endpoint, token, refreshes })
     };
     Ok(tokens.into_iter().map(build_client).collect())
 }

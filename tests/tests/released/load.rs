@@ -26,11 +26,11 @@ pub(crate) struct LoadResults {
     /// The IDs of the users that were created.
     pub(crate) users: Vec<String>,
     /// The tokens that were revoked.
-    pub(crate) revoked: Vec<String>,
+    pub(crate) revoked_tokens: Vec<String>,
     /// The number of successful refreshes.
-    pub(crate) refreshed: usize,
+    pub(crate) refresh_count: usize,
     /// The errors of requests that failed on two nodes.
-    pub(crate) failed: Vec<String>,
+    pub(crate) failures: Vec<String>,
 }
 
 #[derive(Clone)]
@@ -122,7 +122,7 @@ impl LoadCaller {
             self.send_with_retry(number + 2, introspect).await?.active() == Some(false),
             "a revoked token is active"
         );
-        self.lock_results().revoked.push(token);
+        self.lock_results().revoked_tokens.push(token);
         Ok(())
     }
 
@@ -144,7 +144,7 @@ impl LoadCaller {
                 self.exercise_token(caller).await.context("a token")
             };
             if let Err(error) = result {
-                self.lock_results().failed.push(format!("{error:#}"));
+                self.lock_results().failures.push(format!("{error:#}"));
             }
         }
     }
@@ -162,9 +162,9 @@ impl LoadCaller {
             match response.and_then(TokenSet::from_response).context("refreshing a token") {
                 Ok(tokens) => {
                     token = tokens.refresh_token;
-                    self.lock_results().refreshed += 1;
+                    self.lock_results().refresh_count += 1;
                 }
-                Err(error) => return self.lock_results().failed.push(format!("{error:#}")),
+                Err(error) => return self.lock_results().failures.push(format!("{error:#}")),
             }
         }
     }
@@ -196,8 +196,8 @@ impl LoadGenerator {
     /// Fails if any request so far has failed on two nodes.
     pub(crate) fn assert_no_failures(&self, phase: &str) -> Result<()> {
         let results = self.caller.lock_results();
-        let failed = results.failed.first();
-        ensure!(failed.is_none(), "{phase}, {} requests failed twice, such as: {failed:?}", results.failed.len());
+        let failed = results.failures.first();
+        ensure!(failed.is_none(), "{phase}, {} requests failed twice, such as: {failed:?}", results.failures.len());
         Ok(())
     }
 
@@ -214,13 +214,13 @@ impl LoadGenerator {
                 .expect_status(200)
                 .context("a user is lost")?;
         }
-        for (number, token) in results.revoked.iter().enumerate() {
+        for (number, token) in results.revoked_tokens.iter().enumerate() {
             let response = self.caller.endpoint(number)?.introspect(&self.caller.client, token).await?;
             ensure!(response.active() == Some(false), "a revocation is lost: {response:?}");
         }
         let users = results.users.len();
-        let revoked = results.revoked.len();
-        ensure!(users > 50 && revoked > 50 && results.refreshed > 20, "there was no load: {users}, {revoked}");
-        Ok(json!({ "users": users, "revoked": revoked, "refreshed": results.refreshed }))
+        let revoked = results.revoked_tokens.len();
+        ensure!(users > 50 && revoked > 50 && results.refresh_count > 20, "there was no load: {users}, {revoked}");
+        Ok(json!({ "users": users, "revoked": revoked, "refreshed": results.refresh_count }))
     }
 }

@@ -38,17 +38,17 @@ async fn transfer_leadership(cluster: &Cluster, index: usize) -> Result<()> {
         // Older releases may report the transfer as rejected although it succeeded.
         drop(cluster.node(leader)?.admin.post("/v1/cluster/transfer", &json!({ "to": to })).await?);
     }
-    let leads = woad_tests::eventually("it leads", std::time::Duration::from_secs(20), async || {
+    let leadership_wait = woad_tests::eventually("it leads", std::time::Duration::from_secs(20), async || {
         (cluster.wait_for_leader(&all_nodes).await.ok()? == index).then_some(())
     });
-    leads.await.map(drop)
+    leadership_wait.await.map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs the last release's program: make upgrade-check"]
 async fn old_node_and_two_new_ones_form_a_cluster_until_the_upgrade_is_finalised() -> Result<()> {
     let old = last_release_binary()?;
-    let first = NodeSpec { program: Some(old.clone()), ..NodeSpec::loopback()? };
+    let first = NodeSpec { binary: Some(old.clone()), ..NodeSpec::loopback()? };
     let dir = TempDir::with_prefix("woad-mixed-")?;
     let mut cluster =
         Cluster::start_from_specs(vec![first, NodeSpec::loopback()?, NodeSpec::loopback()?], 3, dir.path()).await?;
@@ -75,7 +75,7 @@ async fn old_node_and_two_new_ones_form_a_cluster_until_the_upgrade_is_finalised
     }
 
     cluster.node_mut(0)?.terminate().await?;
-    cluster.node_mut(0)?.spec.program = None;
+    cluster.node_mut(0)?.spec.binary = None;
     cluster.node_mut(0)?.start(None)?;
     cluster.node_mut(0)?.wait_until_ready().await?;
     let newest = plan["newest"].clone();
@@ -88,12 +88,12 @@ async fn old_node_and_two_new_ones_form_a_cluster_until_the_upgrade_is_finalised
     assert_cluster_works(&cluster, &realm, &client, "after the upgrade").await?;
 
     cluster.node_mut(0)?.terminate().await?;
-    cluster.node_mut(0)?.spec.program = Some(old);
+    cluster.node_mut(0)?.spec.binary = Some(old);
     cluster.node_mut(0)?.start(None)?;
     if has_new_level {
         let exit_status = cluster.node_mut(0)?.wait_for_exit().await?;
         ensure!(exit_status.code() == Some(70), "an old version serves a newer cluster: {exit_status}");
-        cluster.node_mut(0)?.spec.program = None;
+        cluster.node_mut(0)?.spec.binary = None;
         cluster.node_mut(0)?.start(None)?;
     }
     cluster.node_mut(0)?.wait_until_ready().await?;

@@ -16,7 +16,7 @@ use crate::{last_release_binary, woadctl};
 #[ignore = "needs the last release's program: make upgrade-check"]
 async fn cluster_is_upgraded_rolled_back_and_upgraded_again_without_failed_requests() -> Result<()> {
     let old = last_release_binary()?;
-    let sites = (0..3).map(|_| Ok(NodeSpec { program: Some(old.clone()), ..NodeSpec::loopback()? }));
+    let sites = (0..3).map(|_| Ok(NodeSpec { binary: Some(old.clone()), ..NodeSpec::loopback()? }));
     let dir = TempDir::with_prefix("woad-rolling-")?;
     let mut cluster = Cluster::start_from_specs(sites.collect::<Result<_>>()?, 3, dir.path()).await?;
     let realm = cluster.create_realm(0, json!({})).await?;
@@ -54,7 +54,7 @@ async fn one_command_restarts_nodes_of_the_last_release_with_the_installed_binar
     let dir = TempDir::with_prefix("woad-installed-")?;
     let installed = dir.path().join("woad");
     install(&last_release_binary()?, &installed)?;
-    let sites = (0..3).map(|_| Ok(NodeSpec { program: Some(installed.clone()), ..NodeSpec::loopback()? }));
+    let sites = (0..3).map(|_| Ok(NodeSpec { binary: Some(installed.clone()), ..NodeSpec::loopback()? }));
     let cluster = Cluster::start_from_specs(sites.collect::<Result<_>>()?, 3, dir.path()).await?;
     let realm = cluster.create_realm(0, json!({})).await?;
     let client = cluster.create_client(0, &realm, "job").await?;

@@ -36,15 +36,15 @@ fn released_commands_and_options_still_exist() -> Result<()> {
     for release in RELEASES {
         let listed = read_text(release, "surface/woadctl.txt")?;
         let mut help = String::new();
-        let mut words = Vec::new();
+        let mut command_path = Vec::new();
         for line in listed.lines().filter(|line| !line.trim().is_empty()) {
             if let Some(command) = line.strip_prefix("woadctl") {
-                words =
+                command_path =
                     command.split_whitespace().take_while(|word| !word.starts_with(['[', '<'])).collect::<Vec<&str>>();
-                help = match helps.entry(words.join(" ")) {
+                help = match helps.entry(command_path.join(" ")) {
                     Entry::Occupied(cached) => cached.get().clone(),
                     Entry::Vacant(vacant) => {
-                        vacant.insert(run_program("woadctl", &[words.as_slice(), &["--help"]].concat())?).clone()
+                        vacant.insert(run_program("woadctl", &[command_path.as_slice(), &["--help"]].concat())?).clone()
                     }
                 };
                 continue;
@@ -55,7 +55,7 @@ fn released_commands_and_options_still_exist() -> Result<()> {
                 .any(|word| word == option);
             // An option that the help no longer lists must still be accepted. The dummy value may be invalid.
             let value = line.contains('<').then_some("x");
-            let hidden = [words.as_slice(), &[option], value.as_slice(), &["--help"]].concat();
+            let hidden = [command_path.as_slice(), &[option], value.as_slice(), &["--help"]].concat();
             let is_known = |result: Result<String>| {
                 result.map_or_else(|reason| !reason.to_string().contains("unexpected argument"), |_| true)
             };

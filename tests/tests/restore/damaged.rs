@@ -33,16 +33,16 @@ enum Damage {
 }
 
 impl Damage {
-    fn apply(self, good: &[u8], other: &[u8]) -> Option<Vec<u8>> {
-        let mut bytes = good.to_vec();
+    fn apply(self, intact_bytes: &[u8], other: &[u8]) -> Option<Vec<u8>> {
+        let mut bytes = intact_bytes.to_vec();
         match self {
             Self::Truncated => drop(bytes.pop()),
-            Self::Flipped => bytes[good.len() / 2] ^= 1,
+            Self::Flipped => bytes[intact_bytes.len() / 2] ^= 1,
             Self::Missing => return None,
             Self::Swapped => other.clone_into(&mut bytes),
             Self::NewerFormat => {
                 let format = b"\"format\":";
-                let position = good.windows(format.len()).position(|window| window == format);
+                let position = intact_bytes.windows(format.len()).position(|window| window == format);
                 bytes[position.unwrap_or_default() + format.len()] = b'7';
             }
         }
@@ -110,10 +110,11 @@ fn assert_every_damage_is_rejected(
     name: &str,
     others: &BTreeMap<PathBuf, Vec<u8>>,
 ) -> Result<()> {
-    let good = read_dir_contents(target)?;
-    let all_files: BTreeMap<PathBuf, Vec<u8>> = others.clone().into_iter().chain(good.clone()).collect();
-    let last_segment = good.keys().rfind(|path| is_segment(path));
-    let objects = good.iter().filter(|(path, content)| !path.ends_with(operator::MARKER_FILE.0) && !content.is_empty());
+    let intact_files = read_dir_contents(target)?;
+    let all_files: BTreeMap<PathBuf, Vec<u8>> = others.clone().into_iter().chain(intact_files.clone()).collect();
+    let last_segment = intact_files.keys().rfind(|path| is_segment(path));
+    let objects =
+        intact_files.iter().filter(|(path, content)| !path.ends_with(operator::MARKER_FILE.0) && !content.is_empty());
     let mut cases = 0;
     for (path, content) in objects {
         let part = path.file_name().and_then(|name| name.to_str()).context("a name")?;
@@ -182,10 +183,12 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     }
     // Add a second backup next to the one from before the rotation.
     woadctl_ok(node, &["backup", "create", "--to", &to_text(&earlier)?]).await?;
-    let both = wait_for_new_backup(node, &[&to_text(&earlier)?], 1).await?;
-    for (name, bundle, opens) in
-        [(&both[0], &old_bundle, true), (&both[0], &bundle, true), (&both[1], &old_bundle, false)]
-    {
+    let both_backups = wait_for_new_backup(node, &[&to_text(&earlier)?], 1).await?;
+    for (name, bundle, opens) in [
+        (&both_backups[0], &old_bundle, true),
+        (&both_backups[0], &bundle, true),
+        (&both_backups[1], &old_bundle, false),
+    ] {
         let verify = ["backup", "verify", name, "--from", &to_text(&earlier)?, "--bundle", &to_text(bundle)?];
         let output = woadctl(node, &verify).await?;
         ensure!(output.status.success() == opens, "{}: {}", verify.join(" "), combined_output(&output));
@@ -211,9 +214,9 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
 
     // If the newest backup is damaged, it is the operator who decides to fall back to the previous one.
     let newest =
-        read_dir_contents(&earlier)?.into_keys().find(|path| path.ends_with(format!("{}/state-0001", both[1])));
+        read_dir_contents(&earlier)?.into_keys().find(|path| path.ends_with(format!("{}/state-0001", both_backups[1])));
     fs::remove_file(newest.context("the newest backup has no state file")?)?;
-    let fragments = ["state-0001 is missing", "--without", &both[1]];
+    let fragments = ["state-0001 is missing", "--without", &both_backups[1]];
     stopped.assert_restore_rejected("the newest is damaged", &earlier, &bundle, &[], &fragments)?;
 
     // That backup was created before the rotation. It opens with the new bundle, and the service user owns the restored
@@ -222,7 +225,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     let own_uid = fs::metadata(&data)?.uid();
     change_owner(&data, SERVICE_UID)?;
     let owner = fs::metadata(&data)?.uid();
-    let restored = restore(node, &to_text(&earlier)?, &bundle, &["--without", &both[1]])?;
+    let restored = restore(node, &to_text(&earlier)?, &bundle, &["--without", &both_backups[1]])?;
     ensure!(restored.status.success(), "{}", combined_output(&restored));
     for path in read_dir_contents(&data)?.keys() {
         ensure!(fs::metadata(path)?.uid() == owner, "{} belongs to another user", path.display());

@@ -26,7 +26,7 @@ pub(crate) struct CreatedUser {
 pub(crate) struct LoadGenerator {
     tasks: JoinSet<()>,
     stop: CancellationToken,
-    created: Arc<Mutex<Vec<CreatedUser>>>,
+    created_users: Arc<Mutex<Vec<CreatedUser>>>,
 }
 
 async fn create_user(scim: &ScimClient, user_name: String) -> Result<CreatedUser> {
@@ -43,13 +43,13 @@ impl LoadGenerator {
     pub(crate) fn start(scim: &ScimClient, nodes: &[HttpsEndpoint], rate: u32) -> Self {
         let mut tasks = JoinSet::new();
         let stop = CancellationToken::new();
-        let created = Arc::<Mutex<Vec<CreatedUser>>>::default();
+        let created_users = Arc::<Mutex<Vec<CreatedUser>>>::default();
         let count = TASKS_PER_NODE * u32::try_from(nodes.len()).unwrap_or(1);
         for (index, node) in nodes.iter().enumerate() {
             for task in 0..TASKS_PER_NODE {
                 let scim = scim.with_endpoint(node);
                 let stop = stop.clone();
-                let created = Arc::clone(&created);
+                let created = Arc::clone(&created_users);
                 let mut ticks = tokio::time::interval(Duration::from_secs(1) * count / rate);
                 ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
                 tasks.spawn(async move {
@@ -65,16 +65,16 @@ impl LoadGenerator {
                 });
             }
         }
-        Self { tasks, stop, created }
+        Self { tasks, stop, created_users }
     }
 
     fn count(&self) -> usize {
-        self.created.lock().unwrap_or_else(PoisonError::into_inner).len()
+        self.created_users.lock().unwrap_or_else(PoisonError::into_inner).len()
     }
 
-    /// Waits until `more` additional users have been created.
-    pub(crate) async fn wait_for_progress(&self, more: usize) -> Result<()> {
-        let goal = self.count() + more;
+    /// Waits until `additional_writes` additional users have been created.
+    pub(crate) async fn wait_for_progress(&self, additional_writes: usize) -> Result<()> {
+        let goal = self.count() + additional_writes;
         let poll = async || (self.count() >= goal).then_some(());
         eventually("the stream goes on", PROGRESS_TIMEOUT, poll).await.map(drop)
     }
@@ -83,6 +83,6 @@ impl LoadGenerator {
     pub(crate) async fn stop(mut self) -> Vec<CreatedUser> {
         self.stop.cancel();
         while self.tasks.join_next().await.is_some() {}
-        std::mem::take(&mut *self.created.lock().unwrap_or_else(PoisonError::into_inner))
+        std::mem::take(&mut *self.created_users.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }

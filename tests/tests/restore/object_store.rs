@@ -126,8 +126,8 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     ensure!(!inside_gap.status.success() && edges, "{text}");
     create_client(node, &realm, "behind").await?;
     wait_until_saved(node, &target).await?;
-    let whole = restore(cluster.node(1)?, TARGET, &bundle, &["--credentials", path])?;
-    ensure!(whole.status.success(), "{}", combined_output(&whole));
+    let restore_output = restore(cluster.node(1)?, TARGET, &bundle, &["--credentials", path])?;
+    ensure!(restore_output.status.success(), "{}", combined_output(&restore_output));
     assert_secret_hidden(node).await?;
     cluster.finish().await
 }

@@ -34,7 +34,7 @@ struct InitialState {
     scim: ScimClient,
     /// A client that introspects tokens.
     client: Client,
-    application: TestApplication,
+    sign_in_client: TestApplication,
     user: TestUser,
     group: String,
     /// One token that stays valid, and one that is revoked later.
@@ -50,8 +50,8 @@ async fn populate(cluster: &Cluster, dir: &Path) -> Result<InitialState> {
     import_guest(node, &realm, dir).await?;
     let client = cluster.create_client(1, &realm, "job").await?;
     let provisioner = ScimClient::register_client(&node.admin, &realm).await?;
-    let application = TestApplication::register(&node.admin, &realm, "portal", ClientType::Confidential).await?;
-    for secret in [&provisioner.secret, &application.client.secret, PASSWORD, NEW_PASSWORD] {
+    let sign_in_client = TestApplication::register(&node.admin, &realm, "portal", ClientType::Confidential).await?;
+    for secret in [&provisioner.secret, &sign_in_client.client.secret, PASSWORD, NEW_PASSWORD] {
         cluster.register_secret(secret);
     }
     let scim = ScimClient::connect(&node.https, &provisioner).await?;
@@ -60,8 +60,17 @@ async fn populate(cluster: &Cluster, dir: &Path) -> Result<InitialState> {
     scim.set_member(&group, &user, true).await?;
     let tokens = [node.https.obtain_token(&client).await?, node.https.obtain_token(&client).await?];
     let mut browser = Browser::new(&cluster.endpoints()[..3], &realm.issuer);
-    let signed_in = application.sign_in(&mut browser, &node.https, &user, "openid offline_access").await?;
-    Ok(InitialState { realm, scim, client, application, user, group, tokens, refresh_token: signed_in.refresh_token })
+    let signed_in = sign_in_client.sign_in(&mut browser, &node.https, &user, "openid offline_access").await?;
+    Ok(InitialState {
+        realm,
+        scim,
+        client,
+        sign_in_client,
+        user,
+        group,
+        tokens,
+        refresh_token: signed_in.refresh_token,
+    })
 }
 
 /// Imports a user without a role whose account and membership have an end date.
@@ -77,14 +86,14 @@ async fn import_guest(node: &Node, realm: &Realm, dir: &Path) -> Result<()> {
 }
 
 /// Checks that the guest's two end dates apply again only after an operator reapplies them.
-async fn check_held_end_dates(node: &Node, realm: &Realm) -> Result<()> {
+async fn check_held_end_times(node: &Node, realm: &Realm) -> Result<()> {
     let dates_in_force = async || {
         let export = operator::woadctl(node, &["export", "--realm", &realm.id, "--file", "-"]).await?;
         ensure!(export.status.success(), "{}", combined_output(&export));
         Ok(combined_output(&export).matches(&GUEST_END_MS.to_string()).count())
     };
     ensure!(dates_in_force().await? == 0, "an end date was not held");
-    let settled = woadctl_ok(node, &["user", "held-end-dates", &realm.id, "--apply", "--yes"]).await?;
+    let settled = woadctl_ok(node, &["user", "held-end-times", &realm.id, "--apply", "--yes"]).await?;
     ensure!(dates_in_force().await? == 2, "an end date was not reapplied: {settled}");
     Ok(())
 }
@@ -104,7 +113,7 @@ fn format_timestamp(seconds: u64) -> Result<String> {
 fn check_restore_point(created: &[CreatedUser], existing: &BTreeSet<String>, until: u64) -> Result<(usize, usize)> {
     let end = UNIX_EPOCH + Duration::from_secs(until + 1);
     let mut kept = 0;
-    let mut gone = 0;
+    let mut discarded = 0;
     for user in created {
         let exists = existing.contains(&user.user_name);
         if user.acknowledged_at + TOLERANCE < end {
@@ -112,10 +121,10 @@ fn check_restore_point(created: &[CreatedUser], existing: &BTreeSet<String>, unt
             kept += 1;
         } else if user.requested_at > end + TOLERANCE {
             ensure!(!exists, "{} was created after the restore point, but exists", user.user_name);
-            gone += 1;
+            discarded += 1;
         }
     }
-    Ok((kept, gone))
+    Ok((kept, discarded))
 }
 
 /// Returns the names of all users in the realm.
@@ -137,7 +146,7 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     cluster.hide_info_logs();
     fs::write(&bundle, &cluster.recovery_bundle)?;
     let before = populate(&cluster, dir.path()).await?;
-    let InitialState { realm, scim, client, application, .. } = &before;
+    let InitialState { realm, scim, client, sign_in_client, .. } = &before;
 
     // Writes continue during the first backup and after it.
     let stream = LoadGenerator::start(scim, &cluster.endpoints()[..3], quick_or_full(40, 200));
@@ -158,7 +167,7 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     let body = json!({ "password": NEW_PASSWORD }).to_string();
     let status = node.admin.send("PUT", &path, "application/json", body.into()).await?.status;
     ensure!(status < 300, "failed to set a new password");
-    let path = format!("{}/rotate-secret", realm.client_path(&application.client.id));
+    let path = format!("{}/rotate-secret", realm.client_path(&sign_in_client.client.id));
     let rotated = node.admin.post_empty(&path).await?.expect_status(200)?.json()?;
     let secret = rotated.get("client_secret").and_then(Value::as_str).context("no secret")?.to_owned();
     cluster.register_secret(&secret);
@@ -225,7 +234,7 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
         }
     }
     assert_new_credentials_work(&cluster, &before, &secret).await?;
-    check_held_end_dates(cluster.node(1)?, realm).await?;
+    check_held_end_times(cluster.node(1)?, realm).await?;
     let suspended = cluster.node(3)?.admin.get_json(&format!("/v1/realms/{}/users?status=suspended", realm.id)).await?;
     ensure!(suspended.get("users").and_then(Value::as_array).is_some_and(Vec::is_empty), "{suspended}");
 
@@ -246,14 +255,14 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
 
 /// Asserts that the new password and client secret work and that the old ones do not.
 async fn assert_new_credentials_work(cluster: &Cluster, before: &InitialState, secret: &str) -> Result<()> {
-    let InitialState { application, user, realm, .. } = before;
+    let InitialState { sign_in_client, user, realm, .. } = before;
     let endpoint = &cluster.node(3)?.https;
     ensure!(
-        application.refresh(endpoint, &before.refresh_token).await?.status == 401,
+        sign_in_client.refresh(endpoint, &before.refresh_token).await?.status == 401,
         "the old client secret still works"
     );
-    let renewed = Client { secret: secret.to_owned(), ..application.client.clone() };
-    let application = TestApplication::from_client(renewed, &application.redirect_uri, ClientType::Confidential);
+    let renewed = Client { secret: secret.to_owned(), ..sign_in_client.client.clone() };
+    let application = TestApplication::from_client(renewed, &sign_in_client.redirect_uri, ClientType::Confidential);
     let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
     let rejected = application.obtain_code(&mut browser, user, "openid").await;
     ensure!(rejected.is_err(), "the old password still works");

@@ -27,9 +27,9 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
     // Two concurrent operators get two backups.
     let create = ["backup", "create", "--to", target];
     tokio::try_join!(woadctl_ok(node, &create), woadctl_ok(node, &create))?;
-    let good = list_backups(node, &[target]).await.context("a list")?;
+    let good_backups = list_backups(node, &[target]).await.context("a list")?;
     let before = read_dir_contents(target.as_ref())?;
-    ensure!(good.len() == KEEP, "{good:?}");
+    ensure!(good_backups.len() == KEEP, "{good_backups:?}");
 
     disk.fill(FREE_KIB)?;
     for _ in 0..3 {
@@ -41,7 +41,7 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
         );
     }
     ensure!(read_dir_contents(target.as_ref())? == before, "a good backup was changed, or a failed run left files");
-    ensure!(list_backups(node, &[target]).await.as_ref() == Some(&good), "a failed run is listed as a backup");
+    ensure!(list_backups(node, &[target]).await.as_ref() == Some(&good_backups), "a failed run is listed as a backup");
 
     disk.free();
     // Change the state first: of two backups of the same state, neither is newer.
@@ -50,10 +50,10 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
     woadctl_ok(node, &["backup", "prune", "--yes", "--keep", &KEEP.to_string(), "--from", target]).await?;
     let remaining = list_backups(node, &[target]).await.context("a list")?;
     let remaining_set: BTreeSet<_> = remaining.iter().collect();
-    let good: BTreeSet<_> = good.iter().collect();
+    let good_set: BTreeSet<_> = good_backups.iter().collect();
     ensure!(
-        remaining.len() == KEEP && remaining_set.intersection(&good).count() == KEEP - 1,
-        "{remaining:?}, before {good:?}"
+        remaining.len() == KEEP && remaining_set.intersection(&good_set).count() == KEEP - 1,
+        "{remaining:?}, before {good_set:?}"
     );
     for name in &remaining {
         woadctl_ok(node, &["backup", "verify", name, "--from", target]).await?;

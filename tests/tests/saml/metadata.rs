@@ -27,19 +27,23 @@ fn metadata_is_valid_only_if_complete_signed_and_unexpired() -> Result<()> {
             )
         };
         let entities = || (0..3).map(|number| entity_descriptor(number, &[&fixture.sp_key], &[]));
-        let good = federation_metadata(&fixture.idp_key, entities(), 600)?;
+        let valid_metadata = federation_metadata(&fixture.idp_key, entities(), 600)?;
         ensure!(
-            verify(&good)?.is_some_and(|end| end > saml::unix_now()) && verify(&good.replace('\n', "\r\n")).is_ok()
+            verify(&valid_metadata)?.is_some_and(|end| end > saml::unix_now())
+                && verify(&valid_metadata.replace('\n', "\r\n")).is_ok()
         );
-        ensure!(verify(&replace_once(&good, "u2.example", "u3.example")?) == Err(SamlError::DigestMismatch));
+        ensure!(verify(&replace_once(&valid_metadata, "u2.example", "u3.example")?) == Err(SamlError::DigestMismatch));
         ensure!(verify(&federation_metadata(&fixture.sp_key, entities(), 600)?) == Err(SamlError::InvalidSignature));
         ensure!(verify(&federation_metadata(&fixture.idp_key, entities(), -1)?) == Err(SamlError::Expired));
         ensure!(verify(&entity_descriptor(0, &[&fixture.idp_key], &[])) == Err(SamlError::Unsigned));
         ensure!(verify("<!DOCTYPE html><html></html>") == Err(SamlError::Doctype));
-        ensure!(verify(&good[..good.len() - 30]).is_err() && verify(&format!("{good}{good}")).is_err());
+        ensure!(
+            verify(&valid_metadata[..valid_metadata.len() - 30]).is_err()
+                && verify(&format!("{valid_metadata}{valid_metadata}")).is_err()
+        );
         // Content that the signature does not cover is not read.
         let smuggled = replace_once(
-            &good,
+            &valid_metadata,
             "</ds:Signature>",
             &format!("<ds:Object>{}</ds:Object></ds:Signature>", entity_descriptor(9, &[&fixture.sp_key], &[])),
         )?;

@@ -17,17 +17,17 @@ const OAEP: &str = "rsa-oaep-mgf1p";
 fn response_or_assertion_must_be_signed() -> Result<()> {
     with_fixture(|fixture| {
         let mira = response_about("mira");
-        let plain = mira.render_assertion(false);
+        let unsigned_assertion = mira.render_assertion(false);
         let signed = fixture.idp_key.sign(&mira.render_assertion(true))?;
         for response in [
             fixture.signed_response(&mira)?,
-            fixture.idp_key.sign(&mira.render_response(&plain, true))?,
+            fixture.idp_key.sign(&mira.render_response(&unsigned_assertion, true))?,
             fixture.idp_key.sign(&mira.render_response(&signed, true))?,
         ] {
             ensure!(fixture.assert_accepted(&response)? == "mira");
             fixture.assert_rejected(replace_once(&response, ">mira<", ">root<")?, "modified after")?;
         }
-        fixture.assert_rejected(mira.render_response(&plain, false), "not signed")?;
+        fixture.assert_rejected(mira.render_response(&unsigned_assertion, false), "not signed")?;
         fixture.assert_rejected(mira.render_response(&mira.render_assertion(true), false), "known key")?;
         // A valid signature on the response does not compensate for an invalid one on the assertion.
         fixture.assert_rejected(
@@ -61,8 +61,11 @@ fn attribute_aliases_map_to_one_name() -> Result<()> {
 fn xml_comment_does_not_truncate_a_name_id() -> Result<()> {
     with_fixture(|fixture| {
         let response = fixture.signed_response(&response_about("root.evil"))?;
-        for cut in ["root<!-- -->.evil", "root<![CDATA[.evil]]>", "root&#46;evil"] {
-            ensure!(fixture.assert_accepted(&replace_once(&response, "root.evil", cut)?)? == "root.evil", "{cut}");
+        for split_name_id in ["root<!-- -->.evil", "root<![CDATA[.evil]]>", "root&#46;evil"] {
+            ensure!(
+                fixture.assert_accepted(&replace_once(&response, "root.evil", split_name_id)?)? == "root.evil",
+                "{split_name_id}"
+            );
         }
         fixture.assert_rejected(replace_once(&response, "root.evil", "root<?x .evil?>")?, "modified after")
     })
@@ -103,10 +106,10 @@ fn assertion_for_another_audience_or_recipient_is_rejected() -> Result<()> {
     with_fixture(|fixture| {
         let restriction =
             format!("<a:AudienceRestriction><a:Audience>{SP_ENTITY_ID}</a:Audience></a:AudienceRestriction>");
-        let another = restriction.replace(SP_ENTITY_ID, "https://other.example");
-        fixture.assert_rejected(fixture.signed_response_with(&restriction, &another)?, "Audience")?;
+        let other_restriction = restriction.replace(SP_ENTITY_ID, "https://other.example");
+        fixture.assert_rejected(fixture.signed_response_with(&restriction, &other_restriction)?, "Audience")?;
         fixture.assert_rejected(
-            fixture.signed_response_with(&restriction, &format!("{restriction}{another}"))?,
+            fixture.signed_response_with(&restriction, &format!("{restriction}{other_restriction}"))?,
             "Audience",
         )?;
         fixture.assert_rejected(fixture.signed_response_with(&restriction, "")?, "Audience")?;
@@ -189,20 +192,26 @@ fn encrypted_response(
 #[test]
 fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
     with_fixture(|fixture| {
-        let plain = response_about("mira").render_assertion(false);
+        let unsigned_assertion = response_about("mira").render_assertion(false);
         let signed = fixture.idp_key.sign(&response_about("mira").render_assertion(true))?;
         for bits in [128, 256] {
             let gcm = format!("aes{bits}-gcm");
             let cbc = format!("aes{bits}-cbc");
             ensure!(fixture.assert_accepted(&encrypted_response(fixture, &signed, &gcm, OAEP, false)?)? == "mira");
-            ensure!(fixture.assert_accepted(&encrypted_response(fixture, &plain, &cbc, OAEP, true)?)? == "mira");
+            ensure!(
+                fixture.assert_accepted(&encrypted_response(fixture, &unsigned_assertion, &cbc, OAEP, true)?)?
+                    == "mira"
+            );
             fixture.assert_rejected(
                 encrypted_response(fixture, &signed, &cbc, OAEP, false)?,
                 "AES-CBC is accepted only in a signed response",
             )?;
         }
         // Encryption proves nothing about the sender, because anyone can encrypt to Woad's key.
-        fixture.assert_rejected(encrypted_response(fixture, &plain, "aes128-gcm", OAEP, false)?, "not signed")?;
+        fixture.assert_rejected(
+            encrypted_response(fixture, &unsigned_assertion, "aes128-gcm", OAEP, false)?,
+            "not signed",
+        )?;
         fixture.assert_rejected(encrypted_response(fixture, &signed, "aes128-gcm", "rsa-1_5", true)?, "rsa-1_5")?;
         let response = encrypted_response(fixture, &signed, "aes128-gcm", OAEP, false)?;
         let next = SamlKey::new()?.combined_pem();

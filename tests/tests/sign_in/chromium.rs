@@ -39,9 +39,9 @@ async fn first_administrator_signs_in_consents_and_signs_out_with_chromium() -> 
     };
     let fixture = Fixture::new().await?;
     fixture.cluster.register_secret(PASSWORD);
-    let application = format!("https://127.0.0.1:{}", free_address()?.port());
-    let redirect_uri = format!("{application}/callback");
-    let client = fixture.register_client("application", &redirect_uri, &format!("{application}/goodbye")).await?;
+    let application_url = format!("https://127.0.0.1:{}", free_address()?.port());
+    let redirect_uri = format!("{application_url}/callback");
+    let client = fixture.register_client("application", &redirect_uri, &format!("{application_url}/goodbye")).await?;
     fixture.cluster.ca.issue(&["127.0.0.1"], fixture.dir.path())?;
 
     let path = format!("/v1/realms/{}", fixture.realm.id);
@@ -71,7 +71,7 @@ async fn first_administrator_signs_in_consents_and_signs_out_with_chromium() -> 
         "temporary": TEMPORARY_PASSWORD,
         "chromium": chromium,
         "issuer": fixture.realm.issuer,
-        "application": application,
+        "application": application_url,
         "server": fixture.dir.path(),
         "client_id": client.id,
         "redirect_uri": redirect_uri,

@@ -16,11 +16,11 @@ const NAMESPACES: &str =
 const MFA_CONTEXT: &str = "<samlp:RequestedAuthnContext><saml:AuthnContextClassRef>https://refeds.org/profile/mfa\
                    </saml:AuthnContextClassRef></samlp:RequestedAuthnContext>";
 
-fn sp_metadata(name: &str, key: &SamlKey, signs: bool) -> String {
+fn sp_metadata(name: &str, key: &SamlKey, is_signing_requests: bool) -> String {
     let certificate: String = key.certificate.lines().filter(|line| !line.starts_with('-')).collect();
     format!(
         r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" entityID="urn:{name}">
-        <SPSSODescriptor protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol" AuthnRequestsSigned="{signs}">
+        <SPSSODescriptor protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol" AuthnRequestsSigned="{is_signing_requests}">
         <KeyDescriptor><KeyInfo xmlns="http://www.w3.org/2000/09/xmldsig#"><X509Data><X509Certificate>{certificate}</X509Certificate>
         </X509Data></KeyInfo></KeyDescriptor>
         <SingleLogoutService Binding="urn:oasis:names:tc:SAML:2.0:bindings:HTTP-Redirect" Location="https://{name}.example/out"/>
@@ -77,8 +77,8 @@ async fn fetch_redirect(browser: &mut Browser, path: &str, form: Option<&HtmlFor
 /// the SAML response.
 async fn start_signed_in(keys: [&SamlKey; 2]) -> Result<(Fixture, Browser, String)> {
     let fixture = Fixture::new().await?;
-    for ((name, signs), key) in [("wiki", false), ("shop", true)].into_iter().zip(keys) {
-        create_client(&fixture, name, json!({ "saml_metadata": sp_metadata(name, key, signs) }))
+    for ((name, is_signing_requests), key) in [("wiki", false), ("shop", true)].into_iter().zip(keys) {
+        create_client(&fixture, name, json!({ "saml_metadata": sp_metadata(name, key, is_signing_requests) }))
             .await?
             .expect_status(201)?;
     }

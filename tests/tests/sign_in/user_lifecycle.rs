@@ -25,7 +25,7 @@ struct Fixture {
     cluster: Cluster,
     load_balancer: LoadBalancer,
     realm: Realm,
-    sink: SmtpSink,
+    smtp_sink: SmtpSink,
 }
 
 impl Fixture {
@@ -33,10 +33,10 @@ impl Fixture {
         let smtp_address = free_address()?;
         let cluster =
             Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
-        let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
+        let smtp_sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
         let gate = cluster.start_load_balancer().await?;
         let realm = cluster.create_realm_behind(&gate, 0, json!({})).await?;
-        Ok(Self { cluster, load_balancer: gate, realm, sink })
+        Ok(Self { cluster, load_balancer: gate, realm, smtp_sink })
     }
 
     /// Sends an admin API request to the node with this index. The path is relative to the realm.
@@ -52,7 +52,7 @@ impl Fixture {
     /// Waits for an email to this recipient whose subject contains the given text, and returns the newest.
     async fn wait_for_email(&self, to: &str, subject: &str) -> Result<ReceivedEmail> {
         let newest_email = async || {
-            let mut emails = self.sink.emails().into_iter().rev();
+            let mut emails = self.smtp_sink.emails().into_iter().rev();
             emails.find(|email| email.to == to && email.subject().contains(subject))
         };
         Ok(eventually(&format!("an email to {to}: {subject}"), EMAIL_TIMEOUT, newest_email).await?.0)
@@ -115,7 +115,7 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
     fixture.call_admin(0, "PATCH", "/rules", &aup).await?;
 
     fixture.run_step(&modules, "apply", json!({})).await?;
-    let confirm_link = wait_for_emailed_link(&fixture.sink, EMAIL, "/register/confirm/").await?;
+    let confirm_link = wait_for_emailed_link(&fixture.smtp_sink, EMAIL, "/register/confirm/").await?;
 
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let node = fixture.cluster.node_mut(leader)?;
@@ -139,7 +139,7 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
             json!({"confirm": confirm_link, "manager": manager.user_name, "of_manager": manager.password}),
         )
         .await?;
-    let password_link = wait_for_emailed_link(&fixture.sink, EMAIL, "/link/").await?;
+    let password_link = wait_for_emailed_link(&fixture.smtp_sink, EMAIL, "/link/").await?;
 
     // The group manager had not signed the AUP either and was redirected to it. The new member signed it with her
     // registration request.

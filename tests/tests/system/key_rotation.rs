@@ -72,13 +72,13 @@ impl ResourceServer {
 struct NodeState {
     endpoint: HttpsEndpoint,
     resource_server: Mutex<ResourceServer>,
-    issued: AtomicUsize,
+    issued_count: AtomicUsize,
 }
 
 impl NodeState {
     async fn new(node: &HttpsEndpoint) -> Result<Self> {
         let service = Mutex::new(ResourceServer { fetched_at_hour: 0, keys: fetch_keys(node).await? });
-        Ok(Self { endpoint: node.clone(), resource_server: service, issued: AtomicUsize::new(0) })
+        Ok(Self { endpoint: node.clone(), resource_server: service, issued_count: AtomicUsize::new(0) })
     }
 }
 
@@ -100,16 +100,17 @@ impl LoadGenerator {
     async fn run(&self, state: &NodeState) -> Result<()> {
         while !self.stopped.load(Ordering::Relaxed) {
             self.verify_everywhere(&state.endpoint.obtain_token(&self.client).await?).await?;
-            state.issued.fetch_add(1, Ordering::Relaxed);
+            state.issued_count.fetch_add(1, Ordering::Relaxed);
         }
         Ok(())
     }
 
     /// Waits until each node has issued its tokens for one step.
     async fn wait_for_step(&self) -> Result<()> {
-        let before = self.nodes.each_ref().map(|state| state.issued.load(Ordering::Relaxed));
-        let has_issued_enough =
-            |(state, before): (&NodeState, usize)| state.issued.load(Ordering::Relaxed) >= before + TOKENS_PER_STEP;
+        let before = self.nodes.each_ref().map(|state| state.issued_count.load(Ordering::Relaxed));
+        let has_issued_enough = |(state, before): (&NodeState, usize)| {
+            state.issued_count.load(Ordering::Relaxed) >= before + TOKENS_PER_STEP
+        };
         let poll = async || self.nodes.iter().zip(before).all(has_issued_enough).then_some(());
         eventually("tokens are issued", TIMEOUT, poll).await.map(drop)
     }
@@ -127,17 +128,17 @@ impl LoadGenerator {
 
     /// Starts a rotation and steps the clocks through five weeks.
     async fn simulate_weeks(&self, clock: &Path, admin: &AdminClient, realm: &Realm) -> Result<()> {
-        let [one, two, three] = &self.nodes;
+        let [first_node, second_node, third_node] = &self.nodes;
         let rotate = format!("/v1/realms/{}/keys", realm.id);
         admin.post(&rotate, &json!({"alg": "ES256"})).await?.expect_status(200)?;
-        let first = parse_kid(&one.endpoint.obtain_token(&self.client).await?)?;
+        let first = parse_kid(&first_node.endpoint.obtain_token(&self.client).await?)?;
         let mut earlier_tokens = Vec::new();
         for hour in HOURS.into_iter().chain((216..=LAST_HOUR).step_by(24)) {
             set_clock(clock, hour)?;
             self.refresh_keys(hour).await?;
             self.wait_for_step().await?;
             let is_key_replaced =
-                async || Some(parse_kid(&two.endpoint.obtain_token(&self.client).await.ok()?).ok()? != first);
+                async || Some(parse_kid(&second_node.endpoint.obtain_token(&self.client).await.ok()?).ok()? != first);
             if hour < ACTIVATION_HOUR {
                 ensure!(is_key_replaced().await == Some(false), "the next key is already signing in hour {hour}");
             } else {
@@ -146,13 +147,14 @@ impl LoadGenerator {
                 })
                 .await?;
             }
-            earlier_tokens.push((hour + MONTH_HOURS, three.endpoint.obtain_token(&self.client).await?));
+            earlier_tokens.push((hour + MONTH_HOURS, third_node.endpoint.obtain_token(&self.client).await?));
             earlier_tokens.retain(|(expiry, _)| *expiry > hour);
             for (_, token) in &earlier_tokens {
                 self.verify_everywhere(token).await.with_context(|| format!("in hour {hour}"))?;
             }
         }
-        let is_unpublished = async || fetch_keys(&one.endpoint).await.ok().filter(|keys| !keys.contains_key(&first));
+        let is_unpublished =
+            async || fetch_keys(&first_node.endpoint).await.ok().filter(|keys| !keys.contains_key(&first));
         eventually("the first key is published no more", TIMEOUT, is_unpublished).await.map(drop)
     }
 }
@@ -187,16 +189,19 @@ async fn services_that_fetch_the_keys_once_a_day_reject_no_token() -> Result<()>
     body["client"]["access_token_validity_seconds"] = json!(MONTH_HOURS * 3600);
     let client = realm.create_client_from(&cluster.nodes[0].admin, &body).await?;
     cluster.register_secret(&client.secret);
-    let [one, two, three] = &cluster.nodes[..] else { return Err(anyhow!("expected three nodes")) };
-    let nodes =
-        [NodeState::new(&one.https).await?, NodeState::new(&two.https).await?, NodeState::new(&three.https).await?];
+    let [first_node, second_node, third_node] = &cluster.nodes[..] else { return Err(anyhow!("expected three nodes")) };
+    let nodes = [
+        NodeState::new(&first_node.https).await?,
+        NodeState::new(&second_node.https).await?,
+        NodeState::new(&third_node.https).await?,
+    ];
     let load = LoadGenerator { nodes, client, stopped: AtomicBool::new(false) };
-    let [one, two, three] = &load.nodes;
+    let [first_state, second_state, third_state] = &load.nodes;
     let weeks = async {
         let result = load.simulate_weeks(&clock, &cluster.nodes[0].admin, &realm).await;
         load.stopped.store(true, Ordering::Relaxed);
         result
     };
-    tokio::try_join!(weeks, load.run(one), load.run(two), load.run(three))?;
+    tokio::try_join!(weeks, load.run(first_state), load.run(second_state), load.run(third_state))?;
     cluster.finish().await
 }

@@ -21,23 +21,23 @@ fn node_levels(response: &Value) -> Result<Vec<&str>> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn log_level_is_raised_temporarily_on_all_nodes_without_a_restart() -> Result<()> {
     let cluster = Cluster::start_three_nodes().await?;
-    let [one, two, three] = &cluster.nodes[..] else { panic!("expected three nodes") };
-    let logs_debug = || three.log().contains("\"level\":\"DEBUG\"");
-    let configured = one.admin.get_json(PATH).await?;
+    let [first_node, second_node, third_node] = &cluster.nodes[..] else { panic!("expected three nodes") };
+    let logs_debug = || third_node.log().contains("\"level\":\"DEBUG\"");
+    let configured = first_node.admin.get_json(PATH).await?;
     ensure!(!logs_debug() && node_levels(&configured)?.iter().all(|level| level.starts_with("info")), "{configured}");
 
-    let (status, problem) = set_log_level(one, json!({"level": "loud"})).await?;
+    let (status, problem) = set_log_level(first_node, json!({"level": "loud"})).await?;
     ensure!(
         status == 400 && problem["detail"].to_string().contains("`loud` is not a log level"),
         "{status}: {problem}"
     );
-    let (status, response) = set_log_level(one, json!({"level": "debug", "seconds": 3})).await?;
+    let (status, response) = set_log_level(first_node, json!({"level": "debug", "seconds": 3})).await?;
     ensure!(status == 200 && node_levels(&response)? == ["debug"; 3], "{status}: {response}");
     eventually("another node logs more", TIMEOUT, async || logs_debug().then_some(())).await?;
 
-    let is_reverted = async || (two.admin.get_json(PATH).await.ok()? == configured).then_some(());
+    let is_reverted = async || (second_node.admin.get_json(PATH).await.ok()? == configured).then_some(());
     eventually("the configuration counts again", TIMEOUT, is_reverted).await?;
-    let is_logged = async || three.log().contains("the configured log level applies again").then_some(());
+    let is_logged = async || third_node.log().contains("the configured log level applies again").then_some(());
     eventually("the third node says so, too", TIMEOUT, is_logged).await?;
     cluster.finish().await
 }

@@ -41,7 +41,7 @@ impl RuleTiming {
 }
 
 pub(crate) struct Prometheus {
-    base: String,
+    base_url: String,
     client: reqwest::Client,
     _process: Child,
     _dir: TempDir,
@@ -69,13 +69,13 @@ impl Prometheus {
             return Ok(None);
         };
         let client = reqwest::Client::builder().no_proxy().build()?;
-        let started = Self { base: format!("http://{address}/api/v1"), client, _process: process, _dir: dir };
+        let started = Self { base_url: format!("http://{address}/api/v1"), client, _process: process, _dir: dir };
         eventually("Prometheus responds", TIMEOUT, async || started.query("up").await.ok()).await?;
         Ok(Some(started))
     }
 
     async fn get(&self, path: &str, parameters: &[(&str, &str)]) -> Result<Value> {
-        let url = reqwest::Url::parse_with_params(&format!("{}/{path}", self.base), parameters)?;
+        let url = reqwest::Url::parse_with_params(&format!("{}/{path}", self.base_url), parameters)?;
         let response = self.client.get(url).send().await?.text().await?;
         let mut response: Value = serde_json::from_str(&response)?;
         ensure!(response.get("status").is_some_and(|status| status == "success"), "{parameters:?}: {response}");
@@ -106,12 +106,12 @@ impl Prometheus {
     /// earlier.
     pub(crate) async fn wait_for_evaluation(&self) -> Result<()> {
         let mut seen = BTreeSet::new();
-        let twice = eventually("the rules are evaluated", TIMEOUT, async || {
+        let evaluation_wait = eventually("the rules are evaluated", TIMEOUT, async || {
             let data = self.get("rules", &[]).await.ok()?;
             seen.insert(data.pointer("/groups/0/lastEvaluation")?.as_str()?.to_owned());
             (seen.len() > 2).then_some(())
         });
-        twice.await.map(drop)
+        evaluation_wait.await.map(drop)
     }
 
     /// Waits until no alert's condition holds.

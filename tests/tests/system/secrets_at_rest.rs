@@ -34,8 +34,8 @@ const PRIVATE_KEY_MARKERS: [&[u8]; 3] = [
 /// Builds a regular expression that matches any of these byte strings.
 fn build_matcher<'a>(markers: impl IntoIterator<Item = &'a [u8]>) -> Result<Regex> {
     let escape_hex = |marker: &[u8]| marker.iter().map(|byte| format!("\\x{byte:02x}")).collect::<Vec<_>>().concat();
-    let any: Vec<String> = markers.into_iter().map(escape_hex).collect();
-    Ok(RegexBuilder::new(&format!("(?-u){}", any.join("|"))).size_limit(64 << 20).build()?)
+    let alternatives: Vec<String> = markers.into_iter().map(escape_hex).collect();
+    Ok(RegexBuilder::new(&format!("(?-u){}", alternatives.join("|"))).size_limit(64 << 20).build()?)
 }
 
 /// Returns the encodings in which a secret could be stored.

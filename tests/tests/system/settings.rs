@@ -40,11 +40,11 @@ async fn settings_apply_on_every_node_and_hold_no_secret() -> Result<()> {
     ensure!(run_settings_json(second, &["show"]).await? == created, "{created}");
 
     // Two operators change different fields concurrently, and both succeed.
-    let both = tokio::try_join!(
+    let set_results = tokio::try_join!(
         run_settings_json(second, &["set", "backup.keep=14"]),
         run_settings_json(third, &["set", "backup.log_cap=1GiB", "backup.keep_for=30d"]),
     );
-    both?;
+    set_results?;
     let current = run_settings_json(first, &["show"]).await?;
     let backup = &current["settings"]["backup"];
     ensure!(current["version"] == 3 && backup["keep"] == 14 && backup["log_cap_bytes"] == 1 << 30, "{current}");

@@ -51,7 +51,7 @@ struct Fixture {
     cluster: Cluster,
     prometheus: Prometheus,
     disk: SmallDisk,
-    clocks: Vec<PathBuf>,
+    clock_files: Vec<PathBuf>,
     realm: Realm,
     client: Client,
     dir: TempDir,
@@ -65,7 +65,7 @@ impl Fixture {
         let Some(disk) = SmallDisk::mount(&dir.path().join("disk"), "512M")? else { return Ok(None) };
         let mut sites = Vec::new();
         let mut targets = Vec::new();
-        let mut clocks = Vec::new();
+        let mut clock_files = Vec::new();
         for target in 0..3 {
             let listen = free_address()?.to_string();
             let sections = format!("[operations]\nlisten = \"{listen}\"\n[limits]\nrequests = {MAX_REQUESTS}\n");
@@ -79,7 +79,7 @@ impl Fixture {
             }
             sites.push(site);
             targets.push(listen);
-            clocks.push(clock);
+            clock_files.push(clock);
         }
         let mut cluster = Cluster::start_from_specs(sites, 3, dir.path()).await?;
         cluster.hide_info_logs();
@@ -90,7 +90,7 @@ impl Fixture {
         };
         let realm = cluster.create_realm(1, json!({ "end_grace_days": 1 })).await?;
         let client = cluster.create_client(1, &realm, "caller").await?;
-        Ok(Some(Self { cluster, prometheus, disk, clocks, realm, client, dir }))
+        Ok(Some(Self { cluster, prometheus, disk, clock_files, realm, client, dir }))
     }
 
     async fn restart(&mut self, target: usize) -> Result<()> {
@@ -164,12 +164,12 @@ impl Fixture {
     async fn flood(&self) -> Result<()> {
         let to = self.cluster.node(0)?.https_address;
         let ca = self.cluster.ca.pem();
-        let mut held = Vec::new();
+        let mut open_connections = Vec::new();
         for _ in 0..2 * MAX_REQUESTS {
             let mut raw = RawConnection::connect(to, ca, b"http/1.1").await?;
             let form = "content-type: application/x-www-form-urlencoded\r\ncontent-length: 9\r\n\r\n12345678";
             raw.send(format!("POST /token HTTP/1.1\r\nhost: {HOST}\r\n{form}").as_bytes()).await?;
-            held.push(raw);
+            open_connections.push(raw);
         }
         Ok(())
     }
@@ -197,7 +197,7 @@ impl Fixture {
         self.cluster.node(1)?.wait_until_listening().await?;
         self.prometheus.wait_for_alerts(&["WoadNodeSealed", "WoadDegraded"], TIMEOUT).await?;
 
-        for (clock, seconds) in self.clocks.iter().zip([0, 0, 100]) {
+        for (clock, seconds) in self.clock_files.iter().zip([0, 0, 100]) {
             fs::write(clock, format!("{seconds:+}\n"))?;
         }
         // An email that is stamped before cluster time has followed the clocks is too old to be sent, and does not
@@ -223,7 +223,7 @@ impl Fixture {
         self.prometheus.wait_for_alerts(&["WoadDiskFull"], TIMEOUT).await?;
 
         self.disk.free();
-        for clock in &self.clocks {
+        for clock in &self.clock_files {
             fs::write(clock, "+400\n")?;
         }
         fs::rename(key.with_extension("away"), &key)?;

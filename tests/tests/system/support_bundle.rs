@@ -20,7 +20,7 @@ async fn unpack_bundle(bundle: &Path, to: &Path) -> Result<Vec<(String, String)>
     let unpacked = Command::new("tar").arg("-xzf").arg(bundle).arg("-C").arg(to).status().await?;
     ensure!(unpacked.success(), "the bundle is not an archive");
     let mut dirs = vec![to.to_owned()];
-    let mut all = Vec::new();
+    let mut files = Vec::new();
     while let Some(dir) = dirs.pop() {
         for entry in fs::read_dir(dir)? {
             let path = entry?.path();
@@ -29,11 +29,11 @@ async fn unpack_bundle(bundle: &Path, to: &Path) -> Result<Vec<(String, String)>
             } else {
                 // Make the name relative to the archive's single top-level directory.
                 let name = path.strip_prefix(to)?.components().skip(1).collect::<std::path::PathBuf>();
-                all.push((name.display().to_string(), fs::read_to_string(&path)?));
+                files.push((name.display().to_string(), fs::read_to_string(&path)?));
             }
         }
     }
-    Ok(all)
+    Ok(files)
 }
 
 async fn create_bundle(socket: &Path, out: &Path, log: &Path) -> Result<std::process::Output> {
@@ -70,9 +70,9 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     let tokens = TokenSet::from_response(application.redeem_code(&cluster.node(0)?.https, &code).await?)?;
     let replay = application.redeem_code(&cluster.node(0)?.https, &code).await?;
     ensure!(replay.status == 400, "{replay:?}");
-    let mut stranger = Browser::for_node(&cluster.node(0)?.https, &realm.issuer);
-    let login = stranger.open("/account").await?;
-    stranger.log_in(login, user_name, "wr0ng-passw0rd").await?;
+    let mut other_browser = Browser::for_node(&cluster.node(0)?.https, &realm.issuer);
+    let login = other_browser.open("/account").await?;
+    other_browser.log_in(login, user_name, "wr0ng-passw0rd").await?;
     let duplicate = json!({ "user_name": user_name, "name": { "given": given_name, "family": family }, "emails": [{ "value": email }] });
     ensure!(admin.post(&format!("/v1/realms/{}/users", realm.id), &duplicate).await?.status == 409);
     let join_token = cluster.create_join_token(0).await?;

@@ -17,22 +17,22 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
     let cluster = Cluster::start_three_nodes().await?;
     let realm = cluster.create_realm(0, json!({})).await?;
     let client = cluster.create_client(0, &realm, "caller").await?;
-    let [one, two, three] = &cluster.nodes[..] else { panic!("expected three nodes") };
-    let is_healthy = async || (two.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
+    let [first_node, second_node, third_node] = &cluster.nodes[..] else { panic!("expected three nodes") };
+    let is_healthy = async || (second_node.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
     eventually("the cluster is healthy", TIMEOUT, is_healthy).await?;
     let woadctl = find_program("woadctl")?.display().to_string();
-    let socket = two.data_dir().join("woad.sock").display().to_string();
+    let socket = second_node.data_dir().join("woad.sock").display().to_string();
     let busy = async {
         loop {
-            for node in [one, three] {
+            for node in [first_node, third_node] {
                 node.https.obtain_token(&client).await?;
             }
         }
     };
     let checks = async {
-        let once =
+        let once_output =
             Command::new(&woadctl).args(["--socket", &socket, "top", "--once", "--every", "1s"]).output().await?;
-        let text = String::from_utf8(once.stdout)?;
+        let text = String::from_utf8(once_output.stdout)?;
         let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split_whitespace().collect()).collect();
         let find_line = |first: &str| lines.iter().find(|line| line.first() == Some(&first)).context(text.clone());
         ensure!(find_line("healthy:").or_else(|_| find_line("healthy")).is_ok(), "{text}");

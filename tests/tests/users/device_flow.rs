@@ -21,7 +21,7 @@ fn assert_pending(response: &HttpResponse) -> Result<()> {
 async fn device_flow_spans_nodes_and_issues_one_token_family() -> Result<()> {
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(1, "alice").await?;
-    for application in [&fixture.public, &fixture.confidential] {
+    for application in [&fixture.public_client, &fixture.confidential_client] {
         let codes = application.request_device_codes(fixture.https(0), SCOPE).await?;
         assert_pending(&application.poll_device_token(fixture.https(2), &codes).await?)?;
         let mut browser = Browser::for_node(fixture.https(1), &fixture.realm.issuer);
@@ -38,16 +38,16 @@ async fn device_flow_spans_nodes_and_issues_one_token_family() -> Result<()> {
         TokenSet::from_response(application.refresh(fixture.https(2), &tokens[0].refresh_token).await?)?;
     }
 
-    let codes = fixture.public.request_device_codes(fixture.https(0), SCOPE).await?;
+    let codes = fixture.public_client.request_device_codes(fixture.https(0), SCOPE).await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     fixture.cluster.nodes[leader].pause()?;
     let mut browser = Browser::for_node(fixture.https(leader + 1), &fixture.realm.issuer);
     let mut polls = 0;
     let poll = async || {
         // The response may be lost; all that matters is that the device gets its tokens.
-        let _ = fixture.public.approve_device(&mut browser, &user, &codes).await;
+        let _ = fixture.public_client.approve_device(&mut browser, &user, &codes).await;
         polls += 1;
-        let response = fixture.public.poll_device_token(fixture.https(leader + 1 + polls % 2), &codes).await;
+        let response = fixture.public_client.poll_device_token(fixture.https(leader + 1 + polls % 2), &codes).await;
         Some(response).filter(|response| response.as_ref().is_ok_and(|response| assert_pending(response).is_err()))
     };
     let (response, _) =

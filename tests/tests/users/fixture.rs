@@ -17,9 +17,9 @@ pub(crate) struct Fixture {
     /// The SCIM client, connected to the first node; see [`Self::scim_at`].
     scim: ScimClient,
     /// A client with a secret. Its refresh tokens have a grace period.
-    pub(crate) confidential: TestApplication,
+    pub(crate) confidential_client: TestApplication,
     /// A client without a secret. Its refresh tokens are strictly single-use.
-    pub(crate) public: TestApplication,
+    pub(crate) public_client: TestApplication,
     /// A client that may introspect tokens.
     pub(crate) introspection_client: Client,
 }
@@ -31,13 +31,14 @@ impl Fixture {
         let inspector = cluster.create_client(1, &realm, "inspector").await?;
         let provisioner = ScimClient::register_client(&cluster.nodes[2].admin, &realm).await?;
         let scim = ScimClient::connect(&cluster.nodes[0].https, &provisioner).await?;
-        let confidential =
+        let confidential_client =
             TestApplication::register(&cluster.nodes[0].admin, &realm, "portal", ClientType::Confidential).await?;
-        let public = TestApplication::register(&cluster.nodes[1].admin, &realm, "terminal", ClientType::Public).await?;
-        for secret in [&provisioner.secret, &confidential.client.secret, woad_tests::PASSWORD] {
+        let public_client =
+            TestApplication::register(&cluster.nodes[1].admin, &realm, "terminal", ClientType::Public).await?;
+        for secret in [&provisioner.secret, &confidential_client.client.secret, woad_tests::PASSWORD] {
             cluster.register_secret(secret);
         }
-        Ok(Self { cluster, realm, scim, confidential, public, introspection_client: inspector })
+        Ok(Self { cluster, realm, scim, confidential_client, public_client, introspection_client: inspector })
     }
 
     /// Returns the SCIM client, connected to the node with this index.

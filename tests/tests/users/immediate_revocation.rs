@@ -15,7 +15,7 @@ async fn password_change_revokes_existing_tokens_and_sessions() -> Result<()> {
     let mut user = fixture.create_user(0, "alice").await?;
     for round in 0..rounds() {
         let mut browser = fixture.browser();
-        let application = if round % 2 == 0 { &fixture.confidential } else { &fixture.public };
+        let application = if round % 2 == 0 { &fixture.confidential_client } else { &fixture.public_client };
         let tokens = application.sign_in(&mut browser, fixture.https(round), &user, SCOPE).await?;
         let password = format!("{PASSWORD} {round}");
         fixture.cluster.register_secret(&password);
@@ -39,7 +39,7 @@ async fn removed_membership_is_gone_from_introspection_userinfo_and_refreshed_to
     let kept_group = fixture.scim_at(1).create_group("atlas").await?;
     let removed_group = fixture.scim_at(2).create_group("cms").await?;
     fixture.scim_at(0).set_member(&kept_group, &user, true).await?;
-    let application = &fixture.confidential;
+    let application = &fixture.confidential_client;
     for round in 0..rounds() {
         fixture.scim_at(round).set_member(&removed_group, &user, true).await?;
         let scope = "openid profile offline_access wlcg.groups";
@@ -76,7 +76,7 @@ async fn deleting_a_user_invalidates_their_tokens_session_and_password() -> Resu
         let name = format!("user-{round}");
         let user = fixture.create_user(round, &name).await?;
         let mut browser = fixture.browser();
-        let application = if round % 2 == 0 { &fixture.confidential } else { &fixture.public };
+        let application = if round % 2 == 0 { &fixture.confidential_client } else { &fixture.public_client };
         let tokens = application.sign_in(&mut browser, fixture.https(round), &user, SCOPE).await?;
         fixture.scim_at(round + 1).delete_user(&user).await?;
         fixture.assert_revoked_everywhere(application, &tokens).await?;

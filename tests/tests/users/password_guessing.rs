@@ -18,7 +18,7 @@ const MAX_DELAY: Duration = Duration::from_secs(60);
 
 /// Submits a password on the login page and returns the resulting page.
 async fn attempt_login(fixture: &Fixture, mut browser: Browser, name: &str, password: &str) -> Result<BrowserPage> {
-    let page = browser.open(&fixture.confidential.authorization_url(SCOPE, &[])).await?;
+    let page = browser.open(&fixture.confidential_client.authorization_url(SCOPE, &[])).await?;
     browser.log_in(page, name, password).await
 }
 
@@ -69,7 +69,7 @@ async fn guess_passwords(fixture: &Fixture, name: &str) -> Result<()> {
     for start in 0..CONCURRENCY {
         // Each task opens its own login page, on the nodes in turn, and keeps posting its form.
         let mut browser = Browser::for_node(fixture.https(start), &fixture.realm.issuer);
-        let page = browser.open(&fixture.confidential.authorization_url(SCOPE, &[])).await?;
+        let page = browser.open(&fixture.confidential_client.authorization_url(SCOPE, &[])).await?;
         let form = page.form("password")?.with("username", name);
         tasks.spawn(async move {
             for number in (start..GUESSES).step_by(CONCURRENCY) {
@@ -92,7 +92,7 @@ async fn guess_passwords(fixture: &Fixture, name: &str) -> Result<()> {
 }
 
 async fn can_sign_in(fixture: &Fixture, browser: &mut Browser, user: &TestUser) -> Result<bool> {
-    let page = fixture.confidential.run_authorization_flow(browser, user, SCOPE).await?;
+    let page = fixture.confidential_client.run_authorization_flow(browser, user, SCOPE).await?;
     Ok(!page.parameter("code").is_empty())
 }
 
@@ -121,11 +121,14 @@ async fn thousand_guesses_on_three_nodes_share_one_throttle_and_lock_out_no_know
         (count_password_hashes(&fixture).await.ok()? > counted).then_some(())
     };
     eventually("the delay is over", MAX_DELAY, trigger_next_lock).await?;
-    let (wait_before, wrong) = throttled_attempt(&fixture, &user, "another guess").await?;
+    let (wait_before, wrong_guess_response) = throttled_attempt(&fixture, &user, "another guess").await?;
     let (wait, right) = throttled_attempt(&fixture, &user, PASSWORD).await?;
     let (wait_after, _) = throttled_attempt(&fixture, &user, "a last guess").await?;
     ensure!((wait_after..=wait_before).contains(&wait), "the right password changes the countdown");
-    ensure!(wrong == right, "a locked account reveals whether the password is right: {wrong:?} {right:?}");
+    ensure!(
+        wrong_guess_response == right,
+        "a locked account reveals whether the password is right: {wrong_guess_response:?} {right:?}"
+    );
 
     ensure!(can_sign_in(&fixture, &mut owner_browser, &user).await?, "the owner's own device is locked out");
     fixture.cluster.finish().await

@@ -104,7 +104,7 @@ struct Fixture {
     cluster: Cluster,
     realm: Realm,
     other_realm: Realm,
-    application: TestApplication,
+    client: TestApplication,
     scim: ScimClient,
     admin_url: String,
     _dir: TempDir,
@@ -126,7 +126,7 @@ impl Fixture {
         let mut body =
             TestApplication::registration_body("portal", ClientType::Confidential, "https://portal.test/callback");
         body["client"]["scope"] = "openid profile scim:read scim:write iam:self.write".into();
-        let application = TestApplication::from_client(
+        let client = TestApplication::from_client(
             realm.create_client_from(admin, &body).await?,
             "https://portal.test/callback",
             ClientType::Confidential,
@@ -134,7 +134,7 @@ impl Fixture {
         let provisioner = ScimClient::register_client(admin, &realm).await?;
         let scim = ScimClient::connect(&cluster.node(0)?.https, &provisioner).await?;
         let operations = format!("http://{operations}");
-        Ok(Self { cluster, realm, other_realm: other, application, scim, admin_url: operations, _dir: dir })
+        Ok(Self { cluster, realm, other_realm: other, client, scim, admin_url: operations, _dir: dir })
     }
 
     fn https(&self) -> &HttpsEndpoint {
@@ -194,7 +194,7 @@ impl Fixture {
     /// Returns the access token that the client gets when this user signs in.
     async fn issue_user_token(&self, user: &TestUser, scope: &str) -> Result<Option<String>> {
         let mut browser = Browser::for_node(self.https(), &self.realm.issuer);
-        let tokens = self.application.sign_in(&mut browser, self.https(), user, scope).await?;
+        let tokens = self.client.sign_in(&mut browser, self.https(), user, scope).await?;
         Ok(Some(tokens.access_token))
     }
 
@@ -224,18 +224,18 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
     }
     let our_group = fixture.scim.create_group("ours").await?;
     let their_group = fixture.scim.create_group("theirs").await?;
-    let below = fixture.create_subgroup("ours/below").await?;
+    let subgroup_id = fixture.create_subgroup("ours/below").await?;
     fixture.call_admin("PUT", &format!("/groups/{our_group}/managers/{}", manager.id)).await?;
     let (user_admin, staff) = fixture.create_role_holders().await?;
 
     let own_realm = fixture.https().clone();
     let foreign_realm = fixture.https().with_other_host();
-    let everything = "scim:read scim:write iam:admin.read iam:admin.write";
+    let all_scopes = "scim:read scim:write iam:admin.read iam:admin.write";
     let provisioner_token = fixture.issue_client_token(&own_realm, &fixture.realm, "provisions", "scim:write").await?;
     let admin_token = fixture.issue_user_token(&administrator, "openid scim:read scim:write").await?;
     let tokens = [
         ("anonymous", None),
-        ("stranger", fixture.issue_client_token(&foreign_realm, &fixture.other_realm, "stranger", everything).await?),
+        ("stranger", fixture.issue_client_token(&foreign_realm, &fixture.other_realm, "stranger", all_scopes).await?),
         ("client", fixture.issue_client_token(&own_realm, &fixture.realm, "client", "storage.read:/").await?),
         ("reads", fixture.issue_client_token(&own_realm, &fixture.realm, "reads", "scim:read").await?),
         ("provisions", provisioner_token.clone()),
@@ -255,12 +255,12 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
             ("OTHER", &other_user.id),
             ("ADMIN", &administrator.id),
             ("OURS", &our_group),
-            ("BELOW", &below),
+            ("BELOW", &subgroup_id),
             ("THEIRS", &their_group),
             ("STAFF", &staff),
         ];
-        let none = operation.replace("NONE", "00000000-0000-4000-8000-000000000000");
-        ids.iter().fold(none, |text, (name, id)| text.replace(name, id))
+        let template = operation.replace("NONE", "00000000-0000-4000-8000-000000000000");
+        ids.iter().fold(template, |text, (name, id)| text.replace(name, id))
     };
     check_matrix(TOKEN_MATRIX, &tokens, async |token: &Option<String>, operation| {
         let operation = substitute_ids(operation);
@@ -285,10 +285,10 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
     })
     .await?;
 
-    let stranger = TestUser::create(&fixture.cluster.node(0)?.admin, &fixture.other_realm, "stranger").await?;
+    let foreign_user = TestUser::create(&fixture.cluster.node(0)?.admin, &fixture.other_realm, "stranger").await?;
     let mut foreign_browser = Browser::for_node(&foreign_realm, &fixture.other_realm.issuer);
     let page = foreign_browser.open("/login").await?;
-    foreign_browser.log_in(page, &stranger.user_name, &stranger.password).await?;
+    foreign_browser.log_in(page, &foreign_user.user_name, &foreign_user.password).await?;
     let sessions = [
         ("anonymous", Browser::for_node(&own_realm, &fixture.realm.issuer)),
         ("stranger", foreign_browser.with_nodes(std::slice::from_ref(&own_realm))),

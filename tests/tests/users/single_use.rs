@@ -14,12 +14,12 @@ const GRACE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Returns the tokens of the successful responses. Every other response must be `invalid_grant`.
 fn collect_winners(responses: Vec<HttpResponse>) -> Result<Vec<TokenSet>> {
-    let (won, lost): (Vec<_>, Vec<_>) = responses.into_iter().partition(|response| response.status == 200);
+    let (winners, lost): (Vec<_>, Vec<_>) = responses.into_iter().partition(|response| response.status == 200);
     for response in lost {
         let is_rejected = response.status == 400 && response.error() == "invalid_grant";
         ensure!(is_rejected, "neither tokens nor invalid_grant: {} {}", response.status, response.body);
     }
-    won.into_iter().map(TokenSet::from_response).collect()
+    winners.into_iter().map(TokenSet::from_response).collect()
 }
 
 async fn refresh_concurrently(fixture: &Fixture, application: &TestApplication, token: &str) -> Result<Vec<TokenSet>> {
@@ -35,16 +35,16 @@ async fn refresh_concurrently(fixture: &Fixture, application: &TestApplication, 
 async fn code_presented_50_times_on_three_nodes_is_redeemed_once_and_its_tokens_are_revoked() -> Result<()> {
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(1, "alice").await?;
-    for application in [&fixture.confidential, &fixture.public] {
+    for application in [&fixture.confidential_client, &fixture.public_client] {
         let code = application.obtain_code(&mut fixture.browser(), &user, SCOPE).await?;
         let responses = fixture.send_concurrently(CONCURRENCY, |endpoint| {
             let application = application.clone();
             let code = code.clone();
             async move { application.redeem_code(&endpoint, &code).await }
         });
-        let won = collect_winners(responses.await?)?;
-        ensure!(won.len() == 1, "{} of {CONCURRENCY} redeemed the code", won.len());
-        fixture.assert_revoked_everywhere(application, &won[0]).await?;
+        let winners = collect_winners(responses.await?)?;
+        ensure!(winners.len() == 1, "{} of {CONCURRENCY} redeemed the code", winners.len());
+        fixture.assert_revoked_everywhere(application, &winners[0]).await?;
     }
     assertion_presented_on_three_nodes_yields_one_token(&fixture).await?;
     fixture.cluster.finish().await
@@ -59,8 +59,8 @@ async fn assertion_presented_on_three_nodes_yields_one_token(fixture: &Fixture) 
         let assertion = assertion.clone();
         async move { service.request_token(&endpoint, &assertion).await }
     });
-    let (won, lost): (Vec<_>, Vec<_>) = responses.await?.into_iter().partition(|response| response.status == 200);
-    ensure!(won.len() == 1, "{} of {CONCURRENCY} were given a token", won.len());
+    let (winners, lost): (Vec<_>, Vec<_>) = responses.await?.into_iter().partition(|response| response.status == 200);
+    ensure!(winners.len() == 1, "{} of {CONCURRENCY} were given a token", winners.len());
     for response in lost {
         let is_rejected = response.status == 401 && response.body.contains("was used before");
         ensure!(is_rejected, "{} {}", response.status, response.body);
@@ -73,13 +73,18 @@ async fn assertion_presented_on_three_nodes_yields_one_token(fixture: &Fixture) 
 async fn late_code_reuse_revokes_the_tokens_issued_for_it() -> Result<()> {
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(1, "alice").await?;
-    let application = &fixture.confidential;
+    let application = &fixture.confidential_client;
     let code = application.obtain_code(&mut fixture.browser(), &user, SCOPE).await?;
     let first = TokenSet::from_response(application.redeem_code(fixture.https(0), &code).await?)?;
     let second = TokenSet::from_response(application.refresh(fixture.https(1), &first.refresh_token).await?)?;
     fixture.assert_active(2, &user, &second).await?;
-    let again = application.redeem_code(fixture.https(2), &code).await?;
-    ensure!(again.status == 400 && again.error() == "invalid_grant", "{} {}", again.status, again.body);
+    let reuse_response = application.redeem_code(fixture.https(2), &code).await?;
+    ensure!(
+        reuse_response.status == 400 && reuse_response.error() == "invalid_grant",
+        "{} {}",
+        reuse_response.status,
+        reuse_response.body
+    );
     fixture.assert_revoked_everywhere(application, &first).await?;
     fixture.assert_revoked_everywhere(application, &second).await?;
     fixture.cluster.finish().await
@@ -89,12 +94,12 @@ async fn late_code_reuse_revokes_the_tokens_issued_for_it() -> Result<()> {
 async fn other_clients_can_neither_redeem_nor_consume_a_code() -> Result<()> {
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(1, "alice").await?;
-    let code = fixture.confidential.obtain_code(&mut fixture.browser(), &user, SCOPE).await?;
+    let code = fixture.confidential_client.obtain_code(&mut fixture.browser(), &user, SCOPE).await?;
     for index in 0..3 {
-        let response = fixture.public.redeem_code(fixture.https(index), &code).await?;
+        let response = fixture.public_client.redeem_code(fixture.https(index), &code).await?;
         ensure!(response.status == 400 && response.error() == "invalid_grant", "{} {}", response.status, response.body);
     }
-    let tokens = TokenSet::from_response(fixture.confidential.redeem_code(fixture.https(1), &code).await?)?;
+    let tokens = TokenSet::from_response(fixture.confidential_client.redeem_code(fixture.https(1), &code).await?)?;
     fixture.assert_active(2, &user, &tokens).await?;
     fixture.cluster.finish().await
 }
@@ -103,12 +108,12 @@ async fn other_clients_can_neither_redeem_nor_consume_a_code() -> Result<()> {
 async fn public_refresh_token_presented_50_times_rotates_once_and_revokes_its_family() -> Result<()> {
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(1, "alice").await?;
-    let application = &fixture.public;
+    let application = &fixture.public_client;
     let tokens = application.sign_in(&mut fixture.browser(), fixture.https(2), &user, SCOPE).await?;
-    let won = refresh_concurrently(&fixture, application, &tokens.refresh_token).await?;
-    ensure!(won.len() == 1, "{} of {CONCURRENCY} were given tokens", won.len());
-    ensure!(won[0].refresh_token != tokens.refresh_token, "the refresh token was not rotated");
-    fixture.assert_revoked_everywhere(application, &won[0]).await?;
+    let winners = refresh_concurrently(&fixture, application, &tokens.refresh_token).await?;
+    ensure!(winners.len() == 1, "{} of {CONCURRENCY} were given tokens", winners.len());
+    ensure!(winners[0].refresh_token != tokens.refresh_token, "the refresh token was not rotated");
+    fixture.assert_revoked_everywhere(application, &winners[0]).await?;
     fixture.assert_revoked_everywhere(application, &tokens).await?;
     fixture.cluster.finish().await
 }
@@ -117,17 +122,17 @@ async fn public_refresh_token_presented_50_times_rotates_once_and_revokes_its_fa
 async fn confidential_refresh_token_has_one_successor_in_its_grace_period_and_none_after() -> Result<()> {
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(1, "alice").await?;
-    let application = &fixture.confidential;
+    let application = &fixture.confidential_client;
     let tokens = application.sign_in(&mut fixture.browser(), fixture.https(2), &user, SCOPE).await?;
-    let won = refresh_concurrently(&fixture, application, &tokens.refresh_token).await?;
-    ensure!(won.len() == CONCURRENCY, "{} of {CONCURRENCY} were given tokens", won.len());
-    let successors: BTreeSet<&str> = won.iter().map(|tokens| tokens.refresh_token.as_str()).collect();
+    let winners = refresh_concurrently(&fixture, application, &tokens.refresh_token).await?;
+    ensure!(winners.len() == CONCURRENCY, "{} of {CONCURRENCY} were given tokens", winners.len());
+    let successors: BTreeSet<&str> = winners.iter().map(|tokens| tokens.refresh_token.as_str()).collect();
     ensure!(
         successors.len() == 1 && !successors.contains(tokens.refresh_token.as_str()),
         "{} successors",
         successors.len()
     );
-    let last = won.first().context("no tokens")?;
+    let last = winners.first().context("no tokens")?;
     fixture.assert_active(0, &user, last).await?;
 
     let is_refresh_rejected = async || {

@@ -17,7 +17,7 @@ async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc
     while let Ok(round) =
         remaining.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |remaining| remaining.checked_sub(1))
     {
-        let application = if round % 2 == 0 { &fixture.confidential } else { &fixture.public };
+        let application = if round % 2 == 0 { &fixture.confidential_client } else { &fixture.public_client };
         let tokens = application.sign_in(&mut browser, fixture.https(round), &user, SCOPE).await?;
         if round % 20 == 0 {
             fixture.assert_active(round + 1, &user, &tokens).await?;
@@ -36,7 +36,7 @@ async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc
     }
     let last = previous.context("no round")?;
     // Tokens revoked by a suspension stay revoked after the user is resumed.
-    fixture.assert_revoked_everywhere(&fixture.confidential, &last).await
+    fixture.assert_revoked_everywhere(&fixture.confidential_client, &last).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

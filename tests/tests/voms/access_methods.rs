@@ -393,10 +393,10 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
     endpoint.respond_with(200, &record);
     let held_credential = access.prepare("passkey", &alice).await?;
     let path = format!("/v1/realms/{}/identity-managers/hr", access.fixture.realm.id);
-    let off = json!({ "settings": { "enabled": "false", "keep_for": "0" }, "untested": true }).to_string();
+    let disable_body = json!({ "settings": { "enabled": "false", "keep_for": "0" }, "untested": true }).to_string();
     access.fixture.cluster.nodes[2]
         .admin
-        .send("PATCH", &path, "application/json", off.into())
+        .send("PATCH", &path, "application/json", disable_body.into())
         .await?
         .expect_status(200)?;
     ensure!(!access.has_access("passkey", &alice, held_credential).await?, "a passkey works without its source");

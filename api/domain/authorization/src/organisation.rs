@@ -12,7 +12,7 @@ use woad_identity::realms::realm;
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::identity_source;
 use woad_identity::users::organisation::{self, Organisation, Organisations, OrganisationsOfRealm};
-use woad_identity::{Caller, RealmId, SourceId, text, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, SourceId, text, unchecked};
 use woad_identity_sources::SourceChange;
 
 use crate::error::{AuthorizationError, AuthorizationResult};
@@ -33,7 +33,8 @@ pub struct SetOrganisationRequest {
     /// sign-in page.
     pub domains: Vec<String>,
     /// The identity source of the organisation's users. Accounts that the source creates join the group.
-    pub identity_manager: Option<String>,
+    #[serde(rename = "identity_manager")]
+    pub identity_source: Option<String>,
     /// A PNG image in Base64, or an empty string for no logo. If omitted, the stored logo is kept.
     pub logo: Option<String>,
 }
@@ -65,14 +66,14 @@ pub fn set(
             )
         };
         let domain = organisation::parse_domain(raw_domain).ok_or_else(invalid_domain)?;
-        if organisation::find_by_domain(tx, realm, &domain)?.is_some_and(|other| other.key.1 != group) {
+        if organisation::find_by_domain(tx, realm, &domain)?.is_some_and(|other| other.group_id() != group) {
             return AuthorizationError::TakenByOtherOrganisation(domain).into_result();
         }
         row.domains.push(domain);
     }
     row.domains.sort();
     row.domains.dedup();
-    if let Some(source_id) = &fields.identity_manager {
+    if let Some(source_id) = &fields.identity_source {
         let stored_source =
             SourceId::parse(text::trim(source_id)).ok().map(|id| identity_source::get(tx, realm, &id)).transpose()?;
         row.source = stored_source
@@ -124,7 +125,7 @@ pub fn delete(
         woad_identity_sources::save(tx, realm, &id, &change, caller).into_result()?;
     }
     tx.delete::<Organisations>(&old.key)?;
-    Ok(unchecked::record_event(tx, &write_access, "organisation.delete", &old.key.1.to_string(), Value::Null)?)
+    Ok(unchecked::record_event(tx, &write_access, "organisation.delete", &old.group_id().to_string(), Value::Null)?)
 }
 
 /// An organisation.
@@ -139,7 +140,8 @@ pub struct OrganisationView {
     /// The organisation's email domains.
     pub domains: Vec<String>,
     /// The identity source of the organisation's users.
-    pub identity_manager: Option<String>,
+    #[serde(rename = "identity_manager")]
+    pub identity_source: Option<String>,
     /// Whether the organisation has a logo.
     pub has_logo: bool,
 }
@@ -152,8 +154,8 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Authorization
         let Organisation { name, domains, source, logo } = stored.row;
         let id = stored.key.1.to_string();
         let group = unchecked::group::full_name(read, realm, stored.key.1)?.unwrap_or_default();
-        let identity_manager = Some(source).filter(|source| !source.is_empty());
-        organisations.push(OrganisationView { id, group, name, domains, identity_manager, has_logo: !logo.is_empty() });
+        let identity_source = Some(source).filter(|source| !source.is_empty());
+        organisations.push(OrganisationView { id, group, name, domains, identity_source, has_logo: !logo.is_empty() });
     }
     organisations.sort_by(|left, right| left.name.cmp(&right.name));
     Ok(organisations)

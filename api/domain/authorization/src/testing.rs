@@ -107,30 +107,30 @@ impl Fixture {
 
     /// Returns a copy of the current state that later changes to this fixture do not affect.
     pub(crate) fn restore_point(&self) -> Self {
-        Self(TestRealm { memory: self.memory.fork(Revision(self.revision().0 + 1)) })
+        Self(TestRealm { memory_store: self.memory_store.fork(Revision(self.revision().0 + 1)) })
     }
 
     /// Restores this state, with `last` as the last known state.
     pub(crate) fn restore(&self, last: &Self) -> Self {
-        let new = Self(TestRealm { memory: self.memory.fork(Revision(1 << 44)) });
-        let run = |past: &View<'_>, last: &View<'_>| {
+        let new = Self(TestRealm { memory_store: self.memory_store.fork(Revision(1 << 44)) });
+        let run = |restore_point: &View<'_>, last: &View<'_>| {
             let restored = RestoreInfo {
                 incarnation: 1,
                 tag: woad_identity::restore::IncarnationTag::generate(|bytes| bytes.fill(1)),
-                restored_revision: past.revision(),
-                restore_point_time: past.now(),
+                restored_revision: restore_point.revision(),
+                restore_point_time: restore_point.now(),
                 backup: "backup-1".into(),
                 keeps_sessions: false,
                 excluded_authors: Vec::new(),
                 operator: root(),
             };
-            let plan = RestorePlan::new(past, last, restore::revocations_since(past, last)?)?;
-            for step in plan.steps(past, last, &restored)? {
+            let plan = RestorePlan::new(restore_point, last, restore::revocations_since(restore_point, last)?)?;
+            for step in plan.steps(restore_point, last, &restored)? {
                 new.commit(|tx| step(tx).unwrap());
             }
             Ok(())
         };
-        self.memory.with_view(|past| Ok(last.memory.with_view(|last| run(past, last)))).unwrap().unwrap();
+        self.memory_store.with_view(|past| Ok(last.memory_store.with_view(|last| run(past, last)))).unwrap().unwrap();
         new
     }
 
@@ -161,7 +161,7 @@ impl Fixture {
     pub(crate) fn caller(&self, user_name: &str) -> Caller {
         let hash = self.sign_in_user(user_name).hash();
         Caller::session(
-            &self.memory.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap(),
+            &self.memory_store.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap(),
             None,
             "r1",
         )
@@ -170,7 +170,7 @@ impl Fixture {
     /// Runs `change` in a transaction and commits it unless it fails.
     pub(crate) fn run<T>(&self, mut change: impl FnMut(&mut Tx<'_>) -> AuthorizationResult<T>) -> Result<T, String> {
         stringify_error(
-            self.memory
+            self.memory_store
                 .run(|tx| {
                     Ok(match change(tx) {
                         Ok(value) if tx.has_written() => TxDecision::Commit(Ok(value)),
@@ -182,7 +182,7 @@ impl Fixture {
     }
 
     pub(crate) fn read<T>(&self, read: impl FnOnce(&View<'_>) -> AuthorizationResult<T>) -> Result<T, String> {
-        stringify_error(self.memory.with_view(|view| Ok(read(view))).unwrap())
+        stringify_error(self.memory_store.with_view(|view| Ok(read(view))).unwrap())
     }
 
     pub(crate) fn create_group(&self, number: u8, name: &str, parent: Option<u8>) -> GroupId {

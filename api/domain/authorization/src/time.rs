@@ -8,11 +8,13 @@ use serde_json::Value;
 /// Formats a timestamp as RFC 3339 in UTC, to the second. Returns null for zero.
 #[must_use]
 pub fn format_timestamp(ms: u64) -> Value {
-    let at = i64::try_from(ms / 1000)
+    let date_time = i64::try_from(ms / 1000)
         .ok()
         .filter(|_| ms != 0)
         .and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
-    at.and_then(|at| at.format(format_description!("[year]-[month]-[day]T[hour]:[minute]:[second]Z")).ok()).into()
+    date_time
+        .and_then(|at| at.format(format_description!("[year]-[month]-[day]T[hour]:[minute]:[second]Z")).ok())
+        .into()
 }
 
 /// Formats a day number as a date such as `2027-01-31`.

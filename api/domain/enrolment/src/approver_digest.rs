@@ -36,10 +36,10 @@ const MAX_LISTED_USERS: usize = 10;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ApproverDigest {
     recipient: EmailRecipient,
-    registrations: usize,
-    group_requests: usize,
+    registration_count: usize,
+    group_request_count: usize,
     /// For each pending request, the time since which it has been pending (cluster time in ms) and its requester.
-    pending: Vec<(u64, String)>,
+    pending_requests: Vec<(u64, String)>,
     /// The time of the newest pending request that was not in the backup from which the cluster was restored. A trial
     /// restore therefore notifies no one of the older requests.
     newest_request_at_ms: u64,
@@ -59,11 +59,11 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
     let mut add =
         |recipient: EmailRecipient, (since, revision): (u64, Revision), label: String, is_registration: bool| {
             let digest = digests
-                .entry(mailbox::key(&recipient.address))
+                .entry(mailbox::key(&recipient.email))
                 .or_insert_with(|| ApproverDigest { recipient, ..ApproverDigest::default() });
-            digest.registrations += usize::from(is_registration);
-            digest.group_requests += usize::from(!is_registration);
-            digest.pending.push((since, label));
+            digest.registration_count += usize::from(is_registration);
+            digest.group_request_count += usize::from(!is_registration);
+            digest.pending_requests.push((since, label));
             if incarnation_of(revision) == incarnation {
                 digest.newest_request_at_ms = digest.newest_request_at_ms.max(since);
             }
@@ -91,19 +91,19 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
             );
         }
     }
-    let mut due = Vec::new();
+    let mut due_digests = Vec::new();
     for digest in digests.into_values() {
-        let cursor = email_cursor::get(view, &realm.key, &cursor_name(&digest.recipient.address))?;
+        let cursor = email_cursor::get(view, &realm.key, &cursor_name(&digest.recipient.email))?;
         let interval_ms = u64::try_from(MIN_INTERVAL.as_millis()).unwrap_or(u64::MAX);
         let is_notified = |cursor: EmailCursor| {
             digest.newest_request_at_ms <= cursor.position
                 || cursor.updated_at_ms.saturating_add(interval_ms) > view.now().0
         };
         if digest.newest_request_at_ms != 0 && !cursor.is_some_and(is_notified) {
-            due.push(digest);
+            due_digests.push(digest);
         }
     }
-    Ok(due)
+    Ok(due_digests)
 }
 
 /// Returns the approvers of a registration request: the managers of the requested group if they are allowed to decide,
@@ -134,21 +134,21 @@ pub fn send_digest(
     random: [u8; 10],
 ) -> Result<TxDecision<bool>, AbortError> {
     let Some(realm) = realm::get(tx, realm)? else { return Ok(TxDecision::NoWrite(true)) };
-    let cursor_key = cursor_name(&digest.recipient.address);
+    let cursor_key = cursor_name(&digest.recipient.email);
     let newest_ms = digest.newest_request_at_ms;
     if email_cursor::get(tx, &realm.key, &cursor_key)?.is_some_and(|cursor| cursor.position >= newest_ms) {
         return Ok(TxDecision::NoWrite(true));
     }
-    let mut pending = digest.pending.clone();
+    let mut pending = digest.pending_requests.clone();
     pending.sort_by_key(|(since, _)| std::cmp::Reverse(*since));
     let listed: Vec<&str> = pending.iter().take(MAX_LISTED_USERS).map(|(_, label)| label.as_str()).collect();
-    let page = if digest.registrations == 0 { "/requests/groups" } else { "/requests" };
+    let page = if digest.registration_count == 0 { "/requests/groups" } else { "/requests" };
     let email_request = EmailRequest {
         kind: EmailKind::RequestsWaiting,
         recipient: &digest.recipient,
         values: json!({
-            "registrations": digest.registrations,
-            "group_requests": digest.group_requests,
+            "registrations": digest.registration_count,
+            "group_requests": digest.group_request_count,
             "people": listed,
             "more": pending.len().saturating_sub(MAX_LISTED_USERS),
             "link": absolute_url(&realm.row, page),
@@ -203,21 +203,22 @@ mod tests {
     }
 
     fn run_job(fixture: &TestRealm) -> usize {
-        let due = fixture.memory.with_view(|view| list_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
-        for (number, digest) in (0..).zip(&due) {
+        let due_digests =
+            fixture.memory_store.with_view(|view| list_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
+        for (number, digest) in (0..).zip(&due_digests) {
             let mut random = [number; 10];
             random[..8].copy_from_slice(&fixture.revision().0.to_be_bytes());
-            assert!(fixture.memory.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
+            assert!(fixture.memory_store.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
             let revision = fixture.revision();
-            assert!(fixture.memory.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
+            assert!(fixture.memory_store.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
             assert_eq!(fixture.revision(), revision, "a second leader running at the same time writes nothing");
         }
-        due.len()
+        due_digests.len()
     }
 
     /// Returns the queued emails with their text.
     fn queued_emails(fixture: &TestRealm) -> Vec<(OutboxMessage, String)> {
-        let read = fixture.memory.with_view(|view| {
+        let read = fixture.memory_store.with_view(|view| {
             let messages = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
             messages
                 .iter()
@@ -272,8 +273,8 @@ mod tests {
             run_job(&fixture);
             fixture.advance_time(Duration::from_secs(86_400));
         }
-        let due = fixture.memory.with_view(outbox::list_due).unwrap().due;
-        assert_eq!(due.len(), 2, "one email per administrator");
+        let due_messages = fixture.memory_store.with_view(outbox::list_due).unwrap().due;
+        assert_eq!(due_messages.len(), 2, "one email per administrator");
         assert!(queued_emails(&fixture).iter().all(|(_, text)| text.contains("account: 3")));
     }
 }

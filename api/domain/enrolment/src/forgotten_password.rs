@@ -12,7 +12,7 @@ use woad_identity::authentication::one_time_link::{self, LinkKind};
 use woad_identity::events::outbox;
 use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::users::user::Users;
-use woad_identity::{Caller, RealmId, TxResult, text, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, TxResult, text, unchecked};
 
 use crate::email::{
     EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send, try_acquire_email_quota,
@@ -91,9 +91,9 @@ fn send_reset_link(
     if woad_identity::users::identity_source::password_source(tx, user)?.is_some() {
         return Ok(false);
     }
-    let topic = format!("forgotten-password/{}", user.key.1);
+    let topic = format!("forgotten-password/{}", user.id());
     if let Some(source) = woad_identity::authentication::password::find_forbidding_source(tx, user)? {
-        let provider = source.row.display_name().unwrap_or(source.key.1.as_str());
+        let provider = source.row.display_name().unwrap_or(source.source_id().as_str());
         let values =
             json!({ "user": user.row.user_name, "provider": provider, "link": absolute_url(&realm.row, "/login") });
         let email_request = EmailRequest {
@@ -111,7 +111,7 @@ fn send_reset_link(
     let created = one_time_link::create(
         tx,
         &realm.key,
-        user.key.1,
+        user.id(),
         kind,
         randomness.token.hash(),
         LINK_LIFETIME,
@@ -127,7 +127,7 @@ fn send_reset_link(
         recipient: &recipient,
         values,
         topic: &topic,
-        valid_until: Some(created.expires),
+        valid_until: Some(created.expires_at),
     };
     // An imported address may be undeliverable. The requester must not learn that.
     let _ = send(tx, realm, &email_request, randomness.message_id_bytes)?;
@@ -168,7 +168,7 @@ mod tests {
 
     /// Returns the queued emails, newest first.
     fn queued_emails(fixture: &TestRealm) -> Vec<EmailContent> {
-        let read = fixture.memory.with_view(|view| {
+        let read = fixture.memory_store.with_view(|view| {
             let queued = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
             queued
                 .iter()
@@ -182,7 +182,7 @@ mod tests {
     }
 
     fn count_audit_events(fixture: &TestRealm) -> u64 {
-        fixture.memory.with_view(|view| Ok(view.audit_head(vo().as_str())?.count)).unwrap()
+        fixture.memory_store.with_view(|view| Ok(view.audit_head(vo().as_str())?.count)).unwrap()
     }
 
     fn extract_link_token(email: &EmailContent) -> TokenHash {
@@ -200,13 +200,13 @@ mod tests {
         let anonymous = Caller::anonymous(None, "r2");
         let redeem = || {
             fixture
-                .memory
+                .memory_store
                 .run(|tx| one_time_link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &anonymous))
                 .unwrap()
         };
         assert_eq!((redeem(), redeem()), (Ok(ANNA), Err(one_time_link::InvalidLinkError)));
         let verified = fixture
-            .memory
+            .memory_store
             .with_view(|view| Ok(unchecked::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
         assert!(verified.unwrap(), "using the link verifies the email address");
     }
@@ -221,13 +221,13 @@ mod tests {
             |value| fixture.assign_to_oidc_source(UNA, &[("name", "The University"), ("local_passwords", value)]);
         let set_password = || {
             fixture
-                .memory
+                .memory_store
                 .run(|tx| woad_identity::authentication::password::set(tx, &vo(), UNA, &cheap_password_hash(), &system))
                 .unwrap()
         };
         let is_valid = |email: &EmailContent| {
             fixture
-                .memory
+                .memory_store
                 .with_view(|view| one_time_link::validate(view, &vo(), &extract_link_token(email)))
                 .unwrap()
                 .is_ok()
@@ -261,7 +261,8 @@ mod tests {
         let fixture = new_fixture("en");
         request_reset_for(&fixture, "anna@example.org");
         let hash = extract_link_token(&queued_emails(&fixture)[0]);
-        let is_live = || fixture.memory.with_view(|view| one_time_link::validate(view, &vo(), &hash)).unwrap().is_ok();
+        let is_live =
+            || fixture.memory_store.with_view(|view| one_time_link::validate(view, &vo(), &hash)).unwrap().is_ok();
         assert!(is_live());
         fixture.advance_time(LINK_LIFETIME);
         assert!(!is_live());
@@ -292,7 +293,7 @@ mod tests {
         }
         assert_eq!(queued_emails(&fixture).len(), 1, "only the newest email is sent");
         let counted = fixture
-            .memory
+            .memory_store
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()));
         assert_eq!(counted.unwrap().len(), 10, "five emails by user name, and five by email address");
     }

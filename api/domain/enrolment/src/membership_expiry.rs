@@ -15,7 +15,7 @@ use woad_identity::lifecycle::group_request::{ExpiryNotice, ExpiryNotices, load_
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::{group, user};
 use woad_identity::users::group::Memberships;
-use woad_identity::{GroupId, RealmId, UserId};
+use woad_identity::{GroupId, RealmId, RecordKey as _, UserId};
 
 use crate::dates::format_last_day;
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
@@ -68,7 +68,7 @@ pub fn list_groups(
     if view.level() < ClusterLevel::RELEASE_0_3 || !is_available(&realm.row) {
         return Ok(Vec::new());
     }
-    Ok(group::list(view, &realm.key, after, limit)?.into_iter().map(|group| group.key.1).collect())
+    Ok(group::list(view, &realm.key, after, limit)?.into_iter().map(|group| group.id()).collect())
 }
 
 /// Returns the next batch of notices for a group, or `None` if nothing is due.
@@ -97,7 +97,7 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
             break;
         }
         for member in page {
-            let user = member.key.1;
+            let user = member.user_id();
             let ends_ms = member.row.ends_ms;
             after = Some(user);
             scanned += 1;
@@ -209,7 +209,7 @@ fn notify_managers(
                 "until": format_last_day(notice.notifying_until_ms),
                 "link": email::absolute_url(&realm.row, &format!("/requests/groups/{group}")),
             }),
-            topic: &format!("memberships {group} {}", recipient.address),
+            topic: &format!("memberships {group} {}", recipient.email),
             valid_until: None,
         };
         let _goes_on_without =

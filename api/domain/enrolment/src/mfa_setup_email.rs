@@ -42,10 +42,10 @@ pub fn send_link(
     let Some(recipient) = EmailRecipient::from_user(&sign_in.user.row) else {
         return reject(FactorLinkError::EmailUnavailable);
     };
-    if !try_acquire_email_quota(tx, &realm.key, &recipient.address, caller.ip())? {
+    if !try_acquire_email_quota(tx, &realm.key, &recipient.email, caller.ip())? {
         return reject(FactorLinkError::RateLimited);
     }
-    let secret = required_action::create_email_secret(tx, realm, token, &recipient.address)?;
+    let secret = required_action::create_email_secret(tx, realm, token, &recipient.email)?;
     let email_request = EmailRequest {
         kind: EmailKind::FactorConfirm,
         recipient: &recipient,

@@ -83,10 +83,10 @@ pub fn send_link(
         recipient: &recipient,
         values,
         topic: &topic,
-        valid_until: Some(created.expires),
+        valid_until: Some(created.expires_at),
     };
     match send(tx, realm, &email_request, randomness.message_id_bytes)? {
-        Ok(_) => Ok(TxDecision::Commit(Ok(recipient.address))),
+        Ok(_) => Ok(TxDecision::Commit(Ok(recipient.email))),
         Err(error) => reject(error.into()),
     }
 }

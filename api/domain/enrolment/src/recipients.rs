@@ -12,7 +12,7 @@ use crate::email::EmailRecipient;
 pub fn approver_recipients(realm: &StoredRecord<Realms>, approvers: &[StoredRecord<Users>]) -> Vec<EmailRecipient> {
     let shared_mailbox = &realm.row.requests_mail;
     if !shared_mailbox.is_empty() && approvers.iter().all(|user| user.row.administrator) {
-        return vec![EmailRecipient { address: shared_mailbox.clone(), ..EmailRecipient::default() }];
+        return vec![EmailRecipient { email: shared_mailbox.clone(), ..EmailRecipient::default() }];
     }
     approvers.iter().filter_map(|user| EmailRecipient::from_user(&user.row)).collect()
 }

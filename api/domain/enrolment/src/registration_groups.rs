@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::GroupId;
+use woad_identity::RecordKey as _;
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::group;
 
@@ -23,6 +24,6 @@ pub fn list_offered_groups(read: &impl Read, realm: &StoredRecord<Realms>) -> Re
     let load_offered_group =
         |id| Ok(group::full_name(read, &realm.key, id)?.map(|full_name| OfferedGroup { id, full_name }));
     let offered_groups: Result<Vec<_>, AbortError> =
-        groups.into_iter().map(|group| load_offered_group(group.key.1)).collect();
+        groups.into_iter().map(|group| load_offered_group(group.id())).collect();
     Ok(offered_groups?.into_iter().flatten().collect())
 }

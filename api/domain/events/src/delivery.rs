@@ -136,7 +136,7 @@ pub struct DeliveryAttempt {
     /// The reason why the next request failed.
     pub failure: Option<String>,
     /// The start time of a full reconciliation that finished in this attempt.
-    pub reconciled: Option<Timestamp>,
+    pub reconcile_started_at: Option<Timestamp>,
 }
 
 impl DeliveryAttempt {
@@ -183,7 +183,7 @@ pub fn record_attempt(
             ..cursor
         };
     }
-    cursor.reconciled_ms = attempt.reconciled.map_or(cursor.reconciled_ms, |began| began.0);
+    cursor.reconciled_ms = attempt.reconcile_started_at.map_or(cursor.reconciled_ms, |began| began.0);
     if let Some(reason) = &attempt.failure {
         cursor.last_error = text::to_single_line(reason, MAX_RESPONSE_CHARS);
         cursor.next_ms = now + (1000_u64 << cursor.failures.min(20)).min(MAX_BACKOFF_MS);

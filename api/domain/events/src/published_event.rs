@@ -71,7 +71,8 @@ impl PublishedEvent {
             actor: Value::Null,
             details: Map::new(),
         };
-        let Ok(AuditEventBody { what: event_name, actor, object, changes, .. }) = serde_json::from_slice(&event.body)
+        let Ok(AuditEventBody { event_name: event_name, actor, object, changes, .. }) =
+            serde_json::from_slice(&event.body)
         else {
             return empty;
         };

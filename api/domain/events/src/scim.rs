@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use woad_identity::events::subscription::{ProvisionedUser, ProvisionedUsers, provisioning_key};
 use woad_identity::users::app_role::CatalogueCache;
 use woad_identity::users::user::Users;
-use woad_identity::{ClientId, UserId, text, unchecked};
+use woad_identity::{ClientId, RecordKey as _, UserId, text, unchecked};
 
 use super::delivery::DeliveryTarget;
 use super::published_event::{LOST_EVENT, PublishedEvent};
@@ -209,12 +209,12 @@ impl DeliveryTarget {
             let after = cursor.after.map(|user| self.provisioned_user_key(user));
             view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?
                 .into_iter()
-                .map(|sent| sent.key.2)
+                .map(|sent| sent.user_id())
                 .collect()
         } else {
             unchecked::user::list(view, realm, cursor.after, USERS_PER_STEP)?
                 .into_iter()
-                .map(|user| user.key.1)
+                .map(|user| user.id())
                 .collect()
         };
         let next = match users.last() {

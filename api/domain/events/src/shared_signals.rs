@@ -46,9 +46,8 @@ pub(super) fn build_message(
         return Ok(Ok(None));
     };
     let realm = &target.realm;
-    let application = &target.subscription.row.application;
-    let client =
-        ClientId::parse(application).ok().map(|id| unchecked::client::get(read, &realm.key, &id)).transpose()?;
+    let client_id = &target.subscription.row.application;
+    let client = ClientId::parse(client_id).ok().map(|id| unchecked::client::get(read, &realm.key, &id)).transpose()?;
     let Some(client) = client.flatten() else { return Ok(Err("the subscription's application has been deleted")) };
     let initiator = match (event.actor.get("kind").and_then(Value::as_str), event.actor.get("id")) {
         (Some("system"), _) => "system",
@@ -70,7 +69,7 @@ pub(super) fn build_message(
     };
     // The token has neither `sub` nor `exp`, so that it cannot be mistaken for another kind of token.
     let claims = json!({
-        "iss": realm.row.issuer, "aud": application, "iat": read.now().seconds(), "jti": event.id, "txn": event.id,
+        "iss": realm.row.issuer, "aud": client_id, "iat": read.now().seconds(), "jti": event.id, "txn": event.id,
         "sub_id": subject, "events": { kind: claims },
     });
     let token = subscription::sign_security_event_token(read, &realm.row, keys, &client, &claims)?;

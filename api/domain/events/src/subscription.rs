@@ -12,7 +12,7 @@ use woad_identity::events::audit::EventName;
 use woad_identity::events::subscription::{
     DeliveryCursor, DeliveryCursors, Subscription, Subscriptions, SubscriptionsOfRealm,
 };
-use woad_identity::{Caller, GroupId, RealmId, unchecked};
+use woad_identity::{Caller, GroupId, RealmId, RecordKey as _, unchecked};
 use zeroize::Zeroizing;
 
 use woad_authorization::find;
@@ -79,7 +79,8 @@ pub struct SetSubscriptionRequest {
     pub events: Vec<String>,
     /// A client ID. A Shared Signals stream requires it as the audience; a SCIM target receives every user who has a
     /// role in this client.
-    pub application: Option<String>,
+    #[serde(rename = "application")]
+    pub client_id: Option<String>,
     /// For a SCIM target: the groups whose members it receives, by ID or full name.
     pub groups: Vec<String>,
     /// A webhook's signing key (`whsec_…`), or the bearer token for the other kinds. If omitted, the stored secret is
@@ -122,12 +123,12 @@ impl SetSubscriptionRequest {
                 "only a SCIM target receives the members of groups",
             ),
             (
-                self.kind == SubscriptionKind::Webhook && self.application.is_some(),
+                self.kind == SubscriptionKind::Webhook && self.client_id.is_some(),
                 "application",
                 "a webhook does not belong to an application",
             ),
             (
-                self.kind == SubscriptionKind::Ssf && self.application.is_none(),
+                self.kind == SubscriptionKind::Ssf && self.client_id.is_none(),
                 "application",
                 "a Shared Signals stream needs a client as its audience",
             ),
@@ -146,12 +147,12 @@ impl SetSubscriptionRequest {
         for name in &self.events {
             EventName::parse(name).map_err(|unknown| AuthorizationError::invalid_field("events", unknown))?;
         }
-        let application = self.application.as_ref().map(|id| find::client(read, realm, id)).transpose()?;
+        let target_client = self.client_id.as_ref().map(|id| find::client(read, realm, id)).transpose()?;
         Ok(Subscription {
             kind: self.kind.name().to_owned(),
             url: url.into(),
             events: self.events.clone(),
-            application: application.map(|client| client.key.1.to_string()).unwrap_or_default(),
+            application: target_client.map(|client| client.client_id().to_string()).unwrap_or_default(),
             groups: self
                 .groups
                 .iter()
@@ -265,8 +266,8 @@ pub fn set(
     let first = DeliveryCursor { position: head_position(tx, realm)?, ..DeliveryCursor::default() };
     // Retry immediately, because the change may have fixed the failure.
     let cursor = tx.get::<DeliveryCursors>(&subscription_key)?.map_or(Ok(first), |stored| {
-        let off = stored.row.disabled || unchecked::is_pre_restore(tx, stored.revision)?;
-        Ok::<_, AbortError>(DeliveryCursor { next_ms: 0, disabled: off, ..stored.row })
+        let is_disabled = stored.row.disabled || unchecked::is_pre_restore(tx, stored.revision)?;
+        Ok::<_, AbortError>(DeliveryCursor { next_ms: 0, disabled: is_disabled, ..stored.row })
     })?;
     // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
     let _ = tx.put::<DeliveryCursors>(subscription_key.clone(), cursor)?;
@@ -359,7 +360,8 @@ pub struct SubscriptionView {
     /// The events that a webhook receives; empty for all events.
     pub events: Vec<String>,
     /// The client that the subscription belongs to.
-    pub application: Option<String>,
+    #[serde(rename = "application")]
+    pub client_id: Option<String>,
     /// The groups whose members a SCIM target receives.
     pub groups: Vec<String>,
     /// `on`, `failing`, `off`, or `restored` (disabled since the cluster was restored from a backup).
@@ -367,13 +369,15 @@ pub struct SubscriptionView {
     /// The position of the last event that was fully processed.
     pub position: u64,
     /// The number of events after that position.
-    pub behind: u64,
+    #[serde(rename = "behind")]
+    pub pending_events: u64,
     /// The number of requests that the endpoint has accepted.
     pub delivered: u64,
     /// The time of the last accepted request.
     pub delivered_ms: Option<u64>,
     /// The reason why the last attempt failed.
-    pub answer: Option<String>,
+    #[serde(rename = "answer")]
+    pub last_error: Option<String>,
     /// The time of the next attempt.
     pub next_ms: Option<u64>,
     /// The time at which a SCIM target was last sent all users.
@@ -407,13 +411,13 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             groups: names.filter_map(Result::transpose).collect::<Result<_, _>>()?,
             url: if is_administrator { row.url } else { url_origin(&row.url) },
             events: row.events,
-            application: Some(row.application).filter(|id| !id.is_empty()),
+            client_id: Some(row.application).filter(|id| !id.is_empty()),
             state,
             position: cursor.position,
-            behind: last.saturating_sub(cursor.position),
+            pending_events: last.saturating_sub(cursor.position),
             delivered: cursor.delivered,
             delivered_ms: to_optional(cursor.delivered_ms),
-            answer: Some(cursor.last_error).filter(|response| !response.is_empty()),
+            last_error: Some(cursor.last_error).filter(|response| !response.is_empty()),
             next_ms: to_optional(cursor.next_ms).filter(|_| state == "failing"),
             reconciled_ms: to_optional(cursor.reconciled_ms),
         });

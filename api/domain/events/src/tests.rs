@@ -68,8 +68,8 @@ impl Fixture {
         let target = self.target().unwrap();
         let mut cursor = Some(ReconcileCursor::default());
         let mut sent = Vec::new();
-        while let Some(at) = cursor {
-            let (users, next) = self.memory.with_view(|view| target.next_users(view, at)).unwrap();
+        while let Some(current_cursor) = cursor {
+            let (users, next) = self.memory.with_view(|view| target.next_users(view, current_cursor)).unwrap();
             for user in users {
                 let Some(task) = self.memory.with_view(|view| target.plan_task(view, user, false)).unwrap() else {
                     continue;
@@ -108,8 +108,8 @@ fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events(
         assert!(fixture.target().is_none(), "delivery pauses after a failure");
         let pause = fixture.subscription_view().next_ms.map_or(0, |next| next - woad_test_realm::NOW_MS - waited);
         fixture.advance_time(Duration::from_millis(pause));
-        attempts = attempts + 1;
-        waited = waited + pause;
+        attempts += 1;
+        waited += pause;
     }
     assert!((100..120).contains(&attempts) && waited >= 4 * 86_400_000, "{attempts} in {waited} ms");
     assert_eq!(
@@ -247,14 +247,14 @@ fn after_a_restore_a_scim_target_deactivates_users_who_were_created_since() {
     let last = Fixture::new();
     let staff = last.create_group(1, "staff", None);
     last.set_subscription(&json!({ "kind": "scim", "url": URL, "groups": ["staff"] })).unwrap();
-    let past = last.restore_point();
+    let restore_point_state = last.restore_point();
     let eve = last.create_users(1)[0];
     for member in [eve, MIRA] {
         last.join(member, staff);
     }
     assert_eq!(last.provision().len(), 2);
 
-    let new = past.restore(&last);
+    let new = restore_point_state.restore(&last);
     new.run(|tx| enable(tx, &vo(), "crm", EnableSubscriptionRequest::default(), &root())).unwrap();
     assert_eq!(new.provision(), [(MIRA, "off"), (eve, "off")]);
     assert_eq!(new.provision(), [], "the account is not deleted later either");
@@ -310,8 +310,8 @@ fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
     let ends_ms = woad_test_realm::NOW_MS + 60_000;
     let join = |user, group, ends_ms| {
         let period = Some(group::MembershipPeriod { starts_ms: 0, ends_ms });
-        let by = user::Provenance::Administrator;
-        fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, by, &root()));
+        let provenance = user::Provenance::Administrator;
+        fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, provenance, &root()));
     };
     fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
     fixture.set_subscription(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read};
 use serde::{Deserialize, Serialize};
 use woad_identity::clients::client::{AuthMethod, AuthenticatedClient};
 use woad_identity::users::access_blocker::{self, AccessMethod};
-use woad_identity::{RealmId, UserId, unchecked};
+use woad_identity::{RealmId, RecordKey as _, UserId, unchecked};
 
 /// The scope that a client needs to query Woad's endpoint.
 const REQUIRED_SCOPE: &str = "scim:read";
@@ -62,7 +62,7 @@ pub fn build_response(
     if access_blocker::find(read, &user, AccessMethod::AccessToken)?.is_some() {
         return Ok(Err(EndpointError::UserNotFound));
     }
-    let groups = unchecked::group::effective_groups(read, realm, user.key.1)?;
+    let groups = unchecked::group::effective_groups(read, realm, user.id())?;
     Ok(Ok(EndpointResponse {
         groups: groups.into_iter().map(|group| EndpointGroup { name: group.full_name }).collect(),
         authorizations: user

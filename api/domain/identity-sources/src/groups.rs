@@ -14,7 +14,7 @@ use woad_identity::unchecked::group as lookup;
 use woad_identity::unchecked::references::resolve_group;
 use woad_identity::users::group::{self, GroupByName, NewGroup, ROOT};
 use woad_identity::users::user::Provenance;
-use woad_identity::{Caller, GroupId, RealmId, UserId};
+use woad_identity::{Caller, GroupId, RealmId, RecordKey as _, UserId};
 use woad_settings::identity_source;
 
 use crate::source::SourceConfig;
@@ -43,7 +43,7 @@ pub struct ResolvedGroup {
 impl ResolvedGroup {
     fn load(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Self>, AbortError> {
         let ancestors =
-            lookup::load_ancestry(tx, realm, id)?.map(|chain| chain.iter().skip(1).map(|group| group.key.1).collect());
+            lookup::load_ancestry(tx, realm, id)?.map(|chain| chain.iter().skip(1).map(|group| group.id()).collect());
         Ok(ancestors.map(|ancestors| Self { id, ancestors, is_new: false }))
     }
 }
@@ -117,7 +117,7 @@ pub fn find_or_create(
                      group_map to use it"
                 )));
             }
-            Some(existing) => (existing.key.1, false),
+            Some(existing) => (existing.id(), false),
             None => {
                 let id = derive_group_id(seed, &full_name);
                 let source_id = is_own.then(|| source.id.clone());
@@ -158,7 +158,8 @@ pub(crate) fn join_defaults(
     actor: &Caller,
 ) -> Result<(), AbortError> {
     if let Some(organisation) = woad_identity::users::organisation::find_by_source(tx, &source.realm, &source.id)? {
-        let _ = group::add_member(tx, &source.realm, user, organisation.key.1, None, Provenance::Provisioning, actor)?;
+        let _ =
+            group::add_member(tx, &source.realm, user, organisation.group_id(), None, Provenance::Provisioning, actor)?;
     }
     for name in source.text(identity_source::DEFAULT_GROUPS).lines() {
         if let Some(group) = resolve_group(tx, &source.realm, name)? {
@@ -192,7 +193,7 @@ pub(crate) fn sync_memberships(
     let memberships = lookup::list_memberships(tx, realm, user)?;
     let (upstream, local): (Vec<_>, Vec<_>) =
         memberships.iter().partition(|item| item.row.provenance == Provenance::IdentitySource.to_stored());
-    let obsolete = upstream.iter().map(|item| item.key.2).filter(|id| !desired.contains(id));
+    let obsolete = upstream.iter().map(|item| item.group_id()).filter(|id| !desired.contains(id));
     let (mut to_remove, implied): (Vec<GroupId>, Vec<GroupId>) =
         obsolete.partition(|id| source_groups.contains(&id.0.to_vec()));
     if !implied.is_empty() {
@@ -200,15 +201,18 @@ pub(crate) fn sync_memberships(
         // need them.
         let mut needed = BTreeSet::new();
         for item in local {
-            let chain: Vec<GroupId> =
-                lookup::load_ancestry(tx, realm, item.key.2)?.iter().flatten().map(|ancestor| ancestor.key.1).collect();
+            let chain: Vec<GroupId> = lookup::load_ancestry(tx, realm, item.group_id())?
+                .iter()
+                .flatten()
+                .map(|ancestor| ancestor.id())
+                .collect();
             if !chain.iter().any(|id| to_remove.contains(id)) {
                 needed.extend(chain);
             }
         }
         to_remove.extend(implied.into_iter().filter(|id| !needed.contains(id)));
     }
-    let is_member = |id: GroupId| memberships.iter().any(|item| item.key.2 == id);
+    let is_member = |id: GroupId| memberships.iter().any(|item| item.group_id() == id);
     let mut changes = 0;
     for id in to_remove.iter().take(MAX_CHANGES_PER_TX) {
         let _ = group::remove_member(tx, realm, user, *id, actor)?;

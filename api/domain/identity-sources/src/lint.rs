@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::access::{self, Permission};
 use woad_identity::users::user::NameParts;
-use woad_identity::{Caller, GroupId, RealmId, unchecked};
+use woad_identity::{Caller, GroupId, RealmId, RecordKey as _, unchecked};
 
 /// The number of groups that one call checks.
 const PAGE_SIZE: usize = 500;
@@ -75,11 +75,11 @@ pub fn check_groups(
             .iter()
             .filter_map(|attribute| Some((attribute.name.as_str(), detect_personal_data(&attribute.name)?)));
         for (attribute, looks_like) in name_finding.into_iter().chain(attributes) {
-            let group = read_access.full_name(group.key.1)?.unwrap_or_default();
+            let group = read_access.full_name(group.id())?.unwrap_or_default();
             findings.push(LintFinding { group, attribute: attribute.to_owned(), looks_like });
         }
     }
-    Ok((findings, page.last().filter(|_| page.len() == PAGE_SIZE).map(|last| last.key.1)))
+    Ok((findings, page.last().filter(|_| page.len() == PAGE_SIZE).map(|last| last.id())))
 }
 
 fn detect_user_name(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<&'static str>, AbortError> {

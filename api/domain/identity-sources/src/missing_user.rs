@@ -4,7 +4,7 @@
 use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Tx};
 use serde_json::json;
 use woad_identity::users::user::{SourceLink, Users};
-use woad_identity::{Caller, unchecked};
+use woad_identity::{Caller, RecordKey as _, unchecked};
 
 use crate::source::SourceConfig;
 
@@ -30,7 +30,7 @@ pub fn set_missing(
     let managed = SourceLink { missing, read_ms, ..managed.clone() };
     let event = if missing { "idm.user_missing" } else { "idm.user_found" };
     let actor = source.as_caller(caller);
-    let changes = json!({ "user": user.key.1.to_string() });
+    let changes = json!({ "user": user.id().to_string() });
     unchecked::record_event(
         tx,
         &unchecked::unchecked_access(&source.realm, &actor),

@@ -95,14 +95,14 @@ pub(crate) fn reassign_user(
         ..SourceLink::default()
     });
     let Ok(mut moved) = domain_user::set_source_link(tx, user, managed)? else { return Ok(None) };
-    let entrusted = unchecked::elevated_caller(actor);
+    let privileged_caller = unchecked::elevated_caller(actor);
     for account in user
         .row
         .linked
         .iter()
         .filter(|linked| linked.provenance == Provenance::IdentitySource.to_stored() && to.is_some())
     {
-        moved = user::unlink_identity(tx, realm, *id, account, &entrusted)?.into_inner().unwrap_or(moved);
+        moved = user::unlink_identity(tx, realm, *id, account, &privileged_caller)?.into_inner().unwrap_or(moved);
     }
     if to.is_some_and(|(source, _)| source.kind.checks_passwords()) {
         domain_user::delete_password(tx, user)?;

@@ -40,7 +40,8 @@ pub struct MappingPreview {
     /// `same`, `changed`, `created`, `moved`, `suspended` or `left-out`.
     pub outcome: &'static str,
     /// The claims or attributes that the source returned.
-    pub said: BTreeMap<String, Vec<String>>,
+    #[serde(rename = "said")]
+    pub source_attributes: BTreeMap<String, Vec<String>>,
     /// The current account; null if the user has none.
     pub before: Option<AccountSnapshot>,
     /// The account as it would be afterwards.
@@ -119,7 +120,7 @@ pub fn preview_mapping(
     };
     Ok(TxDecision::NoWrite(MappingPreview {
         outcome,
-        said: attributes.claims.as_map().clone(),
+        source_attributes: attributes.claims.as_map().clone(),
         before: load_snapshot(EvaluatedTx::new(tx).before(), &realm.key, upserted.user)?,
         after: load_snapshot(tx, &realm.key, upserted.user)?,
         notes,

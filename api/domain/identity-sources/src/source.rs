@@ -7,7 +7,7 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord, View};
 use woad_identity::users::identity_source::IdentitySources;
 use woad_identity::users::user::Users;
-use woad_identity::{Caller, RealmId, SourceId, UserId, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, SourceId, UserId, unchecked};
 use woad_settings::identity_source::{self, SourceKind, SourceSetting};
 use zeroize::Zeroizing;
 
@@ -46,8 +46,8 @@ impl SourceConfig {
     pub(crate) fn from_stored(stored: &StoredRecord<IdentitySources>) -> Result<Self, AbortError> {
         let kind = SourceKind::ALL.into_iter().find(|kind| kind.name() == stored.row.kind);
         Ok(Self {
-            realm: stored.key.0.clone(),
-            id: stored.key.1.clone(),
+            realm: stored.realm_id().clone(),
+            id: stored.source_id().clone(),
             kind: kind.ok_or_else(|| AbortError::corrupt("kind of an identity source"))?,
             revision: stored.revision,
             values: stored.row.settings.clone(),
@@ -63,8 +63,8 @@ impl SourceConfig {
         let Some(stored) = woad_identity::users::identity_source::get(read, realm, id)? else { return Ok(None) };
         let mut source = Self::from_stored(&stored)?;
         for (name, sealed) in &stored.row.secrets {
-            let plain = read.open::<IdentitySources>(&stored.key, &SealedValue(sealed.clone()))?;
-            source.secrets.insert(name.clone(), Zeroizing::new(String::from_utf8_lossy(&plain).into_owned()));
+            let plaintext = read.open::<IdentitySources>(&stored.key, &SealedValue(sealed.clone()))?;
+            source.secrets.insert(name.clone(), Zeroizing::new(String::from_utf8_lossy(&plaintext).into_owned()));
         }
         Ok(Some(source))
     }

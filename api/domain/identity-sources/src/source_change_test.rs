@@ -95,8 +95,9 @@ fn invalid_setting_error_names_the_setting_and_the_expected_value() {
         let error = fixture.save(source_id, None, &[(name, value)]).unwrap_err().to_string();
         assert!(error.contains(reason), "{name}: {error}");
     }
-    let both = fixture.save("op", None, &[("scim", "true"), ("endpoint", "https://groups.example")]).unwrap_err();
-    assert!(both.to_string().contains("cannot be combined with scim"));
+    let conflict_error =
+        fixture.save("op", None, &[("scim", "true"), ("endpoint", "https://groups.example")]).unwrap_err();
+    assert!(conflict_error.to_string().contains("cannot be combined with scim"));
 }
 
 #[test]
@@ -118,10 +119,10 @@ fn only_one_provider_can_use_the_indigo_callback_without_iss() {
 fn secret_is_never_shown_and_its_expiry_raises_a_warning() {
     let fixture = Fixture::new();
     fixture.save("op", Some("oidc"), &[OIDC_SETTINGS, &[("secret_ends", "2027-03-01")]].concat()).unwrap();
-    let source_view = fixture.memory.with_view(|view| {
+    let source_view = fixture.memory_store.with_view(|view| {
         find_source_view(view, &realm::get(view, &vo())?.unwrap(), &source_id("op"), &Caller::system())
     });
-    let events = fixture.memory.with_view(|view| view.audit_events("vo", 0, 99)).unwrap();
+    let events = fixture.memory_store.with_view(|view| view.audit_events("vo", 0, 99)).unwrap();
     let debug_output = format!("{:?} {:?}", source_view.unwrap(), fixture.source("op"));
     assert!(
         debug_output.contains("client_secret")
@@ -129,7 +130,7 @@ fn secret_is_never_shown_and_its_expiry_raises_a_warning() {
             && !format!("{events:?}").contains("115, 51, 99, 114")
     );
     let source = fixture.source("op");
-    let load_warnings = || fixture.memory.with_view(|view| list_warnings(view, &source)).unwrap();
+    let load_warnings = || fixture.memory_store.with_view(|view| list_warnings(view, &source)).unwrap();
     assert_eq!(load_warnings(), []);
     fixture.advance_time(Duration::from_secs(20 * 86_400));
     assert!(matches!(load_warnings()[..], [SourceWarning::SecretEnds { .. }]));
@@ -140,7 +141,8 @@ fn source_with_users_cannot_change_id_from_or_be_deleted() {
     let fixture = Fixture::new();
     let mira = fixture.upsert(&json!({"entryUUID": "1", "uid": "mira"})).user.unwrap();
     assert!(fixture.save("staff", None, &[("id_from", "uid")]).unwrap_err().to_string().contains("identified by it"));
-    let delete_source = || fixture.memory.run(|tx| delete(tx, &vo(), &source_id("staff"), &Caller::system())).unwrap();
+    let delete_source =
+        || fixture.memory_store.run(|tx| delete(tx, &vo(), &source_id("staff"), &Caller::system())).unwrap();
     assert_eq!(delete_source(), Err(SourceChangeError::HasUsers));
     fixture.run_operation(|tx| crate::move_user(tx, &vo(), mira, None, &Caller::system()));
     assert_eq!(delete_source(), Ok(()));

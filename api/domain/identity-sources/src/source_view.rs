@@ -57,7 +57,8 @@ pub struct SourceView {
     /// The synchronisation state of a directory or of SAML metadata; null if the source is not synchronised.
     pub sync: Option<SyncState>,
     /// Warnings that need an administrator's attention.
-    pub attention: Vec<SourceWarning>,
+    #[serde(rename = "attention")]
+    pub warnings: Vec<SourceWarning>,
     /// When the source was last changed, in ms.
     pub modified_ms: u64,
     /// The revision, for use in `If-Match`.
@@ -91,7 +92,7 @@ fn build_view(
         scim_url: source.is_on(identity_source::SCIM).then(scim_url),
         keys: keys.collect(),
         sync: source.is_synchronised().then(|| sync_runs::load_state(read, &source)).transpose()?,
-        attention: list_warnings(read, &source)?,
+        warnings: list_warnings(read, &source)?,
         modified_ms: stored.row.modified_ms,
         revision: stored.revision.0,
     })

@@ -34,15 +34,15 @@ pub struct SyncPlan {
 impl SyncPlan {
     /// Returns a full run that was not requested by an administrator.
     pub(crate) const fn scheduled(state: &SyncState) -> Self {
-        Self { changed_since: None, dry_run: false, approved_suspensions: 0, request_number: state.asked }
+        Self { changed_since: None, dry_run: false, approved_suspensions: 0, request_number: state.requested_runs }
     }
 
     /// Returns the pending run that an administrator has requested, if any.
     pub(crate) fn requested(source: &SourceConfig, state: &SyncState) -> Option<Self> {
-        let dry_run = state.dry_run_asked || !source.is_on(identity_source::ENABLED);
-        (state.asked > state.answered).then(|| Self {
+        let dry_run = state.dry_run_requested || !source.is_on(identity_source::ENABLED);
+        (state.requested_runs > state.completed_runs).then(|| Self {
             dry_run,
-            approved_suspensions: state.agreed,
+            approved_suspensions: state.approved_suspensions,
             ..Self::scheduled(state)
         })
     }
@@ -90,7 +90,7 @@ pub fn find_due(read: &impl Read, source: &SourceConfig) -> Result<Option<SyncPl
     if !source.is_on(identity_source::ENABLED) || full == 0 {
         return Ok(None);
     }
-    let failed = state.last.as_ref().filter(|last| !last.fault.is_empty());
+    let failed = state.last_report.as_ref().filter(|last| !last.error.is_empty());
     Ok(if state.settings_revision != source.revision.0 {
         Some(plan)
     } else if let Some(failed) = failed {
@@ -156,11 +156,11 @@ pub fn request_sync(
         Ok(source) => load_state(tx, &source)?,
         Err(error) => return Ok(TxDecision::NoWrite(Err(error))),
     };
-    let requested = state.asked + 1;
+    let requested = state.requested_runs + 1;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<SyncStates>(
         (realm.clone(), id.clone()),
-        SyncState { asked: requested, dry_run_asked: dry_run, agreed: approved_suspensions, ..state },
+        SyncState { requested_runs: requested, dry_run_requested: dry_run, approved_suspensions, ..state },
     )?;
     if approved_suspensions != 0 && !dry_run {
         unchecked::record_event(
@@ -180,7 +180,7 @@ pub fn add_note(report: &mut SyncReport, message: &str) {
     if report.notes.contains(&message) {
         return;
     }
-    if report.notes.len() < NOTE_LIMITS.0 { report.notes.push(message) } else { report.more_notes += 1 }
+    if report.notes.len() < NOTE_LIMITS.0 { report.notes.push(message) } else { report.omitted_notes += 1 }
 }
 
 /// Stores the result of a run, the server that it used, and the expiry time of that server's certificate.
@@ -203,11 +203,11 @@ pub fn finish(
     let old = load_state(tx, source)?;
     let report = SyncReport {
         ended_ms: tx.now().0,
-        fault: text::to_single_line(&report.fault, NOTE_LIMITS.1),
+        error: text::to_single_line(&report.error, NOTE_LIMITS.1),
         ..report.clone()
     };
-    let mut new = SyncState { answered: plan.request_number.max(old.answered), ..old.clone() };
-    let has_failed = |report: &SyncReport| !report.fault.is_empty();
+    let mut new = SyncState { completed_runs: plan.request_number.max(old.completed_runs), ..old.clone() };
+    let has_failed = |report: &SyncReport| !report.error.is_empty();
     if !report.dry_run {
         new.settings_revision = source.revision.0;
     }
@@ -215,16 +215,21 @@ pub fn finish(
         new.succeeded_ms = report.began_ms;
         new.certificate_ends_ms = certificate_ends_ms;
         server.clone_into(&mut new.server);
-        new.waiting = if report.full { report.waiting } else { old.waiting.max(report.waiting) };
+        new.pending_suspensions = if report.full {
+            report.pending_suspensions
+        } else {
+            old.pending_suspensions.max(report.pending_suspensions)
+        };
         new.full_ms = if report.full { report.began_ms } else { old.full_ms };
     }
     let has_written = !report.dry_run && report.created + report.changed + report.moved + report.suspended > 0;
-    let is_noteworthy =
-        has_written || new.waiting != old.waiting || old.last.as_ref().is_some_and(has_failed) != has_failed(&report);
+    let is_noteworthy = has_written
+        || new.pending_suspensions != old.pending_suspensions
+        || old.last_report.as_ref().is_some_and(has_failed) != has_failed(&report);
     if is_noteworthy {
-        let SyncReport { created, changed, moved, suspended, waiting, .. } = report;
+        let SyncReport { created, changed, moved, suspended, pending_suspensions, .. } = report;
         let changes = json!({
-            "created": created, "changed": changed, "moved": moved, "suspended": suspended, "waiting": waiting,
+            "created": created, "changed": changed, "moved": moved, "suspended": suspended, "waiting": pending_suspensions,
             "failed": has_failed(&report),
         });
         let actor = source.as_caller(caller);
@@ -238,7 +243,7 @@ pub fn finish(
     }
     // The notes of the last full run are more useful than those of an incremental run that found nothing.
     if report.full || is_noteworthy || has_failed(&report) {
-        new.last = Some(report);
+        new.last_report = Some(report);
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<SyncStates>((source.realm.clone(), source.id.clone()), new)?;

@@ -51,7 +51,7 @@ impl Fixture {
     ) -> Result<(), SourceChangeError> {
         let values = values.iter().map(|(name, value)| ((*name).to_owned(), Some(Zeroizing::new((*value).to_owned()))));
         let change = SourceChange { preset: preset.map(str::to_owned), values: values.collect(), if_revision: None };
-        self.memory.run(|tx| save(tx, &vo(), &source_id(source_name), &change, &Caller::system())).unwrap()
+        self.memory_store.run(|tx| save(tx, &vo(), &source_id(source_name), &change, &Caller::system())).unwrap()
     }
 
     pub(crate) fn set(&self, values: &[(&str, &str)]) {
@@ -59,12 +59,12 @@ impl Fixture {
     }
 
     pub(crate) fn source(&self, source_name: &str) -> SourceConfig {
-        self.memory.with_view(|view| SourceConfig::load(view, &vo(), &source_id(source_name))).unwrap().unwrap()
+        self.memory_store.with_view(|view| SourceConfig::load(view, &vo(), &source_id(source_name))).unwrap().unwrap()
     }
 
     /// Upserts a user from `staff`.
     pub(crate) fn upsert(&self, attributes: &Value) -> UpsertOutcome {
-        self.upsert_at("staff", attributes, self.memory.with_view(|view| Ok(view.now().0)).unwrap())
+        self.upsert_at("staff", attributes, self.memory_store.with_view(|view| Ok(view.now().0)).unwrap())
     }
 
     /// Upserts a user from the attributes that a source returned at `read_ms`.
@@ -109,7 +109,7 @@ impl Fixture {
         &self,
         mut f: impl FnMut(&mut raft_store_core::Tx<'_>) -> Result<T, raft_store_core::AbortError>,
     ) -> T {
-        let outcome = self.memory.run(|tx| {
+        let outcome = self.memory_store.run(|tx| {
             let result = f(tx)?;
             Ok(if tx.has_written() { TxDecision::Commit(result) } else { TxDecision::NoWrite(result) })
         });

@@ -7,7 +7,7 @@ use woad_identity::unchecked::user as domain_user;
 use woad_identity::users::user::{
     self, CreateUserError, Email, LinkedIdentity, NewUser, Provenance, SourceLink, User, UserPatch, UserStatus, Users,
 };
-use woad_identity::{Caller, UserId};
+use woad_identity::{Caller, RecordKey as _, UserId};
 use woad_settings::identity_source;
 
 use crate::account_matching::{AccountMatch, NoAccountReason, match_account};
@@ -93,7 +93,7 @@ pub fn upsert_user(
     let mut notes = Vec::new();
     let (user, outcome) = match match_account(tx, source, update.user, update.account)? {
         Err(reason) => return skip(reason),
-        Ok(AccountMatch::Linked(user)) => return Ok(UpsertOutcome::new(AccountChange::Unchanged, Some(user.key.1))),
+        Ok(AccountMatch::Linked(user)) => return Ok(UpsertOutcome::new(AccountChange::Unchanged, Some(user.id()))),
         Ok(AccountMatch::Managed(user)) => (user, AccountChange::Unchanged),
         Ok(AccountMatch::Movable(_) | AccountMatch::NotFound) if !update.user.active => {
             return skip(NoAccountReason::Inactive);
@@ -116,7 +116,7 @@ pub fn upsert_user(
     } else {
         user
     };
-    let id = user.key.1;
+    let id = user.id();
     let managed = user.row.managed.as_deref();
     if managed.is_some_and(|managed| update.fetched_at_ms < managed.read_ms) {
         return Ok(UpsertOutcome::new(outcome, Some(id)));
@@ -181,7 +181,7 @@ fn create_user(
             Err(_) => return Ok(Err(NoAccountReason::Invalid)),
         };
     managed.manager = source.id.to_string();
-    managed.external_id = update.user.external_id.clone();
+    managed.external_id.clone_from(&update.user.external_id);
     // No user has this external ID; otherwise account matching would have found them.
     let created = domain_user::set_source_link(tx, &created, Some(managed))?
         .map_err(|_| AbortError::corrupt("external id at an identity source"))?;
@@ -200,7 +200,7 @@ fn is_email_taken(
     let can_share = source.text(identity_source::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
     let mut holders = if can_share { Vec::new() } else { domain_user::find_by_email(tx, &realm.key, email)? };
     holders.extend(domain_user::find_by_name(tx, &realm.key, email)?);
-    Ok(holders.iter().any(|holder| holder.key.1 != user_id))
+    Ok(holders.iter().any(|holder| holder.id() != user_id))
 }
 
 /// The user to whom a patch applies.
@@ -276,7 +276,7 @@ fn sync_user(
     notes: &mut Vec<String>,
     actor: &Caller,
 ) -> Result<(bool, bool), AbortError> {
-    let id = user.key.1;
+    let id = user.id();
     let mapped = update.user;
     if source.is_on(identity_source::SCIM) {
         return Ok((false, false));

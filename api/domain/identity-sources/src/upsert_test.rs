@@ -37,7 +37,7 @@ fn join(fixture: &Fixture, user: UserId, group: GroupId) {
 
 fn update_user(fixture: &Fixture, user: UserId, patch: &UserPatch) -> Result<(), String> {
     let result = fixture
-        .memory
+        .memory_store
         .run(|tx| user::update(tx, &realm::get(tx, &vo())?.unwrap(), user, patch, None, LOCAL, &Caller::system()));
     result.unwrap().map(drop).map_err(|error| error.to_string())
 }
@@ -87,8 +87,9 @@ fn local_additions_survive_and_upstream_values_are_read_only() {
             .starts_with("an attribute is managed by")
     );
     let atlas = fixture.read_as_system(|item| item.group_by_full_name("staff/atlas")).unwrap().key.1;
-    let left = fixture.memory.run(|tx| group::remove_member(tx, &vo(), user, atlas, &Caller::system())).unwrap();
-    assert_eq!(left, Err(MembershipError::ManagedBySource));
+    let removal_result =
+        fixture.memory_store.run(|tx| group::remove_member(tx, &vo(), user, atlas, &Caller::system())).unwrap();
+    assert_eq!(removal_result, Err(MembershipError::ManagedBySource));
 
     assert_eq!(
         fixture.upsert(&mira_attributes(&json!({"groups": [], "ou": [], "mail": null}))).change,
@@ -130,7 +131,7 @@ fn source_and_administrator_lift_only_their_own_suspension() {
     let disable_at_source = || fixture.upsert(&mira_attributes(&json!({"disabled": 1})));
     let enable_at_source = || fixture.upsert(&mira_attributes(&json!({})));
     assert_eq!((disable_at_source().change, is_active()), (AccountChange::Suspended, false));
-    let restored = fixture.memory.run(|tx| user::set_status(tx, &vo(), user, true, &Caller::system())).unwrap();
+    let restored = fixture.memory_store.run(|tx| user::set_status(tx, &vo(), user, true, &Caller::system())).unwrap();
     assert!(restored.unwrap_err().to_string().contains("is managed by the user's identity source"));
     assert_eq!((enable_at_source().change, is_active()), (AccountChange::Changed, true));
     for here_first in [true, false] {
@@ -181,9 +182,9 @@ fn name_and_email_conflicts_follow_the_settings() {
 #[test]
 fn invalid_values_are_skipped_and_reported() {
     let fixture = Fixture::new();
-    let many: Vec<String> = (0..320).map(|number| format!("g{number}")).collect();
+    let many_groups: Vec<String> = (0..320).map(|number| format!("g{number}")).collect();
     let attributes = mira_attributes(
-        &json!({"uid": "аdmin", "mail": "no address", "sn": "a\u{0}b", "ou": "x".repeat(300), "groups": many}),
+        &json!({"uid": "аdmin", "mail": "no address", "sn": "a\u{0}b", "ou": "x".repeat(300), "groups": many_groups}),
     );
     let upserted = fixture.upsert(&attributes);
     let user = upserted.user.unwrap();
@@ -236,7 +237,7 @@ fn users_move_by_exact_name_and_keep_their_id() {
 
 fn rename_group(fixture: &Fixture, name: &str, leaf: &str) -> Result<(), String> {
     let patch = group::GroupPatch { name: Some(leaf.into()), ..group::GroupPatch::default() };
-    let renamed = fixture.memory.run(|tx| {
+    let renamed = fixture.memory_store.run(|tx| {
         let id = woad_identity::unchecked::group::find_by_full_name(tx, &vo(), name)?.unwrap().key.1;
         group::update(tx, &vo(), id, &patch, None, &Caller::system())
     });
@@ -304,18 +305,18 @@ fn the_name_of_a_parent_group_that_the_source_has_not_created_yet_is_reserved() 
     });
     let hash = fixture.sign_in_user("anna").hash();
     let anna = Caller::session(
-        &fixture.memory.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap(),
+        &fixture.memory_store.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap(),
         None,
         "r",
     );
     let new = NewGroup { id: GroupId([9; 16]), name: "staff".into(), ..NewGroup::default() };
-    let error = fixture.memory.run(|tx| group::create(tx, &vo(), &new, &anna)).unwrap().unwrap_err();
+    let error = fixture.memory_store.run(|tx| group::create(tx, &vo(), &new, &anna)).unwrap().unwrap_err();
     assert!(error.to_string().contains("only an administrator"), "{error}");
 
     let campus = create_local_group(&fixture, 8, "campus", None);
     fixture.set(&[("group_parent", "campus/staff")]);
     let patch = group::GroupPatch { name: Some("site".into()), ..group::GroupPatch::default() };
-    let rename = || fixture.memory.run(|tx| group::update(tx, &vo(), campus, &patch, None, &anna)).unwrap();
+    let rename = || fixture.memory_store.run(|tx| group::update(tx, &vo(), campus, &patch, None, &anna)).unwrap();
     assert!(rename().unwrap_err().to_string().contains("identity source staff (group_parent)"));
     create_local_group(&fixture, 9, "staff", Some("campus"));
     rename().unwrap();

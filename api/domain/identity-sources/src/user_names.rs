@@ -3,7 +3,7 @@
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, Read};
 use woad_identity::users::user::UserName;
-use woad_identity::{SourceId, UserId, unchecked};
+use woad_identity::{RecordKey as _, SourceId, UserId, unchecked};
 use woad_settings::identity_source;
 
 use crate::source::SourceConfig;
@@ -45,7 +45,7 @@ pub(crate) fn find_available(
         if let Ok(id) = UserId::parse(&name) {
             holders.extend(unchecked::user::get(read, &source.realm, id)?);
         }
-        if holders.iter().all(|holder| Some(holder.key.1) == own_id) {
+        if holders.iter().all(|holder| Some(holder.id()) == own_id) {
             return Ok(Some(name));
         }
     }

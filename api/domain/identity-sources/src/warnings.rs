@@ -39,7 +39,8 @@ pub enum SourceWarning {
     /// Many users have disappeared from the directory. They are not suspended until an administrator approves.
     Waiting {
         /// The number of users awaiting suspension.
-        people: u64,
+        #[serde(rename = "people")]
+        user_count: u64,
     },
     /// The directory could not be read.
     SyncFailed,
@@ -65,7 +66,8 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
         Some(state.certificate_ends_ms),
     ];
     let certificates = certificates.into_iter().flatten();
-    let has_failed = |feed: &MetadataFeed| !feed.fault.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
+    let has_failed =
+        |feed: &MetadataFeed| !feed.last_error.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
     let last_key = keys.iter().map(|key| if key.row.ends_ms == 0 { u64::MAX } else { key.row.ends_ms }).max();
     let warnings = [
         parse_end_of_day(source.text(identity_source::SECRET_ENDS))
@@ -77,9 +79,10 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
             .filter(|_| source.is_on(identity_source::SCIM))
             .map(|ends_ms| SourceWarning::KeyEnds { ends_ms }),
         (source.is_on(identity_source::SCIM) && keys.is_empty()).then_some(SourceWarning::NoKey),
-        (state.waiting != 0).then_some(SourceWarning::Waiting { people: state.waiting }),
-        (source.kind == SourceKind::Ldap && state.last.is_some_and(|last| !last.fault.is_empty() && !last.dry_run))
-            .then_some(SourceWarning::SyncFailed),
+        (state.pending_suspensions != 0).then_some(SourceWarning::Waiting { user_count: state.pending_suspensions }),
+        (source.kind == SourceKind::Ldap
+            && state.last_report.is_some_and(|last| !last.error.is_empty() && !last.dry_run))
+        .then_some(SourceWarning::SyncFailed),
         (source.is_synchronised() && state.feeds.iter().any(has_failed)).then_some(SourceWarning::MetadataFailed),
     ];
     Ok(warnings.into_iter().flatten().collect())

@@ -73,19 +73,19 @@ fn claims_of_each_profile() {
 
 #[test]
 fn tokens_of_a_user() {
-    let plain = "openid profile email attr wlcg.groups:/cms/uscms storage.read:/";
+    let base_scopes = "openid profile email attr wlcg.groups:/cms/uscms storage.read:/";
     let aarc = "openid profile email eduperson_scoped_affiliation eduperson_entitlement eduperson_assurance";
     for (name, profile, include_authn_info, scopes) in [
-        ("iam", JwtProfile::Iam, false, plain),
-        ("iam-telling", JwtProfile::Iam, true, plain),
-        ("wlcg", JwtProfile::Wlcg, false, plain),
+        ("iam", JwtProfile::Iam, false, base_scopes),
+        ("iam-telling", JwtProfile::Iam, true, base_scopes),
+        ("wlcg", JwtProfile::Wlcg, false, base_scopes),
         ("aarc", JwtProfile::Aarc, false, aarc),
-        ("kc", JwtProfile::Kc, false, plain),
+        ("kc", JwtProfile::Kc, false, base_scopes),
     ] {
         let mut realm = new_realm("vo");
         realm.settings.default_profile = profile;
         realm.settings.include_authn_info = include_authn_info;
-        let fixture = TokenFixture::new(&realm, &format!("{plain} wlcg.groups {aarc}"));
+        let fixture = TokenFixture::new(&realm, &format!("{base_scopes} wlcg.groups {aarc}"));
         let permit = fixture.permit(scopes);
         let id_token = fixture.issue_id_token(&permit, Some("a nonce"), true);
         let id_claims = BASE64_URL_SAFE_NO_PAD.decode(id_token.split('.').nth(1).unwrap()).unwrap();

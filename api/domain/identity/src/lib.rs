@@ -22,6 +22,7 @@ pub mod listing;
 pub mod opaque_token;
 pub mod protocols;
 pub mod realms;
+mod record_key;
 pub mod references;
 pub mod restore;
 pub mod tables;
@@ -43,6 +44,7 @@ use raft_store_core::{AbortError, TxDecision};
 pub use access::{Caller, Principal};
 pub use domain_error::{ClassifiedError, DomainError, ErrorClass};
 pub use ids::{ClientId, GroupId, InvalidIdError, InvitationId, Kid, RealmId, RequestId, SourceId, UserId, VoName};
+pub use record_key::{KeyPart, PairKey, RecordKey};
 pub use tables::{late_indexes, tables};
 
 /// The result of a function that writes. The inner result is the domain outcome or error; the outer error is a store
@@ -50,7 +52,9 @@ pub use tables::{late_indexes, tables};
 pub type TxResult<T, E> = Result<TxDecision<Result<T, E>>, AbortError>;
 
 /// Returns a domain error without writing anything.
-#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn reject<T, E>(error: E) -> TxResult<T, E> {
+///
+/// # Errors
+/// Never: `error` is the inner result.
+pub const fn fail<T, E>(error: E) -> TxResult<T, E> {
     Ok(TxDecision::NoWrite(Err(error)))
 }

@@ -130,7 +130,7 @@ tables! {
     125 CLUSTER_SETTINGS: cluster_settings::LatestSettings => NoUsers, [List(realms::compare_cluster_settings)], Omit, Unrelated;
     126 PAST_INCARNATIONS: restore::PastIncarnations => NoUsers, [RollBack], Keep, Unrelated;
     127 PREVIOUS_CLUSTER_SETTINGS: cluster_settings::PreviousSettings => NoUsers, [RollBack], Omit, Unrelated;
-    128 HELD_END_DATES: restore::HeldEndDates => Purged(1, restore::purge_held), [RollBack], Keep, Written;
+    128 HELD_END_TIMES: restore::HeldEndTimes => Purged(1, restore::purge_held), [RollBack], Keep, Written;
     129 VOS: voms::Vos => NoUsers, [List(realms::compare_vo)], Keep, Unrelated;
     130 VO_SIGNERS: voms::VoSigners => NoUsers, [KeepLatestBy(keep_latest::plan_vo_signers)], Omit, Unrelated;
     139 EXCHANGE_POLICIES: exchange::policy::ExchangePolicies => NoUsers,

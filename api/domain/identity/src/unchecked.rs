@@ -97,7 +97,7 @@ pub mod client {
 
     use crate::clients::client::{self, Clients};
     use crate::tokens::token::pairwise;
-    use crate::{ClientId, RealmId, UserId};
+    use crate::{ClientId, RealmId, RecordKey as _, UserId};
 
     /// Returns the client with this ID.
     ///
@@ -137,7 +137,7 @@ pub mod client {
         client: &StoredRecord<Clients>,
         user: UserId,
     ) -> Result<UserId, AbortError> {
-        pairwise::to_subject(read, &client.key.0, &client.row.pairwise_sector, user)
+        pairwise::to_subject(read, client.realm_id(), &client.row.pairwise_sector, user)
     }
 
     /// Returns the user whom a client knows by this `sub`.
@@ -149,7 +149,7 @@ pub mod client {
         client: &StoredRecord<Clients>,
         subject: UserId,
     ) -> Result<UserId, AbortError> {
-        pairwise::to_user_id(read, &client.key.0, &client.row.pairwise_sector, subject)
+        pairwise::to_user_id(read, client.realm_id(), &client.row.pairwise_sector, subject)
     }
 }
 

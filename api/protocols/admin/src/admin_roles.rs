@@ -11,7 +11,7 @@ use woad_identity::listing::RealmLists;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::users::admin_role::{self, EffectiveRole, Role, RoleHolder};
 use woad_identity::users::user::Authority;
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::groups::GroupRef;
@@ -28,8 +28,8 @@ const BATCH_SIZE: usize = 500;
 struct RoleAssignmentView {
     role: &'static str,
     /// The managed group, for the manager role.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    of: Option<String>,
+    #[serde(rename = "of", skip_serializing_if = "Option::is_none")]
+    managed_group: Option<String>,
     /// The full name of the managed group.
     #[serde(skip_serializing_if = "Option::is_none")]
     of_name: Option<String>,
@@ -56,7 +56,7 @@ impl RoleAssignmentView {
         let managed_group = assignment.role.group();
         Ok(Self {
             role: assignment.role.name(),
-            of: managed_group.map(|id| id.to_string()),
+            managed_group: managed_group.map(|id| id.to_string()),
             of_name: full_group_name(managed_group)?,
             user: user.map(|id| id.to_string()),
             user_name: user.map_or(Ok(None), |id| access.user(id))?.map(|user| user.row.user_name),
@@ -124,7 +124,7 @@ fn list_realm_roles(
     while realm_roles.len() <= MAX_LISTED {
         let batch = access.all_managers(after, BATCH_SIZE)?;
         let Some(last) = batch.last() else { break };
-        after = Some((last.key.1, last.key.2));
+        after = Some((last.group_id(), last.user_id()));
         realm_roles
             .extend(batch.into_iter().map(|stored| (permanent_role(Role::Manager(stored.key.1)), Some(stored.key.2))));
     }
@@ -162,7 +162,7 @@ fn resolve_role(
     managed_group: Option<&str>,
 ) -> Result<Role, HandlerError<Problem>> {
     let managed_group =
-        managed_group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?.map(|group| group.key.1);
+        managed_group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?.map(|group| group.id());
     Ok(Role::from_name(role, managed_group).map_err(|unknown| invalid_role(unknown.to_string()))?)
 }
 
@@ -193,7 +193,7 @@ async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Pro
 
 /// Handles `POST /v1/realms/{realm}/roles`.
 pub(crate) async fn grant(call: AdminCall<GrantRoleRequest>) -> Result<Json<ListRoleAssignmentsResponse>, Problem> {
-    let GrantRoleRequest { role, of: managed_group, user, group, ends_ms } = &call.body;
+    let GrantRoleRequest { role, managed_group: managed_group, user, group, ends_ms } = &call.body;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let access = call.authorize_read(tx, &realm)?;

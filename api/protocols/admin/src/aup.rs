@@ -60,14 +60,14 @@ impl From<AcceptableUsePolicy> for AupView {
 pub(crate) struct AupChangeEffectView {
     /// The number of users to whom the policy applies: all active users except service accounts. Absent, like `stopped`
     /// and `to_sign`, if there are too many users to count.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    people: Option<usize>,
+    #[serde(rename = "people", skip_serializing_if = "Option::is_none")]
+    user_count: Option<usize>,
     /// The number of users who would be blocked immediately until they sign.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    stopped: Option<usize>,
+    #[serde(rename = "stopped", skip_serializing_if = "Option::is_none")]
+    blocked_count: Option<usize>,
     /// The number of users who would have to sign by `sign_by_ms`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    to_sign: Option<usize>,
+    #[serde(rename = "to_sign", skip_serializing_if = "Option::is_none")]
+    must_sign_count: Option<usize>,
     sign_by_ms: u64,
 }
 
@@ -147,9 +147,9 @@ pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Jso
         counted.as_ref().map(|users| users.iter().filter(|flags| predicate(flags)).count())
     };
     Ok(Json(AupChangeEffectView {
-        people: count_users(|_| true),
-        stopped: count_users(|(blocked, _)| *blocked),
-        to_sign: count_users(|(_, to_sign)| *to_sign),
+        user_count: count_users(|_| true),
+        blocked_count: count_users(|(blocked, _)| *blocked),
+        must_sign_count: count_users(|(_, to_sign)| *to_sign),
         sign_by_ms: after.grace_until_ms,
     }))
 }

@@ -32,8 +32,9 @@ async fn batch_reports_an_outcome_for_each_user() {
     assert_eq!(node.get("/v1/realms/vo/users/name:u9").await.json()["reader"], true);
     // An existing user, a user without a name, a user with another user's email address, a new user, and the new user
     // again.
-    let taken = json!({ "user_name": "other", "emails": [{ "value": "u1@x.example" }] });
-    let mixed = [full_user("u3"), json!({ "nick_name": "x" }), taken, full_user("new"), full_user("new")];
+    let duplicate_email_user = json!({ "user_name": "other", "emails": [{ "value": "u1@x.example" }] });
+    let mixed =
+        [full_user("u3"), json!({ "nick_name": "x" }), duplicate_email_user, full_user("new"), full_user("new")];
     let outcomes = node.post(BATCH, &batch_body(&mixed)).await.json()["outcomes"].clone();
     assert_eq!(outcomes, json!(["exists", "refused", "refused", "created", "exists"]));
 }

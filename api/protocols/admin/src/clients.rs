@@ -16,14 +16,14 @@ use woad_identity::clients::client::{
     self, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, RevocationScope, to_object,
 };
 use woad_identity::transaction_step::TransactionStep;
-use woad_identity::{ClientId, UserId};
+use woad_identity::{ClientId, RecordKey as _, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};
 use crate::path::ClientPath;
 use crate::responses::CreatedResponse;
 
 fn to_client_object(client: &StoredRecord<Clients>) -> Result<ClientObject, AbortError> {
-    to_object(&client.key.1, &client.row)
+    to_object(client.client_id(), &client.row)
 }
 
 /// A newly created client.
@@ -63,7 +63,7 @@ impl ClientView {
         let get_user_name = |id: UserId| {
             Ok::<_, AbortError>(access.user(id)?.map_or_else(|| id.to_string(), |user| user.row.user_name))
         };
-        let id = &client.key.1;
+        let id = client.client_id();
         let registration = access.registration(id)?;
         let user_id = registration.as_ref().map(ClientRegistration::registrant).transpose()?.flatten();
         Ok(Self {
@@ -171,7 +171,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ClientPage>, Problem> {
     let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let records = call.authorize_read(view, &realm)?.clients(after.as_ref(), count)?;
-        let next = records.last().filter(|_| records.len() == count).map(|last| last.key.1.to_string());
+        let next = records.last().filter(|_| records.len() == count).map(|last| last.client_id().to_string());
         Ok(ClientPage { clients: records.iter().map(to_client_object).collect::<Result<_, _>>()?, next })
     });
     page.await.map(Json)

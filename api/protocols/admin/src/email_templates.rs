@@ -18,12 +18,14 @@ use crate::path::EmailTemplatePath;
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "TextView")]
 struct EmailTemplateView {
-    letter: &'static str,
+    #[serde(rename = "letter")]
+    template: &'static str,
     language: String,
     /// Whether the realm has overridden the default template.
     replaced: bool,
     /// A description of when the email is sent.
-    when: &'static str,
+    #[serde(rename = "when")]
+    description: &'static str,
     /// The variables that the template can use.
     values: Vec<TemplateVariableView>,
 }
@@ -49,8 +51,13 @@ fn list_variables(kind: EmailKind) -> Vec<TemplateVariableView> {
 impl EmailTemplateView {
     fn from_template(text: ResolvedTemplate) -> (Self, String) {
         let ResolvedTemplate { kind, language, is_custom: replaced, source } = text;
-        let view =
-            Self { letter: kind.name(), language, replaced, when: kind.description(), values: list_variables(kind) };
+        let view = Self {
+            template: kind.name(),
+            language,
+            replaced,
+            description: kind.description(),
+            values: list_variables(kind),
+        };
         (view, source)
     }
 }
@@ -59,7 +66,8 @@ impl EmailTemplateView {
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "TextList")]
 pub(crate) struct ListEmailTemplatesResponse {
-    letters: Vec<EmailTemplateView>,
+    #[serde(rename = "letters")]
+    templates: Vec<EmailTemplateView>,
 }
 
 /// An email template with its content.
@@ -67,7 +75,7 @@ pub(crate) struct ListEmailTemplatesResponse {
 #[schemars(rename = "WholeText")]
 pub(crate) struct EmailTemplateDetailsView {
     #[serde(flatten)]
-    of: EmailTemplateView,
+    summary: EmailTemplateView,
     /// The template source for the subject and body.
     text: String,
 }
@@ -93,7 +101,7 @@ fn parse_template_key(path: &EmailTemplatePath) -> Result<EmailTemplateKey, Prob
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListEmailTemplatesResponse>, Problem> {
     let templates = call.read(|view| Ok(overrides::list(view, &call.load_realm(view)?.key, &call.caller)?));
     Ok(Json(ListEmailTemplatesResponse {
-        letters: templates.await?.into_iter().map(|text| EmailTemplateView::from_template(text).0).collect(),
+        templates: templates.await?.into_iter().map(|text| EmailTemplateView::from_template(text).0).collect(),
     }))
 }
 
@@ -106,7 +114,7 @@ pub(crate) async fn show(
         Ok(overrides::load(view, &call.load_realm(view)?.key, &template_key, &call.caller)?.map_err(to_problem)?)
     });
     let (summary, text) = EmailTemplateView::from_template(template.await?);
-    Ok(Json(EmailTemplateDetailsView { of: summary, text }))
+    Ok(Json(EmailTemplateDetailsView { summary, text }))
 }
 
 /// Handles `PUT /v1/realms/{realm}/letters/{letter}/{language}`.
@@ -165,17 +173,18 @@ mod tests {
     #[tokio::test]
     async fn operators_replace_and_preview_templates() {
         let node = TestNode::with_realm().await;
-        let at = format!("{PATH}/account-suspended/en");
-        let put = async |text: &str| node.call("PUT", &at, &[], &json!({ "text": text }).to_string()).await;
+        let template_path = format!("{PATH}/account-suspended/en");
+        let put = async |text: &str| node.call("PUT", &template_path, &[], &json!({ "text": text }).to_string()).await;
         assert_eq!(put("Subject: Bye\n\nBye {{ name }}").await.status, 204);
-        let fetched = node.get(&at).await.json();
+        let fetched = node.get(&template_path).await.json();
         assert_eq!(
             (&fetched["replaced"], &fetched["text"]),
             (&json!(true), &json!("Subject: Bye\n\nBye {{ name }}\n"))
         );
-        let preview = node.get(&format!("{at}/preview")).await.json();
+        let preview = node.get(&format!("{template_path}/preview")).await.json();
         assert_eq!(preview, json!({ "subject": "Bye", "text": "Bye Mira Vogt\n" }));
-        let tried = node.post(&format!("{at}/preview"), r#"{"text":"Subject: A\n\n{{ user }}"}"#).await.json();
+        let tried =
+            node.post(&format!("{template_path}/preview"), r#"{"text":"Subject: A\n\n{{ user }}"}"#).await.json();
         assert_eq!(tried["text"], "mira\n");
         let rejection = put("Subject: Bye\n\n{{ usr }}").await;
         assert_eq!(rejection.problem(), (400, "invalid-text".to_owned()));
@@ -184,7 +193,7 @@ mod tests {
         let specific: Vec<_> =
             listed["letters"].as_array().unwrap().iter().filter(|sample| sample["replaced"] == true).collect();
         assert_eq!(specific.len(), 1);
-        let reset = async || node.call("DELETE", &at, &[], "").await;
+        let reset = async || node.call("DELETE", &template_path, &[], "").await;
         assert_eq!(reset().await.status, 204);
         assert_eq!(reset().await.problem(), (404, "no-such-text".to_owned()));
         assert_eq!(node.get(&format!("{PATH}/welcome/en")).await.problem(), (404, "no-such-letter".to_owned()));

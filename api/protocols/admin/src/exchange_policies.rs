@@ -9,6 +9,7 @@ use woad_admin_api::exchange::{ExchangePolicy, ExchangeScopeRule as ScopeRuleWir
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::ClientId;
+use woad_identity::RecordKey as _;
 use woad_identity::protocols::oauth::exchange::policy::{
     self, ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
 };
@@ -47,7 +48,7 @@ impl ExchangePolicyView {
             scope: rule.scope,
         };
         Ok(Self {
-            id: stored.key.1.0,
+            id: stored.id().0,
             policy: ExchangePolicy {
                 description: fields.description,
                 rule: fields.rule.name().to_owned(),
@@ -112,7 +113,7 @@ async fn load_view(call: &ClusterCall, id: ExchangePolicyId) -> Result<ExchangeP
     let realm = call.realm_id()?;
     call.read(|view| {
         let policies = call.authorize_read(view, &realm)?.exchange_policies()?;
-        let policy = policies.iter().find(|policy| policy.key.1 == id).ok_or_else(policy_not_found)?;
+        let policy = policies.iter().find(|policy| policy.id() == id).ok_or_else(policy_not_found)?;
         Ok(ExchangePolicyView::from_stored(policy)?)
     })
     .await

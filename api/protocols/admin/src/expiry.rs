@@ -35,7 +35,8 @@ struct ExpiryView {
     #[serde(skip_serializing_if = "Option::is_none")]
     until_ms: Option<u64>,
     /// Whether the next stage awaits an operator's approval.
-    waits: bool,
+    #[serde(rename = "waits")]
+    awaits_approval: bool,
 }
 
 impl From<ExpiryListEntry> for ExpiryView {
@@ -48,7 +49,7 @@ impl From<ExpiryListEntry> for ExpiryView {
             cause: entry.cause.name(),
             since_ms: entry.since_ms,
             until_ms: Some(entry.until_ms).filter(|until| *until != 0),
-            waits: entry.awaits_approval,
+            awaits_approval: entry.awaits_approval,
         }
     }
 }
@@ -64,7 +65,8 @@ const fn subject_kind(subject: &LifecycleSubject) -> &'static str {
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "EndingPage")]
 pub(crate) struct ExpiryPage {
-    ends: Vec<ExpiryView>,
+    #[serde(rename = "ends")]
+    expiries: Vec<ExpiryView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
@@ -108,7 +110,7 @@ async fn load_page(call: &ClusterCall) -> Result<(Vec<ExpiryListEntry>, Option<S
 /// Handles `GET /v1/realms/{realm}/lifecycle`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ExpiryPage>, Problem> {
     let (expiries, next) = load_page(&call).await?;
-    Ok(Json(ExpiryPage { ends: expiries.into_iter().map(ExpiryView::from).collect(), next }))
+    Ok(Json(ExpiryPage { expiries: expiries.into_iter().map(ExpiryView::from).collect(), next }))
 }
 
 /// Handles `POST /v1/realms/{realm}/lifecycle/go-on`.

@@ -7,6 +7,7 @@ use serde::Serialize;
 use woad_admin_api::realm::ExplainTokenRequest;
 use woad_http::Problem;
 use woad_identity::ClientId;
+use woad_identity::RecordKey as _;
 use woad_identity::clients::client::{Client, GrantType};
 use woad_identity::protocols::oauth::exchange::{self, ExchangeError, ScopeCheckOutcome};
 use woad_identity::tokens::audience::Audience;
@@ -25,7 +26,8 @@ use crate::users::UserRef;
 struct ScopeDecisionView {
     scope: String,
     outcome: &'static str,
-    why: String,
+    #[serde(rename = "why")]
+    reason: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     level: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -41,8 +43,8 @@ pub(crate) struct TokenExplanationView {
     /// `issued` or `refused`.
     verdict: &'static str,
     /// The reason why the token request would be rejected.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    why: Option<String>,
+    #[serde(rename = "why", skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
     /// The token's scopes, in the token's order.
     #[serde(skip_serializing_if = "Option::is_none")]
     scope: Option<String>,
@@ -60,14 +62,18 @@ pub(crate) struct TokenExplanationView {
     scopes: Vec<ScopeDecisionView>,
 }
 
-fn to_policy_decision_view(outcome: &'static str, reason: &'static str, by: ScopePolicyDecision) -> ScopeDecisionView {
+fn to_policy_decision_view(
+    outcome: &'static str,
+    reason: &'static str,
+    decision: ScopePolicyDecision,
+) -> ScopeDecisionView {
     ScopeDecisionView {
         scope: String::new(),
         outcome,
-        why: reason.to_owned(),
-        level: Some(by.level.name()),
-        policy: Some(by.policy.0),
-        rule: Some(by.rule.name()),
+        reason: reason.to_owned(),
+        level: Some(decision.level.name()),
+        policy: Some(decision.policy.0),
+        rule: Some(decision.rule.name()),
     }
 }
 
@@ -75,7 +81,7 @@ fn to_scope_decision_view(explained: ScopeExplanation) -> ScopeDecisionView {
     let simple_decision = |outcome, reason: &str| ScopeDecisionView {
         scope: String::new(),
         outcome,
-        why: reason.to_owned(),
+        reason: reason.to_owned(),
         level: None,
         policy: None,
         rule: None,
@@ -114,7 +120,7 @@ fn to_explanation_view(explanation: TokenExplanation, audience: &Audience) -> To
     };
     TokenExplanationView {
         verdict,
-        why: reason,
+        reason,
         scope,
         profile: explanation.profile.name(),
         lifetime_seconds: explanation.lifetime,
@@ -144,7 +150,7 @@ impl TokenExplanationView {
                 *decision = ScopeDecisionView {
                     scope,
                     outcome: "refused",
-                    why: error.to_string(),
+                    reason: error.to_string(),
                     level: None,
                     policy: None,
                     rule: None,
@@ -157,7 +163,7 @@ impl TokenExplanationView {
     fn reject(&mut self, reason: String) {
         self.verdict = "refused";
         self.scope = None;
-        self.why.get_or_insert(reason);
+        self.reason.get_or_insert(reason);
     }
 }
 
@@ -192,7 +198,7 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
         let realm = call.load_realm(view)?;
         let access = call.authorize_read(view, &realm.key)?;
         let client = access.client(&client)?.ok_or_else(client_not_found)?;
-        let user = user.as_ref().map(|user| user.load(access)).transpose()?.map(|user| user.key.1);
+        let user = user.as_ref().map(|user| user.load(access)).transpose()?.map(|user| user.id());
         let grant = match (grant, &from) {
             (_, Some(_)) => GrantType::TokenExchange,
             (Some(grant), None) => grant,

@@ -12,7 +12,7 @@ use woad_enrolment::group_request::{
 use woad_http::Problem;
 use woad_identity::lifecycle::group_request::{GroupRequestState, GroupRequests};
 use woad_identity::transaction_step::TransactionStep;
-use woad_identity::{DomainError, RequestId};
+use woad_identity::{DomainError, RecordKey as _, RequestId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};
 use crate::groups::GroupRef;
@@ -47,7 +47,7 @@ impl From<ResolvedGroupRequest> for GroupRequestView {
     fn from(details: ResolvedGroupRequest) -> Self {
         Self {
             id: details.id.to_string(),
-            user: details.user.key.1.to_string(),
+            user: details.user.id().to_string(),
             name: details.display_name(),
             user_name: details.user.row.user_name,
             group: details.group.to_string(),
@@ -88,7 +88,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsRespon
         let user_name =
             user.map(|user| UserRef::parse_lenient(user).load(access)).transpose()?.map(|user| user.row.user_name);
         let group = group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?;
-        let group_name = group.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
+        let group_name = group.map(|group| access.full_name(group.id())).transpose()?.flatten();
         let filter = GroupRequestFilter { user_name, group_name, state };
         let matched_requests = list_requests(view, &realm, &filter, &call.caller)?
             .map_err(|error| Problem::from(DomainError::from(error)))?;

@@ -4,7 +4,7 @@ use serde_json::json;
 use woad_enrolment::group_request::create_request;
 use woad_identity::authentication::session;
 use woad_identity::realms::realm;
-use woad_identity::{Caller, GroupId, RequestId, UserId};
+use woad_identity::{Caller, GroupId, RecordKey as _, RequestId, UserId};
 use woad_test_realm::{TestRealm, cheap_password_hash, vo};
 
 use crate::testing::TestNode;
@@ -16,16 +16,16 @@ async fn setup_with_requests() -> (TestNode, [String; 2]) {
     let node = TestNode::with_realm().await;
     let created = node.post("/v1/realms/vo/groups", r#"{"full_name":"team"}"#).await.json();
     let group = GroupId::parse(created["id"].as_str().unwrap()).unwrap();
-    let test_realm = TestRealm { memory: node.store.clone() };
+    let test_realm = TestRealm { memory_store: node.store.clone() };
     let ids = [(1, "alice"), (2, "bob")].map(|(n, name)| {
         test_realm.insert_user(UserId([n; 16]), name, "", Some(&cheap_password_hash()));
         let session = test_realm.sign_in_user(name);
         let request = test_realm.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            let by = Caller::session(&session::validate(tx, &vo(), &session.hash())?.unwrap(), None, "r1");
-            create_request(tx, &realm, group, "Let me in", RequestId([n; 16]), &by)
+            let caller = Caller::session(&session::validate(tx, &vo(), &session.hash())?.unwrap(), None, "r1");
+            create_request(tx, &realm, group, "Let me in", RequestId([n; 16]), &caller)
         });
-        request.key.1.to_string()
+        request.id().to_string()
     });
     (node, ids)
 }

@@ -94,8 +94,8 @@ async fn groups_form_a_tree() {
         assert_eq!(node.call("DELETE", &group_path(group, ""), &[], "").await.status, 204, "{group}");
     }
     assert_eq!(node.get(&group_path("a", "")).await.problem(), (404, "no-such-group".to_owned()));
-    let left = node.get(GROUPS).await.json();
-    assert_eq!(left["groups"].as_array().unwrap().len(), 1);
+    let remaining_groups = node.get(GROUPS).await.json();
+    assert_eq!(remaining_groups["groups"].as_array().unwrap().len(), 1);
 }
 
 /// Tokens contain full names with a leading slash, so requests may use one too.
@@ -170,8 +170,8 @@ async fn moved_group_keeps_its_subgroups_and_its_members_join_the_new_parents() 
     let by_id = node.call("PUT", &group_path("c", "/parent"), &[], &json!({ "parent": id }).to_string()).await.json();
     assert_eq!(by_id["full_name"], "a/c");
     let events = node.get("/v1/realms/vo/audit").await.json();
-    let whats = events["events"].as_array().unwrap().iter().map(|event| event["event"]["what"].as_str().unwrap());
-    assert_eq!(whats.filter(|what| *what == "group.move").count(), 3);
+    let event_names = events["events"].as_array().unwrap().iter().map(|event| event["event"]["what"].as_str().unwrap());
+    assert_eq!(event_names.filter(|what| *what == "group.move").count(), 3);
 
     assert_eq!(node.post(GROUPS, r#"{"full_name":"a/d"}"#).await.status, 201);
     assert_eq!(node.post(GROUPS, r#"{"full_name":"a/c/e"}"#).await.status, 201);
@@ -252,16 +252,17 @@ async fn policies_are_created_replaced_and_deleted() {
         let response = node.post(path, &body.to_string()).await;
         assert_eq!(response.problem(), (status, kind.to_owned()), "{body}: {}", response.text);
     }
-    let at = format!("{path}/2");
-    let replaced = node.call("PUT", &at, &[], r#"{"rule":"PERMIT","user":"alice","scopes":["x"]}"#).await.json();
+    let policy_path = format!("{path}/2");
+    let replaced =
+        node.call("PUT", &policy_path, &[], r#"{"rule":"PERMIT","user":"alice","scopes":["x"]}"#).await.json();
     assert_eq!(
         (&replaced["rule"], replaced["user"].is_string(), replaced.get("group")),
         (&json!("PERMIT"), true, None)
     );
-    let stale = node.call("DELETE", &at, &[("if-match", "\"1\"")], "").await;
+    let stale = node.call("DELETE", &policy_path, &[("if-match", "\"1\"")], "").await;
     assert_eq!(stale.problem(), (412, "changed".to_owned()));
-    assert_eq!(node.call("DELETE", &at, &[], "").await.status, 204);
-    for (method, path) in [("GET", &at), ("DELETE", &at), ("GET", &format!("{path}/x"))] {
+    assert_eq!(node.call("DELETE", &policy_path, &[], "").await.status, 204);
+    for (method, path) in [("GET", &policy_path), ("DELETE", &policy_path), ("GET", &format!("{path}/x"))] {
         assert_eq!(node.call(method, path, &[], "").await.problem(), (404, "no-such-policy".to_owned()), "{path}");
     }
 }
@@ -303,8 +304,11 @@ async fn a_token_is_explained_scope_by_scope() {
     let rejection = node.post(path, r#"{"client":"c","user":"alice","scope":"openid other"}"#).await.json();
     assert_eq!(rejection["verdict"], "refused");
     assert_eq!((&rejection["scopes"][1]["outcome"], rejection.get("scope")), (&json!("refused"), None));
-    let alone = node.post(path, r#"{"client":"c","scope":"scim:read"}"#).await.json();
-    assert_eq!((&alone["verdict"], &alone["scope"]), (&json!("issued"), &json!("scim:read")));
+    let client_only_explanation = node.post(path, r#"{"client":"c","scope":"scim:read"}"#).await.json();
+    assert_eq!(
+        (&client_only_explanation["verdict"], &client_only_explanation["scope"]),
+        (&json!("issued"), &json!("scim:read"))
+    );
 
     for (body, status, kind) in [
         (json!({"client": "none"}), 404, "no-such-client"),
@@ -320,24 +324,24 @@ async fn a_token_is_explained_scope_by_scope() {
 #[tokio::test]
 async fn realm_is_updated() {
     let node = TestNode::with_realm().await;
-    let at = "/v1/realms/vo";
-    let before = node.get(at).await.json();
+    let realm_path = "/v1/realms/vo";
+    let before = node.get(realm_path).await.json();
     assert_eq!(
         (&before["settings"]["email_unique"], &before["settings"]["password_min_length"]),
         (&json!(true), &json!(8))
     );
     let change = r#"{"display_name":"VO","settings":{"session_idle_seconds":600,"default_profile":"wlcg"}}"#;
-    let after = node.call("PATCH", at, &[], change).await.json();
+    let after = node.call("PATCH", realm_path, &[], change).await.json();
     assert_eq!((&after["display_name"], &after["settings"]["session_idle_seconds"]), (&json!("VO"), &json!(600)));
     assert_eq!(after["settings"]["default_profile"], "wlcg");
     assert_eq!(after["settings"]["access_token_seconds"], before["settings"]["access_token_seconds"]);
     let fresh = format!("\"{}\"", after["revision"]);
-    assert_eq!(node.call("PATCH", at, &[("if-match", &fresh)], r#"{"display_name":"W"}"#).await.status, 200);
-    let stale = node.call("PATCH", at, &[("if-match", &fresh)], r#"{"display_name":"X"}"#).await;
+    assert_eq!(node.call("PATCH", realm_path, &[("if-match", &fresh)], r#"{"display_name":"W"}"#).await.status, 200);
+    let stale = node.call("PATCH", realm_path, &[("if-match", &fresh)], r#"{"display_name":"X"}"#).await;
     assert_eq!(stale.problem(), (412, "changed".to_owned()));
     // The start of a one-pixel PNG file, and the empty string, which removes the logo.
     for logo in ["iVBORw0KGgoAAAANSUhEUgAAAAEAAAAB", ""] {
-        let response = node.call("PATCH", at, &[], &json!({ "logo_png": logo }).to_string()).await;
+        let response = node.call("PATCH", realm_path, &[], &json!({ "logo_png": logo }).to_string()).await;
         assert_eq!(response.status, 200, "{}", response.text);
     }
     for (body, kind) in [
@@ -350,9 +354,9 @@ async fn realm_is_updated() {
         (r#"{"issuer":"https://b.example"}"#, "about:blank"),
         (r#"{"settings":{"unknown":1}}"#, "about:blank"),
     ] {
-        let response = node.call("PATCH", at, &[], body).await;
+        let response = node.call("PATCH", realm_path, &[], body).await;
         assert_eq!(response.problem(), (400, kind.to_owned()), "{body}: {}", response.text);
     }
-    let gone = node.call("PATCH", "/v1/realms/none", &[], r#"{"display_name":"x"}"#).await;
-    assert_eq!(gone.problem(), (404, "no-such-realm".to_owned()));
+    let unknown_realm = node.call("PATCH", "/v1/realms/none", &[], r#"{"display_name":"x"}"#).await;
+    assert_eq!(unknown_realm.problem(), (404, "no-such-realm".to_owned()));
 }

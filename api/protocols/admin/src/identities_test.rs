@@ -48,9 +48,9 @@ async fn an_identity_is_added_once_and_removed_once() {
             assert_eq!(fetched.status, 200, "{list}: {}", fetched.text);
             assert_eq!(fetched.json()[member].as_array().unwrap().len(), 1, "{list}: {}", fetched.text);
         }
-        let taken = post(&node, "bob", list, added.clone()).await;
-        assert_eq!(taken.problem(), (409, "identity-taken".to_owned()), "{list}");
-        assert!(taken.text.contains("it belongs to alice"), "{}", taken.text);
+        let conflict = post(&node, "bob", list, added.clone()).await;
+        assert_eq!(conflict.problem(), (409, "identity-taken".to_owned()), "{list}");
+        assert!(conflict.text.contains("it belongs to alice"), "{}", conflict.text);
 
         let identity = match &removed {
             Value::Null => {
@@ -78,14 +78,14 @@ async fn primary_identity_can_be_chosen() {
     let node = setup_with_users(&["alice"]).await;
     let certificate_for = |name: &str| json!({"subject": format!("CN={name}"), "issuer": "CN=CA", "label": name});
     post(&node, "alice", "certificates", certificate_for("one")).await;
-    let mut two = certificate_for("two");
-    two["primary"] = json!(true);
-    let fetched = post(&node, "alice", "certificates", two.clone()).await.json();
+    let mut second_certificate = certificate_for("two");
+    second_certificate["primary"] = json!(true);
+    let fetched = post(&node, "alice", "certificates", second_certificate.clone()).await.json();
     let primary_flags = |fetched: &Value| -> Vec<bool> {
         fetched["certificates"].as_array().unwrap().iter().map(|item| item["primary"].as_bool().unwrap()).collect()
     };
     assert_eq!(primary_flags(&fetched), [false, true]);
-    let fetched = post(&node, "alice", "certificates/remove", two).await.json();
+    let fetched = post(&node, "alice", "certificates/remove", second_certificate).await.json();
     assert_eq!(primary_flags(&fetched), [true]);
 }
 

@@ -14,7 +14,7 @@ use woad_connectors::{SourceRequestContext, with_generated_key};
 use woad_http::Problem;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::transaction_step::TransactionStep;
-use woad_identity::{DomainError, GroupId, SourceId, UserId};
+use woad_identity::{DomainError, GroupId, RecordKey as _, SourceId, UserId};
 use woad_identity_sources::lint::LintFinding;
 use woad_identity_sources::{LOCAL, MappingPreview, SourceChange, SourceConfig, SourceView, scim_keys, sync_runs};
 
@@ -94,7 +94,7 @@ pub(crate) async fn create(call: AdminCall<CreateSourceRequest>) -> Result<Creat
         build_change(Some(&body.preset), &body.settings, None),
     )
     .await?;
-    let body = save(&call, &id, &change, body.untested).await?;
+    let body = save(&call, &id, &change, body.skip_test).await?;
     Ok(CreatedResponse {
         location: Some(SHOW.build_path(&[call.realm_id()?.as_str(), id.as_str()])),
         replayed: false,
@@ -105,21 +105,22 @@ pub(crate) async fn create(call: AdminCall<CreateSourceRequest>) -> Result<Creat
 /// Handles `PATCH /v1/realms/{realm}/identity-managers/{manager}`.
 pub(crate) async fn update(call: AdminCall<UpdateSourceRequest, SourcePath>) -> Result<Json<SourceView>, Problem> {
     let change = build_change(None, &call.body.settings, call.if_match()?);
-    save(&call, &parse_source_id(&call.path.source)?, &change, call.body.untested).await.map(Json)
+    save(&call, &parse_source_id(&call.path.source)?, &change, call.body.skip_test).await.map(Json)
 }
 
 /// The identity sources of a realm.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "IdentityManagerList")]
 pub(crate) struct ListIdentitySourcesResponse {
-    identity_managers: Vec<SourceView>,
+    #[serde(rename = "identity_managers")]
+    identity_sources: Vec<SourceView>,
 }
 
 /// Handles `GET /v1/realms/{realm}/identity-managers`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListIdentitySourcesResponse>, Problem> {
     let sources =
         call.read(|view| Ok(woad_identity_sources::list_source_views(view, &call.load_realm(view)?, &call.caller)?));
-    Ok(Json(ListIdentitySourcesResponse { identity_managers: sources.await? }))
+    Ok(Json(ListIdentitySourcesResponse { identity_sources: sources.await? }))
 }
 
 /// Handles `GET /v1/realms/{realm}/identity-managers/{manager}`.
@@ -150,7 +151,7 @@ pub(crate) async fn preview(call: AdminCall<TestSourceRequest, SourcePath>) -> R
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
     flatten_result(
-        connection_test::preview(&build_request_context(&call).await?, &realm, &id, &change, &call.body.person).await,
+        connection_test::preview(&build_request_context(&call).await?, &realm, &id, &change, &call.body.user).await,
     )
     .map(Json)
 }
@@ -200,7 +201,7 @@ pub(crate) async fn list_users(call: AdminCall<EmptyBody, SourcePath>) -> Result
         call.authorize_read(view, &realm)?;
         let users =
             SourceConfig::load(view, &realm, &id)?.ok_or_else(source_not_found)?.list_users(view, after, count)?;
-        let next = users.last().filter(|_| users.len() == count).map(|last| last.key.1.to_string());
+        let next = users.last().filter(|_| users.len() == count).map(|last| last.id().to_string());
         Ok(SourceUserPage { users: users.iter().map(UserView::from_stored).collect::<Result<_, _>>()?, next })
     });
     page.await.map(Json)

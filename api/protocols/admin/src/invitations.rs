@@ -11,6 +11,7 @@ use woad_enrolment::invitation::{self, NewInvitation, ResolvedInvitation};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::InvitationId;
+use woad_identity::RecordKey as _;
 use woad_identity::events::outbox;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
 
@@ -35,11 +36,11 @@ pub(crate) struct InvitationView {
     ends_ms: u64,
     /// The delivery state of the email: `waiting`, `under-way`, `in-doubt`, `sent`, `failed`, `dropped` or `replaced`.
     /// Absent if the state is no longer stored.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    mail: Option<&'static str>,
+    #[serde(rename = "mail", skip_serializing_if = "Option::is_none")]
+    email_state: Option<&'static str>,
     /// The SMTP server's last response.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    mail_answer: Option<String>,
+    #[serde(rename = "mail_answer", skip_serializing_if = "Option::is_none")]
+    smtp_response: Option<String>,
     /// The user name of a member with a different email address who wants to use the invitation. This needs approval.
     #[serde(skip_serializing_if = "Option::is_none")]
     claimant: Option<String>,
@@ -50,13 +51,13 @@ impl InvitationView {
         let ResolvedInvitation { invitation, groups, inviter, claimant, email_message: message, .. } = open;
         let state = message.as_ref().map(outbox::OutboxMessage::state).transpose()?;
         Ok(Self {
-            id: invitation.key.1.to_string(),
+            id: invitation.id().to_string(),
             groups,
             inviter: inviter.map(|user| user.user_name),
             created_ms: invitation.row.created_ms,
             ends_ms: invitation.row.link_expires_ms,
-            mail: state.map(outbox::MessageState::name),
-            mail_answer: message.map(|message| message.answer).filter(|response| !response.is_empty()),
+            email_state: state.map(outbox::MessageState::name),
+            smtp_response: message.map(|message| message.answer).filter(|response| !response.is_empty()),
             claimant: claimant.map(|user| user.user_name),
             email: invitation.row.email,
             name: invitation.row.name,

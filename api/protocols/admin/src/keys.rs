@@ -85,7 +85,7 @@ pub(crate) async fn rotate_key(call: AdminCall<RotateKeyRequest>) -> Result<Json
     let rotated = call.transact(|tx| {
         call.load_realm(tx)?;
         for key in &new_keys {
-            keys::rotate(tx, &realm, key, call.body.at_once, &call.caller).into_result()?;
+            keys::rotate(tx, &realm, key, call.body.immediate, &call.caller).into_result()?;
         }
         Ok(())
     });
@@ -97,12 +97,12 @@ pub(crate) async fn rotate_key(call: AdminCall<RotateKeyRequest>) -> Result<Json
 pub(crate) async fn import_keys(call: AdminCall<ImportKeysRequest>) -> Result<Json<ListSigningKeysResponse>, Problem> {
     let invalid_keystore = |reason: String| bad_request(reason).with_kind("invalid-keystore");
     let new_keys = keys::read_keystore(&call.body.keystore.0).map_err(|error| invalid_keystore(error.to_string()))?;
-    let signs = call.body.signs.as_deref().map(Kid::parse).transpose();
+    let signing_kid = call.body.signing_key_id.as_deref().map(Kid::parse).transpose();
     let realm = call.realm_id()?;
-    let signs = signs.map_err(|_| invalid_keystore("signs is not a valid key ID".to_owned()))?;
+    let signing_kid = signing_kid.map_err(|_| invalid_keystore("signs is not a valid key ID".to_owned()))?;
     let imported = call.transact(|tx| {
         call.load_realm(tx)?;
-        Ok(keys::import(tx, &realm, &new_keys, signs.as_ref(), &call.caller).into_result()?)
+        Ok(keys::import(tx, &realm, &new_keys, signing_kid.as_ref(), &call.caller).into_result()?)
     });
     imported.await?;
     load_keys(&call).await.map(Json)

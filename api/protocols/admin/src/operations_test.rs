@@ -57,8 +57,8 @@ async fn cluster_operations_work() {
     let rotated = fixture.call("POST", "/v1/cluster/rotate-key", &[], "").await;
     assert_eq!((rotated.status.as_u16(), rotated.json()["recovery_bundle"]["format"].as_str()), (202, Some("test")));
     assert_eq!(fixture.call("POST", "/v1/cluster/rotate-ca", &[], "").await.status, 409);
-    let left = fixture.call("POST", "/v1/cluster/finish-rotation", &[], "").await;
-    assert_eq!(left.json()["left_behind"], serde_json::json!([2]));
+    let finish_response = fixture.call("POST", "/v1/cluster/finish-rotation", &[], "").await;
+    assert_eq!(finish_response.json()["left_behind"], serde_json::json!([2]));
     for (node, status, kind) in [("2", 409, "unsafe"), ("9", 404, "no-such-member"), ("x", 404, "no-such-member")] {
         let path = format!("/v1/cluster/members/{node}");
         assert_eq!(fixture.call("DELETE", &path, &[], "").await.problem(), (status, kind.to_owned()));
@@ -89,7 +89,7 @@ async fn realms_are_created_and_shown() {
 #[tokio::test]
 async fn invalid_realms_are_rejected() {
     let node = TestNode::with_realm().await;
-    let realm_body = |issuer: &str, more: &str| format!(r#"{{"id":"b","issuer":"{issuer}"{more}}}"#);
+    let realm_body = |issuer: &str, extra_fields: &str| format!(r#"{{"id":"b","issuer":"{issuer}"{extra_fields}}}"#);
     let b = "https://b.example";
     let table = [
         (r#"{"id":"vo","issuer":"https://b.example"}"#.to_owned(), 409, "exists"),
@@ -162,11 +162,11 @@ async fn client_is_managed_from_creation_to_deletion() {
         assert_eq!(node.call(method, path, &[], "").await.problem(), (404, "no-such-client".to_owned()), "{path}");
     }
     let events = node.get("/v1/realms/vo/audit?from=2").await.json();
-    let whats: Vec<_> =
+    let event_names: Vec<_> =
         events["events"].as_array().unwrap().iter().map(|event| event["event"]["what"].as_str().unwrap()).collect();
     let names =
         ["create", "update", "disable", "enable", "rotate_secret", "delete"].map(|name| format!("client.{name}"));
-    assert_eq!(whats, names);
+    assert_eq!(event_names, names);
 }
 
 #[tokio::test]
@@ -238,23 +238,23 @@ async fn idempotency_key_is_scoped_to_its_operator_and_realm() {
     let body = r#"{"client":{"client_name":"drawn","grant_types":["client_credentials"]}}"#;
     let path = "/v1/realms/vo/clients";
     let first = node.call("POST", path, &[("idempotency-key", "k")], body).await;
-    let elsewhere = node.call("POST", "/v1/realms/b/clients", &[("idempotency-key", "k")], body).await;
+    let other_realm_response = node.call("POST", "/v1/realms/b/clients", &[("idempotency-key", "k")], body).await;
     let other = post_with_operator_token(&node, path, "k", body).await;
     let client_id =
         |response: &crate::testing::TestResponse| response.json()["client"]["client_id"].as_str().unwrap().to_owned();
-    for response in [&first, &elsewhere, &other] {
+    for response in [&first, &other_realm_response, &other] {
         assert_eq!(response.status, 201, "{}", response.text);
         assert!(
             !response.headers.contains_key("idempotency-replayed") && response.json().get("client_secret").is_some()
         );
     }
-    assert!(client_id(&first) != client_id(&other) && client_id(&first) != client_id(&elsewhere));
+    assert!(client_id(&first) != client_id(&other) && client_id(&first) != client_id(&other_realm_response));
     let again = post_with_operator_token(&node, path, "k", body).await;
     assert_eq!((client_id(&again), again.json().get("client_secret")), (client_id(&other), None));
     // A replay does not recreate an object that has been deleted.
     assert_eq!(node.call("DELETE", &format!("{path}/{}", client_id(&first)), &[], "").await.status, 204);
-    let gone = node.call("POST", path, &[("idempotency-key", "k")], body).await;
-    assert_eq!(gone.problem(), (404, "no-such-client".to_owned()));
+    let deleted_client_response = node.call("POST", path, &[("idempotency-key", "k")], body).await;
+    assert_eq!(deleted_client_response.problem(), (404, "no-such-client".to_owned()));
 }
 
 /// The `Location` path identifies exactly this client, whatever characters its ID contains.
@@ -265,10 +265,10 @@ async fn client_is_found_at_the_location_returned_on_creation() {
         let body = CLIENT.replace("\"job\"", &format!("\"{client}\""));
         let created = node.post("/v1/realms/vo/clients", &body).await;
         assert_eq!(created.status, 201, "{client}: {}", created.text);
-        let at = created.headers["location"].to_str().unwrap();
-        let fetched = node.get(at).await;
-        assert_eq!(fetched.json()["client_id"], created.json()["client"]["client_id"], "{client} {at}");
-        assert_eq!(node.call("DELETE", at, &[], "").await.status, 204, "{client} {at}");
+        let location = created.headers["location"].to_str().unwrap();
+        let fetched = node.get(location).await;
+        assert_eq!(fetched.json()["client_id"], created.json()["client"]["client_id"], "{client} {location}");
+        assert_eq!(node.call("DELETE", location, &[], "").await.status, 204, "{client} {location}");
     }
     for client in [".", ".."] {
         let body = CLIENT.replace("\"job\"", &format!("\"{client}\""));
@@ -316,8 +316,8 @@ async fn invalid_clients_are_rejected() {
     let uris = client_body(r#""redirect_uris":["https://a.example/","http://b.example/cb"]"#);
     let reply = node.post("/v1/realms/vo/clients", &uris).await.text;
     assert!(reply.contains("http://b.example/cb") && !reply.contains("https://a.example/"), "{reply}");
-    let none = node.post("/v1/realms/none/clients", CLIENT).await;
-    assert_eq!(none.problem(), (404, "no-such-realm".to_owned()));
+    let unknown_realm = node.post("/v1/realms/none/clients", CLIENT).await;
+    assert_eq!(unknown_realm.problem(), (404, "no-such-realm".to_owned()));
     let large = node.post("/v1/realms/vo/clients", &" ".repeat(1024 * 1024 + 1)).await;
     assert_eq!(large.status, 413);
     let form = node.call("POST", "/v1/realms/vo/clients", &[("content-type", "text/plain")], CLIENT).await;

@@ -96,9 +96,14 @@ mod tests {
     fn only_the_exact_token_is_accepted() {
         let token = OperatorToken::new(TOKEN).unwrap();
         assert!(authenticate_with_header(&format!("Bearer {TOKEN}"), Some(&token)).is_ok());
-        let wrong = ["Bearer", "Bearer ", &format!("Bearer {TOKEN}x"), &format!("Bearer {}", &TOKEN[1..]), TOKEN];
-        for wrong in wrong {
-            assert_eq!(authenticate_with_header(wrong, Some(&token)), Err(NotAnOperatorError), "{wrong}");
+        let invalid_headers =
+            ["Bearer", "Bearer ", &format!("Bearer {TOKEN}x"), &format!("Bearer {}", &TOKEN[1..]), TOKEN];
+        for invalid_header in invalid_headers {
+            assert_eq!(
+                authenticate_with_header(invalid_header, Some(&token)),
+                Err(NotAnOperatorError),
+                "{invalid_header}"
+            );
         }
         assert_eq!(authenticate_with_header(&format!("Bearer {TOKEN}"), None), Err(NotAnOperatorError));
         assert_eq!(authenticate_with_header("Bearer ", None), Err(NotAnOperatorError));

@@ -41,7 +41,8 @@ pub(crate) struct OutboxMessageView {
     /// The email address, or the server of a webhook.
     to: String,
     /// The purpose of the message.
-    about: String,
+    #[serde(rename = "about")]
+    purpose: String,
     /// `revocation`, `urgent`, `notice`, `lifecycle` or `bulk`, in sending order; null if the message was written by
     /// release 0.3 or alongside it.
     priority: Option<&'static str>,
@@ -50,7 +51,8 @@ pub(crate) struct OutboxMessageView {
     next_ms: Option<u64>,
     attempts: u32,
     /// The recipient's last response, or the reason why it could not be reached.
-    answer: String,
+    #[serde(rename = "answer")]
+    last_response: String,
     /// The node that is sending the message, or that sent it last.
     node: Option<u64>,
 }
@@ -65,12 +67,12 @@ impl OutboxMessageView {
             state: state.name(),
             since_ms: row.since_ms,
             to: row.to.clone(),
-            about: row.about.clone(),
+            purpose: row.about.clone(),
             priority: (row.priority != 0).then(|| row.priority().name()),
             created_ms: row.created_ms,
             next_ms: (state == MessageState::Waiting).then_some(row.next_ms),
             attempts: row.attempts,
-            answer: row.answer.clone(),
+            last_response: row.answer.clone(),
             node: Some(row.node).filter(|node| *node != 0),
         })
     }
@@ -109,7 +111,8 @@ pub(crate) struct OutboxMessageDetailsView {
     #[serde(flatten)]
     message: OutboxMessageView,
     /// Null if the message is not an email, or if its content was deleted when it reached a final state.
-    mail: Option<EmailContentView>,
+    #[serde(rename = "mail")]
+    email: Option<EmailContentView>,
     /// Null if the message is not a webhook, or if its content was deleted when it reached a final state.
     webhook: Option<WebhookContentView>,
 }
@@ -129,7 +132,7 @@ impl OutboxMessageDetailsView {
             }
             None => (None, None),
         };
-        Ok(Self { message: OutboxMessageView::from_stored(&message.key, &message.row)?, mail: email, webhook })
+        Ok(Self { message: OutboxMessageView::from_stored(&message.key, &message.row)?, email, webhook })
     }
 }
 

@@ -20,8 +20,12 @@ async fn operators_test_read_and_drop_messages() {
     let fetched = node.get(&format!("{PATH}/{id}")).await.json();
     assert!(fetched["mail"]["text"].as_str().unwrap().starts_with("A Woad operator"), "{fetched}");
     assert_eq!(node.get(PATH).await.json()["messages"], json!([created]));
-    for none in ["?kind=webhook", "?state=sent"] {
-        assert_eq!(node.get(&format!("{PATH}{none}")).await.json()["messages"], json!([]), "{none}");
+    for unmatched_query in ["?kind=webhook", "?state=sent"] {
+        assert_eq!(
+            node.get(&format!("{PATH}{unmatched_query}")).await.json()["messages"],
+            json!([]),
+            "{unmatched_query}"
+        );
     }
     assert_eq!(node.post(&format!("{PATH}/{id}/retry"), "").await.json()["state"], "waiting");
     let delete_message = async || node.call("DELETE", &format!("{PATH}/{id}"), &[], "").await;

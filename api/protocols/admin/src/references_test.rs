@@ -182,10 +182,11 @@ async fn check_references(target: &TargetRequests, table: &str) {
     let before = base.rows();
     let id = base.target_id(target).await;
     let binary_id = GroupId::parse(&id).map_or_else(|_| id.clone().into_bytes(), |id| id.0.to_vec());
-    let soon = base.store.with_view(|view| Ok(view.position().clock.0 + 10 * 86_400_000)).unwrap().to_string();
+    let near_future_ms =
+        base.store.with_view(|view| Ok(view.position().clock.0 + 10 * 86_400_000)).unwrap().to_string();
     for [requests, probe, effect] in parse_cases(table) {
         let node = base.fork(None).await;
-        node.run(&requests.replace(" && ", "\n").replace("$ID", &id).replace("$SOON", &soon)).await;
+        node.run(&requests.replace(" && ", "\n").replace("$ID", &id).replace("$SOON", &near_future_ms)).await;
         assert!(node.probe_matches(&probe.replace("$ID", &id)).await, "{requests}");
         let tables = node.find_tables_containing(&before, &[b"zebra", id.as_bytes(), &binary_id]);
         assert!(!tables.is_empty(), "{requests} stores no reference");

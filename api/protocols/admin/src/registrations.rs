@@ -20,7 +20,7 @@ use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus
 use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
-use woad_identity::{DomainError, RequestId};
+use woad_identity::{DomainError, RecordKey as _, RequestId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::path::RegistrationPath;
@@ -58,17 +58,17 @@ pub(crate) struct RegistrationRequestView {
     changed_ms: u64,
     /// The delivery state of the last email to the applicant: `waiting`, `under-way`, `in-doubt`, `sent`, `failed`,
     /// `dropped` or `replaced`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    mail: Option<&'static str>,
+    #[serde(rename = "mail", skip_serializing_if = "Option::is_none")]
+    email_state: Option<&'static str>,
     /// The SMTP server's last response.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    mail_answer: Option<String>,
+    #[serde(rename = "mail_answer", skip_serializing_if = "Option::is_none")]
+    smtp_response: Option<String>,
     /// The reason why the request was rejected.
     #[serde(skip_serializing_if = "String::is_empty")]
     reason: String,
     /// Existing users who may be the applicant. Included only when a single request is shown.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    similar: Vec<PossibleDuplicateView>,
+    #[serde(rename = "similar", skip_serializing_if = "Vec::is_empty")]
+    possible_duplicates: Vec<PossibleDuplicateView>,
 }
 
 /// An existing user who may be the applicant.
@@ -79,7 +79,8 @@ struct PossibleDuplicateView {
     user_name: String,
     /// The matching property: `certificate`, `certificate-name` (the same name from another certificate authority),
     /// `address` or `name`.
-    by: &'static str,
+    #[serde(rename = "by")]
+    matched_property: &'static str,
 }
 
 /// A list of registration requests, oldest first.
@@ -94,7 +95,7 @@ fn build_view(
     request: StoredRecord<RegistrationRequests>,
 ) -> Result<RegistrationRequestView, HandlerError<Problem>> {
     let details = registration::build_view(view, request)?;
-    let id = details.request.key.1;
+    let id = details.request.id();
     let row = details.request.row;
     let message = details.last_email.as_ref().map(OutboxMessage::state).transpose()?;
     Ok(RegistrationRequestView {
@@ -107,15 +108,15 @@ fn build_view(
         groups: details.groups,
         created_ms: row.created_ms,
         changed_ms: row.changed_ms,
-        mail: message.map(MessageState::name),
-        mail_answer: details.last_email.map(|message| message.answer).filter(|response| !response.is_empty()),
+        email_state: message.map(MessageState::name),
+        smtp_response: details.last_email.map(|message| message.answer).filter(|response| !response.is_empty()),
         user_name: row.user_name,
         given_name: row.given_name,
         family_name: row.family_name,
         email: row.email,
         notes: row.notes,
         reason: row.reason,
-        similar: Vec::new(),
+        possible_duplicates: Vec::new(),
     })
 }
 
@@ -179,9 +180,13 @@ pub(crate) async fn show(
         let mut duplicates = Vec::new();
         for (member, matched_by) in find_duplicates(view, &realm.key, &request.row)? {
             let user_name = access.user(member)?.map(|user| user.row.user_name).unwrap_or_default();
-            duplicates.push(PossibleDuplicateView { user: member.to_string(), user_name, by: matched_by.name() });
+            duplicates.push(PossibleDuplicateView {
+                user: member.to_string(),
+                user_name,
+                matched_property: matched_by.name(),
+            });
         }
-        Ok(RegistrationRequestView { similar: duplicates, ..build_view(view, request)? })
+        Ok(RegistrationRequestView { possible_duplicates: duplicates, ..build_view(view, request)? })
     });
     details.await.map(Json)
 }

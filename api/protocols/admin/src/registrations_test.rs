@@ -13,8 +13,8 @@ const REGISTRATIONS: &str = "/v1/realms/vo/registrations";
 
 async fn setup() -> TestNode {
     let node = TestNode::with_realm().await;
-    let on = json!({ "settings": { "registration": "approval" } }).to_string();
-    let changed = node.call("PATCH", "/v1/realms/vo", &[], &on).await;
+    let enable_patch = json!({ "settings": { "registration": "approval" } }).to_string();
+    let changed = node.call("PATCH", "/v1/realms/vo", &[], &enable_patch).await;
     assert_eq!(changed.status, 200, "{}", changed.text);
     node
 }

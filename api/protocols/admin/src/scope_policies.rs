@@ -8,6 +8,7 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::scope_policy::{SHOW, ScopePolicyRequest};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
+use woad_identity::RecordKey as _;
 use woad_identity::access::ReadAccess;
 use woad_identity::tokens::scope_policy::{
     self, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector,
@@ -48,7 +49,7 @@ impl ScopePolicyView {
             UserSelector::AllUsers => (None, None),
         };
         Ok(Self {
-            id: stored.key.1.0,
+            id: stored.id().0,
             warning: fields.leaves_parents_open().then_some(PARENTS_OPEN_WARNING),
             policy: ScopePolicyRequest {
                 description: fields.description,

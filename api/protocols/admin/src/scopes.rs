@@ -8,6 +8,7 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::scope::RealmScope;
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
+use woad_identity::RecordKey as _;
 use woad_identity::tokens::realm_scope::{self, NewRealmScope, RealmScopeId, RealmScopes};
 use woad_identity::transaction_step::TransactionStep;
 
@@ -54,7 +55,7 @@ fn parse_id(path: &ScopePath) -> Result<RealmScopeId, Problem> {
 async fn load_view(call: &ClusterCall, id: RealmScopeId) -> Result<RealmScopeView, Problem> {
     let scope_view = call.read(|view| {
         let scopes = realm_scope::list(view, &call.load_realm(view)?.key)?;
-        Ok(RealmScopeView::from_stored(scopes.into_iter().find(|scope| scope.key.1 == id).ok_or_else(scope_not_found)?))
+        Ok(RealmScopeView::from_stored(scopes.into_iter().find(|scope| scope.id() == id).ok_or_else(scope_not_found)?))
     });
     scope_view.await
 }

@@ -13,10 +13,10 @@ async fn patch(node: &TestNode, body: &Value) -> TestResponse {
 #[tokio::test]
 async fn settings_change_field_by_field() {
     let node = TestNode::new().await;
-    let none = json!({
+    let initial_settings = json!({
         "version": 0, "changed_ms": null, "changed_by": "", "settings": { "backup": null }, "revision": 0,
     });
-    assert_eq!(node.get(PATH).await.json(), none);
+    assert_eq!(node.get(PATH).await.json(), initial_settings);
 
     let created = patch(&node, &json!({ "backup": { "to": "s3://bucket/woad/", "keep": 3 } })).await;
     assert_eq!(created.status, 200, "{}", created.text);
@@ -31,15 +31,17 @@ async fn settings_change_field_by_field() {
 
     // Null resets a field to its default, and omitted fields stay unchanged.
     let file = "/etc/woad/backup.credentials";
-    let more = json!({ "backup": { "keep": null, "keep_for_seconds": 2_592_000, "credentials_file": file } });
-    let more = patch(&node, &more).await.json();
-    let now = &more["settings"]["backup"];
+    let retention_patch =
+        json!({ "backup": { "keep": null, "keep_for_seconds": 2_592_000, "credentials_file": file } });
+    let patched = patch(&node, &retention_patch).await.json();
+    let now = &patched["settings"]["backup"];
     assert_eq!((&now["to"], &now["keep"], &now["credentials_file"]), (&backup["to"], &json!(7), &json!(file)));
-    let less = patch(&node, &json!({ "backup": { "keep_for_seconds": null, "credentials_file": null } })).await.json();
-    assert_eq!(less["settings"]["backup"]["keep_for_seconds"], Value::Null);
-    assert_eq!(less["settings"]["backup"]["credentials_file"], "");
-    assert_eq!(patch(&node, &json!({})).await.json(), less, "an empty patch changes nothing");
-    assert_eq!(patch(&node, &json!({ "backup": null })).await.json()["settings"], none["settings"]);
+    let cleared =
+        patch(&node, &json!({ "backup": { "keep_for_seconds": null, "credentials_file": null } })).await.json();
+    assert_eq!(cleared["settings"]["backup"]["keep_for_seconds"], Value::Null);
+    assert_eq!(cleared["settings"]["backup"]["credentials_file"], "");
+    assert_eq!(patch(&node, &json!({})).await.json(), cleared, "an empty patch changes nothing");
+    assert_eq!(patch(&node, &json!({ "backup": null })).await.json()["settings"], initial_settings["settings"]);
 }
 
 #[tokio::test]
@@ -58,10 +60,10 @@ async fn history_shows_changes_and_allows_rollback() {
     assert_eq!((&versions[0]["changes"], &versions[0]["settings"]["backup"]["keep"]), (&changes, &json!(14)));
     assert_eq!(versions[1]["changes"][0], json!({ "name": "backup.to", "old": null, "new": "/srv/backup" }));
 
-    let back = node.post("/v1/cluster/settings/roll-back", r#"{"version":1}"#).await.json();
-    assert_eq!((&back["version"], &back["settings"]), (&json!(3), &versions[1]["settings"]));
-    let none = node.post("/v1/cluster/settings/roll-back", r#"{"version":9}"#).await;
-    assert_eq!(none.problem(), (404, "no-such-version".to_owned()));
+    let rolled_back = node.post("/v1/cluster/settings/roll-back", r#"{"version":1}"#).await.json();
+    assert_eq!((&rolled_back["version"], &rolled_back["settings"]), (&json!(3), &versions[1]["settings"]));
+    let unknown_version = node.post("/v1/cluster/settings/roll-back", r#"{"version":9}"#).await;
+    assert_eq!(unknown_version.problem(), (404, "no-such-version".to_owned()));
 }
 
 #[tokio::test]

@@ -41,18 +41,18 @@ async fn stale_reads_show_users_with_an_age_header_but_no_sessions() {
     let node = TestNode::with_realm().await;
     assert_eq!(node.post("/v1/realms/vo/users", r#"{"user_name":"alice"}"#).await.status, 201);
     assert_eq!(node.post("/v1/realms/vo/groups", r#"{"full_name":"atlas"}"#).await.status, 201);
-    let alone = TestNode::with_store(
+    let partitioned_node = TestNode::with_store(
         &Store::new(Arc::new(PartitionedBackend(Arc::clone(&node.store)))),
         Arc::clone(&node.store),
     );
-    assert_eq!(alone.post("/v1/cluster/init", "").await.status, 201);
+    assert_eq!(partitioned_node.post("/v1/cluster/init", "").await.status, 201);
 
     for path in ["users/name:alice", "users?sort=user-name", "groups", "groups/name:atlas", "clients", "scope-policies"]
     {
         let path = format!("/v1/realms/vo/{path}");
-        assert_eq!(alone.get(&path).await.status, 503, "{path}");
+        assert_eq!(partitioned_node.get(&path).await.status, 503, "{path}");
         let joint = if path.contains('?') { '&' } else { '?' };
-        let stale = alone.get(&format!("{path}{joint}stale=true")).await;
+        let stale = partitioned_node.get(&format!("{path}{joint}stale=true")).await;
         assert_eq!(
             (stale.status.as_u16(), &stale.headers["age"]),
             (200, &"90".parse().unwrap()),
@@ -61,7 +61,7 @@ async fn stale_reads_show_users_with_an_age_header_but_no_sessions() {
         );
     }
     for path in ["users/name:alice/sessions", "held-end-dates"] {
-        assert_eq!(alone.get(&format!("/v1/realms/vo/{path}?stale=true")).await.status, 400, "{path}");
+        assert_eq!(partitioned_node.get(&format!("/v1/realms/vo/{path}?stale=true")).await.status, 400, "{path}");
     }
     assert!(node.get("/v1/realms/vo").await.headers.get("age").is_none(), "a current response has no Age header");
     assert_eq!(node.get("/v1/realms/vo?stale=perhaps").await.status, 400);

@@ -39,13 +39,13 @@ impl ClusterControl for FakeCluster {
             peer_address: format!("127.0.0.{id}:7000"),
             voter: true,
             leader,
-            matched: None,
+            matched_index: None,
             last_ack_ms: None,
             missed_calls: 0,
             read_replica: false,
             replaces: None,
             disk: None,
-            supports: None,
+            supported_level: None,
             version: None,
             lost_data: false,
         };
@@ -55,10 +55,10 @@ impl ClusterControl for FakeCluster {
             state: "leader".to_owned(),
             term: 1,
             leader: Some(NodeId(1)),
-            last_log: 5,
-            applied: 5,
-            purged: 0,
-            snapshot: 0,
+            last_log_index: 5,
+            applied_index: 5,
+            purged_index: 0,
+            snapshot_index: 0,
             level: ClusterLevel::FIRST.0,
             clock: Timestamp(7),
             sealed: false,
@@ -79,8 +79,8 @@ impl ClusterControl for FakeCluster {
         lifetime: Duration,
         _: JoinOptions,
     ) -> BoxFuture<'a, Result<IssuedJoinToken, ClusterError>> {
-        let expires = Timestamp(u64::try_from(lifetime.as_millis()).unwrap());
-        Box::pin(async move { Ok(IssuedJoinToken { token: "join".to_owned(), expires }) })
+        let expires_at = Timestamp(u64::try_from(lifetime.as_millis()).unwrap());
+        Box::pin(async move { Ok(IssuedJoinToken { token: "join".to_owned(), expires_at }) })
     }
 
     fn remove<'a>(

@@ -92,28 +92,33 @@ async fn users_are_paginated_and_filtered() {
 #[tokio::test]
 async fn fields_are_updated_individually() {
     let node = setup_with_alice().await;
-    let at = "/v1/realms/vo/users/name:alice";
+    let original_path = "/v1/realms/vo/users/name:alice";
     let to_body = |body: Value| body.to_string();
-    let changed = node.call("PATCH", at, &[], &to_body(json!({"display_name": "A", "emails": []}))).await.json();
+    let changed =
+        node.call("PATCH", original_path, &[], &to_body(json!({"display_name": "A", "emails": []}))).await.json();
     assert_eq!((&changed["display_name"], &changed["emails"]), (&json!("A"), &json!([])));
     assert_eq!(changed["name"]["given"], "Alice");
 
     // The user name in the path can itself be changed.
-    let renamed = node.call("PATCH", at, &[], r#"{"user_name":"alicia"}"#).await;
+    let renamed = node.call("PATCH", original_path, &[], r#"{"user_name":"alicia"}"#).await;
     assert_eq!(renamed.json()["user_name"], "alicia", "{}", renamed.text);
-    let at = "/v1/realms/vo/users/name:alicia";
+    let renamed_path = "/v1/realms/vo/users/name:alicia";
     let revision = renamed.json()["revision"].as_u64().unwrap();
 
     let stale = [("if-match", "\"1\"")];
-    let response = node.call("PATCH", at, &stale, r#"{"title":"Dr"}"#).await;
+    let response = node.call("PATCH", renamed_path, &stale, r#"{"title":"Dr"}"#).await;
     assert_eq!(response.problem(), (412, "changed".to_owned()));
     let fresh = format!("\"{revision}\"");
-    let response = node.call("PATCH", at, &[("if-match", &fresh)], r#"{"title":"Dr"}"#).await;
+    let response = node.call("PATCH", renamed_path, &[("if-match", &fresh)], r#"{"title":"Dr"}"#).await;
     assert_eq!(response.json()["title"], "Dr");
     for bad in ["1", "W/\"1\"", "\"x\""] {
-        assert_eq!(node.call("PATCH", at, &[("if-match", bad)], r#"{"title":"Dr"}"#).await.status, 400, "{bad}");
+        assert_eq!(
+            node.call("PATCH", renamed_path, &[("if-match", bad)], r#"{"title":"Dr"}"#).await.status,
+            400,
+            "{bad}"
+        );
     }
-    let response = node.call("PATCH", at, &[], r#"{"emails":[{"value":"a@x"},{"adress":"b@x"}]}"#).await;
+    let response = node.call("PATCH", renamed_path, &[], r#"{"emails":[{"value":"a@x"},{"adress":"b@x"}]}"#).await;
     assert!(response.text.contains("unknown field `emails[1].adress`, expected one of `value`"), "{}", response.text);
     for (body, kind) in [
         (r#"{"title":null}"#, "about:blank"),
@@ -126,7 +131,7 @@ async fn fields_are_updated_individually() {
         (r#"{"user_name":""}"#, "invalid-user"),
         (r#"{"attributes":[{"name":"1","value":"x"}]}"#, "invalid-user"),
     ] {
-        let response = node.call("PATCH", at, &[], body).await;
+        let response = node.call("PATCH", renamed_path, &[], body).await;
         assert_eq!(response.problem(), (400, kind.to_owned()), "{body}: {}", response.text);
     }
 }
@@ -226,8 +231,8 @@ async fn user_states_are_set() {
         "user.end_access",
         "tokens are revoked even if the user has no session"
     );
-    let none = node.call("DELETE", &user_path("/sessions/AAAAAAAAAAAAAAAA"), &[], "").await;
-    assert_eq!(none.problem(), (404, "no-such-session".to_owned()));
+    let unknown_session = node.call("DELETE", &user_path("/sessions/AAAAAAAAAAAAAAAA"), &[], "").await;
+    assert_eq!(unknown_session.problem(), (404, "no-such-session".to_owned()));
     assert_eq!(node.call("DELETE", &user_path(""), &[], "").await.status, 204);
     for (method, event_name) in [("GET", ""), ("DELETE", ""), ("POST", "/suspend"), ("GET", "/sessions")] {
         assert_eq!(
@@ -236,10 +241,10 @@ async fn user_states_are_set() {
             "{event_name}"
         );
     }
-    let whats = list_event_names(&node, 2).await;
+    let event_names = list_event_names(&node, 2).await;
     let names = ["create", "suspend", "restore", "set_end_time", "set_end_time"].map(|name| format!("user.{name}"));
-    assert_eq!(&whats[..5], names, "{whats:?}");
-    assert!(whats.iter().any(|event_name| event_name == "user.delete"), "{whats:?}");
+    assert_eq!(&event_names[..5], names, "{event_names:?}");
+    assert!(event_names.iter().any(|event_name| event_name == "user.delete"), "{event_names:?}");
 }
 
 #[tokio::test]
@@ -262,9 +267,9 @@ async fn a_realm_keeps_its_last_administrator() {
 #[tokio::test]
 async fn a_password_is_set_under_the_policy_and_never_shown() {
     let node = setup_with_alice().await;
-    let at = "/v1/realms/vo/users/name:alice/password";
+    let password_path = "/v1/realms/vo/users/name:alice/password";
     let set_password =
-        async |password: &str| node.call("PUT", at, &[], &json!({ "password": password }).to_string()).await;
+        async |password: &str| node.call("PUT", password_path, &[], &json!({ "password": password }).to_string()).await;
     for bad in ["", "s0 few", "password123", "alice@example.org", "Alice Doe", &"x".repeat(1025), "tab\tin the midst"] {
         let response = set_password(bad).await;
         assert_eq!(response.problem(), (400, "password-refused".to_owned()), "{bad}: {}", response.text);
@@ -277,7 +282,7 @@ async fn a_password_is_set_under_the_policy_and_never_shown() {
     assert_eq!(set_password("horse 7").await.status, 400);
     assert_eq!(set_password("correct horse 7").await.status, 204);
     let temporary = r#"{"password":"correct horse 8","temporary":true}"#;
-    assert_eq!(node.call("PUT", at, &[], temporary).await.status, 204);
+    assert_eq!(node.call("PUT", password_path, &[], temporary).await.status, 204);
     let events = node.get("/v1/realms/vo/audit").await.text;
     assert!(events.contains(r#"{"temporary":true}"#), "{events}");
     for path in [USERS, "/v1/realms/vo/users/name:alice", "/v1/realms/vo/audit"] {
@@ -304,8 +309,8 @@ async fn replayed_create_is_matched_without_its_password() {
 #[tokio::test]
 async fn a_link_sets_a_password_within_the_hour() {
     let node = setup_with_alice().await;
-    let at = "/v1/realms/vo/users/name:alice/set-password-link";
-    let created = node.post(at, "").await;
+    let link_path = "/v1/realms/vo/users/name:alice/set-password-link";
+    let created = node.post(link_path, "").await;
     assert_eq!(created.status, 201, "{}", created.text);
     let url = created.json()["url"].as_str().unwrap().to_owned();
     assert!(url.starts_with("https://iam.example.org/link/") && url.len() > 70, "{url}");
@@ -313,10 +318,10 @@ async fn a_link_sets_a_password_within_the_hour() {
     let token = url.rsplit('/').next().unwrap();
     assert!(!node.get("/v1/realms/vo/audit").await.text.contains(token));
     for bad in [r#"{"valid_seconds":0}"#, r#"{"valid_seconds":3601}"#, r#"{"hours":1}"#] {
-        assert_eq!(node.post(at, bad).await.status, 400, "{bad}");
+        assert_eq!(node.post(link_path, bad).await.status, 400, "{bad}");
     }
     node.post("/v1/realms/vo/users/name:alice/suspend", "").await;
-    assert_eq!(node.post(at, "").await.problem(), (409, "inactive".to_owned()));
+    assert_eq!(node.post(link_path, "").await.problem(), (409, "inactive".to_owned()));
 }
 
 #[tokio::test]

@@ -43,8 +43,8 @@ pub(crate) async fn search_subjects(services: Services, call: AccessCall<SearchS
         let started = Instant::now();
         let mut pace = WorkPacer::default();
         let mut found = Vec::new();
-        let mut more = subject.kind == USER;
-        while more {
+        let mut has_more = subject.kind == USER;
+        while has_more {
             let remaining = limit - found.len();
             let step = with_engine(&services, &requester, &request, |view, engine| {
                 requester.search_subjects(view, engine, &evaluation, after, remaining)
@@ -52,7 +52,7 @@ pub(crate) async fn search_subjects(services: Services, call: AccessCall<SearchS
             let (users, next) = step.await?.unwrap_or_default();
             found.extend(users);
             after = next;
-            more = after.is_some() && found.len() < limit && started.elapsed() < MAX_PAGE_DURATION;
+            has_more = after.is_some() && found.len() < limit && started.elapsed() < MAX_PAGE_DURATION;
             pace.pause().await;
         }
         let next = after.filter(|_| subject.kind == USER).map(|after| after.to_string()).unwrap_or_default();

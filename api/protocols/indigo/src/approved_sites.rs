@@ -6,7 +6,7 @@ use serde::Serialize;
 use woad_http::IamError;
 use woad_identity::access::Permission;
 use woad_identity::tokens::consent::{self, ClientAccess};
-use woad_identity::{ClientId, UserId};
+use woad_identity::{ClientId, RecordKey as _, UserId};
 
 use crate::objects::format_timestamp;
 use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
@@ -53,7 +53,7 @@ fn format_seconds(ms: u64) -> String {
 
 impl ApprovedSiteView {
     fn from_access(user_name: &str, access: ClientAccess) -> Self {
-        let id = access.client.key.1.to_string();
+        let id = access.client.client_id().to_string();
         let since = format_seconds(access.granted_ms);
         let client = access.client.row;
         Self {

@@ -7,8 +7,8 @@ async fn users_list_and_revoke_their_approved_clients() {
     let fixture = Fixture::new();
     let agent = fixture.register_public_client("oidc-agent:laptop");
     fixture.approve_device(MIRA, &agent);
-    let by = TestCaller::Session(MIRA);
-    let list_sites = || fixture.send(by, "GET", "/iam/api/approved", &[], "");
+    let caller = TestCaller::Session(MIRA);
+    let list_sites = || fixture.send(caller, "GET", "/iam/api/approved", &[], "");
     let sites = list_sites().await.json();
     let since = &sites[0]["authorizationDate"];
     assert!(since.as_str().is_some_and(|text| text.len() == "2026-07-01T10:00:00Z".len()), "{since}");
@@ -21,10 +21,10 @@ async fn users_list_and_revoke_their_approved_clients() {
         }])
     );
     let item_path = format!("/api/approved/{agent}");
-    assert_eq!(fixture.send(by, "GET", &item_path, &[], "").await.json(), sites[0]);
+    assert_eq!(fixture.send(caller, "GET", &item_path, &[], "").await.json(), sites[0]);
     assert_eq!(fixture.send(TestCaller::Session(USER), "DELETE", &item_path, &[], "").await.status, 404);
-    assert_eq!(fixture.send(by, "DELETE", &item_path, &[], "").await.status, 200);
+    assert_eq!(fixture.send(caller, "DELETE", &item_path, &[], "").await.status, 200);
     assert_eq!(list_sites().await.json(), json!([]));
     assert_eq!(fixture.get("/iam/api/refresh-tokens").await["totalResults"], 0);
-    assert_eq!(fixture.send(by, "DELETE", &format!("/iam{item_path}"), &[], "").await.status, 404);
+    assert_eq!(fixture.send(caller, "DELETE", &format!("/iam{item_path}"), &[], "").await.status, 404);
 }

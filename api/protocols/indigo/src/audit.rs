@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 use woad_http::{IamError, IpNetwork};
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::events::audit::{AuditFilter, AuditSearchPage, EventName};
@@ -58,9 +59,9 @@ fn non_empty_param<'a>(call: &'a AuthenticatedCall, name: &str) -> Option<&'a st
 
 fn parse_time_param(call: &AuthenticatedCall, name: &str) -> Result<Option<Timestamp>, IamError> {
     let Some(text) = non_empty_param(call, name) else { return Ok(None) };
-    let at = text.parse().ok().or_else(|| TimestampInput::parse(text).and_then(|timestamp| timestamp.0));
+    let timestamp_ms = text.parse().ok().or_else(|| TimestampInput::parse(text).and_then(|timestamp| timestamp.0));
     let invalid = || IamError::bad_request(format!("{name} must be a time such as 2027-01-31T12:00:00Z"));
-    at.map(|at| Some(Timestamp(at))).ok_or_else(invalid)
+    timestamp_ms.map(|at| Some(Timestamp(at))).ok_or_else(invalid)
 }
 
 /// Resolves a user by ID or user name. A deleted user can be found only by ID.
@@ -68,7 +69,7 @@ fn resolve_user_id(access: ReadAccess<'_, View<'_>>, text: &str) -> Result<UserI
     if let Ok(id) = UserId::parse(text) {
         return Ok(id);
     }
-    let user_id = access.user_by_name(text)?.map(|user| user.key.1);
+    let user_id = access.user_by_name(text)?.map(|user| user.id());
     Ok(user_id.ok_or_else(|| crate::labels_and_attributes::account_not_found(text))?)
 }
 

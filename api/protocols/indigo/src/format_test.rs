@@ -30,9 +30,9 @@ async fn labels_and_attributes_are_set_listed_and_removed() {
     assert_eq!(fixture.get("/iam/account/find/bylabel?name=voms.test.id&value=124").await["totalResults"], 0);
     // The dashboard specifies a label in a form, even if no such label exists.
     let form = [("content-type", "application/x-www-form-urlencoded")];
-    let by = TestCaller::ClientToken("iam:admin.write");
+    let caller = TestCaller::ClientToken("iam:admin.write");
     for body in ["prefix=hr.cern&name=ignore", "prefix=&name=nothing"] {
-        assert_eq!(fixture.send(by, "DELETE", &account_path("labels"), &form, body).await.status, 204, "{body}");
+        assert_eq!(fixture.send(caller, "DELETE", &account_path("labels"), &form, body).await.status, 204, "{body}");
     }
     assert_eq!(fixture.get(&account_path("labels")).await.as_array().map(Vec::len), Some(1));
 
@@ -149,8 +149,9 @@ async fn restored_user_is_not_suspended_again() {
     assert!(!is_active_after(1));
     for name in ["lifecycle.timestamp", "lifecycle.status"] {
         let form = [("content-type", "application/x-www-form-urlencoded")];
-        let by = TestCaller::ClientToken("iam:admin.write");
-        let response = fixture.send(by, "DELETE", &format!("{account}/labels"), &form, &format!("name={name}")).await;
+        let caller = TestCaller::ClientToken("iam:admin.write");
+        let response =
+            fixture.send(caller, "DELETE", &format!("{account}/labels"), &form, &format!("name={name}")).await;
         assert_eq!(response.status, 204, "{}", response.text);
     }
     assert_eq!(fixture.send_change("PUT", &format!("{account}/endTime"), json!({ "endTime": "" })).await.0, 200);
@@ -176,10 +177,10 @@ async fn groups_of_a_user_are_paged() {
             page["Resources"].as_array().unwrap().iter().map(|group| group["name"].as_str().unwrap().to_owned()),
         );
     }
-    let mut once = collected.clone();
-    once.sort();
-    once.dedup();
-    assert_eq!((collected.len(), once.len(), collected[0].as_str()), (12, 12, "cms"));
+    let mut deduplicated = collected.clone();
+    deduplicated.sort();
+    deduplicated.dedup();
+    assert_eq!((collected.len(), deduplicated.len(), collected[0].as_str()), (12, 12, "cms"));
     assert_eq!(
         fixture.send_change("GET", &format!("/iam/account/{MIRA}/groups?startIndex=0"), json!(null)).await.0,
         400
@@ -248,10 +249,10 @@ async fn user_count_is_public_unless_the_realm_hides_it() {
 #[tokio::test]
 async fn double_leading_slash_is_treated_as_one() {
     let fixture = Fixture::new();
-    let by = TestCaller::ClientToken("iam:admin.read");
-    assert_eq!(fixture.send(by, "GET", "//iam/account/search?count=1", &[], "").await.status, 200);
-    assert_eq!(fixture.send(by, "GET", "/iam//account/search", &[], "").await.status, 400);
-    assert_eq!(fixture.send(by, "GET", "/iam/account/search/", &[], "").await.status, 200);
+    let caller = TestCaller::ClientToken("iam:admin.read");
+    assert_eq!(fixture.send(caller, "GET", "//iam/account/search?count=1", &[], "").await.status, 200);
+    assert_eq!(fixture.send(caller, "GET", "/iam//account/search", &[], "").await.status, 400);
+    assert_eq!(fixture.send(caller, "GET", "/iam/account/search/", &[], "").await.status, 200);
 }
 
 #[tokio::test]

@@ -12,7 +12,7 @@ use woad_http::IamError;
 use woad_identity::access::Permission;
 use woad_identity::lifecycle::group_request::{GroupRequestState, GroupRequests};
 use woad_identity::transaction_step::HandlerError;
-use woad_identity::{DomainError, RequestId};
+use woad_identity::{DomainError, RecordKey as _, RequestId};
 
 use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, ListResponse, Operation, OperationTable, PageRange};
 use crate::path::IdPath;
@@ -87,7 +87,7 @@ impl From<ResolvedGroupRequest> for GroupRequestResponse {
     fn from(details: ResolvedGroupRequest) -> Self {
         Self {
             uuid: details.id.to_string(),
-            user_uuid: details.user.key.1.to_string(),
+            user_uuid: details.user.id().to_string(),
             user_full_name: details.display_name(),
             username: details.user.row.user_name,
             group_name: details.group_name,
@@ -157,7 +157,7 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
         let group =
             call.authorize_read(tx, Permission::ReadGroups)?.group_by_full_name(name)?.ok_or_else(group_not_found)?;
         let realm = call.load_realm(tx)?;
-        let error = match create_request(tx, &realm, group.key.1, &new.notes, id, &call.caller)?.into_inner() {
+        let error = match create_request(tx, &realm, group.id(), &new.notes, id, &call.caller)?.into_inner() {
             Ok(created) => return Ok(created),
             Err(error) => error,
         };

@@ -6,9 +6,9 @@ use crate::testing::{ADMIN, CMS, Fixture, MANAGER, MIRA, READER, TestCaller, USE
 
 const PATH: &str = "/iam/group_requests";
 
-async fn send_json(fixture: &Fixture, by: TestCaller, method: &str, path: &str, body: &Value) -> (u16, Value) {
+async fn send_json(fixture: &Fixture, caller: TestCaller, method: &str, path: &str, body: &Value) -> (u16, Value) {
     let body = if body.is_null() { String::new() } else { body.to_string() };
-    let response = fixture.send(by, method, path, &[], &body).await;
+    let response = fixture.send(caller, method, path, &[], &body).await;
     (response.status, serde_json::from_str(&response.text).unwrap_or_default())
 }
 
@@ -20,18 +20,18 @@ async fn request_has_indigo_iam_format_throughout_its_lifecycle() {
     let new = json!({ "groupName": "/CMS", "notes": " I run the shifts. " });
     let (status, created) = send_json(&fixture, pat, "POST", PATH, &new).await;
     assert_eq!(status, 200, "{created}");
-    let at = created["creationTime"].clone();
-    assert!(at.as_u64().is_some());
+    let creation_time = created["creationTime"].clone();
+    assert!(creation_time.as_u64().is_some());
     let expected = json!({
         "uuid": created["uuid"], "userUuid": USER.to_string(), "userFullName": "pat", "username": "pat",
         "groupName": "cms", "groupUuid": CMS.to_string(), "status": "PENDING", "notes": "I run the shifts.",
-        "creationTime": at, "lastUpdateTime": at,
+        "creationTime": creation_time, "lastUpdateTime": creation_time,
     });
     assert_eq!(created, expected);
     let list = json!({ "totalResults": 1, "itemsPerPage": 1, "startIndex": 1, "Resources": [created] });
-    for (by, query) in [(pat, ""), (max, "?status=PENDING"), (max, "?username=pat&groupName=cms&status=pending")] {
+    for (caller, query) in [(pat, ""), (max, "?status=PENDING"), (max, "?username=pat&groupName=cms&status=pending")] {
         assert_eq!(
-            send_json(&fixture, by, "GET", &format!("{PATH}{query}"), &Value::Null).await,
+            send_json(&fixture, caller, "GET", &format!("{PATH}{query}"), &Value::Null).await,
             (200, list.clone()),
             "{query}"
         );
@@ -61,8 +61,8 @@ async fn request_has_indigo_iam_format_throughout_its_lifecycle() {
         "the requester cannot delete a request that is no longer pending"
     );
     assert_eq!(fixture.call_as_admin("DELETE", &item_path, &Value::Null).await.status, 204);
-    let gone = format!("Group request with UUID [{}] does not exist", created["uuid"].as_str().unwrap());
-    assert_eq!(fixture.send_change("GET", &item_path, Value::Null).await, bad_request(&gone));
+    let not_found_message = format!("Group request with UUID [{}] does not exist", created["uuid"].as_str().unwrap());
+    assert_eq!(fixture.send_change("GET", &item_path, Value::Null).await, bad_request(&not_found_message));
 }
 
 #[tokio::test]
@@ -84,7 +84,7 @@ async fn invalid_request_is_rejected_with_a_reason() {
 async fn only_permitted_callers_read_decide_and_delete_requests() {
     let fixture = Fixture::new();
     let new = json!({ "groupName": "cms", "notes": "I run the shifts." });
-    for (by, sees, decides, removes) in [
+    for (caller, sees, decides, removes) in [
         (TestCaller::Anonymous, 401, 401, 401),
         (TestCaller::Session(MIRA), 403, 403, 403),
         (TestCaller::Session(USER), 200, 403, 204),
@@ -104,8 +104,8 @@ async fn only_permitted_callers_read_decide_and_delete_requests() {
         ] {
             let (_, created) = send_json(&fixture, TestCaller::Session(USER), "POST", PATH, &new).await;
             let item_path = format!("{PATH}/{}", created["uuid"].as_str().unwrap());
-            let response = fixture.send(by, method, &format!("{item_path}{suffix}"), &[], "").await;
-            assert_eq!(response.status, status, "{method} {suffix} by {by:?}: {}", response.text);
+            let response = fixture.send(caller, method, &format!("{item_path}{suffix}"), &[], "").await;
+            assert_eq!(response.status, status, "{method} {suffix} by {caller:?}: {}", response.text);
             // Reset for the next caller: no request exists, and the user is not a member.
             fixture.call_as_admin("DELETE", &item_path, &Value::Null).await;
             fixture.call_as_admin("DELETE", &format!("/iam/account/{USER}/groups/{CMS}"), &Value::Null).await;

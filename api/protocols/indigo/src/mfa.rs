@@ -212,12 +212,12 @@ mod tests {
             let code = app.code_at(NOW_MS / 1000 + seconds);
             send(&fixture, "POST", &format!("authenticator-app/{step}?code={code}")).await
         };
-        let bad = (400, "Bad TOTP".to_owned());
-        assert_eq!(send_code("enable", 300).await, bad);
+        let bad_totp_error = (400, "Bad TOTP".to_owned());
+        assert_eq!(send_code("enable", 300).await, bad_totp_error);
         assert_eq!([send_code("enable", 0).await.0, send_code("enable", 0).await.0], [200, 409]);
         assert_eq!(send(&fixture, "PUT", "authenticator-app/add-secret").await.0, 409);
         assert!(send(&fixture, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":true"#));
-        assert_eq!(send_code("disable", 0).await, bad, "a code cannot be used twice");
+        assert_eq!(send_code("disable", 0).await, bad_totp_error, "a code cannot be used twice");
         fixture.advance_time(Duration::from_secs(30));
         assert_eq!(send_code("disable", 30).await.0, 200);
         assert!(send(&fixture, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":false"#));

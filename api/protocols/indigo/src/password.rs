@@ -117,7 +117,7 @@ async fn begin_attempt(call: &IamCall, login: &str) -> Result<Result<SignInAttem
 }
 
 async fn hash_password(call: &IamCall, new: Zeroizing<String>) -> Result<PasswordHash, IamError> {
-    let hashed = call.services.passwords.hash(new, call.services.random()?).await?;
+    let hashed = call.services.password_pool.hash(new, call.services.random()?).await?;
     // The password was already validated, so the only remaining failure is a lack of memory.
     hashed.map_err(|_| PasswordPoolError::Failed.into())
 }
@@ -134,10 +134,10 @@ mod tests {
     const PASSWORD: &str = "correct horse";
     const NEW: &str = "A longer one, 2 words";
 
-    async fn update(fixture: &Fixture, by: TestCaller, current: &str, new: &str) -> (u16, String) {
+    async fn update(fixture: &Fixture, caller: TestCaller, current: &str, new: &str) -> (u16, String) {
         let body = format!("currentPassword={current}&updatedPassword={new}");
         let form = [("content-type", "application/x-www-form-urlencoded")];
-        let response = fixture.send(by, "POST", "/iam/password-update", &form, &body).await;
+        let response = fixture.send(caller, "POST", "/iam/password-update", &form, &body).await;
         (response.status, response.text)
     }
 
@@ -148,13 +148,13 @@ mod tests {
     #[tokio::test]
     async fn password_change_requires_the_current_password() {
         let fixture = Fixture::new();
-        let wrong = (400, "Wrong password provided".to_owned());
-        assert_eq!(update(&fixture, token(MIRA), "not+hers", NEW).await, wrong);
+        let wrong_password_error = (400, "Wrong password provided".to_owned());
+        assert_eq!(update(&fixture, token(MIRA), "not+hers", NEW).await, wrong_password_error);
         let short = update(&fixture, token(MIRA), PASSWORD, "short").await;
         assert_eq!(short.0, 400);
         assert!(short.1.starts_with("Invalid password: [passwordDTO.updatedPassword : "), "{}", short.1);
         assert_eq!(update(&fixture, token(MIRA), PASSWORD, NEW).await, (200, String::new()));
-        assert_eq!(update(&fixture, token(MIRA), PASSWORD, NEW).await, wrong);
+        assert_eq!(update(&fixture, token(MIRA), PASSWORD, NEW).await, wrong_password_error);
         assert_eq!(update(&fixture, TestCaller::Session(MIRA), NEW, PASSWORD).await.0, 200);
         assert_eq!(update(&fixture, TestCaller::ClientToken("iam:admin.write"), PASSWORD, NEW).await.0, 403);
     }
@@ -164,8 +164,11 @@ mod tests {
         let fixture = Fixture::new();
         let hash = cheap_password_hash();
         fixture.run_operation(|tx| password::set_temporary(tx, &vo(), MIRA, &hash, &Caller::system()));
-        let same = update(&fixture, token(MIRA), PASSWORD, PASSWORD).await;
-        assert!(same.0 == 400 && same.1.contains("must differ"), "{same:?}");
+        let same_password_response = update(&fixture, token(MIRA), PASSWORD, PASSWORD).await;
+        assert!(
+            same_password_response.0 == 400 && same_password_response.1.contains("must differ"),
+            "{same_password_response:?}"
+        );
         assert_eq!(update(&fixture, token(MIRA), PASSWORD, NEW).await.0, 200);
     }
 

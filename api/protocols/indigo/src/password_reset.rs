@@ -14,6 +14,7 @@ use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
 use woad_http::IamError;
 use woad_http::operation::OperationResponse;
 use woad_http::password_pool::PasswordPoolError;
+use woad_identity::RecordKey as _;
 use woad_identity::authentication::one_time_link;
 use woad_identity::authentication::password;
 use woad_identity::opaque_token::TokenHash;
@@ -135,14 +136,14 @@ async fn reset_password(call: IamCall<ResetPasswordRequest>) -> Result<TextRespo
     if let Err(error) = password::check_policy(&call.realm.row, &link.user.row, &new) {
         return invalid(&error.to_string());
     }
-    let user = link.user.key.1;
+    let user = link.user.id();
     let temporary = call.read(|view| Ok(password::load_temporary_hash(view, call.realm_id(), user)?)).await?;
     if let Some(temporary) = temporary
-        && call.services.passwords.verify(temporary, new.clone()).await?.matches
+        && call.services.password_pool.verify(temporary, new.clone()).await?.matches
     {
         return invalid("The new password must differ from the temporary one");
     }
-    let hashed = call.services.passwords.hash(new, call.services.random()?).await?;
+    let hashed = call.services.password_pool.hash(new, call.services.random()?).await?;
     // The password was already validated, so the only remaining failure is a lack of memory.
     let new = hashed.map_err(|_| IamError::from(PasswordPoolError::Failed))?;
     let result =
@@ -188,7 +189,7 @@ mod tests {
 
     /// Returns the tokens in the queued emails.
     fn emailed_tokens(fixture: &Fixture) -> Vec<String> {
-        let read = fixture.memory.with_view(|view| {
+        let read = fixture.memory_store.with_view(|view| {
             let entries = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
             entries
                 .iter()
@@ -202,8 +203,8 @@ mod tests {
         read.unwrap().into_iter().flatten().filter_map(|entry| entry.content).filter_map(extract_token).collect()
     }
 
-    async fn reset_password(fixture: &Fixture, by: TestCaller, body: &str) -> u16 {
-        fixture.send(by, "POST", "/iam/password-reset", &[], body).await.status
+    async fn reset_password(fixture: &Fixture, caller: TestCaller, body: &str) -> u16 {
+        fixture.send(caller, "POST", "/iam/password-reset", &[], body).await.status
     }
 
     fn is_miras_password(fixture: &Fixture, text: &str) -> bool {
@@ -220,11 +221,11 @@ mod tests {
         let reset_body = |token: &str| format!(r#"{{"updatedPassword":"{NEW}","token":"{token}"}}"#);
         let made_up = "x".repeat(token.len());
         // Even the session of the password's owner grants nothing.
-        for by in [TestCaller::Anonymous, TestCaller::Session(MIRA)] {
+        for caller in [TestCaller::Anonymous, TestCaller::Session(MIRA)] {
             for wrong in
                 [format!(r#"{{"updatedPassword":"{NEW}"}}"#), reset_body(""), reset_body(&made_up), reset_body("x")]
             {
-                assert_eq!(reset_password(&fixture, by, &wrong).await, 400, "{wrong}");
+                assert_eq!(reset_password(&fixture, caller, &wrong).await, 400, "{wrong}");
             }
         }
         let short = format!(r#"{{"updatedPassword":"short","token":"{token}"}}"#);

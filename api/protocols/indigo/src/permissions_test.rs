@@ -209,8 +209,8 @@ fn rows() -> Vec<PermissionRow> {
 
 /// Returns the expected status and error code of a denial: without credentials, in a browser, or with insufficient
 /// scope.
-fn expected_denial(by: TestCaller) -> (u16, &'static str) {
-    match by {
+fn expected_denial(caller: TestCaller) -> (u16, &'static str) {
+    match caller {
         TestCaller::Anonymous => (401, "unauthorized"),
         TestCaller::Session(_) => (403, "access_denied"),
         TestCaller::ClientToken(_) | TestCaller::UserToken(..) => (403, "insufficient_scope"),
@@ -229,7 +229,7 @@ async fn each_operation_admits_the_same_callers_as_indigo_iam() {
         let is_self_service = row.scope.is_empty() || row.scope == SELF;
         // A token is authorized only by its scopes, regardless of its user. An administrator's token without the scope
         // is denied.
-        for (by, is_allowed) in [
+        for (caller, is_allowed) in [
             (TestCaller::Anonymous, false),
             (TestCaller::Session(USER), user),
             (TestCaller::Session(MANAGER), manager),
@@ -245,8 +245,9 @@ async fn each_operation_admits_the_same_callers_as_indigo_iam() {
         ] {
             counter += 1;
             let body = if row.body.is_null() { String::new() } else { row.body.to_string() };
-            let response = fixture.send(by, row.method, &path, &[], &body.replace("NEW", &format!("g{counter}"))).await;
-            let described = format!("{} {path} by {by:?}: {} {}", row.method, response.status, response.text);
+            let response =
+                fixture.send(caller, row.method, &path, &[], &body.replace("NEW", &format!("g{counter}"))).await;
+            let described = format!("{} {path} by {caller:?}: {} {}", row.method, response.status, response.text);
             if is_allowed {
                 assert_eq!(response.status, row.status, "{described}");
                 // Undo the change, which the next caller would otherwise find already applied.
@@ -255,11 +256,11 @@ async fn each_operation_admits_the_same_callers_as_indigo_iam() {
                     fixture.call_as_admin(undo, &path, &Value::Null).await;
                 }
             } else {
-                let (status, error) = expected_denial(by);
+                let (status, error) = expected_denial(caller);
                 assert_eq!((response.status, response.json()["error"].as_str()), (status, Some(error)), "{described}");
                 assert_eq!(
                     response.headers.contains_key("www-authenticate"),
-                    !matches!(by, TestCaller::Session(_)),
+                    !matches!(caller, TestCaller::Session(_)),
                     "{described}"
                 );
             }

@@ -34,11 +34,11 @@ async fn client_sees_only_user_data_covered_by_its_scopes() {
 async fn group_request_list_is_empty_without_requests() {
     let fixture = Fixture::new();
     let empty = json!({ "totalResults": 0, "itemsPerPage": 0, "startIndex": 1, "Resources": [] });
-    let by = TestCaller::UserToken(MIRA, "openid");
-    let listed = fixture.send(by, "GET", "/iam/group_requests?status=PENDING&username=mira", &[], "").await;
+    let caller = TestCaller::UserToken(MIRA, "openid");
+    let listed = fixture.send(caller, "GET", "/iam/group_requests?status=PENDING&username=mira", &[], "").await;
     assert_eq!((listed.status, listed.json()), (200, empty));
     assert_eq!(fixture.get("/registration/list/pending").await, json!([]));
-    let info = fixture.send(by, "GET", "/actuator/info", &[], "").await.json();
+    let info = fixture.send(caller, "GET", "/actuator/info", &[], "").await.json();
     assert_eq!(info["build"]["version"], woad_http::VERSION);
 }
 
@@ -48,22 +48,22 @@ async fn users_unlink_their_own_certificates() {
     for subject in ["CN=Mira,C=IT", "CN=Other,C=IT"] {
         let identity = CertificateIdentity::from_names(subject, "CN=CA,C=IT").unwrap();
         let new = NewCertificate { identity, label: String::new(), primary: false };
-        let by = Provenance::Administrator;
-        fixture.run_operation(|tx| user::add_certificate(tx, &vo(), MIRA, &new, by, &Caller::system()));
+        let provenance = Provenance::Administrator;
+        fixture.run_operation(|tx| user::add_certificate(tx, &vo(), MIRA, &new, provenance, &Caller::system()));
     }
-    let by = TestCaller::UserToken(MIRA, "openid iam:self.write");
+    let caller = TestCaller::UserToken(MIRA, "openid iam:self.write");
     let unlink = async |query: &str| {
         let path = format!("/iam/account-linking/X509?{query}");
-        fixture.send(by, "DELETE", &path, &[], "").await.status
+        fixture.send(caller, "DELETE", &path, &[], "").await.status
     };
     let count_certificates = || fixture.read_as_system(|item| Ok(item.user(MIRA)?.unwrap().row.certificates.len()));
     assert_eq!(unlink("").await, 400);
-    for (query, then) in [
+    for (query, remaining_count) in [
         ("certificateSubject=CN%3DMira,C%3DIT&certificateIssuer=CN%3DElse,C%3DIT", 2),
         ("certificateSubject=CN%3DMira,C%3DIT&certificateIssuer=CN%3DCA,C%3DIT", 1),
         ("certificateSubject=CN%3DMira,C%3DIT", 1),
         ("certificateSubject=CN%3DOther,C%3DIT", 0),
     ] {
-        assert_eq!((unlink(query).await, count_certificates()), (204, then), "{query}");
+        assert_eq!((unlink(query).await, count_certificates()), (204, remaining_count), "{query}");
     }
 }

@@ -62,8 +62,8 @@ impl Deref for Fixture {
 
 pub(crate) fn lookup_user_name(id: UserId) -> &'static str {
     let with_roles = USERS_WITH_ROLES.iter().map(|(known, name, _)| (known, name));
-    let mut all = USERS.iter().map(|(known, name)| (known, name)).chain(with_roles);
-    all.find(|(known, _)| **known == id).map_or("", |(_, name)| name)
+    let mut known_users = USERS.iter().map(|(known, name)| (known, name)).chain(with_roles);
+    known_users.find(|(known, _)| **known == id).map_or("", |(_, name)| name)
 }
 
 impl Fixture {

@@ -84,9 +84,9 @@ async fn assertion_is_single_use_across_endpoints() {
         let response = post(&fixture, path, &format!("{form}{used}")).await;
         assert_eq!(response.status, 200, "{path}: {}", response.text);
         assert_eq!(fixture.revision().0, writes.0 + 1, "{path}: each request commits once");
-        for (again, form) in &endpoints {
-            let response = post(&fixture, again, &format!("{form}{used}")).await;
-            assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{path}, then {again}");
+        for (replay_path, form) in &endpoints {
+            let response = post(&fixture, replay_path, &format!("{form}{used}")).await;
+            assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{path}, then {replay_path}");
             assert!(response.text.contains("was used before"), "{}", response.text);
         }
     }
@@ -107,18 +107,18 @@ async fn assertion_errors_are_reported_without_revealing_clients() {
         "signer",
         &json!({"token_endpoint_auth_method": "private_key_jwt", "jwk": service.jwk.to_string()}),
     );
-    let good = service.assertion_params("signer", "1");
-    let bad = "Bad client credentials";
+    let valid_params = service.assertion_params("signer", "1");
+    let bad_credentials_message = "Bad client credentials";
     for (name, form, status, description) in [
-        ("another key", other.assertion_params("signer", "2"), 401, bad),
-        ("an unknown client", service.assertion_params("ghost", "3"), 401, bad),
-        ("a client with a secret", service.assertion_params("reader", "4"), 401, bad),
-        ("no type", good.replace("_type=", "_kind="), 401, "client_assertion_type must be"),
+        ("another key", other.assertion_params("signer", "2"), 401, bad_credentials_message),
+        ("an unknown client", service.assertion_params("ghost", "3"), 401, bad_credentials_message),
+        ("a client with a secret", service.assertion_params("reader", "4"), 401, bad_credentials_message),
+        ("no type", valid_params.replace("_type=", "_kind="), 401, "client_assertion_type must be"),
         ("no assertion", format!("&client_assertion_type={ASSERTION_TYPE}"), 401, "authentication is required"),
-        ("another id", format!("&client_id=reader{good}"), 401, "does not match"),
-        ("a secret, too", format!("&client_secret=x{good}"), 400, "More than one"),
+        ("another id", format!("&client_id=reader{valid_params}"), 401, "does not match"),
+        ("a secret, too", format!("&client_secret=x{valid_params}"), 400, "More than one"),
         ("no JWT", format!("&client_assertion_type={ASSERTION_TYPE}&client_assertion=x"), 401, "not a signed JWT"),
-        ("its id, too", format!("&client_id=signer{good}"), 200, "access_token"),
+        ("its id, too", format!("&client_id=signer{valid_params}"), 200, "access_token"),
     ] {
         let response = post(&fixture, "/token", &format!("{GRANT}{form}")).await;
         assert_eq!(response.status, status, "{name}: {}", response.text);
@@ -127,8 +127,9 @@ async fn assertion_errors_are_reported_without_revealing_clients() {
     let used = service.assertion_params("signer", "5");
     assert_eq!(post(&fixture, "/token", &format!("{GRANT}{used}")).await.status, 200);
     fixture.advance_time(std::time::Duration::from_secs(120));
-    let late = post(&fixture, "/token", &format!("{GRANT}{}", service.assertion_params("signer", "6"))).await;
-    assert!(late.text.contains("client_assertion has expired"), "{}", late.text);
+    let expired_response =
+        post(&fixture, "/token", &format!("{GRANT}{}", service.assertion_params("signer", "6"))).await;
+    assert!(expired_response.text.contains("client_assertion has expired"), "{}", expired_response.text);
 }
 
 #[tokio::test]
@@ -148,16 +149,16 @@ async fn invalid_assertions_are_throttled_like_wrong_secrets() {
         send(&fixture.router, request.body(Body::from(format!("{GRANT}{assertion}"))).unwrap()).await.status
     };
     let home = "198.51.100.1";
-    let elsewhere = "203.0.113.1";
+    let other_ip = "203.0.113.1";
     assert_eq!(post_from(home, &service.assertion_params("signer", "right")).await, 200);
-    let wrong = other.assertion_params("signer", "wrong");
+    let wrong_params = other.assertion_params("signer", "wrong");
     for _ in 0..AUTH_FAILURE_LIMITS.burst {
-        assert_eq!(post_from(home, &wrong).await, 401);
+        assert_eq!(post_from(home, &wrong_params).await, 401);
     }
     assert_eq!(post_from(home, &service.assertion_params("signer", "right too")).await, 200);
     // Some failures expire while this loop runs.
     let mut tries = 0;
-    while post_from(elsewhere, &wrong).await != 429 {
+    while post_from(other_ip, &wrong_params).await != 429 {
         tries += 1;
         assert!(tries < 2 * AUTH_FAILURE_LIMITS.burst);
     }

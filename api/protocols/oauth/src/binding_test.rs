@@ -146,8 +146,12 @@ async fn proof_for_another_request_yields_no_token() {
     }
     assert_eq!(fixture.post_with_proofs("/token", "reader", GRANT, &[&key.proof(), &key.proof()]).await.status, 400);
     assert_eq!(fixture.revision(), before);
-    let spelled = proof_with_claims(json!({"htu": format!("HTTPS://{}:443/token", HOST_NAME.to_uppercase())}));
-    assert_eq!(fixture.post_with_proofs("/token", "reader", GRANT, &[&spelled]).await.json()["token_type"], "DPoP");
+    let non_canonical_proof =
+        proof_with_claims(json!({"htu": format!("HTTPS://{}:443/token", HOST_NAME.to_uppercase())}));
+    assert_eq!(
+        fixture.post_with_proofs("/token", "reader", GRANT, &[&non_canonical_proof]).await.json()["token_type"],
+        "DPoP"
+    );
 }
 
 #[tokio::test]
@@ -263,10 +267,11 @@ async fn bound_token_is_exchanged_only_with_its_proof() {
 async fn certificate_bound_token_is_valid_only_with_that_certificate() {
     let mut fixture = Fixture::with_user();
     fixture.update_client("web", json!({"tls_client_certificate_bound_access_tokens": true}));
-    let plain = fixture.router.clone();
+    let base_router = fixture.router.clone();
     let alice_chain = certificate_test::load_chain(&certificate_test::testdata_dir().join("alice.pem"));
-    let router_with_chain =
-        |chain: &[_]| plain.clone().layer(axum::Extension(woad_http::ClientCertChain::from_handshake(Some(chain))));
+    let router_with_chain = |chain: &[_]| {
+        base_router.clone().layer(axum::Extension(woad_http::ClientCertChain::from_handshake(Some(chain))))
+    };
     fixture.router = router_with_chain(&alice_chain);
     let tokens = fixture.obtain_user_tokens().await;
     let token = string_field(&tokens, "access_token");
@@ -275,7 +280,7 @@ async fn certificate_bound_token_is_valid_only_with_that_certificate() {
     assert_eq!(fixture.userinfo(token).await.status, 200);
     for router in [
         router_with_chain(&certificate_test::load_chain(&certificate_test::testdata_dir().join("proxy.pem"))),
-        plain.clone(),
+        base_router.clone(),
     ] {
         fixture.router = router;
         assert_eq!(fixture.userinfo(token).await.error(), (401, "invalid_token".to_owned()));

@@ -109,8 +109,8 @@ async fn certificate_or_its_proxy_yields_token_for_its_owner() {
 
 #[tokio::test]
 async fn other_certificates_are_rejected_with_a_reason() {
-    let none = Fixture::with_user();
-    register(&none, "cli", &json!({"token_endpoint_auth_method": "none"}));
+    let fixture_without_mtls = Fixture::with_user();
+    register(&fixture_without_mtls, "cli", &json!({"token_endpoint_auth_method": "none"}));
     for (fixture, extra, error, reason) in [
         (fixture_with_linked_certificate("revoked.pem"), "", "invalid_request", "revoked"),
         (fixture_with_linked_certificate("limited.pem"), "", "invalid_request", "limited proxy"),
@@ -122,7 +122,7 @@ async fn other_certificates_are_rejected_with_a_reason() {
         ),
         (fixture_with_linked_certificate("alice.pem"), "&actor_token=x", "invalid_request", "actor_token"),
         (fixture_with_linked_certificate("alice.pem"), "&scope=email", "invalid_scope", "'email' not allowed"),
-        (none, "", "invalid_request", "mtls_endpoint_aliases"),
+        (fixture_without_mtls, "", "invalid_request", "mtls_endpoint_aliases"),
     ] {
         let response = post(&fixture, "/token", &format!("{EXCHANGE}{extra}")).await;
         assert_eq!(response.error(), (400, error.to_owned()), "{}", response.text);
@@ -144,8 +144,8 @@ async fn voms_proxy_limits_groups_in_every_profile_and_in_exchange() {
         let parent = parent.map(|parent| GroupId([parent; 16]));
         let new = NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
         fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
-        let by = Provenance::Administrator;
-        fixture.run_operation(|tx| group::add_member(tx, &vo(), ANNA, id, None, by, &Caller::system()));
+        let provenance = Provenance::Administrator;
+        fixture.run_operation(|tx| group::add_member(tx, &vo(), ANNA, id, None, provenance, &Caller::system()));
     }
     let scopes = "openid profile wlcg.groups entitlements storage.read:/";
     fixture.create_fts_client(&format!("{scopes} offline_access"));
@@ -163,8 +163,9 @@ async fn voms_proxy_limits_groups_in_every_profile_and_in_exchange() {
         let exchange = format!("{}&subject_token={subject}", exchange_test::EXCHANGE);
         let second = fixture.post_form("/token", "fts", &exchange).await;
         assert_eq!(second.status, 200, "{profile}: {}", second.text);
-        let lasting = fixture.post_form("/token", "fts", &format!("{exchange}&scope=openid+offline_access")).await;
-        assert_eq!(lasting.error(), (400, "access_denied".to_owned()), "{}", lasting.text);
+        let offline_response =
+            fixture.post_form("/token", "fts", &format!("{exchange}&scope=openid+offline_access")).await;
+        assert_eq!(offline_response.error(), (400, "access_denied".to_owned()), "{}", offline_response.text);
         for token in [&first["access_token"], &second.json()["access_token"]] {
             let text = token.as_str().unwrap();
             let bearer = format!("Bearer {text}");

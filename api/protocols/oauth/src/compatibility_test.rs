@@ -148,9 +148,9 @@ async fn userinfo_accepts_token_for_any_audience() {
 async fn public_documents_are_served_with_doubled_leading_slash() {
     let fixture = Fixture::new();
     for path in ["/.well-known/openid-configuration", "/.well-known/oauth-authorization-server", "/jwk"] {
-        let plain = fixture.get(path).await;
+        let canonical_response = fixture.get(path).await;
         let doubled = fixture.get(&format!("/{path}")).await;
-        assert_eq!((doubled.status, &doubled.text), (200, &plain.text), "{path}");
+        assert_eq!((doubled.status, &doubled.text), (200, &canonical_response.text), "{path}");
         assert_eq!(doubled.headers["access-control-allow-origin"], "*");
     }
     for path in ["//introspect", "//userinfo", "///jwk", "//jwk//", "//jwk/../token", "/x//jwk"] {
@@ -164,7 +164,7 @@ async fn public_documents_are_served_with_doubled_leading_slash() {
 async fn only_resource_parameter_restricts_later_tokens() {
     let fixture = Fixture::with_user();
     let cookie = fixture.sign_in();
-    for (requested, later, status) in [
+    for (requested, refresh_params, status) in [
         ("&audience=https%3A%2F%2Fa.example", "&audience=https%3A%2F%2Fb.example", 200),
         ("&audience=https%3A%2F%2Fa.example", "&aud=https%3A%2F%2Fb.example", 200),
         ("&audience=https%3A%2F%2Fa.example", "&resource=https%3A%2F%2Fb.example", 200),
@@ -174,14 +174,14 @@ async fn only_resource_parameter_restricts_later_tokens() {
         let code = fixture.obtain_code(&cookie, &format!("{WEB}{requested}"), WEB_SCOPES).await;
         let body = fixture.redeem(&code, "").await.json();
         assert_eq!(decode_jwt_part(&body["access_token"], 1)["aud"], "https://a.example");
-        let refreshed = fixture.refresh("web", body["refresh_token"].as_str().unwrap(), later).await;
-        assert_eq!(refreshed.status, status, "{requested} {later}: {}", refreshed.text);
+        let refreshed = fixture.refresh("web", body["refresh_token"].as_str().unwrap(), refresh_params).await;
+        assert_eq!(refreshed.status, status, "{requested} {refresh_params}: {}", refreshed.text);
         if status == 200 {
             let token = refreshed.json();
             assert_eq!(decode_jwt_part(&token["access_token"], 1)["aud"], "https://b.example");
-            let plain = fixture.refresh("web", token["refresh_token"].as_str().unwrap(), "").await.json();
+            let refreshed_tokens = fixture.refresh("web", token["refresh_token"].as_str().unwrap(), "").await.json();
             assert_eq!(
-                decode_jwt_part(&plain["access_token"], 1)["aud"],
+                decode_jwt_part(&refreshed_tokens["access_token"], 1)["aud"],
                 "https://a.example",
                 "the audience is the one originally requested"
             );

@@ -39,9 +39,9 @@ async fn warmed_up_fixture() -> Fixture {
 
 /// Counts the reads of a request.
 async fn count_reads(fixture: &Fixture, request: impl Future<Output = TestResponse>) -> ReadCounts {
-    let before = fixture.memory.read_counts();
+    let before = fixture.memory_store.read_counts();
     let response = request.await;
-    let after = fixture.memory.read_counts();
+    let after = fixture.memory_store.read_counts();
     assert_eq!(response.status, 200, "{}", response.text);
     ReadCounts { keys: after.keys - before.keys, ranges: after.ranges - before.ranges }
 }
@@ -52,7 +52,7 @@ async fn measure_writes(fixture: &Fixture, request: impl Future<Output = TestRes
     let response = request.await;
     assert_eq!(response.status, 200, "{}", response.text);
     assert_eq!(fixture.revision().0, before.0 + 1, "one transaction");
-    fixture.memory.last_entry_size()
+    fixture.memory_store.last_entry_size()
 }
 
 /// Each transaction reads the apply position, which is one key; a view does so only after a write.

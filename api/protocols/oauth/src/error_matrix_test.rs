@@ -116,18 +116,18 @@ async fn invalid_assertion_yields_invalid_client() {
     let now = NOW_MS / 1000;
     let issuer = format!("https://{HOST_NAME}/");
     let endpoint = format!("https://{HOST_NAME}/token");
-    let sign_assertion = |by: &str, changes: &Value| {
+    let sign_assertion = |signing_client: &str, changes: &Value| {
         let mut claims = json!({"iss": "signer", "sub": "signer", "aud": endpoint, "jti": "one", "exp": now + 60});
         claims.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
-        let key = EncodingKey::from_secret(secret(by).as_bytes());
+        let key = EncodingKey::from_secret(secret(signing_client).as_bytes());
         encode(&Header::new(Algorithm::HS256), &claims, &key).unwrap()
     };
     let post_assertion = async |assertion: &str| {
         let proof = format!("client_assertion_type={ASSERTION_TYPE}&client_assertion={assertion}");
         post(&fixture, "/token", &format!("{GRANT}&{proof}")).await
     };
-    let good = sign_assertion("signer", &json!({}));
-    let mut faulty = unsigned_variants(&good);
+    let valid_assertion = sign_assertion("signer", &json!({}));
+    let mut faulty = unsigned_variants(&valid_assertion);
     faulty.extend([
         sign_assertion("another", &json!({})),
         sign_assertion("signer", &json!({"exp": now + 10 * 365 * 86_400})),
@@ -143,9 +143,9 @@ async fn invalid_assertion_yields_invalid_client() {
         assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{assertion}: {}", response.text);
         assert!(response.header("www-authenticate").starts_with("Basic "), "{assertion}");
     }
-    assert_eq!(post_assertion(&good).await.status, 200, "no rejected assertion consumed the jti");
+    assert_eq!(post_assertion(&valid_assertion).await.status, 200, "no rejected assertion consumed the jti");
     assert_eq!(
-        post_assertion(&good).await.error(),
+        post_assertion(&valid_assertion).await.error(),
         (401, "invalid_client".to_owned()),
         "an assertion cannot be reused"
     );
@@ -158,31 +158,33 @@ async fn each_rejected_exchange_has_its_error_code() {
     fixture.insert_realm("other", "other.example");
     fixture.create_client("other", "reader");
     let authorization = basic("reader", &secret("reader"));
-    let elsewhere =
+    let other_host_headers =
         [("host", "other.example"), ("authorization", &*authorization), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
-    let foreign = fixture.call("POST", "/token", &elsewhere, "grant_type=client_credentials").await.json();
+    let foreign = fixture.call("POST", "/token", &other_host_headers, "grant_type=client_credentials").await.json();
     let ended = fixture.obtain_client_token("reader", "&expires_in=60").await;
     let live = fixture.obtain_client_token("reader", "").await;
     let own_token = fixture.obtain_client_token("fts", "").await;
     let other_token = fixture.obtain_client_token("watcher", "").await;
     fixture.advance_time(Duration::from_secs(60));
 
-    let exchange = async |subject: &str, more: &str| {
-        fixture.post_form("/token", "fts", &format!("{EXCHANGE}&subject_token={subject}&scope=openid{more}")).await
+    let exchange = async |subject: &str, extra_params: &str| {
+        fixture
+            .post_form("/token", "fts", &format!("{EXCHANGE}&subject_token={subject}&scope=openid{extra_params}"))
+            .await
     };
-    let lasting = format!("&requested_token_type={REFRESH_TOKEN}");
+    let refresh_token_param = format!("&requested_token_type={REFRESH_TOKEN}");
     let no_policy = exchange(&live, "").await;
     assert_eq!(no_policy.error(), (400, "access_denied".to_owned()), "{}", no_policy.text);
     permit_exchanges(&fixture);
-    for (subject, more, error) in [
+    for (subject, extra_params, error) in [
         (&*ended, String::new(), "invalid_request"),
         (string_field(&foreign, "access_token"), String::new(), "invalid_request"),
         (&live, format!("&actor_token={other_token}"), "invalid_request"),
         (&own_token, format!("&actor_token={own_token}"), "invalid_request"),
-        (&own_token, lasting, "access_denied"),
+        (&own_token, refresh_token_param, "access_denied"),
     ] {
-        let response = exchange(subject, &more).await;
-        assert_eq!(response.error(), (400, error.to_owned()), "{more:.40}: {}", response.text);
+        let response = exchange(subject, &extra_params).await;
+        assert_eq!(response.error(), (400, error.to_owned()), "{extra_params:.40}: {}", response.text);
     }
 
     let mut subject = string_field(&fixture.obtain_user_tokens().await, "access_token").to_owned();
@@ -234,8 +236,8 @@ async fn client_credentials_grant_yields_only_an_access_token() {
     let response =
         fixture.post_form("/token", "fts", "grant_type=client_credentials&scope=openid+offline_access").await;
     assert_eq!(response.status, 200, "{}", response.text);
-    for more in ["refresh_token", "id_token"] {
-        assert!(response.json().get(more).is_none(), "{more}");
+    for token_field in ["refresh_token", "id_token"] {
+        assert!(response.json().get(token_field).is_none(), "{token_field}");
     }
 }
 

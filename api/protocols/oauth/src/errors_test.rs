@@ -132,8 +132,9 @@ async fn wrong_media_types_are_rejected() {
             let response = fixture.call("POST", path, &headers, "grant_type=client_credentials&token=x").await;
             assert_eq!(response.error(), (status, "invalid_request".to_owned()), "{path} {media}");
         }
-        let none = fixture.call("POST", path, &[("authorization", &*authorization)], "token=x").await;
-        assert_eq!(none.status, status);
+        let no_content_type_response =
+            fixture.call("POST", path, &[("authorization", &*authorization)], "token=x").await;
+        assert_eq!(no_content_type_response.status, status);
         let headers =
             [("authorization", &*authorization), ("content-type", FORM_CONTENT_TYPE), ("content-encoding", "gzip")];
         assert_eq!(fixture.call("POST", path, &headers, "x").await.status, 415);
@@ -167,8 +168,8 @@ async fn unknown_hosts_get_misdirected_request() {
     let forwarded = [("x-forwarded-host", "evil.example"), ("x-forwarded-proto", "http")];
     let response = fixture.call("GET", "/.well-known/openid-configuration", &forwarded, "").await;
     assert_eq!(response.json()["issuer"], format!("https://{HOST_NAME}/"));
-    let none = Request::builder().uri("/jwk").body(Body::empty()).unwrap();
-    assert_eq!(send(&fixture.router, none).await.status, 400);
+    let hostless_request = Request::builder().uri("/jwk").body(Body::empty()).unwrap();
+    assert_eq!(send(&fixture.router, hostless_request).await.status, 400);
 }
 
 #[tokio::test]

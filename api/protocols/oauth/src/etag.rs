@@ -30,8 +30,8 @@ pub(crate) fn respond(request: &HeaderMap, json: String, max_age_seconds: u32) -
 
 /// Checks `If-None-Match` against the tag, using weak comparison (RFC 9110 §13.1.2).
 fn has_matching_etag(request: &HeaderMap, tag: &str) -> bool {
-    let lists = request.get_all(IF_NONE_MATCH).iter().filter_map(|value| value.to_str().ok());
-    let mut tags = lists.flat_map(|list| list.split(',')).map(str::trim);
+    let header_values = request.get_all(IF_NONE_MATCH).iter().filter_map(|value| value.to_str().ok());
+    let mut tags = header_values.flat_map(|list| list.split(',')).map(str::trim);
     tags.any(|candidate| candidate == "*" || candidate.strip_prefix("W/").unwrap_or(candidate) == tag)
 }
 

@@ -89,8 +89,8 @@ async fn invalid_exchanges_are_rejected_with_a_reason() {
     let subject = fixture.obtain_client_token("reader", "").await;
     let id_token = fixture.obtain_user_tokens().await["id_token"].as_str().unwrap().to_owned();
     let subject_param = format!("&subject_token={subject}");
-    let exchange_form = |more: &str| format!("{subject_param}{more}");
-    for (client, more, status, error) in [
+    let exchange_form = |extra_params: &str| format!("{subject_param}{extra_params}");
+    for (client, extra_params, status, error) in [
         ("fts", String::new(), 400, "invalid_request"),
         ("fts", "&subject_token=x.y.z".to_owned(), 400, "invalid_request"),
         ("fts", format!("&subject_token={id_token}"), 400, "invalid_request"),
@@ -102,8 +102,8 @@ async fn invalid_exchanges_are_rejected_with_a_reason() {
         ("fts", exchange_form("&scope=storage.read:/other"), 400, "invalid_scope"),
         ("web", subject_param.clone(), 400, "unauthorized_client"),
     ] {
-        let response = fixture.post_form("/token", client, &format!("{EXCHANGE}{more}")).await;
-        assert_eq!(response.error(), (status, error.to_owned()), "{client} {more:.80}: {}", response.text);
+        let response = fixture.post_form("/token", client, &format!("{EXCHANGE}{extra_params}")).await;
+        assert_eq!(response.error(), (status, error.to_owned()), "{client} {extra_params:.80}: {}", response.text);
         assert!(!response.text.contains(&subject), "an error must not echo the token");
     }
     let revoked = fixture.post_form("/revoke", "reader", &format!("token={subject}")).await;

@@ -42,9 +42,9 @@ async fn token_verifies_with_published_keys_and_has_requested_claims() {
 async fn issuing_writes_at_most_once_a_day() {
     let fixture = Fixture::new();
     fixture.obtain_client_token("reader", "").await;
-    let before = fixture.memory.kv().dump();
+    let before = fixture.memory_store.kv().dump();
     fixture.obtain_client_token("reader", "").await;
-    assert!(before == fixture.memory.kv().dump());
+    assert!(before == fixture.memory_store.kv().dump());
 }
 
 #[tokio::test]
@@ -89,24 +89,24 @@ async fn revoked_token_is_inactive() {
 async fn revoking_another_clients_token_or_garbage_has_no_effect() {
     let fixture = Fixture::new();
     let token = fixture.obtain_client_token("reader", "").await;
-    let before = fixture.memory.kv().dump();
+    let before = fixture.memory_store.kv().dump();
     for presented in [token.as_str(), "garbage", "a.b.c"] {
         assert_eq!(fixture.post_form("/revoke", "watcher", &format!("token={presented}")).await.status, 200);
     }
-    assert!(before == fixture.memory.kv().dump());
+    assert!(before == fixture.memory_store.kv().dump());
     assert!(!is_inactive(&fixture, &token).await);
 }
 
 #[tokio::test]
 async fn token_is_inactive_after_expiry_or_client_suspension() {
     let fixture = Fixture::new();
-    let short = fixture.obtain_client_token("reader", "&expires_in=60").await;
-    let long = fixture.obtain_client_token("reader", "").await;
-    fixture.memory.set_now(Timestamp(NOW_MS + 60_000));
-    assert!(is_inactive(&fixture, &short).await);
-    assert!(!is_inactive(&fixture, &long).await);
+    let short_lived_token = fixture.obtain_client_token("reader", "&expires_in=60").await;
+    let long_lived_token = fixture.obtain_client_token("reader", "").await;
+    fixture.memory_store.set_now(Timestamp(NOW_MS + 60_000));
+    assert!(is_inactive(&fixture, &short_lived_token).await);
+    assert!(!is_inactive(&fixture, &long_lived_token).await);
     fixture.set_client_active("reader", false);
-    assert!(is_inactive(&fixture, &long).await);
+    assert!(is_inactive(&fixture, &long_lived_token).await);
     let rejected = fixture.post_form("/token", "reader", "grant_type=client_credentials").await;
     assert_eq!(rejected.error(), (400, "invalid_grant".to_owned()));
     assert_eq!(rejected.json()["error_description"], "Client reader is suspended");
@@ -130,8 +130,8 @@ async fn forged_truncated_and_foreign_tokens_are_inactive() {
     assert!(is_inactive(&fixture, &foreign).await);
 
     let token = fixture.obtain_client_token("reader", "").await;
-    for cut in 1..=40 {
-        assert!(is_inactive(&fixture, &token[..token.len() - cut]).await, "{cut}");
+    for removed_bytes in 1..=40 {
+        assert!(is_inactive(&fixture, &token[..token.len() - removed_bytes]).await, "{removed_bytes}");
     }
     for forged in [format!("{token}A"), format!("{token}="), format!("{token}{token}"), token.to_uppercase()] {
         assert!(is_inactive(&fixture, &forged).await);

@@ -3,7 +3,7 @@
 
 mod authorize;
 mod client_auth;
-mod device_code;
+mod device_authorization;
 mod discovery;
 mod etag;
 mod federation;
@@ -86,7 +86,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/token", token::handle).with_cors())
         .with(Route::post("//token", token::handle).with_cors())
         .with(Route::post("/par", par::handle).with_cors())
-        .with(Route::post("/devicecode", device_code::handle).with_cors())
+        .with(Route::post("/devicecode", device_authorization::handle).with_cors())
         .with(Route::post("/introspect", introspect::handle).with_cors())
         .with(Route::get("/authorizations", user_attributes::handle))
         .with(Route::post("/revocations", revocation_list::handle))

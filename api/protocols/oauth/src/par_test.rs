@@ -72,19 +72,19 @@ async fn opened_request_survives_slow_sign_in_and_reload_only_in_its_browser() {
     let browser = response_cookie(&opened);
     let continuation = opened.location().strip_prefix("/login?").unwrap();
     assert_eq!(browser.len(), "__Host-woad-request=".len() + 43, "the cookie holds only a token, no request data");
-    let carried = BASE64_URL_SAFE_NO_PAD.decode(continuation.strip_prefix("continue=").unwrap()).unwrap();
-    assert!(!String::from_utf8_lossy(&carried).contains("not-for-the-browser"));
+    let decoded_continuation = BASE64_URL_SAFE_NO_PAD.decode(continuation.strip_prefix("continue=").unwrap()).unwrap();
+    assert!(!String::from_utf8_lossy(&decoded_continuation).contains("not-for-the-browser"));
 
     fixture.advance_time(Duration::from_secs(600));
     assert!(fixture.authorize(&query, Some(browser)).await.location().starts_with("/login?"));
     for address in [query.as_str(), continuation] {
         assert!(is_stale(&fixture.authorize(address, Some(&session)).await), "another browser cannot use the request");
     }
-    let both = format!("{session}; {browser}");
-    let response = fixture.authorize(continuation, Some(&both)).await;
+    let both_cookies = format!("{session}; {browser}");
+    let response = fixture.authorize(continuation, Some(&both_cookies)).await;
     assert_eq!(response.redirect_parameter("state").as_deref(), Some("not-for-the-browser"));
     assert!(response.redirect_parameter("code").is_some());
-    assert!(is_stale(&fixture.authorize(continuation, Some(&both)).await));
+    assert!(is_stale(&fixture.authorize(continuation, Some(&both_cookies)).await));
 }
 
 #[tokio::test]

@@ -41,8 +41,8 @@ async fn after_grace_period_no_token_is_issued() {
     assert_eq!(response.error(), (503, "temporarily_unavailable".to_owned()));
     assert_eq!(response.headers["retry-after"], "1");
     assert_eq!(fixture.get("/jwk").await.status, 200);
-    let elsewhere = fixture.call("GET", "/jwk", &[("host", "unknown.example")], "").await;
-    assert_eq!(elsewhere.status, 503);
+    let other_host_response = fixture.call("GET", "/jwk", &[("host", "unknown.example")], "").await;
+    assert_eq!(other_host_response.status, 503);
 }
 
 #[tokio::test]

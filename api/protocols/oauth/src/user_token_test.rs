@@ -72,8 +72,9 @@ async fn sign_in_yields_tokens_for_the_user() {
 async fn tokens_match_the_granted_scopes() {
     let fixture = Fixture::with_user();
     let cookie = fixture.sign_in();
-    let plain = WEB.replace("openid+profile+email+offline_access", "storage.read:/a");
-    let body = fixture.redeem(&fixture.obtain_code(&cookie, &plain, "storage.read:/a").await, "").await.json();
+    let non_openid_query = WEB.replace("openid+profile+email+offline_access", "storage.read:/a");
+    let body =
+        fixture.redeem(&fixture.obtain_code(&cookie, &non_openid_query, "storage.read:/a").await, "").await.json();
     assert!(body.get("id_token").is_none() && body.get("refresh_token").is_none());
     assert_eq!(
         fixture.userinfo(string_field(&body, "access_token")).await.status,
@@ -93,7 +94,7 @@ async fn code_is_bound_to_client_redirect_uri_and_verifier() {
     let cookie = fixture.sign_in();
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let public = fixture.obtain_code(&cookie, APP, "openid offline_access").await;
-    let code_form = |code: &str, more: &str| format!("grant_type=authorization_code&code={code}{more}");
+    let code_form = |code: &str, extra_params: &str| format!("grant_type=authorization_code&code={code}{extra_params}");
     let cb = "&redirect_uri=https%3A%2F%2Frp.example%2Fcb";
     let app = "&client_id=app&redirect_uri=https%3A%2F%2Fapp.example%2Fcb";
     let long = "a".repeat(60_000);
@@ -118,16 +119,16 @@ async fn code_is_bound_to_client_redirect_uri_and_verifier() {
         assert_eq!(response.error(), (400, "invalid_grant".to_owned()), "{client} {form:.90}: {}", response.text);
         assert_eq!(response.json()["error_description"], "Invalid authorization code");
     }
-    let none = fixture.post_form("/token", "web", "grant_type=authorization_code").await;
-    assert_eq!(none.error(), (400, "invalid_request".to_owned()));
+    let missing_code_response = fixture.post_form("/token", "web", "grant_type=authorization_code").await;
+    assert_eq!(missing_code_response.error(), (400, "invalid_request".to_owned()));
     assert_eq!(fixture.redeem(&code, "").await.status, 200, "no rejected request consumed the code");
     assert_eq!(fixture.redeem_public(&public).await.status, 200);
-    let more =
+    let invalid_resource_response =
         fixture.redeem(&fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await, "&resource=https%3A%2F%2Fa%23f").await;
-    assert_eq!(more.error(), (400, "invalid_target".to_owned()));
-    let late = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
+    assert_eq!(invalid_resource_response.error(), (400, "invalid_target".to_owned()));
+    let expired_code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     fixture.advance_time(Duration::from_secs(60));
-    assert_eq!(fixture.redeem(&late, "").await.error(), (400, "invalid_grant".to_owned()));
+    assert_eq!(fixture.redeem(&expired_code, "").await.error(), (400, "invalid_grant".to_owned()));
 }
 
 /// A public client identifies itself in the form; a client that has a secret must use it.
@@ -142,8 +143,8 @@ async fn each_client_authenticates_with_its_own_method() {
         let fixture = &fixture;
         async move { fixture.call("POST", "/token", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &form).await }
     };
-    let unproved = post(format!("{form}&client_id=web")).await;
-    assert_eq!(unproved.error(), (401, "invalid_client".to_owned()));
+    let unauthenticated = post(format!("{form}&client_id=web")).await;
+    assert_eq!(unauthenticated.error(), (401, "invalid_client".to_owned()));
     let with_secret = post("grant_type=refresh_token&refresh_token=x&client_id=app&client_secret=x".to_owned()).await;
     assert_eq!(with_secret.error(), (401, "invalid_client".to_owned()));
     assert_eq!(fixture.redeem(&code, "").await.status, 200);
@@ -151,8 +152,8 @@ async fn each_client_authenticates_with_its_own_method() {
     let headers = [(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
     let requested = fixture.call("POST", "/introspect", &headers, "token=x&client_id=app").await;
     assert_eq!(requested.error(), (401, "invalid_client".to_owned()), "a public client cannot introspect tokens");
-    let own = post("grant_type=client_credentials&client_id=app".to_owned()).await;
-    assert_eq!(own.error(), (400, "unauthorized_client".to_owned()));
+    let client_credentials_response = post("grant_type=client_credentials&client_id=app".to_owned()).await;
+    assert_eq!(client_credentials_response.error(), (400, "unauthorized_client".to_owned()));
 }
 
 #[tokio::test]
@@ -233,14 +234,14 @@ async fn oversized_token_request_consumes_neither_code_nor_refresh_token() {
     let fixture = Fixture::with_user();
     let cookie = fixture.sign_in();
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
-    let many = (0..12).map(|n| format!("&audience={n}{}", "a".repeat(1_000))).collect::<Vec<_>>().concat();
+    let many_audiences = (0..12).map(|n| format!("&audience={n}{}", "a".repeat(1_000))).collect::<Vec<_>>().concat();
     let before = fixture.revision();
-    assert_eq!(fixture.redeem(&code, &many).await.error(), (400, "invalid_request".to_owned()));
+    assert_eq!(fixture.redeem(&code, &many_audiences).await.error(), (400, "invalid_request".to_owned()));
     assert_eq!(fixture.revision(), before);
     let body = fixture.redeem(&code, "").await.json();
     let token = string_field(&body, "refresh_token");
     let before = fixture.revision();
-    assert_eq!(fixture.refresh("web", token, &many).await.error(), (400, "invalid_request".to_owned()));
+    assert_eq!(fixture.refresh("web", token, &many_audiences).await.error(), (400, "invalid_request".to_owned()));
     assert_eq!(fixture.revision(), before);
     assert_eq!(fixture.refresh("web", token, "").await.status, 200);
 }
@@ -265,7 +266,7 @@ async fn refresh_token_is_limited_to_its_client_and_grant() {
     let body = fixture.obtain_user_tokens().await;
     let token = string_field(&body, "refresh_token");
     let before = fixture.revision();
-    for (client, token, more, error) in [
+    for (client, token, extra_params, error) in [
         ("other", token, "", "invalid_grant"),
         ("web", &token[..token.len() - 1], "", "invalid_grant"),
         ("web", string_field(&body, "access_token"), "", "invalid_grant"),
@@ -276,8 +277,8 @@ async fn refresh_token_is_limited_to_its_client_and_grant() {
         ("web", token, "&resource=x", "invalid_target"),
         ("web", "", "", "invalid_request"),
     ] {
-        let response = fixture.refresh(client, token, more).await;
-        assert_eq!(response.error(), (400, error.to_owned()), "{client} {more}: {}", response.text);
+        let response = fixture.refresh(client, token, extra_params).await;
+        assert_eq!(response.error(), (400, error.to_owned()), "{client} {extra_params}: {}", response.text);
         assert!(token.is_empty() || !response.text.contains(token), "an error must not echo the token");
     }
     let narrow =
@@ -287,8 +288,8 @@ async fn refresh_token_is_limited_to_its_client_and_grant() {
     assert_eq!(string_field(&narrow, "refresh_token"), token, "the client keeps its token");
     assert!(narrow["id_token"].is_string() && decode_claims(string_field(&narrow, "id_token")).get("nonce").is_none());
     assert_eq!(fixture.revision(), before, "the refresh writes nothing");
-    let whole = fixture.refresh("web", token, "").await.json();
-    assert_eq!(string_field(&whole, "scope"), WEB_SCOPES, "a narrower token does not narrow the grant");
+    let full_scope_tokens = fixture.refresh("web", token, "").await.json();
+    assert_eq!(string_field(&full_scope_tokens, "scope"), WEB_SCOPES, "a narrower token does not narrow the grant");
 }
 
 /// Applies from the time that the suspension is acknowledged.
@@ -332,8 +333,9 @@ async fn revoking_refresh_token_revokes_its_access_tokens() {
         (200, &json!(true)),
         "another client cannot revoke the token"
     );
-    let own = fixture.post_form("/revoke", "web", &format!("token={refresh}&token_type_hint=nonsense")).await;
-    assert_eq!(own.status, 200);
+    let owner_response =
+        fixture.post_form("/revoke", "web", &format!("token={refresh}&token_type_hint=nonsense")).await;
+    assert_eq!(owner_response.status, 200);
     assert_eq!(fixture.introspect(access).await, json!({"active": false}));
     assert_eq!(fixture.introspect(refresh).await, json!({"active": false}));
     assert_eq!(fixture.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()));
@@ -369,8 +371,8 @@ async fn userinfo_requires_a_user_access_token() {
         let challenge = response.headers["www-authenticate"].to_str().unwrap();
         assert!(challenge.starts_with("Bearer ") && challenge.contains(error), "{challenge}");
     }
-    let both = [("authorization", bearer.as_str()), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
-    assert_eq!(fixture.call("POST", "/userinfo", &both, &form).await.status, 400);
+    let form_and_bearer_headers = [("authorization", bearer.as_str()), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
+    assert_eq!(fixture.call("POST", "/userinfo", &form_and_bearer_headers, &form).await.status, 400);
     assert_eq!(fixture.get(&format!("/userinfo?{form}")).await.status, 400);
 }
 

@@ -17,13 +17,13 @@ use woad_identity::realms::realm::{self, Realms};
 use woad_identity::tokens::discovery;
 use woad_identity::transaction_step::HandlerError;
 use woad_identity::{Caller, RealmId, SourceId};
-use woad_identity_sources::provision::ScimSource;
+use woad_identity_sources::scim_provisioning::ScimSource;
 use woad_scim_resources::projection::ProjectionParams;
 use woad_scim_resources::schema::ResourceType;
 
 use crate::error::ScimApiError;
 use crate::etag::Preconditions;
-use crate::identity_source::{self, AuthenticatedSource};
+use crate::identity_source_auth::{self, AuthenticatedSource};
 use crate::ignored_attributes::IgnoredAttributes;
 use crate::patch::{self, PatchOperation};
 use crate::{input, json};
@@ -53,7 +53,7 @@ pub(crate) struct ScimCall {
 
 impl ScimCall {
     async fn authenticate(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let source = identity_source::parse_source_id(&mut incoming).await?;
+        let source = identity_source_auth::parse_source_id(&mut incoming).await?;
         let (credential, caller, realm, mut incoming) = if let Some(id) = source.clone() {
             let (source, caller, realm) =
                 Box::pin(AuthenticatedSource::authenticate(services, &mut incoming, id)).await?;
@@ -250,7 +250,7 @@ pub(crate) fn build_base_url(realm: &StoredRecord<Realms>, source: Option<&Sourc
 
 impl RouteRequirement<Services> for ScimCall {
     const KIND: RequirementKind = RequirementKind::AccessToken;
-    const OWN_PATH_PARAMS: &'static [&'static str] = identity_source::SOURCE_PATH_PARAMS;
+    const OWN_PATH_PARAMS: &'static [&'static str] = identity_source_auth::SOURCE_PATH_PARAMS;
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
         Self::authenticate(services, incoming).await

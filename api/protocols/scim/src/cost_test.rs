@@ -14,13 +14,13 @@ async fn creating_a_user_has_expected_reads_guards_mutations_and_bytes() {
         json!({ "name": { "givenName": "Anna", "familyName": "Example" }, "emails": [email], "active": true })
     };
     assert_eq!(fixture.create_user("ann0", user_fields("ann0")).await.status, 201);
-    let reads = fixture.memory.read_counts();
+    let reads = fixture.memory_store.read_counts();
     let before = fixture.revision();
     assert_eq!(fixture.create_user("ann1", user_fields("ann1")).await.status, 201);
-    let after = fixture.memory.read_counts();
+    let after = fixture.memory_store.read_counts();
     // `revision` itself counts as a read, so the reads were counted before it.
     assert_eq!(fixture.revision().0, before.0 + 1, "one transaction");
     let read = ReadCounts { keys: after.keys - reads.keys, ranges: after.ranges - reads.ranges };
     assert_eq!(read, ReadCounts { keys: 37, ranges: 0 });
-    assert_eq!(fixture.memory.last_entry_size(), EntrySize { guards: 11, mutations: 5, events: 1, bytes: 919 });
+    assert_eq!(fixture.memory_store.last_entry_size(), EntrySize { guards: 11, mutations: 5, events: 1, bytes: 919 });
 }

@@ -10,7 +10,7 @@ use woad_scim_resources::schema::{RESOURCE_TYPES, SCHEMAS, Schema, render_schema
 use crate::call::build_base_url;
 use crate::error::ScimApiError;
 use crate::path::ResourcePath;
-use crate::{identity_source, response};
+use crate::{identity_source_auth, response};
 
 /// An unauthenticated request for a discovery document.
 pub(crate) struct DiscoveryCall {
@@ -19,11 +19,11 @@ pub(crate) struct DiscoveryCall {
 
 impl RouteRequirement<Services> for DiscoveryCall {
     const KIND: RequirementKind = RequirementKind::Public;
-    const OWN_PATH_PARAMS: &'static [&'static str] = identity_source::SOURCE_PATH_PARAMS;
+    const OWN_PATH_PARAMS: &'static [&'static str] = identity_source_auth::SOURCE_PATH_PARAMS;
 
     async fn admit(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let realm = identity_source::load_realm(services, &incoming.context, &incoming.parts).await?;
-        let source = identity_source::parse_source_id(&mut incoming).await?;
+        let realm = identity_source_auth::load_realm(services, &incoming.context, &incoming.parts).await?;
+        let source = identity_source_auth::parse_source_id(&mut incoming).await?;
         let query = incoming.query().map_err(ScimApiError::from)?;
         if query.has("filter") {
             return Err(

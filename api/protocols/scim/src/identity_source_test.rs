@@ -44,10 +44,13 @@ async fn source_endpoint_accepts_only_its_own_key_and_key_works_only_there() {
     fixture.act_as_source("other");
     let other = fixture.credentials();
     fixture.act_as_source("hr");
-    let own = fixture.credentials();
-    for (token, base, status) in
-        [(&own.0, &own.1, 200), (&own.0, &other.1, 401), (&own.0, &client.1, 401), (&client.0, &own.1, 401)]
-    {
+    let own_credentials = fixture.credentials();
+    for (token, base, status) in [
+        (&own_credentials.0, &own_credentials.1, 200),
+        (&own_credentials.0, &other.1, 401),
+        (&own_credentials.0, &client.1, 401),
+        (&client.0, &own_credentials.1, 401),
+    ] {
         fixture.send_as(token, base);
         assert_eq!(fixture.get("/Users").await.status, status, "{base}");
     }

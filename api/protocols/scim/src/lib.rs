@@ -18,7 +18,7 @@ mod etag;
 #[doc(hidden)]
 pub mod fuzz;
 mod groups;
-mod identity_source;
+mod identity_source_auth;
 mod ignored_attributes;
 mod input;
 mod json;

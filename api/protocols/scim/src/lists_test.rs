@@ -11,7 +11,7 @@ use crate::testing::{Fixture, SEARCH, ScimResponse};
 /// Builds the realm's in-memory lists.
 fn build_lists(fixture: &Fixture) -> RealmLists {
     let mut lists = ListCache::default();
-    while !fixture.memory.with_view(|view| lists.sync(view, 100)).unwrap() {}
+    while !fixture.memory_store.with_view(|view| lists.sync(view, 100)).unwrap() {}
     fixture.read_as_system(|read_access| Ok(lists.for_realm(read_access)))
 }
 
@@ -87,11 +87,11 @@ async fn cursor_pages_through_more_records_than_the_scan_limit() {
         }
     }
     let list_sorted_by =
-        |by: &str| run_query(&fixture, Some(&in_memory), 5, true, &json!({ "cursor": "", "sortBy": by }));
+        |sort_by: &str| run_query(&fixture, Some(&in_memory), 5, true, &json!({ "cursor": "", "sortBy": sort_by }));
     assert_eq!(list_sorted_by("title"), Err(ListError::TooManyToScan));
     assert_eq!(list_sorted_by("userName").unwrap()["totalResults"], 21);
-    let one = run_query(&fixture, None, 5, true, &json!({ "filter": "userName eq \"user10\"" }));
-    assert_eq!(one.unwrap()["totalResults"], 1);
+    let filtered_page = run_query(&fixture, None, 5, true, &json!({ "filter": "userName eq \"user10\"" }));
+    assert_eq!(filtered_page.unwrap()["totalResults"], 1);
 }
 
 /// With the in-memory lists, filtering and sorting by names, email addresses, `active` and timestamps work for any
@@ -179,7 +179,7 @@ async fn in_memory_lists_return_the_same_pages_as_records() {
         json!({ "sortBy": "name.familyName" }),
         json!({ "sortBy": "emails" }),
     ];
-    let descending_query = |by: &str| json!({ "sortBy": by, "sortOrder": "descending" });
+    let descending_query = |sort_by: &str| json!({ "sortBy": sort_by, "sortOrder": "descending" });
     let orders = orders
         .into_iter()
         .chain(["userName", "displayName", "name.familyName", "meta.created", "active", "title"].map(descending_query));

@@ -18,7 +18,7 @@ use woad_identity::protocols::voms::{
 use woad_identity::realms::realm;
 use woad_identity::tokens::credential_holder::PresentedCredential as Credential;
 use woad_identity::users::user::CertificateIdentity;
-use woad_identity::{RealmId, VoName};
+use woad_identity::{RealmId, RecordKey as _, VoName};
 
 use crate::response::{self, VomsWarning};
 use crate::{
@@ -165,7 +165,7 @@ impl AttributeAuthority {
         let store = &self.services.store;
         let request = client.context.store_request();
         let load_settings = |view: &View<'_>| {
-            let realm = voms::find_by_name(view, vo)?.map_or(Ok(None), |vo| realm::get(view, &vo.key.0))?;
+            let realm = voms::find_by_name(view, vo)?.map_or(Ok(None), |vo| realm::get(view, vo.realm_id()))?;
             let Some(realm) = realm else { return Ok((Duration::ZERO, None)) };
             Ok((realm.row.grace(), has_queryable_source(view, &realm.key)?.then_some(realm.key)))
         };
@@ -230,7 +230,7 @@ impl AttributeAuthority {
         };
         Ok(Ok(IssuancePlan {
             attributes,
-            realm: vo.key.0.to_string(),
+            realm: vo.realm_id().to_string(),
             signer,
             authority_uri: authority_uri(name, &vo.row),
             max_lifetime: Duration::from_secs(vo.row.max_lifetime_seconds.into()),

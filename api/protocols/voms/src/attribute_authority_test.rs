@@ -63,9 +63,9 @@ async fn issuing_a_proxy_records_account_use() {
 #[tokio::test]
 async fn delegated_proxy_cannot_add_attributes_to_earlier_ones() {
     let fixture = Fixture::new();
-    let plain = "proxies/proxy_rfc.pem";
-    let pilot = extract_certificate(&request_fqans(&fixture, plain, "/test.vo/Role=pilot").await.1).unwrap();
-    let groups = extract_certificate(&request_fqans(&fixture, plain, "").await.1).unwrap();
+    let plain_proxy = "proxies/proxy_rfc.pem";
+    let pilot = extract_certificate(&request_fqans(&fixture, plain_proxy, "/test.vo/Role=pilot").await.1).unwrap();
+    let groups = extract_certificate(&request_fqans(&fixture, plain_proxy, "").await.1).unwrap();
     let fqans_of = |proxies: &[Vec<Vec<u8>>], vo: Option<&str>| {
         let vo = vo.map(|name| VoName::parse(name).unwrap());
         voms::proxy_fqans(proxies, vo.as_ref())
@@ -87,12 +87,12 @@ async fn proxy_with_attribute_certificates_is_limited_to_their_fqans() {
     let fixture = Fixture::new();
     // The proxy's attribute certificate names /test.vo, /test.vo/production and the role of that group.
     let proxy = "proxies/vomsproxy_cserver.pem";
-    let plain = "proxies/proxy_rfc.pem";
+    let plain_proxy = "proxies/proxy_rfc.pem";
     let pilot = "/test.vo/Role=pilot";
     let production = "/test.vo/production/Role=production";
     let groups = ["/test.vo", "/test.vo/production"];
 
-    let (fqans, response) = request_fqans(&fixture, plain, pilot).await;
+    let (fqans, response) = request_fqans(&fixture, plain_proxy, pilot).await;
     assert_eq!(fqans, [&[pilot], &groups[..]].concat(), "{response}");
     assert!(!response.contains("<warning>"), "{response}");
     let (fqans, response) = request_fqans(&fixture, proxy, "").await;

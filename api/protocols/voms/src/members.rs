@@ -31,9 +31,9 @@ pub fn render_list(subjects: &[String]) -> Vec<u8> {
 
 /// Renders an error as a SOAP fault. The HTTP status reports it too, because scripts that use GET check nothing else.
 pub(crate) fn render_soap_fault(error: &VomsError) -> Vec<u8> {
-    let side = if error.code.status().starts_with('5') { "Server" } else { "Client" };
+    let fault_code = if error.code.status().starts_with('5') { "Server" } else { "Client" };
     let body = format!(
-        "{ENVELOPE_START}<soapenv:Fault><faultcode>soapenv:{side}</faultcode><faultstring>{}</faultstring></soapenv:Fault>{ENVELOPE_END}",
+        "{ENVELOPE_START}<soapenv:Fault><faultcode>soapenv:{fault_code}</faultcode><faultstring>{}</faultstring></soapenv:Fault>{ENVELOPE_END}",
         escape_xml(&error.message)
     );
     render_http(error.code.status(), &body)

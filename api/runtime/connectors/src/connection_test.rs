@@ -29,11 +29,13 @@ const TEST_TIMEOUT: Duration = Duration::from_secs(8);
 #[schemars(rename = "ConnectionTest")]
 pub struct ConnectionTestResponse {
     /// The number of users on the first page of a search.
-    pub people: Option<usize>,
+    #[serde(rename = "people")]
+    pub users: Option<usize>,
     /// The number of groups on the first page of a search.
     pub groups: Option<usize>,
     /// Whether there are more pages.
-    pub more: bool,
+    #[serde(rename = "more")]
+    pub has_more: bool,
 }
 
 /// The reason that a connection test or preview failed, or that settings were not saved.
@@ -102,15 +104,16 @@ async fn test_directory(connector: Arc<SourceConnector>) -> Result<ConnectionTes
             let mut connection = LdapConnection::open(&connector, server).await?;
             let users =
                 PagedSearch::new(&connector, source.text(setting::BASE), source.text(setting::FILTER), &no_attributes);
-            let (users, more) = users.collect_at_least(&mut connection, 1).await?;
+            let (users, has_more) = users.collect_at_least(&mut connection, 1).await?;
             let filter = source.text(setting::GROUP_FILTER);
-            let mut result = ConnectionTestResponse { people: Some(users.len()), groups: None, more };
+            let mut result = ConnectionTestResponse { users: Some(users.len()), groups: None, has_more };
             if !filter.is_empty() {
-                let (groups, more) = PagedSearch::new(&connector, ldap::group_base(source), filter, &no_attributes)
-                    .collect_at_least(&mut connection, 1)
-                    .await?;
+                let (groups, has_more_groups) =
+                    PagedSearch::new(&connector, ldap::group_base(source), filter, &no_attributes)
+                        .collect_at_least(&mut connection, 1)
+                        .await?;
                 result.groups = Some(groups.len());
-                result.more = result.more || more;
+                result.has_more = result.has_more || has_more_groups;
             }
             Ok(result)
         };

@@ -141,9 +141,9 @@ impl<'a> SourceRequestContext<'a> {
             self.transact(source, WriteMode::Commit, |tx, realm| upsert_user(tx, realm, source, update, &self.caller))
         };
         let first = run_upsert().await?;
-        let mut more = first.has_more;
-        while more {
-            more = run_upsert().await?.has_more;
+        let mut has_more = first.has_more;
+        while has_more {
+            has_more = run_upsert().await?.has_more;
         }
         Ok(first)
     }

@@ -39,8 +39,8 @@ pub async fn with_generated_key(
         vec![(setting::SAML_KEY, key)]
     };
     for (setting, value) in generated {
-        let given = change.values.entry(setting.name.to_owned()).or_default();
-        *given = given.take().or(value);
+        let setting_value = change.values.entry(setting.name.to_owned()).or_default();
+        *setting_value = setting_value.take().or(value);
     }
     Ok(change)
 }

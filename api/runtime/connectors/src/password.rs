@@ -155,7 +155,7 @@ async fn upsert_verified_user(
     Ok(true)
 }
 
-/// Verifies the password of an attempt that was counted for this login, and releases `turn`. If a directory knows the
+/// Verifies the password of an attempt that was counted for this login, and releases `permit`. If a directory knows the
 /// user name, an account is created for the user as a side effect.
 ///
 /// # Errors
@@ -165,7 +165,7 @@ pub async fn verify_password(
     realm: &RealmId,
     login: &str,
     attempt: &mut SignInAttempt,
-    turn: SignInPermit,
+    permit: SignInPermit,
     password: Zeroizing<String>,
 ) -> Result<PasswordProof, ConnectorError> {
     // Always compute a hash, so that directories cannot be queried faster than local passwords are checked.
@@ -173,7 +173,7 @@ pub async fn verify_password(
         .services
         .verify_password::<ConnectorError>(&source_context.request, attempt, password.clone())
         .await?;
-    drop(turn);
+    drop(permit);
     let checked = if attempt.checker() == PasswordChecker::LocalHash {
         // Users of a provider with an endpoint may have a local password.
         let Some(user) = attempt.user().filter(|_| proof.verified) else { return Ok(proof) };

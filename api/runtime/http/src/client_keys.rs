@@ -68,7 +68,7 @@ struct FetchBackoff {
 struct ClientSlot {
     cached: Mutex<Option<CachedKeys>>,
     /// Held during a fetch, so that concurrent requests wait for the same response.
-    fetching: tokio::sync::Mutex<FetchBackoff>,
+    fetch_lock: tokio::sync::Mutex<FetchBackoff>,
 }
 
 impl ClientSlot {
@@ -126,10 +126,11 @@ impl ClientKeyCache {
         if let Some(cached) = slot.fresh_keys(uri).filter(|cached| is_match(&cached.keys)) {
             return Ok(cached);
         }
-        let mut backoff = match (slot.fetching.try_lock(), slot.stale_keys(uri).filter(|stale| is_match(&stale.keys))) {
+        let mut backoff = match (slot.fetch_lock.try_lock(), slot.stale_keys(uri).filter(|stale| is_match(&stale.keys)))
+        {
             (Ok(backoff), _) => backoff,
             (Err(_), Some(stale)) => return Ok(stale),
-            (Err(_), None) => slot.fetching.lock().await,
+            (Err(_), None) => slot.fetch_lock.lock().await,
         };
         let cached = slot.fresh_keys(uri);
         // Another request may have fetched them in the meantime.

@@ -68,6 +68,6 @@ async fn failed_fetch_is_not_retried_immediately() {
     let second = keys.find_matching(client(), &uri, |_| true).await.unwrap_err();
     assert!(matches!(second, KeyFetchError::BackingOff), "{second}");
     assert_eq!(server.connections(), 1);
-    let off = ClientKeyCache::new(None, Metrics::register(&Registry::new()).unwrap());
-    assert!(matches!(off.find_matching(client(), &uri, |_| true).await, Err(KeyFetchError::Disabled)));
+    let disabled_cache = ClientKeyCache::new(None, Metrics::register(&Registry::new()).unwrap());
+    assert!(matches!(disabled_cache.find_matching(client(), &uri, |_| true).await, Err(KeyFetchError::Disabled)));
 }

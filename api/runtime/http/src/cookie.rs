@@ -91,7 +91,7 @@ mod tests {
         let session_cookie = |lines: &[&str]| SESSION.get(&headers(lines)).map(str::to_owned);
         assert_eq!(session_cookie(&["a=b; __Host-woad=x; c=d"]), Some("x".into()));
         assert_eq!(session_cookie(&["a=b", "__Host-woad=x=y"]), Some("x=y".into()));
-        for none in [
+        for cookie_headers in [
             &["__Host-woad-csrf=x"][..],
             &["x__Host-woad=x"],
             &["__host-woad=x"],
@@ -101,7 +101,7 @@ mod tests {
             &["__Host-woad=x", "__Host-woad=x"],
             &[],
         ] {
-            assert_eq!(session_cookie(none), None, "{none:?}");
+            assert_eq!(session_cookie(cookie_headers), None, "{cookie_headers:?}");
         }
     }
 

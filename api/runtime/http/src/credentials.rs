@@ -268,8 +268,8 @@ mod tests {
     #[test]
     fn invalid_credentials_are_rejected() {
         use CredentialsError::{ClientIdMismatch, InvalidAssertion, Malformed, Missing, MultipleMethods};
-        let good = header(b"a:b");
-        let long = header(&[b'x'; MAX_BASIC_BYTES]);
+        let valid_header = header(b"a:b");
+        let oversized_header = header(&[b'x'; MAX_BASIC_BYTES]);
         let table: [(Option<&[u8]>, &str, CredentialsError); 16] = [
             (None, "", Missing),
             (None, "client_secret=b", Missing),
@@ -278,15 +278,15 @@ mod tests {
             (None, "client_id=a&client_secret=b&client_assertion=x", MultipleMethods),
             (Some(b"Bearer abc"), "", Missing),
             (Some(b""), "", Missing),
-            (Some(&good), "client_secret=c", MultipleMethods),
+            (Some(&valid_header), "client_secret=c", MultipleMethods),
             (Some(&header(b"a:")), "client_id=a&client_secret=b", MultipleMethods),
-            (Some(&good), "client_assertion=x", MultipleMethods),
-            (Some(&good), "client_id=c", ClientIdMismatch),
+            (Some(&valid_header), "client_assertion=x", MultipleMethods),
+            (Some(&valid_header), "client_id=c", ClientIdMismatch),
             (Some(b"Basic %%%"), "", Malformed),
             (Some(&header(b"nocolon")), "", Malformed),
             (Some(&header(b":secret")), "", Malformed),
             (Some(&header(b"\xff:b")), "", Malformed),
-            (Some(&long), "", Malformed),
+            (Some(&oversized_header), "", Malformed),
         ];
         for (authorization, form, error) in table {
             let excerpt = authorization.map(String::from_utf8_lossy);

@@ -51,11 +51,11 @@ impl DeviceFlowLimiter {
         self.record_poll(device_code, self.started_at.elapsed())
     }
 
-    fn record_poll(&self, device_code: &str, at: Duration) -> bool {
+    fn record_poll(&self, device_code: &str, poll_time: Duration) -> bool {
         let hash = self.key.hash_one(device_code);
         let slot = usize::try_from(hash % SLOTS as u64).unwrap_or_default();
         // Wraps around after 49 days, which at worst reports one poll as too fast.
-        let now = u32::try_from(at.as_millis() % (1 << 32)).unwrap_or_default();
+        let now = u32::try_from(poll_time.as_millis() % (1 << 32)).unwrap_or_default();
         let device = hash & !u64::from(u32::MAX);
         let previous = self.polls.get(slot).map_or(0, |slot| slot.swap(device | u64::from(now), Ordering::Relaxed));
         let previous_ms = u32::try_from(previous & u64::from(u32::MAX)).unwrap_or_default();

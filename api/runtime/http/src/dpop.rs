@@ -15,7 +15,7 @@ pub(crate) fn has_header(parts: &Parts) -> bool {
 /// Parses the request's only proof. `access_token` is the token presented with it, if any.
 pub(crate) fn parse_proof(parts: &Parts, realm: &Realm, access_token: Option<&str>) -> Result<DpopProof, DpopError> {
     let mut values = parts.headers.get_all(DPOP).iter();
-    let (Some(only), None) = (values.next(), values.next()) else { return Err(DpopError::MissingOrRepeated) };
-    let text = only.to_str().map_err(|_| DpopError::Malformed)?;
+    let (Some(header_value), None) = (values.next(), values.next()) else { return Err(DpopError::MissingOrRepeated) };
+    let text = header_value.to_str().map_err(|_| DpopError::Malformed)?;
     DpopProof::parse(text, realm, parts.method.as_str(), parts.uri.path(), access_token)
 }

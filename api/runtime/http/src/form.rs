@@ -171,9 +171,9 @@ mod tests {
 
     #[test]
     fn malformed_forms_are_rejected() {
-        let many = "a=1&".repeat(2);
+        let repeated_parameter = "a=1&".repeat(2);
         let too_many: String = (0..=MAX_PARAMETERS).map(|n| format!("p{n}=1")).collect::<Vec<_>>().join("&");
-        let long = format!("{}=1", "n".repeat(MAX_PARAMETER_NAME + 1));
+        let long_name_form = format!("{}=1", "n".repeat(MAX_PARAMETER_NAME + 1));
         let table: [(&[u8], FormError); 17] = [
             (b"a=%", FormError::InvalidEncoding),
             (b"a=%4", FormError::InvalidEncoding),
@@ -188,10 +188,10 @@ mod tests {
             (b"a=1%0A", FormError::ControlCharacter),
             (b"notes=%1B", FormError::ControlCharacter),
             (b"a=%7F", FormError::ControlCharacter),
-            (many.as_bytes(), FormError::RepeatedParameter),
+            (repeated_parameter.as_bytes(), FormError::RepeatedParameter),
             (b"scope=&scope=x", FormError::RepeatedParameter),
             (too_many.as_bytes(), FormError::LimitExceeded),
-            (long.as_bytes(), FormError::LimitExceeded),
+            (long_name_form.as_bytes(), FormError::LimitExceeded),
         ];
         for (body, error) in table {
             assert_eq!(Form::parse(body).err(), Some(error), "{}", String::from_utf8_lossy(body));

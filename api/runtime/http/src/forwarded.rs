@@ -164,11 +164,11 @@ mod tests {
             ("for=\"203.0.113.9, x\"", "10.0.0.1"),
             ("proto=https", "10.0.0.1"),
         ] {
-            let both = [("forwarded", line), ("x-forwarded-for", "192.0.2.77")];
-            assert_eq!(resolve_client_ip(ForwardedHeader::Forwarded, "10.0.0.1", &both), expected, "{line}");
+            let both_headers = [("forwarded", line), ("x-forwarded-for", "192.0.2.77")];
+            assert_eq!(resolve_client_ip(ForwardedHeader::Forwarded, "10.0.0.1", &both_headers), expected, "{line}");
         }
-        let both = [("forwarded", "for=203.0.113.9"), ("x-forwarded-for", "192.0.2.77")];
-        assert_eq!(resolve_client_ip(ForwardedHeader::XForwardedFor, "10.0.0.1", &both), "192.0.2.77");
+        let both_headers = [("forwarded", "for=203.0.113.9"), ("x-forwarded-for", "192.0.2.77")];
+        assert_eq!(resolve_client_ip(ForwardedHeader::XForwardedFor, "10.0.0.1", &both_headers), "192.0.2.77");
     }
 
     proptest! {

@@ -109,6 +109,6 @@ pub const AUTH_FAILURE_EVENT: &str = "IamAuthenticationFailureEvent";
 /// Returns every table that requests write to: the domain's tables and the idempotency key table.
 #[must_use]
 pub fn tables() -> Vec<raft_store_core::TableDescriptor> {
-    let own = raft_store_core::TableDescriptor::for_table::<idempotency::IdempotencyRecords>();
-    woad_identity::tables().into_iter().chain([own]).collect()
+    let idempotency_table = raft_store_core::TableDescriptor::for_table::<idempotency::IdempotencyRecords>();
+    woad_identity::tables().into_iter().chain([idempotency_table]).collect()
 }

@@ -56,7 +56,7 @@ impl ShedReason {
 pub struct LoadMetrics {
     requests: IntGauge,
     bytes: IntGauge,
-    allowed: IntGauge,
+    allowed_requests: IntGauge,
     shed: IntCounterVec,
 }
 
@@ -70,14 +70,14 @@ impl LoadMetrics {
             IntGauge::new("woad_requests_under_way", "Requests in flight, whose response has not been fully sent.")?;
         let bytes = IntGauge::new("woad_bytes_under_way", "Bytes of the bodies and responses of requests in flight.")?;
         let help = "Current limit on requests in flight; lower than configured under memory pressure.";
-        let allowed = IntGauge::new("woad_requests_allowed", help)?;
+        let allowed_requests = IntGauge::new("woad_requests_allowed", help)?;
         let help =
             "Requests rejected with 503, by the limit exceeded: `requests` or `bytes` in flight, or `memory` in use.";
         let shed = IntCounterVec::new(Opts::new("woad_requests_shed_total", help), &["reason"])?;
         for reason in ShedReason::ALL {
             shed.with_label_values(&[reason.name()]);
         }
-        Ok(Self { requests, bytes, allowed, shed })
+        Ok(Self { requests, bytes, allowed_requests, shed })
     }
 
     /// Returns the collectors to register.
@@ -86,7 +86,7 @@ impl LoadMetrics {
         vec![
             Box::new(self.requests.clone()),
             Box::new(self.bytes.clone()),
-            Box::new(self.allowed.clone()),
+            Box::new(self.allowed_requests.clone()),
             Box::new(self.shed.clone()),
         ]
     }
@@ -101,7 +101,7 @@ impl LoadShedder {
     #[must_use]
     pub fn new(limits: LoadLimits, metrics: LoadMetrics) -> Arc<Self> {
         let requests = limits.requests.max(MIN_CONCURRENT_REQUESTS);
-        metrics.allowed.set(i64::try_from(requests).unwrap_or(i64::MAX));
+        metrics.allowed_requests.set(i64::try_from(requests).unwrap_or(i64::MAX));
         Arc::new(Self {
             limits: LoadLimits { requests, ..limits },
             requests: AtomicUsize::new(0),
@@ -115,7 +115,7 @@ impl LoadShedder {
     /// never released must not block the node permanently.
     pub fn set_capacity(&self, permille: usize) {
         self.capacity_permille.store(permille.min(FULL_PERMILLE), Ordering::Relaxed);
-        self.metrics.allowed.set(i64::try_from(self.allowed_requests()).unwrap_or(i64::MAX));
+        self.metrics.allowed_requests.set(i64::try_from(self.allowed_requests()).unwrap_or(i64::MAX));
     }
 
     fn allowed_requests(&self) -> usize {
@@ -137,7 +137,7 @@ impl LoadShedder {
         let in_flight = self.requests.fetch_add(1, Ordering::Relaxed);
         self.metrics.requests.inc();
         // The request is now counted, and is released when the permit is dropped.
-        let permit = RequestPermit { load: Arc::clone(self), bytes: AtomicUsize::new(0) };
+        let permit = RequestPermit { load_shedder: Arc::clone(self), bytes: AtomicUsize::new(0) };
         if in_flight >= self.allowed_requests() {
             let is_memory_low =
                 self.capacity_permille.load(Ordering::Relaxed) < FULL_PERMILLE && in_flight < self.limits.requests;
@@ -152,15 +152,15 @@ impl LoadShedder {
 
 /// A permit for an admitted request, which counts as in flight until the permit is dropped.
 pub struct RequestPermit {
-    load: Arc<LoadShedder>,
+    load_shedder: Arc<LoadShedder>,
     bytes: AtomicUsize,
 }
 
 impl RequestPermit {
     fn add(&self, bytes: usize) -> usize {
         self.bytes.fetch_add(bytes, Ordering::Relaxed);
-        self.load.metrics.bytes.add(i64::try_from(bytes).unwrap_or(i64::MAX));
-        self.load.bytes.fetch_add(bytes, Ordering::Relaxed).saturating_add(bytes)
+        self.load_shedder.metrics.bytes.add(i64::try_from(bytes).unwrap_or(i64::MAX));
+        self.load_shedder.bytes.fetch_add(bytes, Ordering::Relaxed).saturating_add(bytes)
     }
 
     /// Reserves capacity for bytes of the request body.
@@ -168,7 +168,11 @@ impl RequestPermit {
     /// # Errors
     /// When the byte limit is exceeded.
     pub fn reserve(&self, bytes: usize) -> Result<(), OverloadError> {
-        if self.add(bytes) > self.load.limits.bytes { Err(self.load.shed(ShedReason::Bytes)) } else { Ok(()) }
+        if self.add(bytes) > self.load_shedder.limits.bytes {
+            Err(self.load_shedder.shed(ShedReason::Bytes))
+        } else {
+            Ok(())
+        }
     }
 
     /// Counts bytes of the response, which are already allocated.
@@ -180,10 +184,10 @@ impl RequestPermit {
 impl Drop for RequestPermit {
     fn drop(&mut self) {
         let bytes = self.bytes.load(Ordering::Relaxed);
-        self.load.requests.fetch_sub(1, Ordering::Relaxed);
-        self.load.bytes.fetch_sub(bytes, Ordering::Relaxed);
-        self.load.metrics.requests.dec();
-        self.load.metrics.bytes.sub(i64::try_from(bytes).unwrap_or(i64::MAX));
+        self.load_shedder.requests.fetch_sub(1, Ordering::Relaxed);
+        self.load_shedder.bytes.fetch_sub(bytes, Ordering::Relaxed);
+        self.load_shedder.metrics.requests.dec();
+        self.load_shedder.metrics.bytes.sub(i64::try_from(bytes).unwrap_or(i64::MAX));
     }
 }
 
@@ -222,14 +226,14 @@ mod tests {
     fn memory_pressure_lowers_the_limit_but_never_to_zero() {
         let load = load(100, 100);
         load.set_capacity(500);
-        let half: Vec<_> = (0..50).map(|_| load.admit().unwrap()).collect();
+        let half_of_permits: Vec<_> = (0..50).map(|_| load.admit().unwrap()).collect();
         assert!(load.admit().is_err());
         assert_eq!(shed(&load), [0, 0, 1]);
-        drop(half);
+        drop(half_of_permits);
         load.set_capacity(0);
-        let some: Vec<_> = (0..MIN_CONCURRENT_REQUESTS).map(|_| load.admit().unwrap()).collect();
+        let minimum_permits: Vec<_> = (0..MIN_CONCURRENT_REQUESTS).map(|_| load.admit().unwrap()).collect();
         assert!(load.admit().is_err());
-        drop(some);
+        drop(minimum_permits);
         load.set_capacity(FULL_PERMILLE);
         assert!(load.admit().is_ok());
     }

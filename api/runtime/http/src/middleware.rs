@@ -318,13 +318,13 @@ mod tests {
         let long = format!("/a?{}", "a".repeat(MAX_URI_BYTES));
         assert_eq!(validate(&long, &[]), Err(HttpRequestError::UriTooLong));
         assert_eq!(validate("/", &[("cookie", &"c".repeat(MAX_HEADER_BYTES))]), Err(HttpRequestError::HeadersTooLarge));
-        let many = vec![("cookie", "a=b"); MAX_HEADERS + 1];
-        assert_eq!(validate("/", &many), Err(HttpRequestError::HeadersTooLarge));
-        for twice in ["authorization", "content-type", "content-length", "host"] {
+        let too_many_headers = vec![("cookie", "a=b"); MAX_HEADERS + 1];
+        assert_eq!(validate("/", &too_many_headers), Err(HttpRequestError::HeadersTooLarge));
+        for repeated_header in ["authorization", "content-type", "content-length", "host"] {
             assert_eq!(
-                validate("/", &[(twice, "1"), (twice, "1")]),
+                validate("/", &[(repeated_header, "1"), (repeated_header, "1")]),
                 Err(HttpRequestError::ConflictingHeaders),
-                "{twice}"
+                "{repeated_header}"
             );
         }
         let framed = [("content-length", "1"), ("transfer-encoding", "chunked")];

@@ -47,17 +47,17 @@ async fn parse_parts(headers: &HeaderMap, body: Bytes) -> Result<Vec<FormPart>, 
     let boundary = multer::parse_boundary(media).map_err(|_| FormError::InvalidMultipart)?;
     let stream = futures::stream::iter([Ok::<_, Infallible>(body)]);
     let mut parts = Multipart::new(stream, boundary);
-    let mut all = Vec::new();
+    let mut form_parts = Vec::new();
     while let Some(part) = parts.next_field().await.map_err(|_| FormError::InvalidMultipart)? {
         let name = part.name().ok_or(FormError::InvalidMultipart)?.to_owned();
-        if all.len() == MAX_PARAMETERS || name.len() > MAX_PARAMETER_NAME {
+        if form_parts.len() == MAX_PARAMETERS || name.len() > MAX_PARAMETER_NAME {
             return Err(FormError::LimitExceeded);
         }
         let is_file = part.file_name().is_some();
         let value = part.bytes().await.map_err(|_| FormError::InvalidMultipart)?;
-        all.push(FormPart { name, is_file, value });
+        form_parts.push(FormPart { name, is_file, value });
     }
-    Ok(all)
+    Ok(form_parts)
 }
 
 #[cfg(test)]

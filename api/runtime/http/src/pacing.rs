@@ -24,9 +24,9 @@ impl WorkPacer {
     /// Sleeps for as long as the work since the last pause took, up to 50 ms. Anything longer was spent waiting, not
     /// working.
     pub async fn pause(&mut self) {
-        let worked = self.0.elapsed();
-        if worked >= MIN_PAUSE {
-            sleep(worked.min(MIN_PAUSE * 50)).await;
+        let work_duration = self.0.elapsed();
+        if work_duration >= MIN_PAUSE {
+            sleep(work_duration.min(MIN_PAUSE * 50)).await;
             self.0 = Instant::now();
         }
     }
@@ -48,9 +48,9 @@ pub async fn run_in_steps<E: From<StoreError> + Send>(
     loop {
         // Each step gets its own deadline.
         let request = StoreRequest::new(&*request.id);
-        let more =
+        let has_more =
             store.view(&request, Freshness::Local, |view| transaction_step::split_abort(step(view))).await?.value?;
-        if !more || started.elapsed() >= max_duration {
+        if !has_more || started.elapsed() >= max_duration {
             return Ok(());
         }
         pacer.pause().await;

@@ -223,15 +223,15 @@ mod tests {
         let registry = Registry::new();
         let pool = pool(3, 97, &registry);
         let now = Arc::new(AtomicUsize::new(0));
-        let most = Arc::new(AtomicUsize::new(0));
+        let peak_concurrency = Arc::new(AtomicUsize::new(0));
         let tasks: Vec<_> = (0..100)
             .map(|_| {
                 let pool = pool.clone();
                 let now = Arc::clone(&now);
-                let most = Arc::clone(&most);
+                let peak_concurrency = Arc::clone(&peak_concurrency);
                 tokio::spawn(async move {
                     let work = move |_: &mut HashMemory| {
-                        most.fetch_max(now.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
+                        peak_concurrency.fetch_max(now.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
                         std::thread::sleep(Duration::from_millis(2));
                         now.fetch_sub(1, Ordering::SeqCst);
                     };
@@ -242,7 +242,7 @@ mod tests {
         for task in tasks {
             task.await.unwrap().unwrap();
         }
-        assert_eq!(most.load(Ordering::SeqCst), 3);
+        assert_eq!(peak_concurrency.load(Ordering::SeqCst), 3);
         let text = metrics(&registry);
         assert!(text.contains(r#"woad_password_hashes_total{outcome="computed"} 100"#), "{text}");
         assert!(text.contains("woad_password_queue_length 0"), "{text}");
@@ -252,7 +252,7 @@ mod tests {
     async fn full_queue_rejects_immediately() {
         let registry = Registry::new();
         let pool = pool(1, 2, &registry);
-        let (go, wait) = std::sync::mpsc::channel::<()>();
+        let (release, wait) = std::sync::mpsc::channel::<()>();
         let first = tokio::spawn({
             let pool = pool.clone();
             async move { pool.run(move |_| wait.recv().is_ok()).await }
@@ -271,7 +271,7 @@ mod tests {
         assert_eq!(pool.run(|_| ()).await, Err(PasswordPoolError::Full));
         let unavailable = UnavailableError::from(PasswordPoolError::Full);
         assert_eq!((unavailable.status().as_u16(), unavailable.retry_after()), (503, Some(1)));
-        go.send(()).unwrap();
+        release.send(()).unwrap();
         assert_eq!(first.await.unwrap(), Ok(true));
         for other in others {
             other.await.unwrap().unwrap();
@@ -283,7 +283,7 @@ mod tests {
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn cancelled_waiter_frees_its_slot_but_running_work_keeps_it() {
         let pool = pool(1, 1, &Registry::new());
-        let (go, wait) = std::sync::mpsc::channel::<()>();
+        let (release, wait) = std::sync::mpsc::channel::<()>();
         let computing = tokio::spawn({
             let pool = pool.clone();
             async move { pool.run(move |_| wait.recv().is_ok()).await }
@@ -298,8 +298,8 @@ mod tests {
         while pool.slots.available_permits() > 0 {
             tokio::task::yield_now().await;
         }
-        for gone in [waiting.abort_handle(), computing.abort_handle()] {
-            gone.abort();
+        for abort_handle in [waiting.abort_handle(), computing.abort_handle()] {
+            abort_handle.abort();
         }
         assert!(waiting.await.is_err() && computing.await.is_err());
         assert_eq!(
@@ -307,7 +307,7 @@ mod tests {
             (1, 0),
             "the running hash still holds its thread"
         );
-        go.send(()).unwrap();
+        release.send(()).unwrap();
         while pool.threads.available_permits() == 0 {
             tokio::task::yield_now().await;
         }

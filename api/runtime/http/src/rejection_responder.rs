@@ -16,12 +16,12 @@ use crate::services::Services;
 pub struct RejectionResponder {
     default_format: ErrorFormat,
     path_formats: Vec<(&'static str, ErrorFormat)>,
-    pages: Option<Services>,
+    page_services: Option<Services>,
 }
 
 impl From<ErrorFormat> for RejectionResponder {
     fn from(format: ErrorFormat) -> Self {
-        Self { default_format: format, path_formats: Vec::new(), pages: None }
+        Self { default_format: format, path_formats: Vec::new(), page_services: None }
     }
 }
 
@@ -36,7 +36,7 @@ impl RejectionResponder {
     /// Renders error pages with these services if the client accepts `text/html`, as browsers do.
     #[must_use]
     pub fn with_pages(mut self, services: Services) -> Self {
-        self.pages = Some(services);
+        self.page_services = Some(services);
         self
     }
 
@@ -52,7 +52,7 @@ impl RejectionResponder {
     #[must_use]
     pub fn should_render_page(&self, headers: &HeaderMap) -> bool {
         let accepts_html = |value: &http::HeaderValue| value.to_str().is_ok_and(|value| value.contains("text/html"));
-        self.pages.is_some() && headers.get_all(ACCEPT).iter().any(accepts_html)
+        self.page_services.is_some() && headers.get_all(ACCEPT).iter().any(accepts_html)
     }
 
     /// Builds the response to a rejected request.
@@ -63,11 +63,11 @@ impl RejectionResponder {
         uri: &Uri,
         headers: &HeaderMap,
     ) -> Response {
-        match &self.pages {
+        match &self.page_services {
             Some(services) if self.should_render_page(headers) => {
                 let realm = find_local_realm(services, context, uri, headers).await;
                 let page = ErrorPage::new(PageErrorKind::Rejected(rejection), context, headers, realm.as_ref());
-                let mut response = render_error_page(services.pages.as_ref(), &page);
+                let mut response = render_error_page(services.page_renderer.as_ref(), &page);
                 rejection.add_headers(&mut response);
                 response
             }

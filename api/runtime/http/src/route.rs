@@ -139,21 +139,21 @@ methods!(get: GET, post: POST, put: PUT, patch: PATCH, delete: DELETE);
 pub struct Routes<S> {
     error_format: ErrorFormat,
     declared: Vec<Route<S>>,
-    trailing_slash: bool,
-    double_slash: bool,
+    allows_trailing_slash: bool,
+    allows_double_slash: bool,
 }
 
 impl<S: Clone + Send + Sync + 'static> Routes<S> {
     /// Creates an empty set of routes. Unsupported methods are rejected in this error format.
     #[must_use]
     pub const fn new(error_format: ErrorFormat) -> Self {
-        Self { error_format, declared: Vec::new(), trailing_slash: false, double_slash: false }
+        Self { error_format, declared: Vec::new(), allows_trailing_slash: false, allows_double_slash: false }
     }
 
     /// Also serves each path with a trailing `/`, which some clients add when they join URLs.
     #[must_use]
     pub const fn allow_trailing_slash(mut self) -> Self {
-        self.trailing_slash = true;
+        self.allows_trailing_slash = true;
         self
     }
 
@@ -161,7 +161,7 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
     /// The [`middleware`](crate::middleware) decides which of these requests are admitted.
     #[must_use]
     pub const fn allow_double_slash(mut self) -> Self {
-        self.double_slash = true;
+        self.allows_double_slash = true;
         self
     }
 
@@ -205,10 +205,10 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
                 router = router.on(MethodFilter::OPTIONS, || async { preflight_response() });
             }
             let router = if shares_path { router } else { router.fallback(method_not_allowed) };
-            if self.trailing_slash {
+            if self.allows_trailing_slash {
                 out = out.route(&format!("{path}/"), router.clone());
             }
-            if self.double_slash {
+            if self.allows_double_slash {
                 out = out.route(&format!("/{path}"), router.clone());
             }
             out = out.route(path, router);

@@ -85,13 +85,13 @@ pub struct ServicesInner {
     /// The HTTP metrics.
     pub metrics: Metrics,
     /// The password hashing pool.
-    pub passwords: PasswordPool,
+    pub password_pool: PasswordPool,
     /// Throttles failed authentications by client IP address.
     pub throttle: Arc<Throttle>,
     /// The per-minute rate limit counters of clients and users.
     pub rate_limiter: Arc<RateLimiter>,
     /// Renders the pages that any protocol may have to show.
-    pub pages: Arc<dyn PageRenderer>,
+    pub page_renderer: Arc<dyn PageRenderer>,
     /// Counts rejected operations for the audit chains.
     pub rejections: Arc<RejectionCounter>,
     /// Recent activity, buffered until it is stored.
@@ -146,10 +146,10 @@ impl Services {
             store,
             keys: Arc::new(KeyCache::default()),
             random: Arc::new(SystemRandom),
-            passwords: PasswordPool::with_defaults(metrics.clone()),
+            password_pool: PasswordPool::with_defaults(metrics.clone()),
             throttle: Arc::new(Throttle::new(AUTH_FAILURE_LIMITS)),
             rate_limiter: Arc::default(),
-            pages: Arc::new(PlainTextRenderer),
+            page_renderer: Arc::new(PlainTextRenderer),
             rejections: Arc::default(),
             activity: Arc::default(),
             stats: Arc::default(),
@@ -171,14 +171,14 @@ impl Services {
     /// Replaces the page renderer.
     #[must_use]
     pub fn with_pages(mut self, pages: Arc<dyn PageRenderer>) -> Self {
-        self.pages = pages;
+        self.page_renderer = pages;
         self
     }
 
     /// Replaces the password pool.
     #[must_use]
     pub fn with_passwords(mut self, passwords: PasswordPool) -> Self {
-        self.passwords = passwords;
+        self.password_pool = passwords;
         self
     }
 
@@ -269,7 +269,7 @@ impl Services {
         attempt: &SignInAttempt,
         password: Zeroizing<String>,
     ) -> Result<PasswordProof, E> {
-        let verified = match self.passwords.verify(attempt.hash(), password.clone()).await {
+        let verified = match self.password_pool.verify(attempt.hash(), password.clone()).await {
             Ok(verified) => verified,
             Err(error) => {
                 self.store.transact(request, |tx| signin::cancel_attempt(tx, attempt).map(TxDecision::Commit)).await?;
@@ -278,7 +278,7 @@ impl Services {
         };
         // If rehashing with the current parameters fails, keep the old hash. That is no reason to reject the sign-in.
         let rehash = match verified.needs_rehash.then(|| self.random()) {
-            Some(Ok(salt)) => self.passwords.hash(password, salt).await.ok().and_then(Result::ok),
+            Some(Ok(salt)) => self.password_pool.hash(password, salt).await.ok().and_then(Result::ok),
             _ => None,
         };
         Ok(PasswordProof { verified: verified.matches, rehash })

@@ -55,11 +55,11 @@ mod tests {
             (default_cookies.len(), read_token_hash(&to_request_headers(&default_cookies))),
             (1, Some(token.hash()))
         );
-        let both: Vec<_> = set(&token, &realm_including("authorities")).collect();
-        assert!(both[1].to_str().unwrap().starts_with("SESSION="));
-        assert_eq!((both.len(), read_token_hash(&to_request_headers(&both))), (2, Some(token.hash())));
-        for one in &both {
-            assert_eq!(read_token_hash(&to_request_headers(std::slice::from_ref(one))), None);
+        let cookies: Vec<_> = set(&token, &realm_including("authorities")).collect();
+        assert!(cookies[1].to_str().unwrap().starts_with("SESSION="));
+        assert_eq!((cookies.len(), read_token_hash(&to_request_headers(&cookies))), (2, Some(token.hash())));
+        for single_cookie in &cookies {
+            assert_eq!(read_token_hash(&to_request_headers(std::slice::from_ref(single_cookie))), None);
         }
         // A user who signed in before the realm had the dashboard stays signed in, whatever other cookies are on the
         // host.

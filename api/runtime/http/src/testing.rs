@@ -39,7 +39,9 @@ impl Fixture {
 
     /// Returns the CSRF proof for a form that is shown to a browser with this cookie.
     pub(crate) fn csrf_proof(&self, browser: &TokenHash) -> String {
-        self.memory.with_view(|view| woad_identity::authentication::csrf::issue_token(view, &vo(), browser)).unwrap()
+        self.memory_store
+            .with_view(|view| woad_identity::authentication::csrf::issue_token(view, &vo(), browser))
+            .unwrap()
     }
 
     pub(crate) fn router(&self, routes: Routes<Services>) -> Router {

@@ -26,8 +26,8 @@ fn format_referrers(lang: Lang, references: &[Reference]) -> String {
         };
         lang.with(key, "name", reference.location().as_str())
     };
-    let more = (references.len() > MAX_LISTED).then(|| "…".to_owned());
-    references.iter().take(MAX_LISTED).map(format_reference).chain(more).collect::<Vec<_>>().join(", ")
+    let ellipsis = (references.len() > MAX_LISTED).then(|| "…".to_owned());
+    references.iter().take(MAX_LISTED).map(format_reference).chain(ellipsis).collect::<Vec<_>>().join(", ")
 }
 
 /// The sentences about the referrers of objects that are to be deleted.

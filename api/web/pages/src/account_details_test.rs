@@ -38,8 +38,8 @@ async fn user_sees_own_groups_with_expiry_dates() {
     let page = browser.get("/account/groups").await;
     let managed = format!("<a href=\"/groups/{top}\" dir=\"auto\">river</a> <span class=\"tag\">You manage it</span>");
     assert!(page.text.contains(&managed), "{}", page.text);
-    let ending = "river/&#60;b&#62;production</bdi></td>\n<td><time datetime=\"2027-02-1";
-    assert!(page.text.contains(ending), "{}", page.text);
+    let expiry_html = "river/&#60;b&#62;production</bdi></td>\n<td><time datetime=\"2027-02-1";
+    assert!(page.text.contains(expiry_html), "{}", page.text);
     assert!(browser.get("/account").await.contains_text("Reader: may see everything here"));
     let other = fixture.signed_in("bob").await.get("/account/groups").await;
     assert!(other.contains_text("You are in no group yet.") && !other.contains_text("river"));
@@ -81,8 +81,8 @@ async fn user_leaves_group_after_confirming_the_consequences() {
         confirmation.text
     );
     assert_eq!(fixture.read_as_system(|access| access.user_groups(ALICE)).len(), 2);
-    let left = browser.submit_form("/account/groups", &confirmation, &[]).await;
-    let page = browser.get(left.location()).await;
+    let leave_response = browser.submit_form("/account/groups", &confirmation, &[]).await;
+    let page = browser.get(leave_response.location()).await;
     assert!(
         page.contains_text("You are no longer in river.") && page.contains_text("You are in no group yet."),
         "{}",
@@ -145,8 +145,8 @@ async fn external_account_is_unlinked_after_confirmation() {
         "{}",
         confirmation.text
     );
-    let gone = browser.submit_form("/account/logins/remove", &confirmation, &[]).await;
-    assert!(browser.get(gone.location()).await.contains_text("The linked login is removed."));
+    let removal_response = browser.submit_form("/account/logins/remove", &confirmation, &[]).await;
+    assert!(browser.get(removal_response.location()).await.contains_text("The linked login is removed."));
     assert!(fixture.read_as_system(|access| access.user(ALICE)).unwrap().row.linked.is_empty());
 }
 

@@ -221,10 +221,10 @@ async fn access_without_remembered_consent_is_also_revoked() {
         let fields: Vec<(&str, &str)> = foreign.iter().map(|(name, value)| (*name, value.as_str())).collect();
         stranger.post("/account/approvals/remove", &fields).await;
         assert!(fixture.is_valid_refresh_token(&token), "a user cannot revoke another user's token");
-        let own = revoke_form(browser.get("/account").await.field_value("csrf"));
-        let fields: Vec<(&str, &str)> = own.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        let gone = browser.post("/account/approvals/remove", &fields).await;
-        assert_eq!(gone.location(), "/account?done=approval");
+        let own_form = revoke_form(browser.get("/account").await.field_value("csrf"));
+        let fields: Vec<(&str, &str)> = own_form.iter().map(|(name, value)| (*name, value.as_str())).collect();
+        let removal_response = browser.post("/account/approvals/remove", &fields).await;
+        assert_eq!(removal_response.location(), "/account?done=approval");
         assert!(!fixture.is_valid_refresh_token(&token));
     }
 }

@@ -34,7 +34,7 @@ struct AupPage {
     aup: AupView,
     form: Option<SignAupForm>,
     /// The sign-in URL, for an anonymous visitor who wants to sign the policy.
-    sign_in: Option<String>,
+    sign_in_url: Option<String>,
 }
 
 /// The content of the policy.
@@ -148,12 +148,12 @@ fn build_page(
     layout: PageLayout,
     aup: &AcceptableUsePolicy,
     form: Option<SignAupForm>,
-    sign_in: Option<String>,
+    sign_in_url: Option<String>,
     status: StatusCode,
     error: Option<String>,
 ) -> AupPage {
     let layout = PageLayout { failed: status.is_client_error(), ..layout };
-    AupPage { error, aup: AupView::new(page_request.lang, aup), form, sign_in, layout }
+    AupPage { error, aup: AupView::new(page_request.lang, aup), form, sign_in_url, layout }
 }
 
 /// The state loaded for a request to this page.

@@ -228,11 +228,12 @@ async fn applicant_can_attach_their_certificate() {
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     let browser = fixture.browser();
     let fields = &register_test::MIRA[..4];
-    let without = register_test::fill_slowly(&fixture, &browser, "/register", fields).await;
+    let no_certificate_response = register_test::fill_slowly(&fixture, &browser, "/register", fields).await;
     assert!(
-        without.status == 400 && without.contains_text("Applications here need a certificate."),
+        no_certificate_response.status == 400
+            && no_certificate_response.contains_text("Applications here need a certificate."),
         "{}",
-        without.text
+        no_certificate_response.text
     );
     let page = browser.get("/register").await.elements();
     let show = page.iter().filter_map(|element| element.get("href")).find(|href| href.ends_with("?certificate=true"));

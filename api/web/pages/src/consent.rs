@@ -34,21 +34,21 @@ struct ConsentPage {
     layout: PageLayout,
     title: Safe<String>,
     csrf: String,
-    other: SwitchUserForm,
+    switch_user: SwitchUserForm,
     scope_list: String,
     client: ClientSummary,
     audiences: Option<Safe<String>>,
     warnings: Vec<Safe<String>>,
     may_remember: bool,
-    remember: Vec<RememberOption>,
-    returns: Safe<String>,
+    remember_options: Vec<RememberOption>,
+    redirect_notice: Safe<String>,
 }
 
 /// An option for how long the consent is remembered.
 struct RememberOption {
     value: &'static str,
     text: String,
-    chosen: bool,
+    selected: bool,
 }
 
 /// The response to give, based on the request, the client and the session.
@@ -143,7 +143,7 @@ fn build_page(
     Ok(ConsentPage {
         title: message_with_text(lang, "consent-allow-client", "client", client_summary::display_name(&prompt.client)),
         csrf: csrf::issue_token(read, &page_request.call.realm.key, session.hash())?,
-        other: SwitchUserForm::new(lang, session, pending.text.clone()),
+        switch_user: SwitchUserForm::new(lang, session, pending.text.clone()),
         scope_list: prompt.scopes.to_string(),
         client,
         audiences: client_summary::render_audiences(
@@ -155,8 +155,13 @@ fn build_page(
         )?,
         warnings,
         may_remember: prompt.can_be_remembered,
-        remember: remember_options(lang, &prompt.scopes),
-        returns: message_with_text(lang, "consent-returns", "place", &describe_redirect_target(&prompt.redirect_uri)),
+        remember_options: remember_options(lang, &prompt.scopes),
+        redirect_notice: message_with_text(
+            lang,
+            "consent-returns",
+            "place",
+            &describe_redirect_target(&prompt.redirect_uri),
+        ),
         layout,
     })
 }
@@ -179,7 +184,7 @@ fn remember_options(lang: Lang, scopes: &ScopeList) -> Vec<RememberOption> {
         .map(|(choice, key)| RememberOption {
             value: choice.name(),
             text: lang.text(key),
-            chosen: choice == preselected,
+            selected: choice == preselected,
         })
         .into()
 }

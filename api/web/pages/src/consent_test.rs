@@ -54,9 +54,9 @@ async fn login_and_consent_lead_to_a_code() {
     let (_, page) = open_consent_page(&browser, &text).await;
     assert_eq!(page.location(), format!("/authorize?continue={text}"));
     let csrf = browser.get("/account").await.field_value("csrf");
-    let gone = browser.post("/account/approvals/remove", &[("csrf", &csrf), ("client", "rp")]).await;
-    assert_eq!(gone.location(), "/account?done=approval");
-    assert!(browser.get(gone.location()).await.contains_text("The access is withdrawn."));
+    let removal_response = browser.post("/account/approvals/remove", &[("csrf", &csrf), ("client", "rp")]).await;
+    assert_eq!(removal_response.location(), "/account?done=approval");
+    assert!(browser.get(removal_response.location()).await.contains_text("The access is withdrawn."));
     assert_eq!(open_consent_page(&browser, &text).await.1.status, 200);
 }
 

@@ -42,7 +42,7 @@ impl Fixture {
 
     /// Polls as the device, and returns the scopes of its token.
     fn poll(&self, client: &str, authorization: &DeviceAuthorization) -> Result<String, PollError> {
-        let polled = self.memory.run(|tx| {
+        let polled = self.memory_store.run(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             let secret = client_secret(client);
             let method = AuthMethod::ClientSecretBasic;
@@ -77,17 +77,17 @@ async fn code_and_link_lead_to_the_same_page_signed_in_or_not() {
     for (number, (is_entered, signed_in)) in (1..).zip([(true, true), (true, false), (false, true), (false, false)]) {
         let authorization = fixture.begin_device_authorization("tool", number);
         let browser = if signed_in { fixture.signed_in("alice").await } else { fixture.browser() };
-        let mut at = if is_entered { "/device".to_owned() } else { verification_link(&authorization) };
+        let mut location = if is_entered { "/device".to_owned() } else { verification_link(&authorization) };
         if !signed_in {
-            let sent = browser.get(&at).await;
+            let sent = browser.get(&location).await;
             assert!(sent.location().starts_with("/login?continue="), "{}", sent.location());
-            at = browser.sign_in(sent.location(), "alice", PASSWORD).await.location().to_owned();
+            location = browser.sign_in(sent.location(), "alice", PASSWORD).await.location().to_owned();
         }
         if is_entered {
             let code = authorization.user_code.to_string().replace('-', " ").to_lowercase();
-            at = browser.open_and_submit(&at, &[("user_code", &code)]).await.location().to_owned();
+            location = browser.open_and_submit(&location, &[("user_code", &code)]).await.location().to_owned();
         }
-        let page = browser.get(&at).await;
+        let page = browser.get(&location).await;
         assert!(
             page.contains_text("The <tool>") && page.contains_text(&authorization.user_code.to_string()),
             "{is_entered} {signed_in} {}",
@@ -99,7 +99,8 @@ async fn code_and_link_lead_to_the_same_page_signed_in_or_not() {
             Err(PollError::Pending),
             "opening the page does not approve the request"
         );
-        let response = browser.submit_form(&at, &page, &[("authorize", "true"), ("remember", "until-revoked")]).await;
+        let response =
+            browser.submit_form(&location, &page, &[("authorize", "true"), ("remember", "until-revoked")]).await;
         assert_eq!(response.location(), "/device?done=allowed", "{}", response.text);
         assert!(browser.get(response.location()).await.contains_text("Access allowed"));
         assert_eq!(fixture.poll("tool", &authorization).unwrap(), "openid storage.read:/data");
@@ -116,12 +117,15 @@ async fn each_form_decides_only_the_code_it_shows() {
     let browser = fixture.signed_in("alice").await;
     let first = fixture.begin_device_authorization("tool", 1);
     let second = fixture.begin_device_authorization("other", 2);
-    let one = open_verification_page(&browser, &first).await;
-    let two = open_verification_page(&browser, &second).await;
-    assert_eq!(browser.submit_form(&verification_link(&first), &one, &[]).await.location(), "/device?done=allowed");
+    let first_page = open_verification_page(&browser, &first).await;
+    let second_page = open_verification_page(&browser, &second).await;
+    assert_eq!(
+        browser.submit_form(&verification_link(&first), &first_page, &[]).await.location(),
+        "/device?done=allowed"
+    );
     assert!(fixture.poll("tool", &first).is_ok());
     assert_eq!(fixture.poll("other", &second), Err(PollError::Pending));
-    let response = browser.submit_form(&verification_link(&second), &two, &[("abort", "true")]).await;
+    let response = browser.submit_form(&verification_link(&second), &second_page, &[("abort", "true")]).await;
     assert_eq!(response.location(), "/device?done=denied");
     assert_eq!(fixture.poll("other", &second), Err(PollError::Denied));
     let third = fixture.begin_device_authorization("other", 3);
@@ -200,7 +204,7 @@ async fn switching_user_keeps_the_device_code() {
     let response = browser.post("/logout", &[("csrf", &csrf), ("continue", &text)]).await;
     assert_eq!(response.location(), verification_link(&authorization));
     let sent = browser.get(response.location()).await;
-    let back = browser.sign_in(sent.location(), "bob", PASSWORD).await;
-    assert_eq!(back.location(), verification_link(&authorization));
-    assert!(browser.get(back.location()).await.text.contains("Signed in as <bdi dir=\"auto\">bob</bdi>"));
+    let login_response = browser.sign_in(sent.location(), "bob", PASSWORD).await;
+    assert_eq!(login_response.location(), verification_link(&authorization));
+    assert!(browser.get(login_response.location()).await.text.contains("Signed in as <bdi dir=\"auto\">bob</bdi>"));
 }

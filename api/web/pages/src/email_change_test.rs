@@ -73,8 +73,10 @@ async fn link_works_for_no_other_user_and_does_not_reveal_address_owner() {
     let link = request_email_change(&fixture, &alice, "bob@example.org").await;
     let other_user_response = bob.get(&link).await;
     assert!(bob.get(other_user_response.location()).await.contains_text("The link is for another account."));
-    let taken = alice.open_and_submit(&link, &[]).await;
-    assert!(alice.get(taken.location()).await.contains_text("Another account here has this e-mail address"));
+    let conflict_response = alice.open_and_submit(&link, &[]).await;
+    assert!(
+        alice.get(conflict_response.location()).await.contains_text("Another account here has this e-mail address")
+    );
     assert_eq!(stored_email(&fixture), "alice@example.org");
 }
 

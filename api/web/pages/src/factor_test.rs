@@ -21,7 +21,7 @@ const ORIGIN: &str = "https://iam.example.org";
 /// Advances the clock and returns the app's next code.
 fn next_code(fixture: &Fixture, app: &AuthenticatorApp) -> String {
     fixture.advance_time(Duration::from_secs(30));
-    app.code_at(fixture.memory.with_view(|view| Ok(view.now().seconds())).unwrap())
+    app.code_at(fixture.memory_store.with_view(|view| Ok(view.now().seconds())).unwrap())
 }
 
 fn update_settings(fixture: &Fixture, settings: SettingsPatch) {
@@ -86,20 +86,23 @@ async fn authenticator_app_is_added_required_and_removed() {
     assert!(browser.get("/account").await.contains_text("10 recovery codes are left."));
     assert!(!is_signed_in(&other).await, "the password-only session is terminated");
 
-    let later = browser_after_password(&fixture, VERIFY_PATH).await;
-    let wrong = later.open_and_submit(VERIFY_PATH, &[("code", "000000")]).await;
+    let later_browser = browser_after_password(&fixture, VERIFY_PATH).await;
+    let wrong = later_browser.open_and_submit(VERIFY_PATH, &[("code", "000000")]).await;
     assert!(wrong.status == 403 && wrong.contains_text("This code is not right."));
     let code = next_code(&fixture, &app);
-    assert_eq!(later.open_and_submit(VERIFY_PATH, &[("code", &code)]).await.location(), "/home");
-    let again = browser_after_password(&fixture, VERIFY_PATH).await;
-    assert!(again.open_and_submit(VERIFY_PATH, &[("code", &code)]).await.contains_text("This code was used already."));
-    assert_eq!(again.open_and_submit(VERIFY_PATH, &[("recovery", &codes[0])]).await.location(), "/home");
+    assert_eq!(later_browser.open_and_submit(VERIFY_PATH, &[("code", &code)]).await.location(), "/home");
+    let new_browser = browser_after_password(&fixture, VERIFY_PATH).await;
+    assert!(
+        new_browser.open_and_submit(VERIFY_PATH, &[("code", &code)]).await.contains_text("This code was used already.")
+    );
+    assert_eq!(new_browser.open_and_submit(VERIFY_PATH, &[("recovery", &codes[0])]).await.location(), "/home");
 
-    let confirmation = again.submit_form_to("/account", &again.get("/account").await, "/account/factors", &[]).await;
+    let confirmation =
+        new_browser.submit_form_to("/account", &new_browser.get("/account").await, "/account/factors", &[]).await;
     assert!(confirmation.contains_text("Remove this second factor?"));
     assert!(
-        again
-            .get(again.submit_form("", &confirmation, &[]).await.location())
+        new_browser
+            .get(new_browser.submit_form("", &confirmation, &[]).await.location())
             .await
             .contains_text("The second factor is removed.")
     );
@@ -165,9 +168,12 @@ async fn one_secret_per_browser_and_old_app_works_until_new_one_is_confirmed() {
         browser.open_and_submit(ADD_PATH, &[("code", &next_code(&fixture, &new))]).await.location(),
         "/account?done=factor"
     );
-    let later = browser_after_password(&fixture, VERIFY_PATH).await;
-    assert_eq!(later.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &old))]).await.status, 403);
-    assert_eq!(later.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &new))]).await.location(), "/home");
+    let later_browser = browser_after_password(&fixture, VERIFY_PATH).await;
+    assert_eq!(later_browser.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &old))]).await.status, 403);
+    assert_eq!(
+        later_browser.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &new))]).await.location(),
+        "/home"
+    );
 }
 
 #[tokio::test]
@@ -261,17 +267,17 @@ async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything(
     let confirmation =
         browser.submit_form_to("/account", &browser.get("/account").await, "/account/recovery-codes", &[]).await;
     let new = AuthenticatorApp::recovery_codes(&browser.submit_form("", &confirmation, &[]).await.text);
-    let later = browser_after_password(&fixture, VERIFY_PATH).await;
+    let later_browser = browser_after_password(&fixture, VERIFY_PATH).await;
     assert!(
-        later
+        later_browser
             .open_and_submit(VERIFY_PATH, &[("recovery", &old[0])])
             .await
             .contains_text("This is none of your recovery codes")
     );
-    assert_eq!(later.open_and_submit(VERIFY_PATH, &[("recovery", &new[9])]).await.location(), "/home");
+    assert_eq!(later_browser.open_and_submit(VERIFY_PATH, &[("recovery", &new[9])]).await.location(), "/home");
 
     fixture.run_operation(|tx| factor::reset(tx, &vo(), ALICE, &Caller::system()));
-    assert!(!is_signed_in(&later).await);
+    assert!(!is_signed_in(&later_browser).await);
     assert!(fixture.signed_in("alice").await.get("/account").await.contains_text("You have none"));
 }
 
@@ -288,9 +294,11 @@ async fn passwordless_sign_in_needs_user_verification_and_opt_in() {
     assert_eq!(submit_passkey(&browser, ADD_PATH, &mut key, &[]).await.location(), "/account?done=factor");
     assert!(browser.get("/account").await.contains_text("<Phone>"));
 
-    let alone = fixture.browser();
+    let passkey_only_browser = fixture.browser();
     let continuation = fixture.continuation("rp", &[]);
-    let signed_in = submit_passkey(&alone, &format!("/login/passkey?continue={continuation}"), &mut phone, &[]).await;
+    let signed_in =
+        submit_passkey(&passkey_only_browser, &format!("/login/passkey?continue={continuation}"), &mut phone, &[])
+            .await;
     assert_eq!(signed_in.location(), format!("/authorize?continue={continuation}"));
     phone.flags = Passkey::USER_PRESENT;
     for passkey in [&mut phone, &mut key] {

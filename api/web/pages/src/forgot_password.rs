@@ -59,7 +59,7 @@ async fn render(
         csrf: binding.token,
         login: FormInput {
             value: username.to_owned(),
-            max: 320,
+            max_length: 320,
             ..FormInput::single_line(LOGIN, page_request.lang.text("login-username"), "username")
         },
         layout: PageLayout { failed: !status.is_success(), ..layout },

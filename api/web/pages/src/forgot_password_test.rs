@@ -19,7 +19,7 @@ fn fixture_with_email() -> Fixture {
 
 /// Returns the paths of the links in the queued emails.
 fn emailed_links(fixture: &Fixture) -> Vec<String> {
-    let read = fixture.memory.with_view(|view| {
+    let read = fixture.memory_store.with_view(|view| {
         let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
         found.iter().map(|email| outbox::load_entry(view, &email.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
     });
@@ -49,8 +49,12 @@ async fn forgotten_password_link_is_sent_by_email() {
     assert_eq!(set.status, 303, "{}", set.text);
     assert_eq!(fixture.browser().sign_in("/login", "alice", PASSWORD).await.status, 403);
     assert_eq!(fixture.browser().sign_in("/login", "alice", NEW_PASSWORD).await.status, 303);
-    let gone = fixture.browser().get(&link).await;
-    assert!(gone.contains_text("Get a new link") && gone.text.contains("href=\"/forgotten\""), "{}", gone.text);
+    let stale_link_page = fixture.browser().get(&link).await;
+    assert!(
+        stale_link_page.contains_text("Get a new link") && stale_link_page.text.contains("href=\"/forgotten\""),
+        "{}",
+        stale_link_page.text
+    );
 }
 
 /// An attacker registers with another user's email address and a password of their own. The address's owner confirms in

@@ -23,8 +23,8 @@ fn fixture_with_groups() -> Fixture {
 /// Returns the names of the checkboxes on the requests page.
 async fn checkbox_names(browser: &Browser<'_>) -> Vec<String> {
     let page = browser.get(PAGE).await.elements();
-    let all = page.iter().filter_map(|element| element.get("name")).filter(|name| name.starts_with("request-"));
-    all.map(str::to_owned).collect()
+    let field_names = page.iter().filter_map(|element| element.get("name")).filter(|name| name.starts_with("request-"));
+    field_names.map(str::to_owned).collect()
 }
 
 /// Returns the value of the first button with this name.
@@ -118,8 +118,8 @@ async fn administrator_requests_membership_like_any_user() {
 async fn manager_extends_expiring_memberships() {
     let fixture = fixture_with_groups();
     let alice = UserId([1; 16]);
-    let soon = woad_test_realm::NOW_MS + 20 * 86_400_000;
-    let period = Some(group::MembershipPeriod { ends_ms: soon, ..group::MembershipPeriod::PERMANENT });
+    let near_future_ms = woad_test_realm::NOW_MS + 20 * 86_400_000;
+    let period = Some(group::MembershipPeriod { ends_ms: near_future_ms, ..group::MembershipPeriod::PERMANENT });
     let provenance = woad_identity::users::user::Provenance::Administrator;
     fixture.run_operation(|tx| group::add_member(tx, &vo(), alice, ATLAS, period, provenance, &Caller::system()));
     let page = format!("{PAGE}/{ATLAS}");

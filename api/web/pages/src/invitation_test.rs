@@ -23,9 +23,10 @@ fn fixture_with_team() -> Fixture {
 /// Invites an email address to the team, and returns the path of the emailed link.
 async fn invite(fixture: &Fixture, inviter: &Browser<'_>, email: &str) -> String {
     let page = inviter.get("/requests/invitations").await;
-    let once = page.field_value("once");
+    let one_time_token = page.field_value("once");
     let csrf = page.field_value("csrf");
-    let fields = [("csrf", csrf.as_str()), ("once", &once), ("act", "invite"), ("email", email), ("groups", "team")];
+    let fields =
+        [("csrf", csrf.as_str()), ("once", &one_time_token), ("act", "invite"), ("email", email), ("groups", "team")];
     let before = queued_emails(fixture).len();
     for _ in 0..2 {
         let response = inviter.post("/requests/invitations", &fields).await;
@@ -56,8 +57,8 @@ async fn administrator_opening_an_invitation_keeps_their_profile() {
     );
     // "Not you?" signs out and returns to the invitation.
     let csrf = page.field_value("csrf");
-    let back = page.field_value("continue");
-    assert_eq!(alice.post("/logout", &[("csrf", &csrf), ("continue", &back)]).await.location(), path);
+    let continuation = page.field_value("continue");
+    assert_eq!(alice.post("/logout", &[("csrf", &csrf), ("continue", &continuation)]).await.location(), path);
     let form = alice.get(&path).await;
     assert_eq!(form.field_value("email"), "bert@lab.example");
     let joined = fill_slowly(&fixture, &alice, &path, &BERT).await;

@@ -28,8 +28,8 @@ async fn chosen_language_is_remembered_and_overrides_ui_locales() {
     );
     // On the response to a form, the language links point to the form's own URL.
     let rejected = browser.sign_in(&path, "alice", "wrong horse").await;
-    let back = browser.get(&language_link(&rejected, "en")).await;
-    assert_eq!(back.location(), path);
+    let language_response = browser.get(&language_link(&rejected, "en")).await;
+    assert_eq!(language_response.location(), path);
     assert!(browser.get(&path).await.text.contains("<html lang=\"en\""));
 }
 

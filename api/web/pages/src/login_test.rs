@@ -101,13 +101,13 @@ async fn sign_in_terminates_the_previous_session() {
 #[tokio::test]
 async fn form_without_this_browsers_csrf_token_does_not_sign_in() {
     let fixture = Fixture::new();
-    let mine = fixture.browser();
+    let own_browser = fixture.browser();
     let other = fixture.browser();
     let other_csrf = other.get("/login").await.field_value("csrf");
-    let own_csrf = mine.get("/login").await.field_value("csrf");
+    let own_csrf = own_browser.get("/login").await.field_value("csrf");
     let login_fields = |csrf: &'static str| [("username", "alice"), ("password", PASSWORD), ("csrf", csrf)];
     for csrf in ["", "x", Box::leak(other_csrf.into_boxed_str())] {
-        let response = mine.post("/login", &login_fields(csrf)).await;
+        let response = own_browser.post("/login", &login_fields(csrf)).await;
         assert_eq!(response.status, 403, "{csrf}");
         assert!(response.contains_text("This form had expired."), "{csrf}");
         assert_eq!(response.field_value("username"), "alice");
@@ -118,19 +118,19 @@ async fn form_without_this_browsers_csrf_token_does_not_sign_in() {
         let [header] = headers;
         let headers = [header, ("content-type", crate::testing::FORM_CONTENT_TYPE)];
         let response =
-            mine.send("POST", "/login", &headers, &crate::testing::encode_form(&login_fields(own_csrf))).await;
+            own_browser.send("POST", "/login", &headers, &crate::testing::encode_form(&login_fields(own_csrf))).await;
         assert_eq!(response.status, 403, "{header:?}");
     }
     // The cookie is gone: the entered text is kept, and the form works again.
-    mine.jar.borrow_mut().clear();
-    let again = mine.post("/login", &login_fields(own_csrf)).await;
+    own_browser.jar.borrow_mut().clear();
+    let again = own_browser.post("/login", &login_fields(own_csrf)).await;
     assert_eq!(again.status, 403);
-    let response = mine.submit_form("/login", &again, &[("username", "alice"), ("password", PASSWORD)]).await;
+    let response = own_browser.submit_form("/login", &again, &[("username", "alice"), ("password", PASSWORD)]).await;
     assert_eq!(response.status, 303, "{}", response.text);
-    let late = fixture.browser();
-    let page = late.get("/login").await;
+    let late_browser = fixture.browser();
+    let page = late_browser.get("/login").await;
     fixture.advance_time(Duration::from_secs(13 * 3600));
-    let response = late.submit_form("/login", &page, &[("username", "alice"), ("password", PASSWORD)]).await;
+    let response = late_browser.submit_form("/login", &page, &[("username", "alice"), ("password", PASSWORD)]).await;
     assert_eq!(response.status, 403);
 }
 
@@ -235,7 +235,7 @@ async fn client_can_sign_user_out_with_id_token_too_long_for_a_url() {
     let fixture = Fixture::new();
     let browser = fixture.signed_in("alice").await;
     let signer =
-        fixture.memory.with_view(|view| KeyCache::new().signer(view, &vo(), SigningAlg::Rs256)).unwrap().unwrap();
+        fixture.memory_store.with_view(|view| KeyCache::new().signer(view, &vo(), SigningAlg::Rs256)).unwrap().unwrap();
     let claims = format!(
         r#"{{"iss":"https://iam.example.org/","sub":"{}","aud":"rp","kid":"RS256","iat":1,"exp":2,"groups":["{}"]}}"#,
         UserId([1; 16]),
@@ -246,8 +246,13 @@ async fn client_can_sign_user_out_with_id_token_too_long_for_a_url() {
     let posted = [("id_token_hint", hint.as_str()), ("post_logout_redirect_uri", bye), ("state", "s")];
     let sent = browser.post("/logout", &posted).await;
     assert!(sent.location().starts_with("/logout?id_token_hint=") && sent.location().len() < 1_000);
-    let left = browser.get(sent.location()).await;
-    assert_eq!((left.status, left.location()), (303, "https://rp.example/bye?state=s"), "{}", left.text);
+    let logout_response = browser.get(sent.location()).await;
+    assert_eq!(
+        (logout_response.status, logout_response.location()),
+        (303, "https://rp.example/bye?state=s"),
+        "{}",
+        logout_response.text
+    );
     assert!(is_login_redirect(&browser.get("/account").await));
 }
 

@@ -38,10 +38,10 @@ const PARAMETERS: [&str; 4] = [ID_TOKEN_HINT, "client_id", "post_logout_redirect
 struct LogoutPage {
     layout: PageLayout,
     csrf: String,
-    carried: Vec<(&'static str, String)>,
+    hidden_fields: Vec<(&'static str, String)>,
     from: Option<Safe<String>>,
-    ask: Safe<String>,
-    signed_in: Safe<String>,
+    prompt: Safe<String>,
+    signed_in_notice: Safe<String>,
 }
 
 fn parse_logout_request(form: &Form) -> LogoutParams<'_> {
@@ -97,13 +97,14 @@ fn build_page(
         Some(id) => client::load_name(read, realm, id)?.map(|name| if name.is_empty() { id.to_string() } else { name }),
         None => None,
     };
-    let carried = PARAMETERS.into_iter().filter_map(|name| query.get(name).map(|value| (name, value.to_owned())));
+    let forwarded_parameters =
+        PARAMETERS.into_iter().filter_map(|name| query.get(name).map(|value| (name, value.to_owned())));
     Ok(LogoutPage {
         csrf: csrf::issue_token(read, realm, session.hash())?,
-        carried: carried.collect(),
+        hidden_fields: forwarded_parameters.collect(),
         from: from.map(|name| message_with_text(lang, "logout-from", "client", &name)),
-        ask: message_with_text(lang, "logout-ask", "organisation", &layout.organisation),
-        signed_in: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name),
+        prompt: message_with_text(lang, "logout-ask", "organisation", &layout.organisation),
+        signed_in_notice: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name),
         layout,
     })
 }
@@ -142,8 +143,8 @@ pub(crate) async fn submit(services: Services, SessionlessCall(call): Sessionles
 /// reference to it.
 async fn redirect_to_get(page_request: &PageRequest) -> Result<Response, PageError> {
     let form = &page_request.call.form;
-    let long = form.get(ID_TOKEN_HINT).filter(|hint| hint.len() > MAX_HINT_BYTES_IN_URL);
-    let short = match long {
+    let oversized_hint = form.get(ID_TOKEN_HINT).filter(|hint| hint.len() > MAX_HINT_BYTES_IN_URL);
+    let short_hint = match oversized_hint {
         Some(hint) => {
             let realm = &page_request.call.realm;
             let keys = &page_request.services.keys;
@@ -151,7 +152,7 @@ async fn redirect_to_get(page_request: &PageRequest) -> Result<Response, PageErr
         }
         None => None,
     };
-    let parameters = PARAMETERS.into_iter().filter_map(|name| match &short {
+    let parameters = PARAMETERS.into_iter().filter_map(|name| match &short_hint {
         Some(short) if name == ID_TOKEN_HINT => Some((name, short.as_deref()?)),
         _ => Some((name, form.get(name)?)),
     });

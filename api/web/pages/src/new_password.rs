@@ -94,15 +94,15 @@ pub(crate) fn validate_form(
     let lang = page_request.lang;
     let form = &page_request.call.form;
     let new = form.get(NEW_PASSWORD).unwrap_or_default();
-    let again = form.get(CONFIRM_PASSWORD).unwrap_or_default();
+    let confirmation = form.get(CONFIRM_PASSWORD).unwrap_or_default();
     if new.is_empty() {
         errors.push(NEW_PASSWORD, lang.text("password-need-new"));
     } else if let Err(error) = password::check_policy(&page_request.call.realm.row, user, new) {
         errors.push(NEW_PASSWORD, policy_error_message(page_request, error));
     }
-    if again.is_empty() {
+    if confirmation.is_empty() {
         errors.push(CONFIRM_PASSWORD, lang.text("password-need-again"));
-    } else if !new.is_empty() && new != again {
+    } else if !new.is_empty() && new != confirmation {
         errors.push(CONFIRM_PASSWORD, lang.text("password-differ"));
     }
     if errors.is_empty() { Ok(Zeroizing::new(new.to_owned())) } else { Err(errors) }
@@ -116,7 +116,7 @@ pub(crate) async fn check_differs_from_temporary(
 ) -> Result<Option<FormErrors>, PageError> {
     let verification = page_request
         .services
-        .passwords
+        .password_pool
         .verify(temporary, new.clone())
         .await
         .map_err(|error| page_request.unavailable(error))?;
@@ -127,7 +127,7 @@ pub(crate) async fn check_differs_from_temporary(
 pub(crate) async fn hash(page_request: &PageRequest, new: Zeroizing<String>) -> Result<PasswordHash, PageError> {
     let salt = page_request.random()?;
     let hashed =
-        page_request.services.passwords.hash(new, salt).await.map_err(|error| page_request.unavailable(error))?;
+        page_request.services.password_pool.hash(new, salt).await.map_err(|error| page_request.unavailable(error))?;
     // The password has already been validated, so hashing can only fail for lack of memory.
     hashed.map_err(|_| page_request.fail(PageErrorKind::Unavailable))
 }

@@ -7,6 +7,7 @@ use http::StatusCode;
 use raft_store_core::Freshness;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
+use woad_identity::RecordKey as _;
 use woad_identity::authentication::one_time_link::{self, LinkKind, LiveLink};
 use woad_identity::authentication::password;
 use woad_identity::opaque_token::TokenHash;
@@ -84,7 +85,7 @@ pub(crate) async fn submit(
         Err(errors) => return render(&page_request, &link, StatusCode::BAD_REQUEST, None, errors).await,
     };
     let realm = &page_request.call.realm.key;
-    let user = link.user.key.1;
+    let user = link.user.id();
     // Setting a temporary password in the meantime invalidates the link.
     let temporary =
         page_request.view(Freshness::Linearizable, |view| password::load_temporary_hash(view, realm, user)).await?;

@@ -28,7 +28,7 @@ struct ProfileFormPage {
     errors: FormErrors,
     csrf: String,
     /// The ID of the user who fills it in, if they are signed in.
-    by: Option<String>,
+    user_id: Option<String>,
     inputs: Vec<FormInput>,
     submit: String,
 }
@@ -52,7 +52,7 @@ impl ProfilePageContent {
             error: None,
             errors: FormErrors::empty(),
             csrf,
-            by: None,
+            user_id: None,
             inputs: self.inputs,
             layout,
         }
@@ -92,6 +92,6 @@ pub(crate) async fn render_for_account(
     let layout = PageLayout { failed: status.is_client_error(), ..layout };
     let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
     let user_id = Some(request.user_id().to_string());
-    let template = ProfileFormPage { error, errors, by: user_id, ..page.into_page(request.lang(), layout, csrf) };
+    let template = ProfileFormPage { error, errors, user_id, ..page.into_page(request.lang(), layout, csrf) };
     Ok(page::render_console(status, &template))
 }

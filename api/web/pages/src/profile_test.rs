@@ -101,9 +101,13 @@ async fn form_does_not_overwrite_concurrent_changes() {
         (load_alice(&fixture).nick_name.as_str(), load_alice(&fixture).website.as_str()),
         ("Al", "https://alice.example/")
     );
-    let both = browser.submit_form("/account/profile", &page, &[("nickname", "Ali")]).await;
-    assert!(both.status == 400 && both.contains_text("to “Al”") && both.field_value("nickname") == "Ali");
-    let again = browser.submit_form("/account/profile", &both, &[("nickname", "Ali")]).await;
+    let conflict_page = browser.submit_form("/account/profile", &page, &[("nickname", "Ali")]).await;
+    assert!(
+        conflict_page.status == 400
+            && conflict_page.contains_text("to “Al”")
+            && conflict_page.field_value("nickname") == "Ali"
+    );
+    let again = browser.submit_form("/account/profile", &conflict_page, &[("nickname", "Ali")]).await;
     assert_eq!(again.status, 303, "resubmitting after the conflict was shown succeeds");
     assert_eq!(load_alice(&fixture).nick_name, "Ali");
 }

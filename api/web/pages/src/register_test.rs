@@ -50,7 +50,11 @@ pub(crate) fn latest_emailed_link(fixture: &Fixture) -> String {
 }
 
 fn count_requests(fixture: &Fixture, status: RequestStatus) -> usize {
-    fixture.memory.with_view(|view| woad_identity::lifecycle::registration::list(view, &vo(), status)).unwrap().len()
+    fixture
+        .memory_store
+        .with_view(|view| woad_identity::lifecycle::registration::list(view, &vo(), status))
+        .unwrap()
+        .len()
 }
 
 #[tokio::test]
@@ -126,10 +130,10 @@ async fn in_open_realm_emailed_link_leads_to_password_page() {
 async fn registration_does_not_reveal_existing_members() {
     let fixture = registration_fixture(SettingsPatch { email_unique: Some(true), ..SettingsPatch::default() });
     let fields: Vec<_> = MIRA.into_iter().filter(|(name, _)| *name != "email").collect();
-    let stranger = fill_slowly(&fixture, &fixture.browser(), "/register", &MIRA).await;
-    let taken = [&fields[..], &[("email", "Bob@example.org")]].concat();
-    let member = fill_slowly(&fixture, &fixture.browser(), "/register", &taken).await;
-    assert_eq!((stranger.status, stranger.location()), (member.status, member.location()));
+    let new_user_response = fill_slowly(&fixture, &fixture.browser(), "/register", &MIRA).await;
+    let taken_email_fields = [&fields[..], &[("email", "Bob@example.org")]].concat();
+    let member = fill_slowly(&fixture, &fixture.browser(), "/register", &taken_email_fields).await;
+    assert_eq!((new_user_response.status, new_user_response.location()), (member.status, member.location()));
     assert_eq!(queued_emails(&fixture).last().unwrap().0, "bob@example.org", "the existing user is notified by email");
 }
 
@@ -167,18 +171,23 @@ async fn errors_appear_beside_their_fields_and_other_values_are_kept() {
     let browser = fixture.browser();
     let form = browser.get("/register").await;
     assert!(form.contains_text("Institute") && form.contains_text("orcid") && !form.text.contains("id=\"notes\""));
-    for (fields, at, text) in [
+    for (fields, invalid_field_id, text) in [
         (&[("email", "")][..], "email", "Please fill in “E-mail address”."),
         (&[("email", "mira"), ("affiliation", "MPI")], "email", "This is not an e-mail address."),
         (&[("affiliation", "  ")], "affiliation", "Please fill in “Institute”."),
         (&[("affiliation", "MPI"), ("website", "home")], "website", "This does not fit here."),
     ] {
         let rest = MIRA.into_iter().filter(|(name, _)| fields.iter().all(|(known, _)| known != name));
-        let all: Vec<_> = rest.chain(fields.iter().copied()).collect();
-        let response = fill_slowly(&fixture, &browser, "/register", &all).await;
+        let all_fields: Vec<_> = rest.chain(fields.iter().copied()).collect();
+        let response = fill_slowly(&fixture, &browser, "/register", &all_fields).await;
         assert_eq!((response.status, response.field_value("family_name")), (400, "Vogt".to_owned()), "{fields:?}");
-        let wrong = response.elements().into_iter().find(|element| element.get("aria-invalid").is_some()).unwrap();
-        assert!(wrong.get("id") == Some(at) && response.contains_text(text), "{fields:?}: {}", response.text);
+        let invalid_input =
+            response.elements().into_iter().find(|element| element.get("aria-invalid").is_some()).unwrap();
+        assert!(
+            invalid_input.get("id") == Some(invalid_field_id) && response.contains_text(text),
+            "{fields:?}: {}",
+            response.text
+        );
     }
     assert!(queued_emails(&fixture).is_empty());
 }
@@ -209,9 +218,9 @@ async fn member_who_registers_again_keeps_one_account() {
     assert!(alice.get(response.location()).await.contains_text("The question is on its way."), "{}", response.text);
 
     let path = latest_emailed_link(&fixture);
-    let question = browser.get(&path).await;
-    assert!(question.contains_text("Are you a member already?") && !question.contains_text("bob"), "{}", question.text);
-    let login = question
+    let prompt = browser.get(&path).await;
+    assert!(prompt.contains_text("Are you a member already?") && !prompt.contains_text("bob"), "{}", prompt.text);
+    let login = prompt
         .elements()
         .into_iter()
         .find_map(|element| element.get("href").filter(|to| to.contains("continue")).map(str::to_owned));

@@ -133,12 +133,12 @@ async fn undelivered_email_is_shown_and_can_be_resent_to_corrected_address() {
     submit_registration(&fixture, "Ann").await;
     let first = latest_emailed_link(&fixture);
     let sender = outbox::SenderProcess { node: 1, process: 1 };
-    let waiting = fixture.memory.with_view(|view| {
+    let waiting = fixture.memory_store.with_view(|view| {
         outbox::list(view, outbox::MessageKind::Mail, &[outbox::MessageState::Waiting], 9, &Caller::system())
     });
-    let at = waiting.unwrap().remove(0).key;
+    let outbox_key = waiting.unwrap().remove(0).key;
     let error = outbox::DeliveryOutcome::Rejected("550 no such mailbox".into());
-    fixture.memory.run(|tx| outbox::record_outcome(tx, &at, &sender, false, &error)).unwrap();
+    fixture.memory_store.run(|tx| outbox::record_outcome(tx, &outbox_key, &sender, false, &error)).unwrap();
     let alice = fixture.signed_in("alice").await;
     let page = alice.get("/requests").await;
     assert!(page.contains_text("The mail did not arrive: 550 no such mailbox"), "{}", page.text);

@@ -93,14 +93,14 @@ pub(crate) enum ReturnTarget {
         /// The encoded continuation.
         text: String,
         /// The user code as it was entered; may be empty.
-        typed: String,
+        user_code: String,
     },
     /// Another of our pages.
     Page {
         /// The encoded continuation.
         text: String,
         /// The page's path and query.
-        address: String,
+        path_and_query: String,
     },
 }
 
@@ -115,9 +115,10 @@ impl ReturnTarget {
             Ok(opened.and_then(|opened| String::from_utf8(opened.payload).ok()))
         };
         if let Some(user_code) = read_as(ContinuationKind::UserCode)? {
-            return Ok(Some(Self::Device { text: text.to_owned(), typed: user_code }));
+            return Ok(Some(Self::Device { text: text.to_owned(), user_code }));
         }
-        Ok(read_as(ContinuationKind::ReturnPage)?.map(|address| Self::Page { text: text.to_owned(), address }))
+        Ok(read_as(ContinuationKind::ReturnPage)?
+            .map(|path_and_query| Self::Page { text: text.to_owned(), path_and_query }))
     }
 
     /// Creates a continuation that returns to one of our pages after the sign-in page.
@@ -154,8 +155,8 @@ impl ReturnTarget {
     pub(crate) fn url(&self) -> String {
         match self {
             Self::Authorization(pending) => pending.authorize_url(),
-            Self::Device { typed: user_code, .. } => device::page_url(user_code),
-            Self::Page { address, .. } => address.clone(),
+            Self::Device { user_code: user_code, .. } => device::page_url(user_code),
+            Self::Page { path_and_query, .. } => path_and_query.clone(),
         }
     }
 

@@ -43,8 +43,8 @@ async fn key_removal_can_be_undone_minutes_later() {
         page.text
     );
     assert_eq!(alice.submit_form("/account", &page, &[]).await.status, 303);
-    let [back] = stored_keys(&fixture).try_into().unwrap();
-    assert_eq!((back.value, back.label, back.primary), (key.value, key.label, true));
+    let [stored_key] = stored_keys(&fixture).try_into().unwrap();
+    assert_eq!((stored_key.value, stored_key.label, stored_key.primary), (key.value, key.label, true));
 }
 
 #[tokio::test]

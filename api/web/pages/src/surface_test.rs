@@ -211,10 +211,10 @@ async fn stylesheet_and_icon_are_cached_forever_under_versioned_urls() {
     let versioned = browser.get(style.get("href").unwrap()).await;
     assert_eq!(versioned.headers["content-type"], "text/css; charset=utf-8");
     assert_eq!(versioned.headers["cache-control"], "public, max-age=31536000, immutable");
-    let plain = browser.get("/woad/style.css?v=other").await;
-    assert_eq!(plain.headers["cache-control"], "public, no-cache");
-    assert_eq!(plain.text, versioned.text);
-    let tag = plain.headers["etag"].to_str().unwrap();
+    let unversioned = browser.get("/woad/style.css?v=other").await;
+    assert_eq!(unversioned.headers["cache-control"], "public, no-cache");
+    assert_eq!(unversioned.text, versioned.text);
+    let tag = unversioned.headers["etag"].to_str().unwrap();
     assert_eq!(browser.send("GET", "/woad/style.css", &[("if-none-match", tag)], "").await.status, 304);
     assert_eq!(browser.get("/woad/icon.svg").await.headers["content-type"], "image/svg+xml");
     // Where INDIGO's dashboard is installed, it serves everything below `/ui`.

@@ -8,7 +8,7 @@ use crate::i18n::Lang;
 
 /// The data for `templates/current_user.html` and `templates/switch_user_form.html`.
 pub(crate) struct SwitchUserForm {
-    pub(crate) signed_in: Safe<String>,
+    pub(crate) signed_in_notice: Safe<String>,
     /// The continuation to resume once another user has signed in.
     pub(crate) continuation: String,
 }
@@ -16,7 +16,7 @@ pub(crate) struct SwitchUserForm {
 impl SwitchUserForm {
     pub(crate) fn new(lang: Lang, session: &LiveSession, continuation: String) -> Self {
         Self {
-            signed_in: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name),
+            signed_in_notice: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name),
             continuation,
         }
     }

@@ -56,11 +56,11 @@ async fn user_replaces_temporary_password_and_continues_to_client() {
     assert!(response.cookie(SIGN_IN_COOKIE).unwrap().contains("Max-Age=0"));
     assert!(browser.get("/account").await.contains_text("alice"));
 
-    let again = fixture.browser();
-    again.jar.borrow_mut().insert(SIGN_IN_COOKIE.to_owned(), before);
-    assert_eq!(again.get(PAGE).await.location(), "/login", "a completed step cannot be repeated");
-    assert_eq!(again.sign_in("/login", "alice", PASSWORD).await.status, 403, "the temporary password is invalid");
-    assert_eq!(again.sign_in("/login", "alice", NEW_PASSWORD).await.location(), "/home");
+    let new_browser = fixture.browser();
+    new_browser.jar.borrow_mut().insert(SIGN_IN_COOKIE.to_owned(), before);
+    assert_eq!(new_browser.get(PAGE).await.location(), "/login", "a completed step cannot be repeated");
+    assert_eq!(new_browser.sign_in("/login", "alice", PASSWORD).await.status, 403, "the temporary password is invalid");
+    assert_eq!(new_browser.sign_in("/login", "alice", NEW_PASSWORD).await.location(), "/home");
     let text = prometheus::TextEncoder::new().encode_to_string(&fixture.registry.gather()).unwrap();
     for (outcome, count) in [("incomplete", 1), ("signed_in", 2)] {
         assert!(text.contains(&format!("woad_sign_ins_total{{outcome=\"{outcome}\"}} {count}")), "{text}");
@@ -155,7 +155,7 @@ async fn if_session_creation_fails_user_signs_in_with_new_password_and_continues
     let request = fixture.continuation("rp", &[]);
     // Three transactions precede the session's: the attempt, the pending sign-in and the new password.
     let store = Store::new(Arc::new(LeaderLossBackend {
-        memory: fixture.memory.clone(),
+        memory: fixture.memory_store.clone(),
         remaining_successes: AtomicU32::new(3),
     }));
     let services = Services::new(store, Metrics::register(&Registry::new()).unwrap());

@@ -59,7 +59,7 @@ pub(crate) fn queued_emails(fixture: &Fixture) -> Vec<(String, String)> {
         };
         queued.iter().rev().map(to_entry).collect::<Result<Vec<_>, AbortError>>()
     };
-    fixture.memory.with_view(load_emails).unwrap()
+    fixture.memory_store.with_view(load_emails).unwrap()
 }
 
 /// Returns whether the response redirects to the sign-in page, with a continuation for returning.
@@ -140,7 +140,7 @@ impl Fixture {
         }
         let parsed = AuthorizationRequest::parse(&parameters).unwrap();
         let payload = parsed.request.to_bytes();
-        self.memory
+        self.memory_store
             .with_view(|view| continuation::sign(view, &vo(), ContinuationKind::Authorization, &payload))
             .unwrap()
     }
@@ -176,12 +176,12 @@ impl Fixture {
             };
             code::redeem(tx, &realm, &client, &presented, &Caller::system())
         });
-        redeemed.refresh.unwrap().reveal().to_owned()
+        redeemed.refresh_token.unwrap().reveal().to_owned()
     }
 
     /// Returns whether a refresh token is still valid.
     pub(crate) fn is_valid_refresh_token(&self, token: &str) -> bool {
-        self.memory.with_view(|view| refresh::validate(view, &vo(), token)).unwrap().is_ok()
+        self.memory_store.with_view(|view| refresh::validate(view, &vo(), token)).unwrap().is_ok()
     }
 
     pub(crate) fn browser(&self) -> Browser<'_> {

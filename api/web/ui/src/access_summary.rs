@@ -16,9 +16,9 @@ use crate::scopes::{self, CustomScopeDescriptions};
 /// The summary of a client's access, for `templates/access.html`.
 pub struct AccessSummary {
     /// Sentences such as "It learns your name and groups."
-    pub learns: Vec<String>,
+    pub disclosures: Vec<String>,
     /// The remaining permissions, one sentence each.
-    pub rights: Vec<PermissionLine>,
+    pub permissions: Vec<PermissionLine>,
 }
 
 /// One permission that a client gets.
@@ -26,7 +26,7 @@ pub struct PermissionLine {
     /// The sentence that describes the permission.
     pub text: Safe<String>,
     /// Whether the permission lets the client change or start something.
-    pub acts: bool,
+    pub allows_changes: bool,
 }
 
 /// The scopes that disclose user data to a client, with the messages that name the data, in display order. A scope may
@@ -85,8 +85,11 @@ impl AccessSummary {
     fn new(lang: Lang, custom: &CustomScopeDescriptions, scopes: &ScopeList, profile: JwtProfile) -> Self {
         let offline_sentence = scopes.has("offline_access").then(|| lang.text("stays"));
         Self {
-            learns: describe_disclosures(lang, custom, scopes, profile).into_iter().chain(offline_sentence).collect(),
-            rights: group_scopes(custom, scopes).iter().map(|group| group.describe(lang, custom)).collect(),
+            disclosures: describe_disclosures(lang, custom, scopes, profile)
+                .into_iter()
+                .chain(offline_sentence)
+                .collect(),
+            permissions: group_scopes(custom, scopes).iter().map(|group| group.describe(lang, custom)).collect(),
         }
     }
 }
@@ -163,7 +166,7 @@ impl ScopeGroup<'_> {
         };
         PermissionLine {
             text: message_with_html(lang, "can", &[("what", action.0)]),
-            acts: self.scopes.iter().any(|scope| !scopes::is_read_only(scope)),
+            allows_changes: self.scopes.iter().any(|scope| !scopes::is_read_only(scope)),
         }
     }
 }
@@ -175,9 +178,11 @@ mod tests {
     fn summarise(lang: Lang, scopes: &str, profile: JwtProfile) -> Vec<String> {
         let summary =
             AccessSummary::new(lang, &CustomScopeDescriptions::default(), &ScopeList::parse(scopes).unwrap(), profile);
-        let scope_groups =
-            summary.rights.into_iter().map(|group| if group.acts { group.text.0 + "!" } else { group.text.0 });
-        summary.learns.into_iter().chain(scope_groups).collect()
+        let scope_groups = summary
+            .permissions
+            .into_iter()
+            .map(|group| if group.allows_changes { group.text.0 + "!" } else { group.text.0 });
+        summary.disclosures.into_iter().chain(scope_groups).collect()
     }
 
     #[test]
@@ -246,7 +251,7 @@ mod tests {
     fn custom_scopes_keep_their_descriptions() {
         let custom = CustomScopeDescriptions(vec![("profile".into(), false, "know your badge".into())]);
         let summary = AccessSummary::new(Lang::En, &custom, &ScopeList::parse("profile").unwrap(), JwtProfile::Wlcg);
-        assert!(summary.learns.is_empty());
-        assert_eq!(summary.rights[0].text.0, "It can <bdi dir=\"auto\">know your badge</bdi>.");
+        assert!(summary.disclosures.is_empty());
+        assert_eq!(summary.permissions[0].text.0, "It can <bdi dir=\"auto\">know your badge</bdi>.");
     }
 }

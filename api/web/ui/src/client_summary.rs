@@ -7,7 +7,7 @@ use woad_identity::clients::client::{self, Client, Clients};
 use woad_identity::realms::realm::Realm;
 use woad_identity::tokens::scope::ScopeList;
 use woad_identity::tokens::token::WLCG_ANY_AUDIENCE;
-use woad_identity::{ClientId, RealmId};
+use woad_identity::{ClientId, RealmId, RecordKey as _};
 
 use crate::access_summary::AccessSummary;
 use crate::html::message_with_text;
@@ -60,7 +60,7 @@ impl ClientSummary {
 /// Returns the client's name, or its ID if it has none.
 #[must_use]
 pub fn display_name(client: &StoredRecord<Clients>) -> &str {
-    if client.row.client_name.is_empty() { client.key.1.as_str() } else { &client.row.client_name }
+    if client.row.client_name.is_empty() { client.client_id().as_str() } else { &client.row.client_name }
 }
 
 /// Returns the warning for a dynamically registered client, which the organisation has not reviewed.

@@ -36,9 +36,9 @@ pub struct ConfirmationPrompt {
     pub fields: Vec<(String, String)>,
     /// A value by which the handler recognises what the user confirmed, such as the number of users. If it has changed,
     /// the handler asks again.
-    pub sure: String,
+    pub confirmation_value: String,
     /// The URL of the cancel link.
-    pub back: String,
+    pub back_url: String,
 }
 
 #[derive(Template)]
@@ -47,8 +47,8 @@ struct ConfirmationPage {
     layout: PageLayout,
     csrf: String,
     /// The ID of the user who is asked.
-    by: String,
-    question: ConfirmationPrompt,
+    user_id: String,
+    prompt: ConfirmationPrompt,
 }
 
 impl AuthenticatedRequest {
@@ -59,13 +59,13 @@ impl AuthenticatedRequest {
     pub async fn render_confirmation(
         &self,
         section: MenuSection,
-        question: ConfirmationPrompt,
+        prompt: ConfirmationPrompt,
     ) -> Result<Response, PageError> {
         let layout = self.read(|view| self.layout(view, section)).await?;
         let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let failed = !question.errors.is_empty();
-        let by = self.user_id().to_string();
-        let template = ConfirmationPage { layout: PageLayout { failed, ..layout }, csrf, by, question };
+        let failed = !prompt.errors.is_empty();
+        let user_id = self.user_id().to_string();
+        let template = ConfirmationPage { layout: PageLayout { failed, ..layout }, csrf, user_id, prompt };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 

@@ -23,7 +23,8 @@ pub struct FlashMessage {
     #[serde(rename = "words")]
     pub text: Vec<String>,
     /// Whether everything that was requested succeeded.
-    pub good: bool,
+    #[serde(rename = "good")]
+    pub success: bool,
     /// The form that undoes the action, if there is one.
     pub undo: Option<UndoForm>,
 }
@@ -41,13 +42,13 @@ impl FlashMessage {
     /// Creates a success message.
     #[must_use]
     pub fn success(message: impl Into<String>) -> Self {
-        Self { text: vec![message.into()], good: true, undo: None }
+        Self { text: vec![message.into()], success: true, undo: None }
     }
 
     /// Creates a failure message.
     #[must_use]
     pub fn failure(message: impl Into<String>) -> Self {
-        Self { text: vec![message.into()], good: false, undo: None }
+        Self { text: vec![message.into()], success: false, undo: None }
     }
 
     /// Adds an undo button that submits these fields.

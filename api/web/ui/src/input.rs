@@ -45,20 +45,20 @@ pub struct FormInput {
     /// The field's label.
     pub label: String,
     /// The kind of control.
-    pub typed: InputKind,
+    pub kind: InputKind,
     /// The value of the HTML `autocomplete` attribute.
-    pub complete: &'static str,
+    pub autocomplete: &'static str,
     /// The current value.
     pub value: String,
     /// Help text for the field; may be empty.
     pub hint: String,
     /// The maximum length, in characters.
-    pub max: usize,
+    pub max_length: usize,
     /// Whether the field is required.
     pub required: bool,
     /// The stored value when the form was opened, so that submitting it changes only the fields that were edited. See
     /// [`crate::field_change`].
-    pub was: Option<String>,
+    pub original_value: Option<String>,
 }
 
 impl FormInput {
@@ -68,13 +68,13 @@ impl FormInput {
         Self {
             id: id.to_owned(),
             label,
-            typed: InputKind::SingleLine("text"),
-            complete: autocomplete,
+            kind: InputKind::SingleLine("text"),
+            autocomplete,
             value: String::new(),
             hint: String::new(),
-            max: 256,
+            max_length: 256,
             required: true,
-            was: None,
+            original_value: None,
         }
     }
 
@@ -83,7 +83,7 @@ impl FormInput {
     pub fn from_stored(id: &str, label: String, value: &str) -> Self {
         Self {
             value: value.to_owned(),
-            was: Some(value.to_owned()),
+            original_value: Some(value.to_owned()),
             required: false,
             ..Self::single_line(id, label, "off")
         }
@@ -94,7 +94,7 @@ impl FormInput {
     pub fn with_submitted(mut self, form: &Form) -> Self {
         if !form.parameters().is_empty() {
             form.get(&self.id).unwrap_or_default().clone_into(&mut self.value);
-            if let Some(original) = &mut self.was {
+            if let Some(original) = &mut self.original_value {
                 form.get(&format!("was-{}", self.id)).unwrap_or_default().clone_into(original);
             }
         }
@@ -105,13 +105,13 @@ impl FormInput {
     /// autocorrected.
     #[must_use]
     pub fn is_code(&self) -> bool {
-        self.complete == "username" || !matches!(self.typed, InputKind::SingleLine("text") | InputKind::TextArea)
+        self.autocomplete == "username" || !matches!(self.kind, InputKind::SingleLine("text") | InputKind::TextArea)
     }
 
     /// Returns the input mode of a single-line field, or `None` for other kinds.
     #[must_use]
     pub const fn input_mode(&self) -> Option<&'static str> {
-        match self.typed {
+        match self.kind {
             InputKind::SingleLine(mode) => Some(mode),
             _ => None,
         }
@@ -126,7 +126,7 @@ impl FormInput {
     /// Returns the field's options, if it has any, and whether they are shown as radio buttons.
     #[must_use]
     pub fn choices(&self) -> Option<(&[InputChoice], bool)> {
-        match &self.typed {
+        match &self.kind {
             InputKind::Radio(choices) => Some((choices, true)),
             InputKind::Select(choices) => Some((choices, false)),
             _ => None,
@@ -136,6 +136,6 @@ impl FormInput {
     /// Returns whether the field is a checkbox.
     #[must_use]
     pub fn is_checkbox(&self) -> bool {
-        self.typed == InputKind::Checkbox
+        self.kind == InputKind::Checkbox
     }
 }

@@ -19,11 +19,11 @@ pub struct PageLayout {
     /// The realm's display name; if empty, none is shown.
     pub organisation: String,
     /// The URL of the realm's logo.
-    pub logo: Option<String>,
+    pub logo_url: Option<String>,
     /// The URL at which the realm's users get help.
-    pub help: Option<String>,
+    pub help_url: Option<String>,
     /// The URL of the realm's privacy policy.
-    pub privacy: Option<String>,
+    pub privacy_url: Option<String>,
     /// The language links; empty if the page cannot be reopened in another language.
     pub languages: Vec<LanguageLink>,
     /// Whether the page needs more width than one narrow form.
@@ -42,9 +42,9 @@ impl PageLayout {
         Self {
             lang,
             organisation: realm.map(organisation_name).unwrap_or_default(),
-            logo: None,
-            help: realm.and_then(|realm| support::href(&realm.row)),
-            privacy: realm.map(|realm| realm.row.privacy_url.clone()).filter(|url| !url.is_empty()),
+            logo_url: None,
+            help_url: realm.and_then(|realm| support::href(&realm.row)),
+            privacy_url: realm.map(|realm| realm.row.privacy_url.clone()).filter(|url| !url.is_empty()),
             languages: Vec::new(),
             wide: false,
             failed: false,
@@ -58,22 +58,22 @@ impl PageLayout {
     /// # Errors
     /// When the store is unavailable.
     pub fn for_request(read: &impl Read, call: &PageCall, lang: Lang) -> Result<Self, AbortError> {
-        let logo = realm::get_logo(read, &call.realm.key)?.map(|logo| format!("/woad/logo?v={}", logo.revision.0));
-        Ok(Self { logo, languages: language::list_links(call, lang), ..Self::minimal(lang, Some(&call.realm)) })
+        let logo_url = realm::get_logo(read, &call.realm.key)?.map(|logo| format!("/woad/logo?v={}", logo.revision.0));
+        Ok(Self { logo_url, languages: language::list_links(call, lang), ..Self::minimal(lang, Some(&call.realm)) })
     }
 
     /// Replaces the realm's name and logo with those of an organisation.
     #[must_use]
     pub fn with_organisation(self, stored: Option<StoredRecord<Organisations>>) -> Self {
         let Some(StoredRecord { key, row, revision, .. }) = stored else { return self };
-        let logo = (!row.logo.is_empty()).then(|| format!("/woad/logo?organisation={}&v={}", key.1, revision.0));
-        Self { organisation: row.name, logo, ..self }
+        let logo_url = (!row.logo.is_empty()).then(|| format!("/woad/logo?organisation={}&v={}", key.1, revision.0));
+        Self { organisation: row.name, logo_url, ..self }
     }
 
     /// Returns whether there is a name or logo to show above the page.
     #[must_use]
     pub const fn has_header(&self) -> bool {
-        self.logo.is_some() || !self.organisation.is_empty()
+        self.logo_url.is_some() || !self.organisation.is_empty()
     }
 }
 

@@ -121,7 +121,7 @@ pub struct MenuEntry {
     /// The link's text.
     pub text: String,
     /// Whether the current page belongs to this entry.
-    pub here: bool,
+    pub is_current: bool,
 }
 
 /// The navigation for the signed-in user.
@@ -134,9 +134,9 @@ pub struct Menu {
     /// The user's personal pages.
     pub personal: Vec<MenuEntry>,
     /// The administration pages; empty for most users.
-    pub of_all: Vec<MenuEntry>,
+    pub admin: Vec<MenuEntry>,
     /// Whether the user can search for users, groups and clients.
-    pub searches: bool,
+    pub can_search: bool,
 }
 
 impl Menu {
@@ -161,7 +161,7 @@ impl Menu {
         let to_entry = |section: MenuSection| MenuEntry {
             href: section.href(),
             text: lang.text(section.message_key()),
-            here: current == Some(section),
+            is_current: current == Some(section),
         };
         let admin: Vec<MenuSection> =
             MenuSection::ADMIN.into_iter().filter(|section| section.permissions().iter().any(is_granted)).collect();
@@ -169,8 +169,8 @@ impl Menu {
             user_name: session.user().row.user_name.clone(),
             csrf: csrf::issue_token(read, realm, session.hash())?,
             personal: MenuSection::PERSONAL.map(to_entry).into(),
-            searches: [MenuSection::Users, MenuSection::Applications].iter().any(|section| admin.contains(section)),
-            of_all: admin.into_iter().map(to_entry).collect(),
+            can_search: [MenuSection::Users, MenuSection::Applications].iter().any(|section| admin.contains(section)),
+            admin: admin.into_iter().map(to_entry).collect(),
         })
     }
 }

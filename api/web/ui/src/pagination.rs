@@ -28,7 +28,7 @@ pub struct Pagination {
     /// Each selectable page size with its URL. The URL is `None` for the current size.
     pub sizes: Vec<(usize, Option<String>)>,
     /// The URL of the whole list as a CSV file.
-    pub csv: Option<String>,
+    pub csv_url: Option<String>,
 }
 
 /// Returns the page size, from the `rows` query parameter.
@@ -61,7 +61,7 @@ impl Pagination {
             before: (range.start > 0).then(|| url_at(range.start.saturating_sub(page_size(call)))),
             next: (range.end < total).then(|| url_at(range.end)),
             sizes: Vec::new(),
-            csv: None,
+            csv_url: None,
         }
     }
 
@@ -71,7 +71,7 @@ impl Pagination {
     pub fn from_cursor(call: &PageCall, next: Option<&str>) -> Self {
         let url_at = |after: &str| urls::with_parameters(call, &[("after", after)]);
         let first = call.query.has("after").then(|| urls::with_parameters(call, &[]));
-        Self { text: String::new(), before: first, next: next.map(url_at), sizes: Vec::new(), csv: None }
+        Self { text: String::new(), before: first, next: next.map(url_at), sizes: Vec::new(), csv_url: None }
     }
 
     /// Adds a choice of page size ([`page_size`]), if the list is long enough for it to matter.
@@ -90,7 +90,7 @@ impl Pagination {
     /// Adds a link to the whole list as a CSV file: the same URL with `as=csv`.
     #[must_use]
     pub fn with_csv(self, call: &PageCall) -> Self {
-        Self { csv: Some(urls::with_parameters(call, &[("as", "csv")])), ..self }
+        Self { csv_url: Some(urls::with_parameters(call, &[("as", "csv")])), ..self }
     }
 
     /// Returns whether there is nothing to show.
@@ -100,6 +100,6 @@ impl Pagination {
             && self.before.is_none()
             && self.next.is_none()
             && self.sizes.is_empty()
-            && self.csv.is_none()
+            && self.csv_url.is_none()
     }
 }

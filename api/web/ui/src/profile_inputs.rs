@@ -23,7 +23,7 @@ pub fn label(lang: Lang, field: &ProfileField) -> String {
 
 /// Builds the input for one field, with this value.
 #[must_use]
-pub fn build_input(lang: Lang, field: &ProfileField, need: FieldRequirement, value: String) -> FormInput {
+pub fn build_input(lang: Lang, field: &ProfileField, requirement: FieldRequirement, value: String) -> FormInput {
     let (autocomplete, mode) = match field {
         ProfileField::Affiliation => ("organization", "text"),
         ProfileField::Phone => ("tel", "tel"),
@@ -35,10 +35,10 @@ pub fn build_input(lang: Lang, field: &ProfileField, need: FieldRequirement, val
         ProfileField::Attribute(_) => ("off", "text"),
     };
     FormInput {
-        typed: if *field == ProfileField::Address { InputKind::TextArea } else { InputKind::SingleLine(mode) },
+        kind: if *field == ProfileField::Address { InputKind::TextArea } else { InputKind::SingleLine(mode) },
         value,
         hint: if *field == ProfileField::Birthdate { lang.text("field-birthdate-hint") } else { String::new() },
-        required: need == FieldRequirement::Mandatory,
+        required: requirement == FieldRequirement::Mandatory,
         ..FormInput::single_line(field.name(), label(lang, field), autocomplete)
     }
 }

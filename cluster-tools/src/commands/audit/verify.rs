@@ -83,7 +83,7 @@ impl ChainVerification {
                 *slot = Some(ChainVerifier::start(&anchors).map_err(broken_chain_error)?);
             }
             (ExportLine::Record(record), Some(verifier)) => {
-                verifier.verify_record(&record).map_err(broken_chain_error)?
+                verifier.verify_record(&record).map_err(broken_chain_error)?;
             }
             (ExportLine::End(end), Some(verifier)) => verifier.verify_end(&end).map_err(broken_chain_error)?,
             _ => return Err(CliError::Usage("the lines are not in the order of an exported chain".to_owned())),

@@ -106,12 +106,12 @@ fn create_target_dir(path: &Path, admin: &AdminClient) -> io::Result<()> {
 }
 
 fn render_summary(backup: &Backup, location: &TargetAddress, elapsed: f64) -> String {
-    let metadata = &backup.manifest.about;
-    let at = units::format_timestamp(metadata.time_ms).unwrap_or_default();
+    let metadata = &backup.manifest.metadata;
+    let state_time = units::format_timestamp(metadata.time_ms).unwrap_or_default();
     let size = units::format_bytes(backup.sealed_bytes);
     let state = units::format_bytes(backup.manifest.plain_bytes);
     format!(
-        "backup {} is in {location}\nstate   as of {at}, log index {}\nsize    {size} (state: {state}), {elapsed:.1} \
+        "backup {} is in {location}\nstate   as of {state_time}, log index {}\nsize    {size} (state: {state}), {elapsed:.1} \
          s\nkey     in the recovery bundle, which must be stored separately\n",
         backup.manifest.name, metadata.index
     )

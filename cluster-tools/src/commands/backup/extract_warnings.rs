@@ -56,12 +56,12 @@ pub(super) async fn collect_warnings(
 }
 
 fn format_line(change: &str, names: &BTreeSet<String>) -> String {
-    let shown: Vec<&str> = names.iter().take(MAX_NAMES).map(String::as_str).collect();
-    let rest = match names.len() - shown.len() {
+    let listed_names: Vec<&str> = names.iter().take(MAX_NAMES).map(String::as_str).collect();
+    let rest = match names.len() - listed_names.len() {
         0 => String::new(),
         count => format!(" and {count} more"),
     };
-    format!("{:>8}  {change}; users: {}{rest}", names.len(), shown.join(", "))
+    format!("{:>8}  {change}; users: {}{rest}", names.len(), listed_names.join(", "))
 }
 
 fn is_repeated(entry: &Value) -> bool {

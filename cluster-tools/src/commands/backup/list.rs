@@ -20,7 +20,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: BackupTargetArgs) -> R
 fn render_table(incarnation: &IncarnationBackups, is_wide: bool) -> String {
     let format_time = |ms| units::format_timestamp(ms).unwrap_or_default();
     let rows = incarnation.backups.iter().map(|backup| {
-        let metadata = &backup.manifest.about;
+        let metadata = &backup.manifest.metadata;
         let mut row =
             vec![backup.manifest.name.clone(), format_time(metadata.time_ms), units::format_bytes(backup.sealed_bytes)];
         if is_wide {
@@ -43,7 +43,7 @@ fn render_table(incarnation: &IncarnationBackups, is_wide: bool) -> String {
         );
     }
     for damaged in &incarnation.damaged {
-        let _ = writeln!(out, "\n{} is unusable: {}", damaged.name, damaged.why);
+        let _ = writeln!(out, "\n{} is unusable: {}", damaged.name, damaged.reason);
     }
     for incomplete in &incarnation.incomplete {
         let _ = writeln!(
@@ -54,7 +54,7 @@ fn render_table(incarnation: &IncarnationBackups, is_wide: bool) -> String {
         );
     }
     if let Some(until) = incarnation.restorable_until() {
-        let chain = incarnation.backups.last().map(|newest| incarnation.segments_after(newest.manifest.about.index));
+        let chain = incarnation.backups.last().map(|newest| incarnation.segments_after(newest.manifest.metadata.index));
         let segments = chain.map_or(0, |chain| chain.segments.len());
         let log = if segments == 0 {
             "no log shipped since the last backup".to_owned()

@@ -41,10 +41,11 @@ pub(crate) async fn run(operator: &OperatorContext, args: PruneBackupsArgs) -> R
 }
 
 fn render_table(pruned: &PruneReport) -> String {
-    let build_row = |outcome: &str, entry: &PruneEntry| vec![entry.name.clone(), outcome.to_owned(), entry.why.clone()];
+    let build_row =
+        |outcome: &str, entry: &PruneEntry| vec![entry.name.clone(), outcome.to_owned(), entry.reason.clone()];
     let removed = pruned.removed.iter().map(|entry| build_row("removed", entry));
-    let kept = pruned.spared.iter().map(|entry| build_row("kept", entry));
-    let not_removed = pruned.refused.iter().map(|entry| build_row("cannot be removed", entry));
+    let kept = pruned.kept.iter().map(|entry| build_row("kept", entry));
+    let not_removed = pruned.undeletable.iter().map(|entry| build_row("cannot be removed", entry));
     let rows: Vec<_> = removed.chain(not_removed).chain(kept).collect();
     let rows = render_columns(&["BACKUP", "STATUS", "REASON"], &rows);
     let log = pruned.removed_segments;

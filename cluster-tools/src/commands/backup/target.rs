@@ -128,7 +128,7 @@ impl BackupTargetArgs {
         target: &BackupTarget,
     ) -> Result<IncarnationBackups, CliError> {
         let catalogue = target.load_catalogue().await.map_err(backup_error)?;
-        let mut incarnations = catalogue.lives;
+        let mut incarnations = catalogue.incarnations;
         let cluster_id = match &self.cluster {
             Some(id) => id.trim().to_ascii_lowercase(),
             None if incarnations.len() > 1 => {

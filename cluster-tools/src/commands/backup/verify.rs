@@ -51,7 +51,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyBackupArgs) -> R
     let verified = verification.await.map_err(backup_error)?;
     progress.end();
 
-    let chain = incarnation.segments_after(verified.about.index);
+    let chain = incarnation.segments_after(verified.metadata.index);
     if !chain.segments.is_empty() {
         progress.begin("log segments", Some(chain.segments.len() as u64));
     }
@@ -63,7 +63,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyBackupArgs) -> R
     if !chain.segments.is_empty() {
         progress.end();
     }
-    let until = chain.segments.last().map_or(verified.about.time_ms, |last| last.last_ms);
+    let until = chain.segments.last().map_or(verified.metadata.time_ms, |last| last.last_ms);
     let response = json!({
         "backup": verified.name,
         "digest": verified.sha256,

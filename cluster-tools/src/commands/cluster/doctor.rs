@@ -76,7 +76,7 @@ pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<
             waiting.join(", ")
         ));
     }
-    out.extend(check_held_end_dates(status));
+    out.extend(check_held_end_times(status));
     out.extend(check_reverted_restrictions(status));
     out.extend(array_field(status, "without_certificates").iter().map(|entry| {
         let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| format_cell(entry, name));
@@ -139,10 +139,10 @@ fn check_reverted_restrictions(status: &Value) -> Option<String> {
 }
 
 /// Returns a finding if end dates have been on hold since a restore.
-fn check_held_end_dates(status: &Value) -> Option<String> {
-    let held = format_count(status, "held_end_dates")?;
+fn check_held_end_times(status: &Value) -> Option<String> {
+    let held_count = format_count(status, "held_end_dates")?;
     Some(format!(
-        "{held} end dates of accounts, memberships and roles are on hold since the cluster was restored: list \
+        "{held_count} end dates of accounts, memberships and roles are on hold since the cluster was restored: list \
          them with `woadctl user held-end-dates`, then restore them with --apply or discard them with --drop"
     ))
 }
@@ -168,8 +168,8 @@ pub(crate) async fn run(operator: &OperatorContext) -> Result<(), CliError> {
         json!({ "condition": health_field("condition"), "summary": health_field("summary"), "findings": problems });
     operator.output.print(&report, |report| {
         let findings: String = problems.iter().map(|finding| ["- ", finding.as_str(), "\n"].concat()).collect();
-        let none = if problems.is_empty() { "no problems found\n" } else { "" };
-        format!("{}\n{findings}{none}", format_cell(report, "summary"))
+        let no_problems_line = if problems.is_empty() { "no problems found\n" } else { "" };
+        format!("{}\n{findings}{no_problems_line}", format_cell(report, "summary"))
     })?;
     if problems.is_empty() { Ok(()) } else { Err(CliError::Findings(problems.len())) }
 }
@@ -210,12 +210,12 @@ mod tests {
     }
 
     #[test]
-    fn end_dates_held_since_a_restore_are_a_finding() {
-        let end_dates_finding = |held: u64| check_held_end_dates(&json!({ "held_end_dates": held }));
-        assert_eq!(end_dates_finding(0), None);
-        assert!(end_dates_finding(2).unwrap().starts_with("2 end dates"));
-        assert!(end_dates_finding(1000).unwrap().starts_with("1000 or more end dates"));
-        assert_eq!(check_held_end_dates(&json!({})), None);
+    fn end_times_held_since_a_restore_are_a_finding() {
+        let end_times_finding = |held_count: u64| check_held_end_times(&json!({ "held_end_dates": held_count }));
+        assert_eq!(end_times_finding(0), None);
+        assert!(end_times_finding(2).unwrap().starts_with("2 end dates"));
+        assert!(end_times_finding(1000).unwrap().starts_with("1000 or more end dates"));
+        assert_eq!(check_held_end_times(&json!({})), None);
     }
 
     #[test]

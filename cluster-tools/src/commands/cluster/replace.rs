@@ -215,8 +215,12 @@ mod tests {
 
     #[test]
     fn voter_is_preferred_among_two_replacements() {
-        let both = json!([{ "id": 4, "replaces": 3, "voter": false }, { "id": 5, "replaces": 3, "voter": true }]);
-        assert_eq!(find_replacement(&status_with_members(&both), 3).and_then(|new| u64_field(new, "id")), Some(5));
+        let two_replacements =
+            json!([{ "id": 4, "replaces": 3, "voter": false }, { "id": 5, "replaces": 3, "voter": true }]);
+        assert_eq!(
+            find_replacement(&status_with_members(&two_replacements), 3).and_then(|new| u64_field(new, "id")),
+            Some(5)
+        );
     }
 
     #[test]

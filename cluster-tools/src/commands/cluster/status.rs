@@ -54,8 +54,8 @@ fn render_status(status: &Value, is_wide: bool) -> String {
     let compared = compared.filter(|(_, value)| !value.is_null() && value.as_u64() != Some(0));
     let node_fields = status.as_object().into_iter().flatten().chain(compared);
     let node_fields = Value::Object(node_fields.map(|(name, value)| (name.clone(), value.clone())).collect());
-    let more = if is_wide { WIDE_FIELDS.as_slice() } else { &[] };
-    let rendered = render_key_values(&node_fields, &[FIELDS.as_slice(), more].concat());
+    let extra_fields = if is_wide { WIDE_FIELDS.as_slice() } else { &[] };
+    let rendered = render_key_values(&node_fields, &[FIELDS.as_slice(), extra_fields].concat());
     format!(
         "{}\n{members}{}\n{rendered}{}{}",
         render_health(status),
@@ -157,7 +157,7 @@ fn render_backups(status: &Value) -> String {
     let none_label = || "none yet".to_owned();
     format!(
         "\nBACKUPS in {}\n  last verified      {}\n  can be restored to {}\n{drilled}",
-        backup_status.place,
+        backup_status.target,
         verified.unwrap_or_else(none_label),
         saved.unwrap_or_else(none_label)
     )
@@ -217,8 +217,8 @@ mod tests {
                 && backup_status.contains(":01:01"),
             "{backup_status}"
         );
-        let none = render_backups(&json!({ "backups": { "place": "/srv/backups" } }));
-        assert!(none.matches("none yet").count() == 2 && !none.contains("drill"), "{none}");
+        let rendered = render_backups(&json!({ "backups": { "place": "/srv/backups" } }));
+        assert!(rendered.matches("none yet").count() == 2 && !rendered.contains("drill"), "{rendered}");
         let drilled = render_backups(&json!({ "backups": { "place": "/srv/backups", "drilled_ms": 1000 } }));
         assert!(drilled.contains("last restore drill 1970"), "{drilled}");
     }

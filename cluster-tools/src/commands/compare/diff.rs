@@ -58,9 +58,9 @@ fn index_by_id(items: &[Value]) -> BTreeMap<String, &Value> {
     indexed
 }
 
-fn collect_differences(path: &str, both: [Option<&Value>; 2], differences: &mut Vec<[String; 3]>) {
+fn collect_differences(path: &str, value_pair: [Option<&Value>; 2], differences: &mut Vec<[String; 3]>) {
     let is_empty = |value: &&Value| value.is_null() || value.as_array().is_some_and(Vec::is_empty);
-    match both.map(|value| value.filter(|value| !is_empty(value))) {
+    match value_pair.map(|value| value.filter(|value| !is_empty(value))) {
         [old, new] if old == new => {}
         [Some(Value::Object(old)), Some(Value::Object(new))] => {
             let names: BTreeSet<&String> =

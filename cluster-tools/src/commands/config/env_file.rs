@@ -53,18 +53,18 @@ pub(super) fn parse(text: &str) -> Result<Vec<EnvVariable>, EnvFileError> {
     let text = text.replace("\r\n", "\n");
     let mut rest = text.as_str();
     let mut line = 1;
-    let mut all = Vec::new();
+    let mut variables = Vec::new();
     while !rest.is_empty() {
         let (raw_line, mut after) = rest.split_once('\n').unwrap_or((rest, ""));
         let trimmed = raw_line.trim();
         if let Some(name) = assigned_name(raw_line) {
             let (_, input) = rest.split_once('=').unwrap_or_default();
             let (value, end) = parse_value(input).map_err(|reason| EnvFileError { line, reason })?;
-            all.push(EnvVariable { line, name: name.to_owned(), value: Some(value) });
+            variables.push(EnvVariable { line, name: name.to_owned(), value: Some(value) });
             after = end;
         } else if is_variable_name(trimmed.strip_prefix("export ").unwrap_or(trimmed).trim()) {
             let name = trimmed.strip_prefix("export ").unwrap_or(trimmed).trim().to_owned();
-            all.push(EnvVariable { line, name, value: None });
+            variables.push(EnvVariable { line, name, value: None });
         } else if !(trimmed.is_empty() || trimmed.starts_with(['#', ';']) || is_shell_directive(trimmed)) {
             return Err(EnvFileError { line, reason: "is neither NAME=value nor a comment" });
         }
@@ -72,7 +72,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<EnvVariable>, EnvFileError> {
         line += rest.bytes().take(read).filter(|byte| *byte == b'\n').count();
         rest = after;
     }
-    Ok(all)
+    Ok(variables)
 }
 
 /// Parses the value at the start of a text, and returns it with the text after its line.

@@ -33,7 +33,7 @@ pub(super) enum Translation {
 }
 
 static SETTINGS: LazyLock<Vec<IndigoSetting>> = LazyLock::new(|| {
-    let mut all = Vec::new();
+    let mut settings = Vec::new();
     let mut translation = None;
     for line in TABLE.lines().filter(|line| !line.starts_with('#')) {
         let Some(names) = line.strip_prefix("    ") else {
@@ -43,9 +43,9 @@ static SETTINGS: LazyLock<Vec<IndigoSetting>> = LazyLock::new(|| {
         let Some(translation) = translation else { continue };
         let (name, property) = names.split_once(' ').unwrap_or((names, ""));
         let is_property = name.starts_with(|first: char| first.is_ascii_lowercase()) && !name.contains('=');
-        all.push(IndigoSetting { name, property: if is_property { name } else { property }, translation });
+        settings.push(IndigoSetting { name, property: if is_property { name } else { property }, translation });
     }
-    all
+    settings
 });
 
 fn parse_translation(line: &'static str) -> Option<Translation> {

@@ -67,12 +67,12 @@ pub(super) fn escape_literal(text: &str) -> String {
 fn parse_reference(input: &str) -> Option<(VariableReference<'_>, &str)> {
     let plain_reference =
         |name, after| (VariableReference { name, empty_is_unset: false, fallback: Fallback::None }, after);
-    if let Some(inside) = input.strip_prefix('{') {
-        let (inside, after) = inside.split_at(find_closing_brace(inside)?);
-        return Some((parse_braced(inside), after.strip_prefix('}')?));
+    if let Some(after_opener) = input.strip_prefix('{') {
+        let (content, after) = after_opener.split_at(find_closing_brace(after_opener)?);
+        return Some((parse_braced(content), after.strip_prefix('}')?));
     }
-    if let Some(inside) = input.strip_prefix('(') {
-        return inside.split_once(')').map(|(name, after)| plain_reference(name, after));
+    if let Some(after_opener) = input.strip_prefix('(') {
+        return after_opener.split_once(')').map(|(name, after)| plain_reference(name, after));
     }
     let (name, after) = input.split_at(name_length(input));
     (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit())).then(|| plain_reference(name, after))
@@ -98,11 +98,11 @@ fn name_length(text: &str) -> usize {
 }
 
 /// Parses the text between the braces of a reference.
-fn parse_braced(inside: &str) -> VariableReference<'_> {
+fn parse_braced(content: &str) -> VariableReference<'_> {
     // YAML property names contain dots and hyphens, and start with a lower-case letter.
     let is_property = |name: &str| name.contains('.') && name.starts_with(|first: char| first.is_ascii_lowercase());
-    let before = inside.split(':').next().unwrap_or_default();
-    let (name, operator) = inside.split_at(if is_property(before) { before.len() } else { name_length(inside) });
+    let before = content.split(':').next().unwrap_or_default();
+    let (name, operator) = content.split_at(if is_property(before) { before.len() } else { name_length(content) });
     let (empty_is_unset, text) = operator.strip_prefix(':').map_or((false, operator), |text| (true, text));
     let (empty_is_unset, fallback) = match (text.chars().next(), text.get(1..).unwrap_or_default()) {
         (None, _) if !empty_is_unset => (false, Fallback::None),
@@ -112,7 +112,7 @@ fn parse_braced(inside: &str) -> VariableReference<'_> {
         _ if empty_is_unset => (false, Fallback::Default(text)),
         // A shell would trim or rewrite the value. Use the whole text as the name, which no variable has, so it stays
         // unresolved.
-        _ => return VariableReference { name: inside, empty_is_unset, fallback: Fallback::None },
+        _ => return VariableReference { name: content, empty_is_unset, fallback: Fallback::None },
     };
     VariableReference { name, empty_is_unset, fallback }
 }

@@ -84,7 +84,7 @@ impl MigrationNotes {
                 referring.name, referring.location
             ));
         }
-        let [mut used, mut elsewhere, mut unsupported, mut not_applicable, mut foreign] =
+        let [mut used, mut configured_elsewhere, mut unsupported, mut not_applicable, mut foreign] =
             [(); 5].map(|()| OutcomeGroups::default());
         for entry in config.iter() {
             let Some(setting) = entry.setting else {
@@ -110,7 +110,7 @@ impl MigrationNotes {
                 _ if self.skipped.contains(&setting.name) => {}
                 Translation::RealmOption { name, .. } => used.add(&format!("--{name}"), setting.name),
                 Translation::Used(text) => used.add(text, setting.name),
-                Translation::ConfiguredElsewhere(position) => elsewhere.add(position, setting.name),
+                Translation::ConfiguredElsewhere(position) => configured_elsewhere.add(position, setting.name),
                 Translation::Unsupported(text) => unsupported.add(text, setting.name),
                 Translation::NotApplicable(reason) => not_applicable.add(reason, setting.name),
             }
@@ -127,7 +127,7 @@ impl MigrationNotes {
         [
             actions,
             used.into_lines("TRANSLATED above"),
-            elsewhere.into_lines("CONFIGURED ELSEWHERE in Woad"),
+            configured_elsewhere.into_lines("CONFIGURED ELSEWHERE in Woad"),
             unsupported.into_lines("NOT SUPPORTED YET"),
             not_applicable.into_lines("NOT APPLICABLE in Woad"),
             foreign.into_lines("NOT READ"),

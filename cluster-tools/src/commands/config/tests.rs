@@ -15,8 +15,8 @@ fn translate_files(files: &[(&str, &str)]) -> Result<(String, String), String> {
     let dir_prefix = format!("{}/", dir.path().display());
     let script = render_script(&steps, false).replace(&dir_prefix, "");
     for line in woadctl_lines(&script) {
-        let words = shlex::split(line).unwrap().into_iter().map(Into::into).collect();
-        assert!(crate::cli::parse_args(words, None).is_ok(), "{line}");
+        let argv = shlex::split(line).unwrap().into_iter().map(Into::into).collect();
+        assert!(crate::cli::parse_args(argv, None).is_ok(), "{line}");
     }
     Ok((node, script))
 }
@@ -122,10 +122,10 @@ iam:
 ";
     let variables = "IAM_HOST=iam.example.org\nSPRING_PROFILES_ACTIVE=registration\n";
     let (_, script) = translate_files(&[("iam.env", variables), ("application.yml", FORM)]).unwrap();
-    let wanted = "--registration approval --profile-fields 'notes=optional affiliation=mandatory' --default-groups 'cms, cms/users'";
-    assert!(woadctl_lines(&script)[0].contains(wanted), "{script}");
-    let elsewhere = format!("{variables}IAM_REGISTRATION_REQUIRE_EXTERNAL_AUTHENTICATION=true\n");
-    let (_, script) = translate_files(&[("iam.env", &elsewhere)]).unwrap();
+    let expected_options = "--registration approval --profile-fields 'notes=optional affiliation=mandatory' --default-groups 'cms, cms/users'";
+    assert!(woadctl_lines(&script)[0].contains(expected_options), "{script}");
+    let external_auth_variables = format!("{variables}IAM_REGISTRATION_REQUIRE_EXTERNAL_AUTHENTICATION=true\n");
+    let (_, script) = translate_files(&[("iam.env", &external_auth_variables)]).unwrap();
     assert!(
         !woadctl_lines(&script)[0].contains("--registration ") && script.contains("registration is off"),
         "{script}"

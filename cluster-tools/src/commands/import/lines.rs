@@ -52,13 +52,13 @@ fn render_summary(response: &Value) -> String {
     let errors = array_field(response, "errors");
     let mut out = render_columns(&["KIND", "CREATED", "EXISTED"], &kinds);
     if !errors.is_empty() {
-        let shown: Vec<_> = errors
+        let error_rows: Vec<_> = errors
             .iter()
             .take(MAX_SHOWN_ERRORS)
             .map(|error| ["line", "kind", "why"].iter().map(|name| format_cell(error, name)).collect())
             .collect();
         out.push('\n');
-        out.push_str(&render_columns(&["LINE", "KIND", "ERROR"], &shown));
+        out.push_str(&render_columns(&["LINE", "KIND", "ERROR"], &error_rows));
     }
     if errors.len() > MAX_SHOWN_ERRORS {
         out.push_str("and more; --output json shows all\n");

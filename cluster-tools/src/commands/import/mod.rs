@@ -69,18 +69,18 @@ async fn load_voms_user_ids(
     realm: &str,
 ) -> Result<BTreeMap<(String, String), String>, CliError> {
     let mut pages = Paginator::new(&operator.admin, "users", || ApiCall::new(&user::LIST, &[realm])).with_retries();
-    let mut all = BTreeMap::new();
+    let mut user_ids = BTreeMap::new();
     while let Some(page) = pages.next_page().await? {
         for user in &page {
             let labels =
                 array_field(user, "labels").iter().filter(|label| format_cell(label, "name").starts_with("voms."));
-            all.extend(
+            user_ids.extend(
                 labels
                     .map(|label| ((format_cell(label, "name"), format_cell(label, "value")), format_cell(user, "id"))),
             );
         }
     }
-    Ok(all)
+    Ok(user_ids)
 }
 
 pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<(), CliError> {

@@ -28,16 +28,17 @@ pub(super) enum CheckVerdict {
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct DrillCheck {
     #[serde(rename = "check")]
-    pub(super) what: &'static str,
+    pub(super) name: &'static str,
     pub(super) verdict: CheckVerdict,
     /// The details that the check observed.
-    pub(super) seen: String,
+    #[serde(rename = "seen")]
+    pub(super) details: String,
     pub(super) seconds: f64,
 }
 
 impl DrillCheck {
     fn new(check_name: &'static str, verdict: CheckVerdict, details: impl Into<String>, seconds: f64) -> Self {
-        Self { what: check_name, verdict, seen: details.into(), seconds }
+        Self { name: check_name, verdict, details: details.into(), seconds }
     }
 
     async fn run(check_name: &'static str, check: impl Future<Output = Result<String, CliError>>) -> Self {
@@ -168,10 +169,10 @@ mod tests {
         let proof = json!({ "proven": { "from": "b1", "segments": 2, "seconds": 1.5 } });
         let passed = check_replay(&proof);
         assert_eq!(
-            (passed.verdict, passed.seen.as_str(), passed.seconds),
+            (passed.verdict, passed.details.as_str(), passed.seconds),
             (CheckVerdict::Holds, "b1 and 2 log segments", 1.5)
         );
         let broken = check_consistency(&json!({ "faults": ["one", "two"] }));
-        assert_eq!((broken.verdict, broken.seen.as_str()), (CheckVerdict::Fails, "one; two"));
+        assert_eq!((broken.verdict, broken.details.as_str()), (CheckVerdict::Fails, "one; two"));
     }
 }

@@ -57,7 +57,7 @@ pub(crate) struct RestoredCopy {
     /// The context for calling the copy's admin API.
     pub(crate) operator: OperatorContext,
     /// The address of the public listener, which serves plain HTTP.
-    pub(crate) http: SocketAddr,
+    pub(crate) http_address: SocketAddr,
     /// The report that `woad restore --report` wrote.
     pub(crate) report: Value,
     /// The duration of the restore.
@@ -161,7 +161,7 @@ impl ScratchNode {
         options: CopyOptions<'_>,
         output: OutputFormat,
     ) -> Result<RestoredCopy, CliError> {
-        let (config, http) = self.write_config()?;
+        let (config, http_address) = self.write_config()?;
         let report = self.path.join("report.json");
         let mut command = Command::new(binary);
         command.arg("--config").arg(&config).args(["restore", "--yes", "--no-schedule", "--from"]);
@@ -197,7 +197,13 @@ impl ScratchNode {
         self.start(binary, &config)?;
         let operator = OperatorContext { admin: AdminClient::unix(self.socket()), output };
         self.wait_until_leader(&operator).await?;
-        Ok(RestoredCopy { operator, http, report, restore_duration: restored_in, startup_duration: started.elapsed() })
+        Ok(RestoredCopy {
+            operator,
+            http_address,
+            report,
+            restore_duration: restored_in,
+            startup_duration: started.elapsed(),
+        })
     }
 
     fn spawn(&mut self, command: &mut Command) -> Result<(), CliError> {

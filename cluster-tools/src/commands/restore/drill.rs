@@ -74,15 +74,15 @@ fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
     let until = units::format_timestamp(number_field("time_ms")).unwrap_or_default();
     let age = units::format_relative_time(number_field("time_ms")).unwrap_or_default();
     let sealed = units::format_bytes(number_field("sealed_bytes"));
-    let plain = units::format_bytes(number_field("plain_bytes"));
+    let state_size = units::format_bytes(number_field("plain_bytes"));
     let rows = checks.iter().map(|check| {
         let verdict = match check.verdict {
             CheckVerdict::Holds => "yes",
             CheckVerdict::Fails => "NO",
             CheckVerdict::Skipped => "-",
         };
-        let label = check_label(check.what).to_owned();
-        vec![label, verdict.to_owned(), format!("{:.1} s", check.seconds), check.seen.clone()]
+        let label = check_label(check.name).to_owned();
+        vec![label, verdict.to_owned(), format!("{:.1} s", check.seconds), check.details.clone()]
     });
     let checks = render_columns(&["CHECK", "PASSED", "DURATION", "DETAILS"], &rows.collect::<Vec<_>>());
     let verdict = if report.get("restorable") == Some(&json!(true)) {
@@ -95,7 +95,7 @@ fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
         None => String::new(),
     };
     format!(
-        "backup   {} of cluster {}, {sealed} (state: {plain}), and {}\nup to    {until} ({age}), \
+        "backup   {} of cluster {}, {sealed} (state: {state_size}), and {}\nup to    {until} ({age}), \
          log entry {}\ncontents {}, {}, {}, {}, {}\ntook     {:.1} s to \
          restore, {:.1} s to start, {:.1} s in total\n\n{checks}\n{verdict}\n{copy_note}",
         format_cell(report, "backup"),

@@ -34,7 +34,7 @@ pub(super) async fn sign_and_verify(copy: &RestoredCopy, realm: &Value) -> Resul
     let hosts = array_field(realm, "hosts");
     let host = hosts.first().and_then(Value::as_str).ok_or("the realm has no host name")?;
     // Send the realm's host name only in the header, so that there is no DNS lookup and the request goes to the copy.
-    let url = |path: &str| format!("http://{}{path}", copy.http);
+    let url = |path: &str| format!("http://{}{path}", copy.http_address);
     let form = [("grant_type", "client_credentials"), ("scope", SCOPE)];
     let issued =
         send_for_json(http.post(url("/token")).header(HOST, host).basic_auth(id, Some(secret)).form(&form)).await?;

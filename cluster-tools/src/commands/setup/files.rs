@@ -109,10 +109,10 @@ mod tests {
 
     #[test]
     fn external_certificate_is_copied_for_the_node_only() {
-        let elsewhere = tempfile::tempdir().unwrap();
-        let here = tempfile::tempdir().unwrap();
-        let certificate = elsewhere.path().join("a.pem");
-        let key = elsewhere.path().join("a.key");
+        let source_dir = tempfile::tempdir().unwrap();
+        let config_dir = tempfile::tempdir().unwrap();
+        let certificate = source_dir.path().join("a.pem");
+        let key = source_dir.path().join("a.key");
         fs::write(&certificate, "c").unwrap();
         fs::write(&key, "k").unwrap();
         let values = SetupValues {
@@ -122,13 +122,13 @@ mod tests {
             peer_address: "iam1.example.org:7000".to_owned(),
             join_token: None,
         };
-        let config = here.path().join("woad.toml");
+        let config = config_dir.path().join("woad.toml");
         configure(&config, &values).unwrap();
         let written: toml::Table = fs::read_to_string(&config).unwrap().parse().unwrap();
         let written_setting = |part: &str, name: &str| written[part][name].as_str().unwrap().to_owned();
         assert_eq!(fs::read_to_string(written_setting("https", "certificate")).unwrap(), "c");
         let copied = written_setting("https", "key");
-        assert!(copied.starts_with(here.path().to_str().unwrap()), "{copied}");
+        assert!(copied.starts_with(config_dir.path().to_str().unwrap()), "{copied}");
         assert_eq!(fs::metadata(copied).unwrap().permissions().mode() & 0o777, 0o640);
         assert_eq!(written_setting("peer", "listen"), "0.0.0.0:7000");
         assert_eq!(written_setting("peer", "advertise"), "iam1.example.org:7000");

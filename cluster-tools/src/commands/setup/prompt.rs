@@ -65,8 +65,8 @@ impl SetupValues {
             None => {
                 let question = "Is this the first node of a new cluster? Enter y, or n to join an existing one";
                 let first = prompter.ask(None, "--first or --join-token-file FILE", question)?;
-                let joins = prompter.has_terminal && !first.to_lowercase().starts_with('y');
-                if joins {
+                let is_joining = prompter.has_terminal && !first.to_lowercase().starts_with('y');
+                if is_joining {
                     Some(password::prompt_secret("Join token (from woadctl token create join on a member)")?)
                 } else {
                     None

@@ -12,7 +12,7 @@ const UNIT: &str = "woad.service";
 const SYSTEMD_RUNTIME_DIR: &str = "/run/systemd/system";
 
 pub(super) struct NodeService {
-    config: PathBuf,
+    config_path: PathBuf,
 }
 
 fn combined_output(output: &Output) -> String {
@@ -26,7 +26,7 @@ fn systemctl(args: &[&str]) -> Result<Output, CliError> {
 
 impl NodeService {
     pub(super) fn new(config: &Path) -> Self {
-        Self { config: config.to_owned() }
+        Self { config_path: config.to_owned() }
     }
 
     /// Checks that the node would start. Runs as the node's user, because root can read files that this user cannot.
@@ -39,20 +39,21 @@ impl NodeService {
         } else {
             Command::new(woad)
         };
-        let output = command.arg("--config").arg(&self.config).arg("check-config").output().map_err(CliError::Io)?;
+        let output =
+            command.arg("--config").arg(&self.config_path).arg("check-config").output().map_err(CliError::Io)?;
         if output.status.success() {
             return Ok(());
         }
         let printed = combined_output(&output);
         let errors: Vec<&str> = printed.lines().filter(|line| line.contains("error")).collect();
         let reason = if errors.is_empty() { printed.clone() } else { errors.join("\n") };
-        Err(CliError::Aborted(format!("the node would not start with {}:\n{reason}", self.config.display())))
+        Err(CliError::Aborted(format!("the node would not start with {}:\n{reason}", self.config_path.display())))
     }
 
     /// Starts the node, or restarts it so that it reads its configuration.
     pub(super) fn start(&self, is_running: bool) -> Result<(), CliError> {
         if !Path::new(SYSTEMD_RUNTIME_DIR).exists() {
-            let config = self.config.display();
+            let config = self.config_path.display();
             print_note(&format!("systemd is not running here, so start the node yourself: woad --config {config}"));
             return Ok(());
         }

@@ -207,7 +207,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
 async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<(), CliError> {
     match command {
         SourceCommand::Create(CreateSourceArgs { source: SourceArgs { realm, id }, preset, untested, settings }) => {
-            let body = CreateSourceRequest { id, preset, settings: settings.into_settings()?, untested };
+            let body = CreateSourceRequest { id, preset, settings: settings.into_settings()?, skip_test: untested };
             operator.call_and_show(ApiCall::with_body(&api::CREATE, &[&realm], &body), view::render_source).await
         }
         SourceCommand::List(RealmArgs { realm }) => {
@@ -225,7 +225,7 @@ async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<
                     ApiCall::with_body(
                         &api::UPDATE,
                         &source.path_params(),
-                        &UpdateSourceRequest { settings, untested },
+                        &UpdateSourceRequest { settings, skip_test: untested },
                     ),
                     view::render_source,
                 )
@@ -240,7 +240,7 @@ async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<
                 .await
         }
         SourceCommand::Test(TestSourceArgs { source, preset, settings }) => {
-            let body = TestSourceRequest { preset, settings: settings.into_settings()?, person: String::new() };
+            let body = TestSourceRequest { preset, settings: settings.into_settings()?, user: String::new() };
             operator
                 .call_and_show(ApiCall::with_body(&api::TEST, &source.path_params(), &body), view::render_test_result)
                 .await
@@ -257,7 +257,7 @@ async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<
             let body = TestSourceRequest {
                 preset,
                 settings: settings.into_settings()?,
-                person: user_ref.or(claims).unwrap_or_default(),
+                user: user_ref.or(claims).unwrap_or_default(),
             };
             operator
                 .call_and_show(ApiCall::with_body(&api::PREVIEW, &source.path_params(), &body), view::render_preview)

@@ -80,14 +80,14 @@ fn choice_parser(choices: &'static [&'static str]) -> impl TypedValueParser<Valu
 }
 
 fn build_arg(setting: &'static SourceSetting) -> Arg {
-    let long = format!("{}{}", setting.name.replace('_', "-"), if is_file(setting) { "-file" } else { "" });
+    let long_name = format!("{}{}", setting.name.replace('_', "-"), if is_file(setting) { "-file" } else { "" });
     let help = setting.help.strip_suffix('.').unwrap_or(setting.help);
     // clap needs names that live as long as the program.
-    let long: &'static str = long.leak();
+    let long_name: &'static str = long_name.leak();
     let option = Arg::new(setting.name).help_heading(help_heading(setting));
     let option = match OPTION_NAMES.iter().find(|(name, _)| *name == setting.name) {
-        Some((name, renamed)) => option.long(*renamed).alias(long).help(format!("{help} [setting: {name}]")),
-        None => option.long(long).help(help),
+        Some((name, renamed)) => option.long(*renamed).alias(long_name).help(format!("{help} [setting: {name}]")),
+        None => option.long(long_name).help(help),
     };
     match setting.value_type {
         SettingType::Secret | SettingType::Pem | SettingType::Xml => {

@@ -101,11 +101,11 @@ pub(super) fn render_sync_report(report: &Value, is_metadata: bool) -> String {
         ("skipped", "left_out"),
         ("missing, not suspended", "waiting"),
     ];
-    let more =
+    let overflow_line =
         Some(format_cell(report, "more_notes")).filter(|more| more != "0").map(|more| format!("and {more} more\n"));
     render_key_values(report, if is_metadata { &idp_fields } else { &counts })
         + &render_notes(report)
-        + &more.unwrap_or_default()
+        + &overflow_line.unwrap_or_default()
 }
 
 fn render_notes(value: &Value) -> String {
@@ -113,8 +113,11 @@ fn render_notes(value: &Value) -> String {
 }
 
 pub(super) fn render_test_result(result: &Value) -> String {
-    let more = if is_true(result, "more") { "there are more entries than this first page\n" } else { "" };
-    format!("connection successful\n{}{more}", render_key_values(result, &[("users", "people"), ("groups", "groups")]))
+    let more_entries_note = if is_true(result, "more") { "there are more entries than this first page\n" } else { "" };
+    format!(
+        "connection successful\n{}{more_entries_note}",
+        render_key_values(result, &[("users", "people"), ("groups", "groups")])
+    )
 }
 
 pub(super) fn render_preview(preview: &Value) -> String {

@@ -306,10 +306,11 @@ mod tests {
         ] {
             let masked = masker.mask_text(text);
             assert!(masked.contains("masked-"), "{masked}");
-            let left = ["ann", "Doe", "192.0", "db8", "eyJ", "abcdef"].iter().find(|part| masked.contains(*part));
-            assert_eq!(left, None, "{masked}");
+            let unmasked_part =
+                ["ann", "Doe", "192.0", "db8", "eyJ", "abcdef"].iter().find(|part| masked.contains(*part));
+            assert_eq!(unmasked_part, None, "{masked}");
         }
-        let plain = "woad::access 2027-01-01T10:11:12.123Z 127.0.0.1:8443 /v1/realms/{realm} 01a2935b-7292-739d-8299-ff4b487e400e";
-        assert_eq!(Masker::from_status(&Value::Null).mask_text(plain), plain);
+        let harmless_text = "woad::access 2027-01-01T10:11:12.123Z 127.0.0.1:8443 /v1/realms/{realm} 01a2935b-7292-739d-8299-ff4b487e400e";
+        assert_eq!(Masker::from_status(&Value::Null).mask_text(harmless_text), harmless_text);
     }
 }

@@ -228,7 +228,7 @@ mod tests {
 
     use super::*;
 
-    fn build_sample(at: Instant, issued: f64, fast: f64) -> Sample {
+    fn build_sample(sample_time: Instant, issued: f64, fast: f64) -> Sample {
         let member = |id: u64| json!({"id": id, "voter": true, "leader": id == 1});
         let stats = json!({
             "woad_requests_under_way": 3,
@@ -241,7 +241,7 @@ mod tests {
         });
         let status = json!({"health": {"summary": "healthy", "findings": []}, "members": [member(1), member(2)]});
         let nodes = json!([{"node": 1, "figures": stats}, {"node": 2, "figures": null}]);
-        Sample { taken_at: at, status, stats: json!({ "nodes": nodes }) }
+        Sample { taken_at: sample_time, status, stats: json!({ "nodes": nodes }) }
     }
 
     #[test]

@@ -13,7 +13,8 @@ const BLOCKING_FINDINGS: [&str; 7] = ["no-quorum", "silent", "unanswered", "cut-
 pub(super) struct BinaryStatus {
     pub(super) running: String,
     pub(super) replaced: bool,
-    pub(super) fault: Option<String>,
+    #[serde(rename = "fault")]
+    pub(super) error: Option<String>,
     pub(super) ready: bool,
     pub(super) started_ms: u64,
 }

@@ -155,7 +155,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: &RunUpgradeArgs) -> Re
         return Err(CliError::Usage(format!("there is no node {unknown}")));
     }
     for node in &nodes {
-        if let Some(error) = node.binary.as_ref().and_then(|binary| binary.fault.as_ref()) {
+        if let Some(error) = node.binary.as_ref().and_then(|binary| binary.error.as_ref()) {
             let reason = format!("the binary installed on {} cannot be started: {error}", node.host);
             return Err(CliError::Aborted(reason));
         }

@@ -6,7 +6,7 @@ mod erasure;
 mod factors;
 mod field_lists;
 mod fields;
-mod held_end_dates;
+mod held_end_times;
 mod identity;
 mod list;
 mod move_issuer;
@@ -70,7 +70,8 @@ pub(crate) enum UserCommand {
     /// Set the end time of an account; `never` clears it.
     SetEndTime(SetEndTimeArgs),
     /// List the end dates that have been on hold since the cluster was restored, and apply or drop them.
-    HeldEndDates(held_end_dates::HeldEndDatesArgs),
+    #[command(alias = "held-end-dates")]
+    HeldEndTimes(held_end_times::HeldEndTimesArgs),
     /// Grant a user the administrator or reader role of the realm.
     Grant(UserAuthorityArgs),
     /// Revoke a user's administrator or reader role.
@@ -241,7 +242,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::Data(user) => return erasure::export_data(operator, &user).await,
         UserCommand::SetPassword(args) => return password_setup::set_password(operator, &args).await,
         UserCommand::Link(args) => return password_setup::create_link(operator, &args).await,
-        UserCommand::HeldEndDates(args) => return held_end_dates::run(operator, &args).await,
+        UserCommand::HeldEndTimes(args) => return held_end_times::run(operator, &args).await,
         UserCommand::Factors(args) => return factors::run(operator, &args).await,
         UserCommand::Sessions(args) => return sessions::run_sessions(operator, &args).await,
         UserCommand::Attribute(AttributeCommand::List(user)) => {

@@ -39,10 +39,10 @@ impl RequestPacer {
 
     /// Waits until the next request is due. Returns `None` after the deadline.
     pub(super) async fn next_slot(&mut self) -> Option<RequestSlot> {
-        let due = self.ticker.tick().await.into_std();
+        let due_at = self.ticker.tick().await.into_std();
         let permit = Arc::clone(&self.permits).acquire_owned().await.ok()?;
         while self.in_flight.try_join_next().is_some() {}
-        (Instant::now() < self.deadline).then_some(RequestSlot { due, permit })
+        (Instant::now() < self.deadline).then_some(RequestSlot { due: due_at, permit })
     }
 
     /// Starts a request.

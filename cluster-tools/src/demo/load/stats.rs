@@ -55,12 +55,12 @@ impl TokenStats {
 pub(in crate::demo) struct LoadStats {
     pub(in crate::demo) tokens: TokenStats,
     /// Tokens whose revocation was acknowledged.
-    pub(in crate::demo) acknowledged: Vec<String>,
+    pub(in crate::demo) revoked_tokens: Vec<String>,
     /// Tokens that were not revoked.
     pub(in crate::demo) unrevoked_tokens: Vec<String>,
     pub(in crate::demo) writes_sent: usize,
     pub(in crate::demo) writes_retried: usize,
-    pub(in crate::demo) unacknowledged: usize,
+    pub(in crate::demo) writes_unacknowledged: usize,
     pub(in crate::demo) write_failures: Vec<String>,
     /// Time from the kill to the first acknowledgement of a write that was sent after it.
     pub(in crate::demo) recovery_time: Option<Duration>,
@@ -80,10 +80,10 @@ impl LoadStats {
             LoadEvent::WriteSent => self.writes_sent += 1,
             LoadEvent::WriteRetried => self.writes_retried += 1,
             LoadEvent::Acknowledged { token, sent_at, acknowledged_at } => {
-                self.acknowledged.push(token);
+                self.revoked_tokens.push(token);
                 self.write_times.push((sent_at, acknowledged_at));
             }
-            LoadEvent::Unacknowledged => self.unacknowledged += 1,
+            LoadEvent::Unacknowledged => self.writes_unacknowledged += 1,
             LoadEvent::WriteRejected(reason) => self.write_failures.push(reason),
         }
     }
@@ -125,7 +125,7 @@ pub(super) async fn collect(
                 started.elapsed().as_secs(),
                 stats.tokens.sent,
                 stats.tokens.failures.len(),
-                stats.acknowledged.len()
+                stats.revoked_tokens.len()
             ));
             next += PROGRESS_INTERVAL;
         }

@@ -22,10 +22,13 @@ pub(super) async fn run(stream: StreamContext, verifier: Arc<TokenVerifier>, rev
         let stream = stream.clone();
         let verifier = Arc::clone(&verifier);
         let revocation_queue = revocation_queue.clone();
-        let due = slot.due;
+        let due_at = slot.due;
         let number = count;
         count += 1;
-        pacer.spawn(slot, async move { request_and_verify(&stream, &verifier, &revocation_queue, due, number).await });
+        pacer.spawn(
+            slot,
+            async move { request_and_verify(&stream, &verifier, &revocation_queue, due_at, number).await },
+        );
     }
     pacer.join().await;
 }
@@ -34,11 +37,11 @@ async fn request_and_verify(
     stream: &StreamContext,
     verifier: &TokenVerifier,
     revocation_queue: &mpsc::Sender<String>,
-    due: Instant,
+    due_at: Instant,
     number: u64,
 ) {
     let issued = oauth::request_token(&stream.node, &stream.credentials).await;
-    let elapsed = due.elapsed();
+    let elapsed = due_at.elapsed();
     let outcome = issued.and_then(|issued| {
         verifier.verify(stream.node.number, &issued.value)?;
         Ok(issued.value)

@@ -104,9 +104,9 @@ fn print_stats(stats: &LoadStats, reporter: &Reporter) {
         "writes: {} requests, {:.0}/s, {} acknowledged, {} retried with the same token, {} unacknowledged",
         stats.writes_sent,
         stats.per_second(stats.writes_sent),
-        stats.acknowledged.len(),
+        stats.revoked_tokens.len(),
         stats.writes_retried,
-        stats.unacknowledged,
+        stats.writes_unacknowledged,
     ));
     for failure in stats.write_failures.iter().take(MAX_LISTED_FAILURES) {
         print_indented(format!("  {failure}"));

@@ -27,12 +27,12 @@ pub(super) async fn run(
     let mut lost = 0;
     for node in &cluster.nodes {
         let started = Instant::now();
-        let still_active = count_active(node, credentials, &stats.acknowledged).await?;
+        let still_active = count_active(node, credentials, &stats.revoked_tokens).await?;
         reporter.print_event(
             &format!(
                 "node {}: {} acknowledged writes read back, {still_active} lost",
                 node.number,
-                stats.acknowledged.len()
+                stats.revoked_tokens.len()
             ),
             started.elapsed(),
         );
@@ -54,11 +54,11 @@ pub(super) async fn run(
     if lost > 0 {
         return Err(DemoError::CheckFailed(format!("{lost} acknowledged writes are lost")));
     }
-    if stats.acknowledged.is_empty() || stats.unrevoked_tokens.is_empty() {
+    if stats.revoked_tokens.is_empty() || stats.unrevoked_tokens.is_empty() {
         return Err(DemoError::CheckFailed("there was nothing to read back".to_owned()));
     }
     reporter.print_detail("           lost acknowledged writes: 0");
-    let writes = stats.acknowledged.len();
+    let writes = stats.revoked_tokens.len();
     reporter.print_result(&format!("All three nodes have all {writes} writes that were acknowledged around the kill."));
     Ok(())
 }

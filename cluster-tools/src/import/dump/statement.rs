@@ -26,7 +26,7 @@ impl<R: BufRead> StatementReader<R> {
     fn next_line(&mut self) -> Result<bool, String> {
         self.line.clear();
         self.offset = 0;
-        self.line_number = self.line_number + 1;
+        self.line_number += 1;
         let read = self.reader.by_ref().take(MAX_STATEMENT_BYTES as u64).read_until(b'\n', &mut self.line);
         Ok(read.map_err(|error| format!("cannot be read completely: {error}"))? != 0)
     }

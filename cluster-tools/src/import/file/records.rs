@@ -151,7 +151,7 @@ fn add_record(
             depth,
             (&location, &label),
             format!("membership:{user_key}:{group}"),
-            ImportRecordKind::Membership { person: user_key, group, starts_ms, ends_ms },
+            ImportRecordKind::Membership { user: user_key, group, starts_ms, ends_ms },
         );
     }
     Ok(())

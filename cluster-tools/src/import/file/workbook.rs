@@ -73,20 +73,20 @@ pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Resul
     };
     let cells = non_empty.pop().filter(|_| non_empty.is_empty()).ok_or_else(ambiguous_sheet_error)?;
     // A table may begin in any column.
-    let left = cells.keys().map(|(_, column)| *column).min().unwrap_or_default();
+    let first_column = cells.keys().map(|(_, column)| *column).min().unwrap_or_default();
     let mut csv = Zeroizing::new(String::new());
-    let mut at = (0, left);
+    let mut cursor = (0, first_column);
     for ((row, column), cell) in &cells {
-        if *column - left >= MAX_COLUMNS || matches!(cell, Data::Error(_)) {
+        if *column - first_column >= MAX_COLUMNS || matches!(cell, Data::Error(_)) {
             return Err(io::Error::other(format!(
                 "row {} has a cell with an error, or beyond {MAX_COLUMNS} columns",
                 row + 1
             )));
         }
-        csv.extend((at.0..*row).map(|_| '\n'));
-        csv.extend((if at.0 == *row { at.1 } else { left }..*column).map(|_| ','));
+        csv.extend((cursor.0..*row).map(|_| '\n'));
+        csv.extend((if cursor.0 == *row { cursor.1 } else { first_column }..*column).map(|_| ','));
         csv.extend(["\"", &format_cell_value(cell).replace('"', "\"\""), "\""]);
-        at = (*row, *column);
+        cursor = (*row, *column);
     }
     csv.push('\n');
     Ok(csv)

@@ -159,7 +159,7 @@ fn add_owners(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
         plan.add_record(
             (&row.location("id"), &label),
             format!("owner:{user}:{client}"),
-            ImportRecordKind::Owner { person: user, client },
+            ImportRecordKind::Owner { user, client },
         );
     }
 }

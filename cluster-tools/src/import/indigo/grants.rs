@@ -199,7 +199,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
         plan.add_record(
             (&row.location("id"), sector_identifier),
             key,
-            ImportRecordKind::PairwiseSubject { person: user, sector, subject: row.text("identifier").to_owned() },
+            ImportRecordKind::PairwiseSubject { user, sector, subject: row.text("identifier").to_owned() },
         );
     }
 }

@@ -21,11 +21,11 @@ const DEFAULT_ADMIN_PASSWORD: &str = "password";
 
 /// The tables with account details, indexed by row ID.
 struct AccountTables<'a> {
-    infos: RowIndex<'a>,
+    user_infos: RowIndex<'a>,
     addresses: RowIndex<'a>,
     attributes: RowIndex<'a>,
     labels: RowIndex<'a>,
-    signatures: RowIndex<'a>,
+    aup_signatures: RowIndex<'a>,
     registration_requests: RowIndex<'a>,
 }
 
@@ -130,7 +130,7 @@ fn add_accounts(
         let location = account.location("id");
         let id = account.text("id");
         let row_ref = (location.as_str(), account.text("username"));
-        let Some(info) = tables.infos.find_first(account.text("user_info_id")) else {
+        let Some(info) = tables.user_infos.find_first(account.text("user_info_id")) else {
             plan.reject(row_ref, "iam_user_info has no row for it");
             continue;
         };
@@ -150,7 +150,7 @@ fn add_accounts(
             created_ms: account.timestamp_ms("creationtime"),
             last_login_ms: account.timestamp_ms("last_login_time"),
             signed_ms: tables
-                .signatures
+                .aup_signatures
                 .find_all(id)
                 .iter()
                 .map(|row| row.timestamp_ms("signature_time"))
@@ -239,7 +239,7 @@ fn add_memberships_and_roles(plan: &mut ImportPlan, database: &IndigoDatabase<'_
     for_each_account_row(plan, database, tables, "iam_group_request", group_name, |plan, row_ref, user, row| {
         if row.text("status") == "PENDING" {
             let kind = ImportRecordKind::GroupRequest {
-                person: user.to_owned(),
+                user: user.to_owned(),
                 group: row_group_key(row),
                 notes: row.text("notes").to_owned(),
             };
@@ -275,11 +275,11 @@ pub(super) fn add_to_plan(
 ) {
     let index_by_account = |table| database.dump.index_by(table, "account_id");
     let tables = AccountTables {
-        infos: database.dump.index_by("iam_user_info", "id"),
+        user_infos: database.dump.index_by("iam_user_info", "id"),
         addresses: database.dump.index_by("iam_address", "id"),
         attributes: index_by_account("iam_account_attrs"),
         labels: index_by_account("iam_account_labels"),
-        signatures: index_by_account("iam_aup_signature"),
+        aup_signatures: index_by_account("iam_aup_signature"),
         registration_requests: index_by_account("iam_reg_request"),
     };
     add_accounts(plan, database, &tables, seeds);

@@ -98,7 +98,7 @@ fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
     rsa_keys.sort_by_key(|provider| {
         std::cmp::Reverse(get_str(get_field(provider, "config"), "priority").parse::<i64>().unwrap_or_default())
     });
-    let mut signs = true;
+    let mut is_signer_needed = true;
     // Very old exports have a single key at the top level.
     let legacy_key = Some(("privateKey", realm)).filter(|_| !get_str(realm, "privateKey").is_empty());
     for (name, config) in rsa_keys
@@ -115,12 +115,12 @@ fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
             continue;
         };
         let kid = Some(get_str(config, "kid")).filter(|kid| !kid.is_empty()).unwrap_or(&derived).to_owned();
-        let signs = get_bool(config, "active") != Some(false) && std::mem::take(&mut signs);
-        plan.source_signing_alg = plan.source_signing_alg.or(signs.then_some("RS256"));
+        let is_signing_key = get_bool(config, "active") != Some(false) && std::mem::take(&mut is_signer_needed);
+        plan.source_signing_alg = plan.source_signing_alg.or(is_signing_key.then_some("RS256"));
         plan.add_record(
             ("keys", name),
             format!("key:{derived}"),
-            ImportRecordKind::PrivateKey { kid, der: Secret(der.into()), signs },
+            ImportRecordKind::PrivateKey { kid, der: Secret(der.into()), signs: is_signing_key },
         );
     }
 }

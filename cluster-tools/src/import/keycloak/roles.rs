@@ -115,7 +115,7 @@ pub(super) fn add_assignments(plan: &mut ImportPlan, (location, holder_name): Ro
             plan.add_record(
                 (location, &format!("{holder_name}: {role}")),
                 format!("holder:{key}:{role}"),
-                ImportRecordKind::AppRoleHolder { role, person: user, group },
+                ImportRecordKind::AppRoleHolder { role, user, group },
             );
         }
     }

@@ -46,20 +46,20 @@ impl<'a> CsvRows<'a> {
         } else {
             start
         };
-        let (plain, end, rest) = match after.find(is_terminator) {
+        let (unquoted_text, end, rest) = match after.find(is_terminator) {
             Some(at) => {
-                let (plain, rest) = after.split_at(at);
+                let (unquoted_text, rest) = after.split_at(at);
                 let end = if rest.starts_with('\n') { CellTerminator::RowEnd } else { CellTerminator::Delimiter };
-                (plain.trim(), end, rest.get(1..).unwrap_or_default())
+                (unquoted_text.trim(), end, rest.get(1..).unwrap_or_default())
             }
             None => (after.trim(), CellTerminator::RowEnd, ""),
         };
         let is_well_formed =
-            if start.starts_with('"') { plain.is_empty() } else { plain.matches('"').count() % 2 == 0 };
+            if start.starts_with('"') { unquoted_text.is_empty() } else { unquoted_text.matches('"').count() % 2 == 0 };
         if !is_well_formed {
             return None;
         }
-        text.push_str(plain);
+        text.push_str(unquoted_text);
         self.rest = rest;
         Some((text.trim().to_owned(), end))
     }

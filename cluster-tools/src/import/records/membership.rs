@@ -45,20 +45,20 @@ pub(super) fn take_timestamps(
     names: &[(&str, &str)],
 ) -> Result<Map<String, Value>, String> {
     let mut timestamps = Map::new();
-    for (plain, in_ms) in names {
-        let plain_value = record.shift_remove(*plain);
+    for (text_field, in_ms) in names {
+        let plain_value = record.shift_remove(*text_field);
         let ms_value = record.shift_remove(*in_ms);
         let value = match (plain_value, ms_value) {
             (None, None) => continue,
-            (Some(_), Some(_)) => return Err(format!("{plain} and {in_ms} are the same field; give only one")),
+            (Some(_), Some(_)) => return Err(format!("{text_field} and {in_ms} are the same field; give only one")),
             (None, Some(value @ Value::Number(_))) => value,
             (Some(Value::String(text)), None) | (None, Some(Value::String(text))) => {
-                let EpochMillis(millis) = parse_timestamp(&text).map_err(|reason| format!("{plain}: {reason}"))?;
+                let EpochMillis(millis) = parse_timestamp(&text).map_err(|reason| format!("{text_field}: {reason}"))?;
                 millis.into()
             }
             _ => {
                 return Err(format!(
-                    "{plain}: expected a timestamp such as 2027-01-31T12:00:00Z, or milliseconds in {in_ms}"
+                    "{text_field}: expected a timestamp such as 2027-01-31T12:00:00Z, or milliseconds in {in_ms}"
                 ));
             }
         };
@@ -79,12 +79,12 @@ mod tests {
 
     #[test]
     fn membership_end_is_read_from_the_record() {
-        let at = 1_801_396_800_000_u64;
+        let end_ms = 1_801_396_800_000_u64;
         for (extra, period) in [
             (json!({}), json!({})),
-            (json!({"ends": "2027-01-31T12:00:00Z"}), json!({"ends_ms": at})),
-            (json!({"ends_ms": "2027-01-31T13:00:00+01:00"}), json!({"ends_ms": at})),
-            (json!({"ends_ms": at, "starts_ms": 5}), json!({"starts_ms": 5, "ends_ms": at})),
+            (json!({"ends": "2027-01-31T12:00:00Z"}), json!({"ends_ms": end_ms})),
+            (json!({"ends_ms": "2027-01-31T13:00:00+01:00"}), json!({"ends_ms": end_ms})),
+            (json!({"ends_ms": end_ms, "starts_ms": 5}), json!({"starts_ms": 5, "ends_ms": end_ms})),
         ] {
             let mut record = json!({"user": "a", "group": "g"});
             record.as_object_mut().unwrap().extend(extra.as_object().unwrap().clone());

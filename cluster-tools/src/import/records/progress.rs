@@ -132,11 +132,11 @@ fn bar_style(total: Option<u64>) -> ProgressStyle {
 
 impl ProgressLog {
     fn print_line(&self) {
-        let about = if self.is_estimate { "about " } else { "" };
+        let estimate_prefix = if self.is_estimate { "about " } else { "" };
         let total = self
             .total
             .filter(|total| *total >= self.done)
-            .map(|total| format!(" of {about}{total}"))
+            .map(|total| format!(" of {estimate_prefix}{total}"))
             .unwrap_or_default();
         (self.print)(&format!("{}: {}{total}", self.label, self.done));
     }
@@ -175,8 +175,8 @@ mod tests {
         let progress = Progress::Log(Mutex::new(progress_log));
         let Progress::Log(progress_log) = &progress else { unreachable!() };
         progress.begin_estimated("records", 342);
-        for more in [300, 73] {
-            progress.advance(more);
+        for increment in [300, 73] {
+            progress.advance(increment);
             progress_log.lock().print_line();
         }
         progress.end();

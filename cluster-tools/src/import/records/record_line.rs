@@ -211,14 +211,14 @@ mod tests {
             let after = r#""}"#;
             format!("{before}{}{after}", "x".repeat(length - before.len() - after.len()))
         };
-        for (length, taken) in
+        for (length, is_accepted) in
             [(max_bytes - 1, true), (max_bytes, true), (max_bytes + 1, false), (max_bytes * 10, false)]
         {
             let text = format!("{}\n{{\"kind\":\"user\"}}\n", line_of_length(length));
             let (lines, invalid) = read_json_lines(text.as_bytes()).unwrap();
             let numbers: Vec<_> = lines.iter().map(|line| line.number).collect();
-            assert_eq!(numbers, if taken { vec![1, 2] } else { vec![2] }, "{length}: {invalid:?}");
-            assert_eq!(invalid.len(), usize::from(!taken));
+            assert_eq!(numbers, if is_accepted { vec![1, 2] } else { vec![2] }, "{length}: {invalid:?}");
+            assert_eq!(invalid.len(), usize::from(!is_accepted));
         }
     }
 

@@ -19,7 +19,7 @@ const COLUMNS: [(&[&str], SheetColumn); 17] = [
     (&["display_name", "full_name", "name"], SheetColumn::Text("display_name")),
     (&["email", "e_mail", "mail", "email_address"], SheetColumn::Email),
     (&["groups", "group"], SheetColumn::Groups),
-    (&["group_ends"], SheetColumn::MembershipEndDate),
+    (&["group_ends"], SheetColumn::MembershipEndTime),
     (&["affiliation", "institute"], SheetColumn::Text("affiliation")),
     (&["external_id"], SheetColumn::Text("external_id")),
     (&["password"], SheetColumn::Text("password")),
@@ -53,7 +53,7 @@ enum SheetColumn {
     /// The full names of the groups that the user joins, separated by commas or semicolons.
     Groups,
     /// The user's last day in these groups.
-    MembershipEndDate,
+    MembershipEndTime,
     /// Whether the user can sign in.
     Active,
 }
@@ -227,7 +227,7 @@ fn parse_user_row(number: usize, columns: &[SheetColumn], row: &[String]) -> Res
                 fields.insert("emails".to_owned(), cell_items().enumerate().map(to_email).collect());
             }
             SheetColumn::Groups => groups.extend(cell_items()),
-            SheetColumn::MembershipEndDate => ends = Some(cell),
+            SheetColumn::MembershipEndTime => ends = Some(cell),
             SheetColumn::Active => {
                 let active = match cell.to_lowercase().as_str() {
                     "true" | "yes" | "1" | "active" => true,
@@ -317,13 +317,13 @@ mod tests {
 
     #[test]
     fn header_row_may_follow_other_rows() {
-        for above in ["sep=;\r\n", "\n\n", "# users, 2027\n", "Members of the lab;;\n", ";;\n"] {
-            let line = above.matches('\n').count() + 2;
-            let records = read_records(&format!("{above}Login;Title;\nkai;a, b;\n"));
+        for preamble in ["sep=;\r\n", "\n\n", "# users, 2027\n", "Members of the lab;;\n", ";;\n"] {
+            let line = preamble.matches('\n').count() + 2;
+            let records = read_records(&format!("{preamble}Login;Title;\nkai;a, b;\n"));
             assert_eq!(
                 records,
                 [(line, RecordKind::User, r#"{"user_name":"kai","title":"a, b"}"#.to_owned())],
-                "{above:?}"
+                "{preamble:?}"
             );
         }
         assert_eq!(read_records("user_name\nkai\n"), [(2, RecordKind::User, r#"{"user_name":"kai"}"#.to_owned())]);

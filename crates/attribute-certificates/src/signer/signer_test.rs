@@ -50,12 +50,12 @@ fn certificates_that_clients_or_sites_reject_are_rejected() {
     let no_key_id = build_certificate(|params| params.is_ca = IsCa::NoCa);
     let other_key_id = build_certificate(|params| params.key_identifier_method = KeyIdMethod::Sha256);
     let encrypted = KEY.replace("PRIVATE", "ENCRYPTED PRIVATE");
-    let cut = format!("{}\n-----END CERTIFICATE-----\n", &CERTIFICATE[..200]);
+    let truncated_pem = format!("{}\n-----END CERTIFICATE-----\n", &CERTIFICATE[..200]);
     let small = include_str!("../../testdata/small.key.pem");
     for (chain, key, error) in [
         ("", KEY, SignerError::NoCertificate),
         (KEY, KEY, SignerError::NoCertificate),
-        (cut.as_str(), KEY, SignerError::InvalidCertificate),
+        (truncated_pem.as_str(), KEY, SignerError::InvalidCertificate),
         (CERTIFICATE, "", SignerError::NoKey),
         (CERTIFICATE, CERTIFICATE, SignerError::NoKey),
         (CERTIFICATE, &encrypted, SignerError::EncryptedKey),
@@ -85,14 +85,14 @@ fn signer_must_match_its_host_and_be_unexpired() {
         params.subject_alt_names = vec![rcgen::SanType::DnsName(Ia5String::try_from("*.lab.example").unwrap())];
     });
     let common_name = build_signer(|params| params.subject_alt_names.clear());
-    for (signer, host, fits) in [
+    for (signer, host, is_valid) in [
         (&wildcard, "voms.lab.example", true),
         (&wildcard, "lab.example", false),
         (&wildcard, "a.voms.lab.example", false),
         (&common_name, "voms.lab.example", true),
         (&common_name, "other.example", false),
     ] {
-        assert_eq!(signer.validate(host, NOW).is_ok(), fits, "{host}");
+        assert_eq!(signer.validate(host, NOW).is_ok(), is_valid, "{host}");
     }
     let error = common_name.validate("other.example", NOW).unwrap_err().to_string();
     assert!(error.starts_with("the certificate is for voms.lab.example, not for other.example"), "{error}");
@@ -110,12 +110,12 @@ fn slash_in_the_name_produces_a_warning_with_both_formats() {
         .unwrap()
         .validate("voms.lab.example", NOW)
         .unwrap();
-    let twice = SignerWarning::AmbiguousName {
+    let ambiguity_warning = SignerWarning::AmbiguousName {
         openssl3: r"/CN=host\/voms.lab.example".to_owned(),
         legacy: "/CN=host/voms.lab.example".to_owned(),
     };
     // The certificate is self-signed, so both its subject and its issuer produce a warning.
-    assert_eq!(warnings, [twice.clone(), twice]);
+    assert_eq!(warnings, [ambiguity_warning.clone(), ambiguity_warning]);
 }
 
 fn content<'a>(fqans: &'a [String], authority: &'a str) -> AttributeCertificateContent<'a> {
@@ -141,8 +141,8 @@ fn no_certificate_outlives_its_signer() {
     let read = AttributeCertificate::from_der(&issued.der).unwrap();
     assert_eq!((read.not_after, issued.not_after), (NOW + 7200, NOW + 7200));
     assert_eq!((read.serial[0], read.serial.len()), (0x7f, 16));
-    let later = AttributeCertificateContent { not_before: NOW + 7200, ..content };
-    assert_eq!(signer.issue(&later), Err(IssuanceError::SignerExpired));
+    let later_content = AttributeCertificateContent { not_before: NOW + 7200, ..content };
+    assert_eq!(signer.issue(&later_content), Err(IssuanceError::SignerExpired));
 }
 
 #[test]

@@ -58,36 +58,36 @@ fn certificate_of_another_user_is_rejected() {
 fn site_errors_are_reported_with_their_cause() {
     let sample = AttributeCertificate::from_der(SAMPLE).unwrap();
     let alice = alice();
-    let good = site(&sample, &alice);
+    let valid_site = site(&sample, &alice);
     let other_lsc = SiteVerificationError::LscMismatch { lines: LSC.to_owned() };
     let no_lsc =
         SiteVerificationError::MissingLsc { file: "test.vo/voms.test.example.lsc".to_owned(), lines: LSC.to_owned() };
     let targets = SiteVerificationError::TargetMismatch("se01.test.example, se02.test.example".to_owned());
-    let twice = format!("{LSC}{LSC}");
+    let doubled_lsc = format!("{LSC}{LSC}");
     let chains = format!("/CN=x\n/CN=y\n------ NEXT CHAIN ------\n{LSC}");
     let lower = LSC.to_lowercase();
     let quoted = "\"/C=IT/O=Test Grid/CN=voms.test.example\"\n\"/C=IT/O=Test Grid/CN=Test Grid CA\"\n";
     for (site, cpp, java) in [
-        (SiteContext { now: good.now - 299, ..good }, None, None),
+        (SiteContext { now: valid_site.now - 299, ..valid_site }, None, None),
         (
-            SiteContext { now: good.now - 300, ..good },
+            SiteContext { now: valid_site.now - 300, ..valid_site },
             Some(SiteVerificationError::NotYetValid(300)),
             Some(SiteVerificationError::NotYetValid(300)),
         ),
-        (SiteContext { now: sample.not_after + 299, ..good }, None, None),
+        (SiteContext { now: sample.not_after + 299, ..valid_site }, None, None),
         (
-            SiteContext { now: sample.not_after + 300, ..good },
+            SiteContext { now: sample.not_after + 300, ..valid_site },
             Some(SiteVerificationError::Expired(300)),
             Some(SiteVerificationError::Expired(300)),
         ),
-        (SiteContext { host: Some("other.example"), ..good }, Some(targets.clone()), Some(targets)),
-        (SiteContext { host: None, ..good }, None, None),
-        (SiteContext { lsc: None, ..good }, Some(no_lsc.clone()), Some(no_lsc)),
-        (SiteContext { lsc: Some("/CN=x\n/CN=y\n"), ..good }, Some(other_lsc.clone()), Some(other_lsc.clone())),
-        (SiteContext { lsc: Some(&twice), ..good }, None, Some(other_lsc.clone())),
-        (SiteContext { lsc: Some(&chains), ..good }, None, Some(other_lsc.clone())),
-        (SiteContext { lsc: Some(&lower), ..good }, Some(other_lsc.clone()), None),
-        (SiteContext { lsc: Some(quoted), ..good }, None, Some(other_lsc.clone())),
+        (SiteContext { host: Some("other.example"), ..valid_site }, Some(targets.clone()), Some(targets)),
+        (SiteContext { host: None, ..valid_site }, None, None),
+        (SiteContext { lsc: None, ..valid_site }, Some(no_lsc.clone()), Some(no_lsc)),
+        (SiteContext { lsc: Some("/CN=x\n/CN=y\n"), ..valid_site }, Some(other_lsc.clone()), Some(other_lsc.clone())),
+        (SiteContext { lsc: Some(&doubled_lsc), ..valid_site }, None, Some(other_lsc.clone())),
+        (SiteContext { lsc: Some(&chains), ..valid_site }, None, Some(other_lsc.clone())),
+        (SiteContext { lsc: Some(&lower), ..valid_site }, Some(other_lsc.clone()), None),
+        (SiteContext { lsc: Some(quoted), ..valid_site }, None, Some(other_lsc.clone())),
     ] {
         assert_eq!(sample.list_site_errors(VomsLibrary::Cpp, &site), Ok(cpp.into_iter().collect()), "{site:?}");
         assert_eq!(sample.list_site_errors(VomsLibrary::Java, &site), Ok(java.into_iter().collect()), "{site:?}");

@@ -39,8 +39,8 @@ impl<R: BufRead> Decryptor<R> {
         })?;
         let key = payload_cipher(&file_key, &nonce).map_err(AgeError::from)?;
         let sealed = Vec::with_capacity(CHUNK_BYTES + TAG_BYTES);
-        let plain = Vec::with_capacity(CHUNK_BYTES);
-        Ok(Self { reader, key, counter: 0, sealed, plain, consumed: 0, state: DecryptorState::Reading })
+        let plaintext = Vec::with_capacity(CHUNK_BYTES);
+        Ok(Self { reader, key, counter: 0, sealed, plain: plaintext, consumed: 0, state: DecryptorState::Reading })
     }
 
     fn next_chunk(&mut self) -> io::Result<()> {

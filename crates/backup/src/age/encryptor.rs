@@ -55,12 +55,12 @@ impl<W: Write> Encryptor<W> {
 }
 
 impl<W: Write> Write for Encryptor<W> {
-    fn write(&mut self, plain: &[u8]) -> io::Result<usize> {
+    fn write(&mut self, plaintext: &[u8]) -> io::Result<usize> {
         // Encrypt a full chunk only when more data follows: the last chunk may be full, but not empty.
-        if self.chunk.len() == CHUNK_BYTES && !plain.is_empty() {
+        if self.chunk.len() == CHUNK_BYTES && !plaintext.is_empty() {
             self.encrypt_chunk(false)?;
         }
-        let accepted = plain.get(..CHUNK_BYTES - self.chunk.len()).unwrap_or(plain);
+        let accepted = plaintext.get(..CHUNK_BYTES - self.chunk.len()).unwrap_or(plaintext);
         self.chunk.extend_from_slice(accepted);
         Ok(accepted.len())
     }

@@ -6,16 +6,16 @@ fn identity(byte: u8) -> AgeIdentity {
     AgeIdentity::new(Zeroizing::new([byte; 32])).unwrap()
 }
 
-fn seal(plain: &[u8], recipients: &[AgeRecipient]) -> Vec<u8> {
+fn seal(plaintext: &[u8], recipients: &[AgeRecipient]) -> Vec<u8> {
     let mut sealed = Encryptor::new(Vec::new(), recipients).unwrap();
-    sealed.write_all(plain).unwrap();
+    sealed.write_all(plaintext).unwrap();
     sealed.finish().unwrap()
 }
 
 fn open(sealed: &[u8], identity: &AgeIdentity) -> Result<Vec<u8>, AgeError> {
-    let mut plain = Vec::new();
-    let read = Decryptor::new(sealed, &[identity]).and_then(|mut from| from.read_to_end(&mut plain));
-    read.map(|_| plain).map_err(|error| *error.get_ref().unwrap().downcast_ref().unwrap())
+    let mut plaintext = Vec::new();
+    let read = Decryptor::new(sealed, &[identity]).and_then(|mut from| from.read_to_end(&mut plaintext));
+    read.map(|_| plaintext).map_err(|error| *error.get_ref().unwrap().downcast_ref().unwrap())
 }
 
 /// Returns the offset of the payload's first chunk.
@@ -43,9 +43,9 @@ fn invalid_recipient_is_rejected_with_a_reason() {
     assert_eq!(error, AgeRecipientError::SecretKey);
     assert!(!error.to_string().to_uppercase().contains(&secret[20..]));
     let public = identity(7).recipient().to_string();
-    for at in 4..public.len() {
-        let other = if &public[at..=at] == "q" { "p" } else { "q" };
-        let wrong = format!("{}{other}{}", &public[..at], &public[at + 1..]);
+    for index in 4..public.len() {
+        let other = if &public[index..=index] == "q" { "p" } else { "q" };
+        let wrong = format!("{}{other}{}", &public[..index], &public[index + 1..]);
         assert_eq!(wrong.parse::<AgeRecipient>(), Err(AgeRecipientError::ChecksumMismatch(wrong.clone())));
     }
     for wrong in ["", "age", "ssh-ed25519 AAAA", "age1yubikey1qqqq", "age1pq1qqqqq"] {
@@ -58,10 +58,10 @@ fn invalid_recipient_is_rejected_with_a_reason() {
 fn only_recipients_can_decrypt() {
     let recipients = [identity(1).recipient(), identity(2).recipient()];
     for length in [0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, CHUNK_BYTES + 1, 3 * CHUNK_BYTES] {
-        let plain: Vec<u8> = (0..length).map(|at| at.to_le_bytes()[0]).collect();
-        let sealed = seal(&plain, &recipients);
-        assert_eq!(open(&sealed, &identity(1)).as_deref(), Ok(plain.as_slice()));
-        assert_eq!(open(&sealed, &identity(2)).as_deref(), Ok(plain.as_slice()));
+        let plaintext: Vec<u8> = (0..length).map(|at| at.to_le_bytes()[0]).collect();
+        let sealed = seal(&plaintext, &recipients);
+        assert_eq!(open(&sealed, &identity(1)).as_deref(), Ok(plaintext.as_slice()));
+        assert_eq!(open(&sealed, &identity(2)).as_deref(), Ok(plaintext.as_slice()));
         assert_eq!(open(&sealed, &identity(3)), Err(AgeError::NoMatchingKey));
     }
 }
@@ -69,11 +69,11 @@ fn only_recipients_can_decrypt() {
 #[test]
 fn every_modified_or_missing_byte_is_detected() {
     let sealed = seal(b"plain", &[identity(1).recipient()]);
-    for at in 0..sealed.len() {
+    for offset in 0..sealed.len() {
         let mut changed = sealed.clone();
-        changed[at] ^= 1;
-        assert!(open(&changed, &identity(1)).is_err(), "byte {at}");
-        assert!(open(&sealed[..at], &identity(1)).is_err(), "cut at {at}");
+        changed[offset] ^= 1;
+        assert!(open(&changed, &identity(1)).is_err(), "byte {offset}");
+        assert!(open(&sealed[..offset], &identity(1)).is_err(), "cut at {offset}");
     }
 }
 

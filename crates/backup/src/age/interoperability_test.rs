@@ -28,10 +28,10 @@ fn files_are_interoperable_with_pyrage() {
     let identity = AgeIdentity::new(Zeroizing::new([42; 32])).unwrap();
     let other = AgeIdentity::new(Zeroizing::new([43; 32])).unwrap();
     for length in [0, 5, CHUNK_BYTES, 2 * CHUNK_BYTES + 1] {
-        let plain: Vec<u8> = (0..length).map(|at| at.to_le_bytes()[0]).collect();
+        let plaintext: Vec<u8> = (0..length).map(|at| at.to_le_bytes()[0]).collect();
         let ours = fs::File::create(dir.path().join("ours")).unwrap();
         let mut ours = Encryptor::new(ours, &[other.recipient(), identity.recipient()]).unwrap();
-        ours.write_all(&plain).unwrap();
+        ours.write_all(&plaintext).unwrap();
         ours.finish().unwrap();
         let secret = identity.to_secret_string();
         let recipient = identity.recipient().to_string();
@@ -41,6 +41,6 @@ fn files_are_interoperable_with_pyrage() {
         let theirs = fs::read(dir.path().join("theirs")).unwrap();
         let mut decrypted = Vec::new();
         Decryptor::new(theirs.as_slice(), &[&other, &identity]).unwrap().read_to_end(&mut decrypted).unwrap();
-        assert_eq!(decrypted, plain);
+        assert_eq!(decrypted, plaintext);
     }
 }

@@ -32,10 +32,12 @@ pub struct PruneReport {
     /// The number of bytes freed.
     pub removed_bytes: u64,
     /// The backups kept by the policy or for safety.
-    pub spared: Vec<PruneEntry>,
+    #[serde(rename = "spared")]
+    pub kept: Vec<PruneEntry>,
     /// The objects that were due for deletion but that the target would not delete. A bucket may lock its objects for
     /// some time.
-    pub refused: Vec<PruneEntry>,
+    #[serde(rename = "refused")]
+    pub undeletable: Vec<PruneEntry>,
 }
 
 /// A backup, segment or incomplete upload, with the reason it was deleted or kept.
@@ -44,12 +46,13 @@ pub struct PruneEntry {
     /// The name of the backup, segment or upload.
     pub name: String,
     /// The reason.
-    pub why: String,
+    #[serde(rename = "why")]
+    pub reason: String,
 }
 
 impl PruneEntry {
     fn new(name: &str, reason: impl Into<String>) -> Self {
-        Self { name: name.to_owned(), why: reason.into() }
+        Self { name: name.to_owned(), reason: reason.into() }
     }
 }
 
@@ -71,14 +74,14 @@ pub async fn prune(
         plan::build_plan(&incarnation, policy, verified, |backup| {
             backup.manifest.verify(keys).map(drop).map_err(|error| error.to_string())
         });
-    let mut report = PruneReport { spared: kept, ..PruneReport::default() };
+    let mut report = PruneReport { kept, ..PruneReport::default() };
     for removal in removals {
         match delete_backup(target, cluster, &removal).await? {
             None => {
                 report.removed_bytes += removal.bytes;
                 report.removed.push(PruneEntry::new(&removal.name, removal.reason));
             }
-            Some(reason) => report.refused.push(PruneEntry::new(&removal.name, reason)),
+            Some(reason) => report.undeletable.push(PruneEntry::new(&removal.name, reason)),
         }
     }
     let deletions = segments.into_iter().map(|segment| {
@@ -96,7 +99,7 @@ pub async fn prune(
                 report.removed_segments += 1;
                 report.removed_bytes += segment.sealed_bytes;
             }
-            Some(reason) => report.refused.push(PruneEntry::new(&segment.name, reason)),
+            Some(reason) => report.undeletable.push(PruneEntry::new(&segment.name, reason)),
         }
     }
     Ok(report)

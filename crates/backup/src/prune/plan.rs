@@ -41,7 +41,7 @@ pub(super) fn build_plan<'a>(
         match verify_manifest(backup) {
             Ok(()) => backups.push(backup),
             Err(reason) => {
-                keep_log_after(backup.manifest.about.index);
+                keep_log_after(backup.manifest.metadata.index);
                 plan.kept.push(PruneEntry::new(&backup.manifest.name, format!("its manifest {reason}")));
             }
         }
@@ -51,7 +51,7 @@ pub(super) fn build_plan<'a>(
         let manifest = &backup.manifest;
         match reason_to_keep(policy, newer, age, verified == Some(manifest.name.as_str())) {
             Some(reason) => {
-                keep_log_after(manifest.about.index);
+                keep_log_after(manifest.metadata.index);
                 plan.kept.push(PruneEntry::new(&manifest.name, reason));
             }
             None => plan.deletions.push(PlannedDeletion {
@@ -64,11 +64,11 @@ pub(super) fn build_plan<'a>(
         }
     }
     for damaged in &incarnation.damaged {
-        if damaged.may_be_whole {
+        if damaged.may_be_restorable {
             keep_log_after(damaged.index);
         }
-        let advice = if damaged.may_be_whole { "" } else { "; delete it manually if it is no longer needed" };
-        plan.kept.push(PruneEntry::new(&damaged.name, format!("{}{advice}", damaged.why)));
+        let advice = if damaged.may_be_restorable { "" } else { "; delete it manually if it is no longer needed" };
+        plan.kept.push(PruneEntry::new(&damaged.name, format!("{}{advice}", damaged.reason)));
     }
     for upload in &incarnation.incomplete {
         // Both times come from the target's clock, so no node's clock can make an upload in progress look old.
@@ -119,7 +119,7 @@ fn compute_ages(backups: &[&Backup]) -> Vec<u64> {
         [before, after] => {
             let before = &before.manifest;
             let after = &after.manifest;
-            let cluster = after.about.time_ms.saturating_sub(before.about.time_ms);
+            let cluster = after.metadata.time_ms.saturating_sub(before.metadata.time_ms);
             after.made_ms.checked_sub(before.made_ms).unwrap_or(cluster)
         }
         _ => 0,

@@ -14,7 +14,7 @@ fn backup(number: u64, cluster_day: u64, node_day: u64) -> Backup {
     let manifest = BackupManifest {
         format: 1,
         name: number.to_string(),
-        about: BackupMetadata { cluster, incarnation: 1, node: 1, version, level: 1, index, term: 1, time_ms },
+        metadata: BackupMetadata { cluster, incarnation: 1, node: 1, version, level: 1, index, term: 1, time_ms },
         made_ms: node_day * DAY_MS,
         key: String::new(),
         recipients: Vec::new(),
@@ -72,8 +72,9 @@ fn backups_kept_by_any_rule_are_not_deleted() {
 
 #[test]
 fn clock_jump_deletes_nothing() {
-    let daily_backups_with =
-        |more: &[Backup]| daily_backups(1..7).into_iter().chain(more.iter().cloned()).collect::<Vec<_>>();
+    let daily_backups_with = |extra_backups: &[Backup]| {
+        daily_backups(1..7).into_iter().chain(extra_backups.iter().cloned()).collect::<Vec<_>>()
+    };
     // The clock is a year ahead for one backup, then for two.
     let ahead = [backup(7, YEAR, YEAR), backup(8, YEAR + 1, YEAR + 1)];
     assert_eq!(deleted_names(daily_backups_with(&ahead[..1]), None, Some(30)), "");
@@ -90,10 +91,10 @@ fn clock_jump_deletes_nothing() {
 
 #[test]
 fn needed_and_unrecognised_objects_are_kept() {
-    let damaged_backup = |index, may_be_whole| {
+    let damaged_backup = |index, may_be_restorable| {
         let name = format!("damaged {index}");
         let reason = "is damaged".to_owned();
-        DamagedBackup { name, index, time_ms: 0, why: reason, newer: false, may_be_whole }
+        DamagedBackup { name, index, time_ms: 0, reason, from_newer_version: false, may_be_restorable }
     };
     let incomplete_upload = |name: &str, day| {
         let objects = vec![name.to_owned()];

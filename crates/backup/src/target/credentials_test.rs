@@ -26,8 +26,9 @@ fn common_file_formats_are_parsed() {
         assert_eq!((settings.access_key_id.as_str(), settings.secret_access_key.as_str()), ("AK", "s3cret"));
         assert!(settings.region.is_none());
     }
-    let more = "access_key=a\nsecret_key=b\nendpoint_url=HTTPS://minio:9000/\npath_style=No\nca_file=/etc/my ca.pem\n";
-    let settings = read_credentials(more, 0o400).unwrap();
+    let full_config =
+        "access_key=a\nsecret_key=b\nendpoint_url=HTTPS://minio:9000/\npath_style=No\nca_file=/etc/my ca.pem\n";
+    let settings = read_credentials(full_config, 0o400).unwrap();
     assert_eq!(settings.endpoint.unwrap().as_str(), "https://minio:9000/");
     assert_eq!((settings.path_style, settings.ca_file), (Some(false), Some("/etc/my ca.pem".into())));
 }

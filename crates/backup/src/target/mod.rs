@@ -88,7 +88,7 @@ impl BackupTarget {
     /// When the part is missing, is larger than the manifest specifies, or cannot be read.
     pub async fn read_part(&self, backup: &Backup, part: &BackupPart) -> Result<Bytes, TargetError> {
         let manifest = &backup.manifest;
-        let name = format!("{}/{}/{}", manifest.about.cluster, manifest.dir_name(), part.name);
+        let name = format!("{}/{}/{}", manifest.metadata.cluster, manifest.dir_name(), part.name);
         self.get(&name, part.sealed_bytes).await
     }
 

@@ -104,14 +104,17 @@ async fn real_s3_server_stores_backups() {
     for day in 1..=3 {
         create_backup(&target, &keys(1), day, day * DAY_MS).await.unwrap();
     }
-    let life = target.load_catalogue().await.unwrap().lives.remove(0);
-    assert_eq!((life.cluster.as_str(), life.backups.len()), (CLUSTER, 3));
-    verify(&target, &life.backups[0], &keys(1), |_, _| {}).await.unwrap();
+    let incarnation = target.load_catalogue().await.unwrap().incarnations.remove(0);
+    assert_eq!((incarnation.cluster.as_str(), incarnation.backups.len()), (CLUSTER, 3));
+    verify(&target, &incarnation.backups[0], &keys(1), |_, _| {}).await.unwrap();
     let policy = RetentionPolicy { keep: Some(1), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
-    assert_eq!((pruned.removed.len(), pruned.refused.len()), (2, 0));
-    let life = target.load_catalogue().await.unwrap().lives.remove(0);
-    assert_eq!((life.backups.len(), life.backups[0].manifest.about.index, life.incomplete.len()), (1, 3, 0));
+    assert_eq!((pruned.removed.len(), pruned.undeletable.len()), (2, 0));
+    let incarnation = target.load_catalogue().await.unwrap().incarnations.remove(0);
+    assert_eq!(
+        (incarnation.backups.len(), incarnation.backups[0].manifest.metadata.index, incarnation.incomplete.len()),
+        (1, 3, 0)
+    );
 
     // Another prefix in the same bucket is empty; the bucket itself is not.
     assert!(open_target("s3://woad/some", url).ensure_marker().await.unwrap_err().to_string().contains("where/"));
@@ -135,7 +138,7 @@ async fn false_success_response_does_not_produce_a_backup() {
         assert!(error.contains("InternalError") || error.contains("reads back differently"), "{error}");
         assert!(!error.contains("s3cret"));
         store.set_fault(None);
-        assert!(target.load_catalogue().await.unwrap().lives.is_empty());
+        assert!(target.load_catalogue().await.unwrap().incarnations.is_empty());
     }
     create_backup(&target, &keys(1), 1, DAY_MS).await.unwrap();
     store.set_fault(Some(list_fails_with_200));
@@ -150,8 +153,8 @@ async fn failed_backup_is_cleaned_up_if_deletion_is_allowed() {
     store.set_fault(Some(rejects_manifests));
     let error = create_backup(&target, &keys(1), 1, DAY_MS).await.unwrap_err().to_string();
     assert!(error.contains("AccessDenied"), "{error}");
-    let left: Vec<String> = store.objects.lock().unwrap().keys().cloned().collect();
-    assert_eq!(left, ["woad-backups.json"]);
+    let remaining_keys: Vec<String> = store.objects.lock().unwrap().keys().cloned().collect();
+    assert_eq!(remaining_keys, ["woad-backups.json"]);
 }
 
 #[tokio::test]
@@ -169,20 +172,20 @@ async fn unreadable_manifest_affects_neither_other_backups_nor_its_own_log() {
         [(newest_manifest_fails_with_500 as InjectedFault, 30, [10, 20]), (oldest_manifest_is_throttled, 10, [20, 30])]
     {
         store.set_fault(Some(error));
-        let life = target.load_incarnation(CLUSTER).await.unwrap().unwrap();
-        assert_eq!(life.damaged.iter().map(|damaged| damaged.index).collect::<Vec<_>>(), [unread]);
-        assert!(life.damaged[0].why.contains("cannot be read"), "{}", life.damaged[0].why);
-        assert_eq!(life.backups.iter().map(|backup| backup.manifest.about.index).collect::<Vec<_>>(), others);
-        verify(&target, &life.backups[0], &keys(1), |_, _| {}).await.unwrap();
+        let incarnation = target.load_incarnation(CLUSTER).await.unwrap().unwrap();
+        assert_eq!(incarnation.damaged.iter().map(|damaged| damaged.index).collect::<Vec<_>>(), [unread]);
+        assert!(incarnation.damaged[0].reason.contains("cannot be read"), "{}", incarnation.damaged[0].reason);
+        assert_eq!(incarnation.backups.iter().map(|backup| backup.manifest.metadata.index).collect::<Vec<_>>(), others);
+        verify(&target, &incarnation.backups[0], &keys(1), |_, _| {}).await.unwrap();
     }
     // The log from the temporarily unreadable backup up to the others must be kept.
     let policy = RetentionPolicy { keep: Some(1), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
     assert_eq!((pruned.removed.len(), pruned.removed_segments), (1, 1));
     store.set_fault(None);
-    let life = target.load_incarnation(CLUSTER).await.unwrap().unwrap();
-    assert_eq!(life.backups[0].manifest.about.index, 10);
-    let chain = life.segments_after(10);
+    let incarnation = target.load_incarnation(CLUSTER).await.unwrap().unwrap();
+    assert_eq!(incarnation.backups[0].manifest.metadata.index, 10);
+    let chain = incarnation.segments_after(10);
     assert_eq!((chain.segments.last().map(|last| last.last_index), chain.gap), (Some(30), None));
 }
 
@@ -198,8 +201,8 @@ async fn store_with_object_lock_accepts_backups_and_reports_denied_deletions() {
     let before = store.objects.lock().unwrap().clone();
     let policy = RetentionPolicy { keep: Some(1), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
-    assert_eq!((pruned.removed.len(), pruned.spared.len(), pruned.refused.len()), (0, 1, 2));
-    assert!(pruned.refused[0].why.contains("AccessDenied"));
+    assert_eq!((pruned.removed.len(), pruned.kept.len(), pruned.undeletable.len()), (0, 1, 2));
+    assert!(pruned.undeletable[0].reason.contains("AccessDenied"));
     assert_eq!(*store.objects.lock().unwrap(), before);
 }
 
@@ -214,10 +217,10 @@ async fn paginated_listings_are_read_completely() {
     }
     let other = "other/log/1970-01-02T00-00-00Z-0000000000000001-0000000000000001-abcdefgh";
     store.objects.lock().unwrap().insert(other.to_owned(), "x".into());
-    let incarnation = target.load_catalogue().await.unwrap().lives.remove(0);
+    let incarnation = target.load_catalogue().await.unwrap().incarnations.remove(0);
     assert_eq!(incarnation.segments_after(0).segments.len(), 3000);
     let pruned = prune(&target, CLUSTER, RetentionPolicy::default(), &keys(1), None).await.unwrap();
     assert_eq!(pruned.removed_segments, 2990);
     assert!(store.objects.lock().unwrap().contains_key(other), "another cluster's object is kept");
-    assert_eq!(target.load_catalogue().await.unwrap().lives[0].segments_after(2990).segments.len(), 10);
+    assert_eq!(target.load_catalogue().await.unwrap().incarnations[0].segments_after(2990).segments.len(), 10);
 }

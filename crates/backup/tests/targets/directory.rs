@@ -28,7 +28,7 @@ async fn backup_is_listed_and_its_content_can_be_read() {
     let mut progress = Vec::new();
     let manifest = verify(&target, backup, &keys(1), |done, total| progress.push((done, total))).await.unwrap();
     assert_eq!(progress.last(), Some(&(backup.sealed_bytes, backup.sealed_bytes)));
-    assert_eq!(manifest.about, backup_metadata(10, 1000));
+    assert_eq!(manifest.metadata, backup_metadata(10, 1000));
 
     let mut contents = Vec::new();
     for part in &manifest.parts {
@@ -43,26 +43,26 @@ async fn every_kind_of_damage_is_reported() {
     let dir = tempfile::tempdir().unwrap();
     let target = open_target(dir.path());
     create_backup(&target, &keys(1), 10, 1000).await.unwrap();
-    let listed_backup = target.load_catalogue().await.unwrap().lives.remove(0).backups.remove(0);
+    let listed_backup = target.load_catalogue().await.unwrap().incarnations.remove(0).backups.remove(0);
     let backup_dir = dir.path().join(CLUSTER).join("full").join(&listed_backup.manifest.name);
     for name in ["users-0001", "groups-0001", "manifest"] {
         let path = backup_dir.join(name);
-        let good = fs::read(&path).unwrap();
-        let mut flipped = good.clone();
-        flipped[good.len() / 2] ^= 1;
-        for wrong in [Some(&good[..good.len() - 1]), Some(flipped.as_slice()), None] {
-            match wrong {
+        let intact_bytes = fs::read(&path).unwrap();
+        let mut flipped = intact_bytes.clone();
+        flipped[intact_bytes.len() / 2] ^= 1;
+        for damaged_bytes in [Some(&intact_bytes[..intact_bytes.len() - 1]), Some(flipped.as_slice()), None] {
+            match damaged_bytes {
                 Some(bytes) => fs::write(&path, bytes).unwrap(),
                 None => fs::remove_file(&path).unwrap(),
             }
-            let life = target.load_catalogue().await.unwrap().lives.remove(0);
-            let reason = match life.backups.first() {
+            let incarnation = target.load_catalogue().await.unwrap().incarnations.remove(0);
+            let reason = match incarnation.backups.first() {
                 Some(backup) => verify(&target, backup, &keys(1), |_, _| {}).await.unwrap_err().to_string(),
-                None if life.damaged.is_empty() => format!("{} has no manifest", life.incomplete[0].name),
-                None => format!("{} {}", life.damaged[0].name, life.damaged[0].why),
+                None if incarnation.damaged.is_empty() => format!("{} has no manifest", incarnation.incomplete[0].name),
+                None => format!("{} {}", incarnation.damaged[0].name, incarnation.damaged[0].reason),
             };
             assert!(reason.contains(&listed_backup.manifest.name) && reason.contains(name), "{reason}");
-            fs::write(&path, &good).unwrap();
+            fs::write(&path, &intact_bytes).unwrap();
         }
     }
     verify(&target, &listed_backup, &keys(1), |_, _| {}).await.unwrap();
@@ -79,14 +79,16 @@ async fn unfinished_backup_does_not_count_as_a_backup() {
     let objects = packer.finish().unwrap();
     let mut upload = BackupUpload::begin(&target, CLUSTER).await.unwrap();
     upload.put(objects[0].clone()).await.unwrap();
-    let life = target.load_catalogue().await.unwrap().lives.remove(0);
-    assert_eq!((life.backups.len(), life.incomplete.len()), (0, 1));
+    let incarnation = target.load_catalogue().await.unwrap().incarnations.remove(0);
+    assert_eq!((incarnation.backups.len(), incarnation.incomplete.len()), (0, 1));
 
     // A part is deleted while the upload is in progress.
     fs::remove_file(dir.path().join(CLUSTER).join(&objects[0].name)).unwrap();
     let error = upload.complete(objects[1].clone()).await.unwrap_err();
     assert!(matches!(&error, UploadError::PartMissing(name) if *name == objects[0].name), "{error}");
-    assert!(target.load_catalogue().await.unwrap().lives.iter().all(|life| life.backups.is_empty()));
+    assert!(
+        target.load_catalogue().await.unwrap().incarnations.iter().all(|incarnation| incarnation.backups.is_empty())
+    );
 }
 
 #[tokio::test]
@@ -126,7 +128,7 @@ async fn concurrent_first_backups_share_a_marker() {
         tokio::join!(create_backup(&targets[0], &ours, 10, 1000), create_backup(&targets[1], &theirs, 10, 1000));
     assert_ne!(one.unwrap().manifest.name, other.unwrap().manifest.name);
     assert_eq!(targets[0].ensure_marker().await.unwrap(), targets[1].ensure_marker().await.unwrap());
-    assert_eq!(targets[0].load_catalogue().await.unwrap().lives[0].backups.len(), 2);
+    assert_eq!(targets[0].load_catalogue().await.unwrap().incarnations[0].backups.len(), 2);
 }
 
 #[tokio::test]
@@ -147,10 +149,10 @@ async fn failed_backups_do_not_displace_good_ones() {
     let policy = RetentionPolicy { keep: Some(2), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
     // The failed uploads are recent, so they might still be in progress.
-    assert_eq!((pruned.removed.len(), pruned.spared.len()), (1, 5));
-    let life = target.load_catalogue().await.unwrap().lives.remove(0);
-    assert_eq!(life.backups.iter().map(|backup| backup.manifest.about.index).collect::<Vec<_>>(), [2, 6]);
-    for backup in &life.backups {
+    assert_eq!((pruned.removed.len(), pruned.kept.len()), (1, 5));
+    let incarnation = target.load_catalogue().await.unwrap().incarnations.remove(0);
+    assert_eq!(incarnation.backups.iter().map(|backup| backup.manifest.metadata.index).collect::<Vec<_>>(), [2, 6]);
+    for backup in &incarnation.backups {
         verify(&target, backup, &keys(1), |_, _| {}).await.unwrap();
     }
     let folders = fs::read_dir(dir.path().join(CLUSTER).join("full")).unwrap().count();
@@ -186,9 +188,9 @@ async fn segments_determine_the_latest_restorable_time() {
         let segment = pack_segment(&keys(1), &[], metadata, b"entries", random_suffix()).unwrap();
         target.put_segment(CLUSTER, segment).await.unwrap();
     }
-    let life = target.load_catalogue().await.unwrap().lives.remove(0);
-    assert_eq!(life.restorable_until(), Some(21_000));
-    let chain = life.segments_after(10);
+    let incarnation_backups = target.load_catalogue().await.unwrap().incarnations.remove(0);
+    assert_eq!(incarnation_backups.restorable_until(), Some(21_000));
+    let chain = incarnation_backups.segments_after(10);
     assert_eq!(chain.gap.map(|hole| (hole.after_index, hole.before_index)), Some((21, 30)));
     let bytes = target.read_segment(chain.segments[0]).await.unwrap();
     assert_eq!(open_segment(&keys(1), chain.segments[0], &bytes).unwrap().1, b"entries");

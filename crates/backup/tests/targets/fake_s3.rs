@@ -54,10 +54,10 @@ impl FakeS3 {
             format!("<Contents><Key>{key}</Key><Size>{size}</Size><LastModified>{time}</LastModified></Contents>")
         });
         let contents: String = contents.collect();
-        let more = matching.next().and_then(|_| page.last()).map(|(key, _)| {
+        let truncation_xml = matching.next().and_then(|_| page.last()).map(|(key, _)| {
             format!("<IsTruncated>true</IsTruncated><NextContinuationToken>{key}</NextContinuationToken>")
         });
-        format!("<ListBucketResult>{contents}{}</ListBucketResult>", more.unwrap_or_default())
+        format!("<ListBucketResult>{contents}{}</ListBucketResult>", truncation_xml.unwrap_or_default())
     }
 }
 

@@ -14,15 +14,15 @@ use crate::fixtures::{CLUSTER, backup_metadata, keys, random_suffix};
 fn pack(keys: &BackupKeyRing, pieces: &[(&str, Vec<u8>)]) -> (Vec<BackupObject>, BackupManifest) {
     let mut packer = BackupPacker::new(keys, &[], backup_metadata(10, 1000), 1, random_suffix()).unwrap();
     let mut objects = Vec::new();
-    for (section, plain) in pieces {
-        objects.extend(packer.write(section, plain).unwrap());
+    for (section, plaintext) in pieces {
+        objects.extend(packer.write(section, plaintext).unwrap());
     }
     objects.extend(packer.finish().unwrap());
     let manifest = BackupManifest::parse(&objects.pop().unwrap().bytes).unwrap();
     (objects, manifest)
 }
 
-fn segment(keys: &BackupKeyRing, plain: &[u8]) -> (LogSegment, Bytes) {
+fn segment(keys: &BackupKeyRing, plaintext: &[u8]) -> (LogSegment, Bytes) {
     let cluster = CLUSTER.to_owned();
     let version = "0.1.0".to_owned();
     let first_index = 5;
@@ -41,7 +41,7 @@ fn segment(keys: &BackupKeyRing, plain: &[u8]) -> (LogSegment, Bytes) {
         first_ms,
         last_ms,
     };
-    let object = pack_segment(keys, &[], metadata, plain, random_suffix()).unwrap();
+    let object = pack_segment(keys, &[], metadata, plaintext, random_suffix()).unwrap();
     let name = object.name.strip_prefix("log/").unwrap().to_owned();
     let sealed_bytes = object.bytes.len() as u64;
     (LogSegment { cluster: CLUSTER.to_owned(), name, first_index, last_index, last_ms, sealed_bytes }, object.bytes)
@@ -53,9 +53,9 @@ fn read_part(
     index: usize,
     sealed: &Bytes,
 ) -> Result<Vec<u8>, PartError> {
-    let mut plain = Vec::new();
-    open_part(keys, &manifest.parts[index], sealed.clone())?.read_to_end(&mut plain)?;
-    Ok(plain)
+    let mut plaintext = Vec::new();
+    open_part(keys, &manifest.parts[index], sealed.clone())?.read_to_end(&mut plaintext)?;
+    Ok(plaintext)
 }
 
 fn corrupt(bytes: &Bytes, index: prop::sample::Index, truncate: bool) -> Bytes {

@@ -63,8 +63,8 @@ impl SubjectPattern {
                     continue;
                 }
             }
-            token = token + 1;
-            position = position + 1;
+            token += 1;
+            position += 1;
         }
         self.0.iter().skip(token).all(|rest| *rest == PatternToken::AnySequence)
     }

@@ -24,12 +24,12 @@ impl CaLoader<'_> {
                 }
                 let stems = names.iter().map(|name| file_stem(name).to_owned());
                 let indexes = by_name.entry(certificate.subject.clone()).or_default();
-                let same = indexes
+                let same_key_index = indexes
                     .iter()
                     .copied()
                     .find(|index| cas.get(*index).is_some_and(|other| other.certificate.key == certificate.key));
                 // A renewed certificate replaces the old one, even if both are installed.
-                if let Some(other) = same.and_then(|index| cas.get_mut(index)) {
+                if let Some(other) = same_key_index.and_then(|index| cas.get_mut(index)) {
                     other.file_stems.extend(stems);
                     if self.rank(&certificate) > self.rank(&other.certificate) {
                         other.certificate = certificate;

@@ -34,8 +34,8 @@ impl<'f> CaLoader<'f> {
             match (self.read_crl(file, certificates()), previous.filter(|(_, list)| is_signer(list))) {
                 (Ok(list), _) => {
                     // `fetch-crl` can write each list under two names.
-                    let same = self.last_good.crls.values().find(|other| other.is_same(&list)).cloned();
-                    self.keep_crl(file, stamp, same.unwrap_or_else(|| Arc::new(list)));
+                    let cached_crl = self.last_good.crls.values().find(|other| other.is_same(&list)).cloned();
+                    self.keep_crl(file, stamp, cached_crl.unwrap_or_else(|| Arc::new(list)));
                 }
                 (Err(error), Some((stamp, list))) => {
                     self.add_finding(

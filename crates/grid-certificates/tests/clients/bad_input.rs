@@ -86,9 +86,9 @@ fn validation_terminates_for_cross_signed_cas() {
     let ca_dir = TestCaDir::new(&[&a_by_b, &b_by_a]);
     assert_eq!(rejection_reason(&ca_dir, &certificates(&[&alice])), "in");
     // Ten certificates for one name and key, each signed by the others.
-    let same: Vec<CertificateHolder> =
+    let self_issued_cas: Vec<CertificateHolder> =
         (1..11).map(|serial| a.issue(new_ca("/CN=A").with_key(&a.key).serial(&[serial]))).collect();
-    let chain: Vec<_> = [&alice].into_iter().chain(&same).collect();
+    let chain: Vec<_> = [&alice].into_iter().chain(&self_issued_cas).collect();
     assert_eq!(rejection_reason(&other, &certificates(&chain)), "unknown_authority");
     assert_eq!(rejection_reason(&TestCaDir::new(&[&a]), &certificates(&chain)), "in");
 }

@@ -34,8 +34,9 @@ fn user_of_an_unknown_ca_is_rejected() {
     assert_eq!(other.rejection_message(&[&alice]), "unknown CA /C=IT/CN=Grid CA");
     // Sending her own root along makes no difference.
     assert_eq!(other.rejection_message(&[&alice, &ca]), "unknown CA /C=IT/CN=Grid CA");
-    let wrong = "the certificate has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
-    assert_eq!(TestCaDir::new(&[&namesake]).rejection_message(&[&alice]), wrong);
+    let signature_message =
+        "the certificate has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
+    assert_eq!(TestCaDir::new(&[&namesake]).rejection_message(&[&alice]), signature_message);
     assert_eq!(TestCaDir::new(&[&ca]).rejection_message(&[]), "no certificate was presented");
 }
 
@@ -58,17 +59,19 @@ fn certificates_outside_the_path_are_ignored() {
     let alice = ca.issue(user_certificate("/C=IT/CN=Alice"));
     let ca_dir = TestCaDir::new(&[&ca]);
     // The policy of the extra CA certificate would exclude her if it were applied.
-    let stranger = root_ca("/C=US/CN=Untrusted root");
-    let above =
-        stranger.issue(CertificateBuilder::new(name("/C=IT/CN=Grid CA")).with(ca_extension(None)).with_key(&ca.key));
-    let mut unreadable = stranger.clone();
+    let untrusted_ca = root_ca("/C=US/CN=Untrusted root");
+    let cross_certificate = untrusted_ca
+        .issue(CertificateBuilder::new(name("/C=IT/CN=Grid CA")).with(ca_extension(None)).with_key(&ca.key));
+    let mut unreadable = untrusted_ca.clone();
     unreadable.der = b"\x30\x03\x02\x01\x05".to_vec().into();
-    for more in [&[][..], &[&ca], &[&stranger], &[&above, &stranger], &[&unreadable, &ca]] {
-        let chain = [&[&alice], more].concat();
+    for extra_certificates in
+        [&[][..], &[&ca], &[&untrusted_ca], &[&cross_certificate, &untrusted_ca], &[&unreadable, &ca]]
+    {
+        let chain = [&[&alice], extra_certificates].concat();
         assert_eq!(ca_dir.validate(&chain).unwrap().subject.to_string(), "/C=IT/CN=Alice");
     }
     // If an unparsable certificate may be the missing one, the error says so.
-    let unknown = TestCaDir::new(&[&stranger]).rejection_message(&[&alice, &unreadable]);
+    let unknown = TestCaDir::new(&[&untrusted_ca]).rejection_message(&[&alice, &unreadable]);
     assert_eq!(unknown, "certificate 2 of the presented chain cannot be parsed: not a DER-encoded certificate");
 }
 
@@ -76,16 +79,17 @@ fn certificates_outside_the_path_are_ignored() {
 fn ca_cannot_sign_under_the_name_of_another_ca() {
     let ca = root_ca("/C=IT/CN=Grid CA");
     let other = root_ca("/C=FR/CN=Other CA");
-    let new_ca = |by: &CertificateHolder, text| by.issue(CertificateBuilder::new(name(text)).with(ca_extension(None)));
+    let new_ca =
+        |issuer: &CertificateHolder, text| issuer.issue(CertificateBuilder::new(name(text)).with(ca_extension(None)));
     let namesake = new_ca(&other, "/C=IT/CN=Grid CA");
     let alice = namesake.issue(user_certificate("/C=IT/CN=Alice"));
-    let below = new_ca(&namesake, "/C=IT/CN=Low");
+    let subordinate_ca = new_ca(&namesake, "/C=IT/CN=Low");
     let ca_dir = TestCaDir::new(&[&ca, &other]);
     let message = "the certificate has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
     assert_eq!(ca_dir.rejection_message(&[&alice, &namesake]), message);
-    let alice = below.issue(user_certificate("/C=IT/CN=Alice"));
+    let alice = subordinate_ca.issue(user_certificate("/C=IT/CN=Alice"));
     let message = "the certificate of the CA /C=IT/CN=Low has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
-    assert_eq!(ca_dir.rejection_message(&[&alice, &below, &namesake]), message);
+    assert_eq!(ca_dir.rejection_message(&[&alice, &subordinate_ca, &namesake]), message);
 }
 
 #[test]
@@ -111,16 +115,19 @@ fn names_are_compared_by_text_not_by_encoding() {
 
 #[test]
 fn validity_of_every_certificate_is_checked() {
-    let past = ("20250101000000Z", "20270110000000Z");
+    let past_validity = ("20250101000000Z", "20270110000000Z");
     let future = ("20270116000000Z", "20300101000000Z");
     let new_ca =
         |(from, until)| CertificateBuilder::new(name("/CN=CA")).with(ca_extension(None)).valid(from, until).self_sign();
     let ca = root_ca("/CN=CA");
     let issue_alice = |(from, until)| ca.issue(user_certificate("/CN=Alice").valid(from, until));
     let ca_dir = TestCaDir::new(&[&ca]);
-    assert_eq!(ca_dir.rejection_message(&[&issue_alice(past)]), "the certificate expired on 2027-01-10 00:00 UTC");
-    let early = "the certificate is not valid until 2027-01-16 00:00 UTC: are the clocks correct?";
-    assert_eq!(ca_dir.rejection_message(&[&issue_alice(future)]), early);
+    assert_eq!(
+        ca_dir.rejection_message(&[&issue_alice(past_validity)]),
+        "the certificate expired on 2027-01-10 00:00 UTC"
+    );
+    let not_yet_valid_message = "the certificate is not valid until 2027-01-16 00:00 UTC: are the clocks correct?";
+    assert_eq!(ca_dir.rejection_message(&[&issue_alice(future)]), not_yet_valid_message);
     // A few minutes of clock skew are tolerated.
     assert!(ca_dir.validate(&[&issue_alice(("20270115080400Z", "20300101000000Z"))]).is_ok());
     assert!(ca_dir.validate(&[&issue_alice(("20270115080600Z", "20300101000000Z"))]).is_err());
@@ -129,7 +136,7 @@ fn validity_of_every_certificate_is_checked() {
         "a certificate that expires before it becomes valid is rejected"
     );
 
-    let old = new_ca(past);
+    let old = new_ca(past_validity);
     let old_ca_cert = old.issue(user_certificate("/CN=Alice"));
     let message = "the certificate of the CA /CN=CA expired on 2027-01-10 00:00 UTC";
     assert_eq!(TestCaDir::new(&[&old]).rejection_message(&[&old_ca_cert]), message);
@@ -138,7 +145,7 @@ fn validity_of_every_certificate_is_checked() {
         proxy.issue(
             CertificateBuilder::new(name("/CN=Alice/CN=1"))
                 .with(proxy_cert_info(INHERIT_ALL, None))
-                .valid(past.0, past.1),
+                .valid(past_validity.0, past_validity.1),
         ),
         proxy,
     );

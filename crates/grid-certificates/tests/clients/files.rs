@@ -47,18 +47,21 @@ fn certificates_are_loaded_in_every_format() {
 fn unusable_files_are_reported() {
     let ca = root_ca("/CN=CA");
     let utf16 = pem("CERTIFICATE", &ca.der).encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let none = "contains no usable certificate; the supported formats are PEM and DER";
+    let no_certificate_message = "contains no usable certificate; the supported formats are PEM and DER";
     for (content, message) in [
-        (Vec::new(), vec![none.to_owned()]),
-        (b"nothing".to_vec(), vec![none.to_owned()]),
-        (utf16, vec![none.to_owned()]),
+        (Vec::new(), vec![no_certificate_message.to_owned()]),
+        (b"nothing".to_vec(), vec![no_certificate_message.to_owned()]),
+        (utf16, vec![no_certificate_message.to_owned()]),
         (
             ca.der[..99].to_vec(),
-            vec!["a certificate is ignored: not a DER-encoded certificate".to_owned(), none.to_owned()],
+            vec![
+                "a certificate is ignored: not a DER-encoded certificate".to_owned(),
+                no_certificate_message.to_owned(),
+            ],
         ),
         (
             b"-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n".to_vec(),
-            vec!["a certificate is ignored: its PEM is damaged".to_owned(), none.to_owned()],
+            vec!["a certificate is ignored: its PEM is damaged".to_owned(), no_certificate_message.to_owned()],
         ),
         (
             ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension("2.5.29.19", true, &[0x30, 0])))
@@ -177,19 +180,19 @@ fn partially_written_file_keeps_its_previous_contents() {
         ("ca.signing_policy", policy.as_bytes().to_vec()),
         ("ca.r0", list),
     ];
-    for (file, whole) in &files {
-        ca_dir.write(file, whole);
+    for (file, full_contents) in &files {
+        ca_dir.write(file, full_contents);
     }
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
     let check = |item: &CertificateHolder, now| {
-        let judged = trust.trusted_cas().validate_client(&certificates(&[item]), now);
-        judged.map_or_else(|error| error.reason(), |_| "in")
+        let validation_result = trust.trusted_cas().validate_client(&certificates(&[item]), now);
+        validation_result.map_or_else(|error| error.reason(), |_| "in")
     };
     let check_users = |now| [&alice, &bob, &french_user].map(|item| check(item, now));
     assert_eq!(check_users(NOW), ["in", "revoked", "signing_policy"]);
-    for (file, whole) in &files {
-        for written in [0, whole.len() / 2] {
-            fs::write(ca_dir.0.path().join(file), &whole[..written]).unwrap();
+    for (file, full_contents) in &files {
+        for written in [0, full_contents.len() / 2] {
+            fs::write(ca_dir.0.path().join(file), &full_contents[..written]).unwrap();
             trust.refresh(NOW).unwrap();
             let now = trust.trusted_cas();
             let message = now.findings().iter().find(|item| item.file == *file);
@@ -207,7 +210,7 @@ fn partially_written_file_keeps_its_previous_contents() {
             );
             assert_eq!(check_users(NOW), ["in", "revoked", "signing_policy"], "{written} bytes of {file}");
         }
-        ca_dir.write(file, whole);
+        ca_dir.write(file, full_contents);
         trust.refresh(NOW).unwrap();
     }
     // The last good list applies until it expires or is removed.

@@ -137,8 +137,8 @@ fn identity_from_chain(chain: &[&CertificateHolder]) -> ClientIdentity {
 
 #[test]
 fn any_client_with_the_key_completes_the_handshake() {
-    let stranger = root_ca("/CN=Untrusted CA");
-    let alice = stranger.issue(user_certificate("/CN=Alice"));
+    let untrusted_ca = root_ca("/CN=Untrusted CA");
+    let alice = untrusted_ca.issue(user_certificate("/CN=Alice"));
     let proxy = alice.proxy(&[proxy_cert_info(INHERIT_ALL, None)]);
     for version in [&TLS12, &TLS13] {
         for group in [None, Some(NamedGroup::secp521r1), Some(NamedGroup::secp256r1)] {
@@ -147,7 +147,7 @@ fn any_client_with_the_key_completes_the_handshake() {
                 (file("proxies/proxy_rfc_2levels.pem"), 3),
                 // This client is rejected later, with an explanation.
                 (file("proxies/proxy_legacy_gt2.pem"), 2),
-                (identity_from_chain(&[&proxy, &alice, &stranger]), 3),
+                (identity_from_chain(&[&proxy, &alice, &untrusted_ca]), 3),
             ] {
                 let info =
                     connect(KeyPossessionVerifier::mandatory(&crypto_provider()), version, group, Some(identity))
@@ -186,12 +186,12 @@ fn a_certificate_may_be_mandatory() {
 fn worthless_proof_is_rejected_with_a_reason() {
     let ca = root_ca("/CN=CA");
     let alice = ca.issue(user_certificate("/CN=Alice"));
-    let many = (vec![alice.der.clone(); 13], alice.private_key());
+    let long_chain_identity = (vec![alice.der.clone(); 13], alice.private_key());
     for version in [&TLS12, &TLS13] {
         for (identity, reason, message) in [
             (small_key_identity(), "weak_key", "the certificate cannot be used: key too small: 1024 bits"),
             (
-                (many.0.clone(), many.1.clone_key()),
+                (long_chain_identity.0.clone(), long_chain_identity.1.clone_key()),
                 "too_large",
                 "the certificate chain is too large: the limit is 12 certificates and 32 KiB in total",
             ),

@@ -50,14 +50,18 @@ fn proxies_of_proxies_lead_to_their_owner() {
 #[test]
 fn path_lengths_limit_the_proxies_below() {
     let Fixture { alice, ca_dir, .. } = fixture();
-    for (length, below, is_accepted) in
+    for (length, proxies_below, is_accepted) in
         [(Some(0), 0, true), (Some(0), 1, false), (Some(1), 1, true), (Some(1), 2, false), (None, 3, true)]
     {
         let mut chain = vec![alice.proxy(&[proxy_cert_info(INHERIT_ALL, length)]), alice.clone()];
-        for _ in 0..below {
+        for _ in 0..proxies_below {
             chain.insert(0, chain[0].proxy(&[full_proxy_info()]));
         }
-        assert_eq!(ca_dir.validate(&chain.iter().collect::<Vec<_>>()).is_ok(), is_accepted, "{length:?} {below}");
+        assert_eq!(
+            ca_dir.validate(&chain.iter().collect::<Vec<_>>()).is_ok(),
+            is_accepted,
+            "{length:?} {proxies_below}"
+        );
     }
 }
 
@@ -121,8 +125,9 @@ fn issuer_of_a_proxy_must_be_sent() {
     assert_eq!(ca_dir.rejection_message(&[&proxy]), missing);
     assert_eq!(ca_dir.rejection_message(&[&proxy, &ca]), missing);
     let namesake = ca.issue(user_certificate("/O=Lab/CN=Alice"));
-    let wrong = "the proxy certificate has an invalid signature: it was not made with the key of /O=Lab/CN=Alice";
-    assert_eq!(ca_dir.rejection_message(&[&proxy, &namesake]), wrong);
+    let signature_message =
+        "the proxy certificate has an invalid signature: it was not made with the key of /O=Lab/CN=Alice";
+    assert_eq!(ca_dir.rejection_message(&[&proxy, &namesake]), signature_message);
     // A renewed certificate with a different key next to the right one is harmless.
     assert!(ca_dir.validate(&[&proxy, &namesake, &alice]).is_ok());
 }
@@ -174,11 +179,11 @@ fn attribute_certificates_in_proxies_are_returned_unparsed() {
     let Fixture { alice, ca_dir, .. } = fixture();
     let attributes_extension =
         |certificates: &[&[u8]]| extension("1.3.6.1.4.1.8005.100.100.5", false, &sequence(&[&sequence(certificates)]));
-    let one = sequence(&[b"\x05\x00"]);
-    let two = sequence(&[b"\x02\x01\x02"]);
-    let three = sequence(&[b"\x02\x01\x03"]);
-    let first = alice.proxy(&[full_proxy_info(), attributes_extension(&[&three])]);
-    let second = first.proxy(&[full_proxy_info(), attributes_extension(&[&one, &two])]);
+    let first_ac = sequence(&[b"\x05\x00"]);
+    let second_ac = sequence(&[b"\x02\x01\x02"]);
+    let third_ac = sequence(&[b"\x02\x01\x03"]);
+    let first = alice.proxy(&[full_proxy_info(), attributes_extension(&[&third_ac])]);
+    let second = first.proxy(&[full_proxy_info(), attributes_extension(&[&first_ac, &second_ac])]);
     let validated = ca_dir.validate(&[&second, &first, &alice]).unwrap();
-    assert_eq!(validated.attribute_certificates, [vec![one, two], vec![three]]);
+    assert_eq!(validated.attribute_certificates, [vec![first_ac, second_ac], vec![third_ac]]);
 }

@@ -30,8 +30,11 @@ fn revocation_is_checked_only_for_cas_that_have_a_crl() {
     assert_eq!((check(&alice), check(&bob)), (Ok(()), Ok(())));
     let (alice, bob) = alice_and_bob(&second);
     assert_eq!((check(&alice), check(&bob)), (Ok(()), Err("the certificate was revoked by /CN=Second".to_owned())));
-    let lists: Vec<_> = cas.reports().map(|item| item.revocation).collect();
-    assert_eq!(lists, [CrlStatus::Missing, CrlStatus::Present { next_update: Some(seconds_after_now(1_440_000)) }]);
+    let crl_statuses: Vec<_> = cas.reports().map(|item| item.revocation).collect();
+    assert_eq!(
+        crl_statuses,
+        [CrlStatus::Missing, CrlStatus::Present { next_update: Some(seconds_after_now(1_440_000)) }]
+    );
     let findings: Vec<_> = cas.findings().iter().map(ToString::to_string).collect();
     assert_eq!(findings, ["ca0: /CN=First has no revocation list: certificates that it has revoked are accepted"]);
 }
@@ -55,8 +58,8 @@ fn only_the_newest_crl_applies() {
     ca_dir.write("ca0.r0", &ca.revocation_list(ISSUED, "20270115080200Z", &[vec![1]], &[]));
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
     let check = |item: &CertificateHolder, now| {
-        let judged = trust.trusted_cas().validate_client(&certificates(&[item]), now);
-        judged.map_or_else(|error| error.reason(), |_| "in")
+        let validation_result = trust.trusted_cas().validate_client(&certificates(&[item]), now);
+        validation_result.map_or_else(|error| error.reason(), |_| "in")
     };
     assert_eq!((check(&alice, NOW), check(&bob, NOW)), ("revoked", "in"));
     assert_eq!(

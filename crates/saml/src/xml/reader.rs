@@ -77,7 +77,7 @@ fn resolve_name(scope: &NamespaceScope, raw_name: &str, default: bool) -> Result
 }
 
 fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Element, SamlError> {
-    let mut plain = Vec::new();
+    let mut raw_attributes = Vec::new();
     let mut declared = Vec::new();
     for (count, attribute) in start.attributes().enumerate() {
         if count == MAX_ATTRIBUTES + MAX_NAMESPACES {
@@ -98,17 +98,17 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Elem
             }
             Some(prefix) if outer.get(prefix).is_some_and(|(_, known)| **known == value) => {}
             Some(prefix) => declared.push((prefix.into(), value.into())),
-            None => plain.push((name, value)),
+            None => raw_attributes.push((name, value)),
         }
     }
-    if plain.len() > MAX_ATTRIBUTES
+    if raw_attributes.len() > MAX_ATTRIBUTES
         || (!declared.is_empty() && declared.len() + outer.bindings().count() > MAX_NAMESPACES)
     {
         return Err(TOO_MANY_ATTRIBUTES);
     }
     let own_declarations = declared.len();
     let scope = outer.with_bindings(declared);
-    let resolved = plain.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, false)?, value)));
+    let resolved = raw_attributes.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, false)?, value)));
     let mut attributes = resolved.collect::<Result<Vec<_>, SamlError>>()?;
     attributes.sort();
     let is_duplicate = |pair: &[(QualifiedName, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);

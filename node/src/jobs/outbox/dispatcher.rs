@@ -12,7 +12,7 @@ use tokio_util::task::TaskTracker;
 use woad_identity::events::outbox::{self, DeliveryOutcome, MessageKey, Queue, SenderProcess};
 use woad_outgoing::{OutgoingClient, RequestPurpose, SmtpClient};
 
-use super::attempt::DeliveryAttempt;
+use super::deliver::DeliveryAttempt;
 use super::lanes::DeliveryLanes;
 use crate::jobs::JobContext;
 use crate::jobs::fence::Egress;

@@ -183,26 +183,27 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_destination_that_is_down_delays_no_other_server_or_realm() {
         let mut lanes = DeliveryLanes::new(32);
-        let down = webhooks("cms", "a");
-        assert_eq!(fill(&mut lanes, &down), 2);
-        assert!(lanes.release(&down, &message(&down, 0), Some(false)));
-        let queues = [down.clone(), webhooks("cms", "b"), webhooks("atlas", "a"), emails("cms")];
+        let down_queue = webhooks("cms", "a");
+        assert_eq!(fill(&mut lanes, &down_queue), 2);
+        assert!(lanes.release(&down_queue, &message(&down_queue, 0), Some(false)));
+        let queues = [down_queue.clone(), webhooks("cms", "b"), webhooks("atlas", "a"), emails("cms")];
         assert_eq!(queues.map(|queue| fill(&mut lanes, &queue)), [0, 2, 2, 4]);
-        assert!(!lanes.release(&down, &message(&down, 1), Some(true)));
-        assert_eq!(fill(&mut lanes, &down), 2, "a success ends the backoff");
+        assert!(!lanes.release(&down_queue, &message(&down_queue, 1), Some(true)));
+        assert_eq!(fill(&mut lanes, &down_queue), 2, "a success ends the backoff");
     }
 
     #[tokio::test(start_paused = true)]
     async fn an_attempt_that_sent_nothing_does_not_end_the_backoff() {
         let mut lanes = DeliveryLanes::new(32);
-        let down = webhooks("cms", "a");
-        fill(&mut lanes, &down);
+        let down_queue = webhooks("cms", "a");
+        fill(&mut lanes, &down_queue);
         assert!(
-            lanes.release(&down, &message(&down, 0), Some(false)) && !lanes.release(&down, &message(&down, 1), None)
+            lanes.release(&down_queue, &message(&down_queue, 0), Some(false))
+                && !lanes.release(&down_queue, &message(&down_queue, 1), None)
         );
-        assert!(fill(&mut lanes, &down) == 0 && lanes.is_empty());
+        assert!(fill(&mut lanes, &down_queue) == 0 && lanes.is_empty());
         advance(MIN_BACKOFF).await;
-        assert_eq!(fill(&mut lanes, &down), 2);
+        assert_eq!(fill(&mut lanes, &down_queue), 2);
     }
 
     #[tokio::test(start_paused = true)]

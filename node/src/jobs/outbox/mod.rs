@@ -3,7 +3,7 @@
 //! The leader selects the messages that are due and starts delivery attempts. An attempt continues even if the node
 //! loses leadership, because transactions decide both whether a message may be sent and what its outcome is.
 
-mod attempt;
+mod deliver;
 mod dispatcher;
 mod lanes;
 mod metrics;

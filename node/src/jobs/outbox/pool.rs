@@ -68,9 +68,9 @@ mod tests {
     fn each_realm_leaves_half_of_the_free_connections() {
         let mut pool = ConnectionPool::new(16);
         let classes = [1, 2, 3].map(|realm| class(realm, Priority::Urgent, false));
-        let taken = classes.each_ref().map(|class| take_all(&mut pool, class));
-        assert_eq!(taken, [8, 4, 2]);
-        for (class, count) in classes.iter().zip(taken) {
+        let taken_counts = classes.each_ref().map(|class| take_all(&mut pool, class));
+        assert_eq!(taken_counts, [8, 4, 2]);
+        for (class, count) in classes.iter().zip(taken_counts) {
             (0..count).for_each(|_| pool.release(class.clone()));
         }
         assert!(pool.is_idle() && pool.by_class.is_empty());
@@ -80,8 +80,8 @@ mod tests {
     fn reminders_and_retries_of_any_number_of_realms_leave_the_reserve() {
         for (priority, is_retry) in [(Priority::Bulk, false), (Priority::Revocation, true)] {
             let mut pool = ConnectionPool::new(16);
-            let taken: usize = (0..50).map(|realm| take_all(&mut pool, &class(realm, priority, is_retry))).sum();
-            assert_eq!([taken, take_all(&mut pool, &class(0, Priority::Urgent, false))], [12, 2]);
+            let taken_count: usize = (0..50).map(|realm| take_all(&mut pool, &class(realm, priority, is_retry))).sum();
+            assert_eq!([taken_count, take_all(&mut pool, &class(0, Priority::Urgent, false))], [12, 2]);
         }
     }
 }

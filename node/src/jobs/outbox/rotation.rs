@@ -18,14 +18,14 @@ impl QueueRotation {
     /// priority keep their order.
     pub(super) fn offer(
         &mut self,
-        mut due: Vec<StoredRecord<Outbox>>,
+        mut due_messages: Vec<StoredRecord<Outbox>>,
         mut start: impl FnMut(StoredRecord<Outbox>) -> bool,
     ) {
         let before = std::mem::take(&mut self.last_served);
         let mut positions = BTreeMap::new();
-        let mut ordered = Vec::with_capacity(due.len());
-        due.sort_by_key(|message| message.row.priority());
-        for message in due {
+        let mut ordered = Vec::with_capacity(due_messages.len());
+        due_messages.sort_by_key(|message| message.row.priority());
+        for message in due_messages {
             let Ok(queue) = Queue::from_message(&message.key, &message.row) else { continue };
             // A queue joins at the back: one that returns after each failure must not overtake those that have waited.
             let served = before.get(&queue).copied().unwrap_or(self.attempts);
@@ -57,9 +57,9 @@ mod tests {
     }
 
     /// Offers the messages to one free connection, and returns the number of the one that gets it.
-    fn send_one(rotation: &mut QueueRotation, due: Vec<StoredRecord<Outbox>>) -> u8 {
+    fn send_one(rotation: &mut QueueRotation, due_messages: Vec<StoredRecord<Outbox>>) -> u8 {
         let mut chosen = None;
-        rotation.offer(due, |message| *chosen.get_or_insert(message.key.1) == message.key.1);
+        rotation.offer(due_messages, |message| *chosen.get_or_insert(message.key.1) == message.key.1);
         chosen.unwrap().0[0]
     }
 
@@ -75,7 +75,7 @@ mod tests {
         let urgent = 2;
         let bulk = 5;
         let emails = [("a", bulk), ("a", urgent), ("a", urgent), ("a", urgent), ("b", bulk), ("b", bulk)];
-        let mut waiting: Vec<_> = (0..).zip(emails).map(email).collect();
+        let mut waiting: Vec<_> = (0..).zip(emails).map(|(number, message)| email(number, message)).collect();
         let mut rotation = QueueRotation::default();
         let mut sent = Vec::new();
         while !waiting.is_empty() {

@@ -36,12 +36,13 @@ impl Job for SubscriptionJob {
     const INTERVAL: Duration = Duration::from_millis(500);
 
     async fn run_round(&mut self, ctx: &JobContext) {
-        let Ok(due) = ctx.store().view(&ctx.request(), Freshness::Local, woad_events::list_due).await else {
+        let Ok(due_subscriptions) = ctx.store().view(&ctx.request(), Freshness::Local, woad_events::list_due).await
+        else {
             return ctx.record_failure();
         };
         // Dropping the entries that remain here aborts the tasks of deleted subscriptions.
         let mut previous = std::mem::take(&mut self.0);
-        for (key, kind, has_pending) in due.value {
+        for (key, kind, has_pending) in due_subscriptions.value {
             let reconciliation = match previous.remove(&key) {
                 Some(SubscriptionState::Sending(task)) if !task.is_finished() => {
                     self.0.insert(key, SubscriptionState::Sending(task));

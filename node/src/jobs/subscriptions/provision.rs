@@ -126,6 +126,6 @@ pub(super) async fn run_turn(
         }
     }
     reconciliation.current = next.map(|next| (next, full));
-    attempt.reconciled = full.filter(|_| next.is_none());
+    attempt.reconcile_started_at = full.filter(|_| next.is_none());
     Ok(attempt)
 }

@@ -21,7 +21,7 @@ impl<'t, 'v> EvaluatedTx<'t, 'v> {
 
     /// Returns the audit events that a commit would add, as chain names and bodies.
     pub fn events(self) -> impl Iterator<Item = (&'t str, &'t [u8])> {
-        self.0.audit.iter().map(|event| (event.chain.as_str(), event.body.as_slice()))
+        self.0.audit_events.iter().map(|event| (event.chain.as_str(), event.body.as_slice()))
     }
 
     /// Returns the state before the transaction.

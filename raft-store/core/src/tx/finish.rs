@@ -29,8 +29,8 @@ impl Tx<'_> {
         let mut mutations: Vec<mutation::Kind> = Vec::new();
         for (key, pending) in self.rows {
             mutations.push(match pending {
-                PendingWrite::Put { fields, expires } => {
-                    mutation::Kind::Put(wire::Put { key, fields, expires_ms: expires.map_or(0, |at| at.0) })
+                PendingWrite::Put { fields, expires_at } => {
+                    mutation::Kind::Put(wire::Put { key, fields, expires_ms: expires_at.map_or(0, |at| at.0) })
                 }
                 PendingWrite::Deleted => mutation::Kind::Delete(key),
             });
@@ -41,8 +41,8 @@ impl Tx<'_> {
                 None => mutation::Kind::IndexDelete(key),
             });
         }
-        mutations.extend(self.touched.into_iter().map(mutation::Kind::Touch));
-        mutations.extend(self.forgotten.into_iter().map(mutation::Kind::Forget));
+        mutations.extend(self.touched_keys.into_iter().map(mutation::Kind::Touch));
+        mutations.extend(self.forgotten_keys.into_iter().map(mutation::Kind::Forget));
         mutations.extend(self.audit_mutations);
         mutations.extend(self.level.map(|level| mutation::Kind::Level(level.0)));
 
@@ -55,7 +55,7 @@ impl Tx<'_> {
             level: level.0,
             guards: guards.into_iter().map(|kind| wire::Guard { kind: Some(kind) }).collect(),
             mutations: mutations.into_iter().map(|kind| wire::Mutation { kind: Some(kind) }).collect(),
-            audit: self.audit,
+            audit: self.audit_events,
             timestamp_ms: 0,
             origin: 0,
         };

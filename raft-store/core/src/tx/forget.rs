@@ -18,8 +18,8 @@ impl Tx<'_> {
     pub fn forget_set<S: RecordSet>(&mut self, prefix: &S::Prefix) -> Result<(), AbortError> {
         if self.level() >= ClusterLevel::RELEASE_0_3 && self.all::<S>(prefix)?.is_empty() {
             let epoch = layout::epoch_key(S::ID, &prefix.to_bytes());
-            self.touched.remove(&epoch);
-            self.forgotten.insert(epoch);
+            self.touched_keys.remove(&epoch);
+            self.forgotten_keys.insert(epoch);
         }
         Ok(())
     }
@@ -29,8 +29,8 @@ impl Tx<'_> {
     pub fn forget_marker<M: Marker>(&mut self, key: &M::Key) {
         if self.level() >= ClusterLevel::RELEASE_0_3 {
             let marker = layout::marker_key(M::ID, &key.to_bytes());
-            self.touched.remove(&marker);
-            self.forgotten.insert(marker);
+            self.touched_keys.remove(&marker);
+            self.forgotten_keys.insert(marker);
         }
     }
 }

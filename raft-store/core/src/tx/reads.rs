@@ -47,9 +47,9 @@ impl Read for Tx<'_> {
     fn all<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
         let encoded_prefix = set_prefix.to_bytes();
         let mut out = Vec::new();
-        for typed in self.guarded_member_keys::<S>(&encoded_prefix)? {
-            let physical = layout::row_key(<S::Table as Table>::ID, &typed);
-            let key = <S::Table as Table>::Key::from_bytes(&typed)?;
+        for encoded_key in self.guarded_member_keys::<S>(&encoded_prefix)? {
+            let physical = layout::row_key(<S::Table as Table>::ID, &encoded_key);
+            let key = <S::Table as Table>::Key::from_bytes(&encoded_key)?;
             if let Some(pending) = self.rows.get(&physical) {
                 out.extend(self.read_own_write::<S::Table>(pending, &key)?);
                 continue;
@@ -78,7 +78,7 @@ impl Read for Tx<'_> {
     fn epoch<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Option<Revision>, AbortError> {
         backfill::ensure_set_readable::<S>(self)?;
         let physical = layout::epoch_key(S::ID, &set_prefix.to_bytes());
-        if self.touched.contains(&physical) {
+        if self.touched_keys.contains(&physical) {
             return Ok(Some(Revision::UNCOMMITTED));
         }
         let revision = self.view.epoch::<S>(set_prefix)?;
@@ -88,7 +88,7 @@ impl Read for Tx<'_> {
 
     fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, AbortError> {
         let physical = layout::marker_key(M::ID, &key.to_bytes());
-        if self.touched.contains(&physical) {
+        if self.touched_keys.contains(&physical) {
             return Ok(Some(Revision::UNCOMMITTED));
         }
         let revision = self.view.marker::<M>(key)?;

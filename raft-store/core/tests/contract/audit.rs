@@ -133,35 +133,36 @@ fn pruned_chain_continues_from_its_base() {
     let chain = AuditChain::Realm(REALM.to_owned());
     let mut replica = replica_with_events(6);
     let (events, head) = replica.with_view(0, |view| Ok((view.audit_events(REALM, 1, 9)?, view.audit_head(REALM)?)));
-    let prune = |replica: &mut Replica, attempt: u64, from: u64, through: u64| {
+    let prune = |replica: &mut Replica, attempt: u64, from: u64, last_number: u64| {
         replica.commit(attempt, 2_000, |tx| {
-            tx.prune_audit(&chain, from, through, b"checkpoint".to_vec());
+            tx.prune_audit(&chain, from, last_number, b"checkpoint".to_vec());
             Ok(())
         });
         replica.with_view(0, |view| Ok((view.audit_base(REALM)?, view.audit_events(REALM, 1, 9)?)))
     };
-    for (attempt, from, through) in [(20, 2, 3), (21, 1, 7), (22, 0, 3)] {
-        let (base, left) = prune(&mut replica, attempt, from, through);
+    for (attempt, from, last_number) in [(20, 2, 3), (21, 1, 7), (22, 0, 3)] {
+        let (base, remaining_events) = prune(&mut replica, attempt, from, last_number);
         assert_eq!(
-            (base, left),
+            (base, remaining_events),
             (ChainBase::UNPRUNED, events.clone()),
             "a range that skips the oldest remaining event or goes past the last must not be pruned"
         );
     }
-    let (base, left) = prune(&mut replica, 23, 1, 4);
+    let (base, remaining_events) = prune(&mut replica, 23, 1, 4);
     assert_eq!(base.head, ChainHead { count: 4, digest: events[3].head });
     assert_eq!(base.checkpoint, b"checkpoint");
-    assert_eq!(left, events[4..]);
-    assert_eq!(verify_chain(base.head, &left), Ok(head));
+    assert_eq!(remaining_events, events[4..]);
+    assert_eq!(verify_chain(base.head, &remaining_events), Ok(head));
     let (recomputed, _) = prune(&mut replica, 24, 1, 4);
     assert_eq!(recomputed, base, "pruning the same range again changes nothing");
-    let (base, left) = prune(&mut replica, 25, 5, 6);
-    assert_eq!((base.head, left.len()), (head, 0), "the whole chain can be pruned");
+    let (base, remaining_events) = prune(&mut replica, 25, 5, 6);
+    assert_eq!((base.head, remaining_events.len()), (head, 0), "the whole chain can be pruned");
     replica.commit(26, 3_000, |tx| {
         add_event(tx, &chain, &[9]);
         Ok(())
     });
-    let (left, head) = replica.with_view(0, |view| Ok((view.audit_events(REALM, 1, 9)?, view.audit_head(REALM)?)));
-    assert_eq!(verify_chain(base.head, &left), Ok(head));
+    let (remaining_events, head) =
+        replica.with_view(0, |view| Ok((view.audit_events(REALM, 1, 9)?, view.audit_head(REALM)?)));
+    assert_eq!(verify_chain(base.head, &remaining_events), Ok(head));
     assert_eq!(head.count, 7);
 }

@@ -17,18 +17,18 @@ pub(crate) fn assert_consistent(replica: &Replica) {
     let mut expiry = Vec::new();
     for (physical, value) in pairs_of_kind(KeyKind::Row) {
         let value = RowValue::parse(&value).unwrap();
-        expiry.extend(value.expires.map(|at| layout::expiry_key(at, &physical)));
+        expiry.extend(value.expires_at.map(|at| layout::expiry_key(at, &physical)));
         if layout::parse_id(&physical) != Some(Accounts::ID.0) {
             continue;
         }
-        let typed = layout::typed_part(&physical);
-        let key = AccountKey::from_bytes(typed).unwrap();
+        let encoded_key = layout::typed_part(&physical);
+        let key = AccountKey::from_bytes(encoded_key).unwrap();
         let row = Account::decode_fields(value.fields).unwrap();
         let mut entries = Vec::new();
         <Accounts as Table>::Indexes::entries(&key, &row, replica.position.level, &mut entries);
         for entry in entries {
-            let other = index.insert(entry.key, typed.to_vec());
-            assert!(other.is_none_or(|other| other == typed), "two records have the same key in {}", entry.name);
+            let other = index.insert(entry.key, encoded_key.to_vec());
+            assert!(other.is_none_or(|other| other == encoded_key), "two records have the same key in {}", entry.name);
         }
         let mut epochs = Vec::new();
         <Accounts as Table>::Sets::epochs(&key, &row, replica.position.level, &mut epochs);

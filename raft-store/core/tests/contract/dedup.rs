@@ -23,9 +23,9 @@ fn resend_has_no_effect_and_returns_the_first_verdict() {
     let mut replica = Replica::new();
     let blind = replica.build_entry(1, 1_000, 9_000, touch);
     let first = replica.apply_one(&with_timestamp(&blind, 1_000));
-    let again = replica.apply_one(&with_timestamp(&blind, 3_000));
-    assert_eq!(again, AppliedEntry { duplicate: true, ..first });
-    assert_eq!(again.timestamp, Timestamp(1_000));
+    let resend_outcome = replica.apply_one(&with_timestamp(&blind, 3_000));
+    assert_eq!(resend_outcome, AppliedEntry { duplicate: true, ..first });
+    assert_eq!(resend_outcome.timestamp, Timestamp(1_000));
     let marker = replica.with_view(0, |view| raft_store_core::Read::marker::<NotBefore>(view, &1));
     assert_eq!(marker, Some(Revision(1)));
 }
@@ -41,13 +41,13 @@ fn resend_after_the_deadline_still_returns_the_first_verdict() {
 #[test]
 fn a_conflict_is_remembered_although_the_guards_would_hold_again() {
     let mut replica = Replica::new();
-    let late = replica.build_entry(1, 1_000, 9_000, create);
+    let late_entry = replica.build_entry(1, 1_000, 9_000, create);
     replica.commit(2, 1_000, create);
-    let lost = replica.apply_one(&with_timestamp(&late, 1_000)).verdict;
+    let lost = replica.apply_one(&with_timestamp(&late_entry, 1_000)).verdict;
     assert!(matches!(lost, ApplyVerdict::Conflict(_)));
     replica.commit(3, 1_000, |tx| tx.delete::<Accounts>(&key(1)));
-    let again = replica.apply_one(&with_timestamp(&late, 1_000));
-    assert_eq!((again.verdict, again.duplicate), (lost, true));
+    let resend_outcome = replica.apply_one(&with_timestamp(&late_entry, 1_000));
+    assert_eq!((resend_outcome.verdict, resend_outcome.duplicate), (lost, true));
 }
 
 #[test]
@@ -81,9 +81,9 @@ fn outcomes_are_purged_after_retention_identically_on_every_replica() {
     };
     let mut steady = Replica::new();
     let mut log = Vec::new();
-    let mut apply_at = |number: u64, stamp: u64, deadline: u64| {
+    let mut apply_at = |number: u64, timestamp: u64, deadline: u64| {
         let entry = steady.build_entry(number, 0, deadline, write(number));
-        log.push(Some(with_timestamp(&entry, stamp)));
+        log.push(Some(with_timestamp(&entry, timestamp)));
         steady.apply(&log[log.len() - 1..]).unwrap().remove(0).unwrap()
     };
     for number in 0..count {
@@ -92,9 +92,9 @@ fn outcomes_are_purged_after_retention_identically_on_every_replica() {
     let retained_until = 1_000 + OUTCOME_RETENTION_MS + OUTCOME_PURGE_STEP as u64 - 1;
     assert!(apply_at(0, retained_until, 30_000).duplicate, "the outcome is kept for the whole retention period");
     apply_at(count, retained_until + 1, u64::MAX);
-    let again = apply_at(0, retained_until + 2, 30_000);
+    let resend_outcome = apply_at(0, retained_until + 2, 30_000);
     assert_eq!(
-        (again.verdict, again.duplicate),
+        (resend_outcome.verdict, resend_outcome.duplicate),
         (ApplyVerdict::Late, false),
         "the outcome is purged, and a resend is rejected as late"
     );

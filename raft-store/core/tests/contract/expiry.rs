@@ -9,8 +9,8 @@ use crate::consistency::assert_consistent;
 use crate::replica::{Replica, attempt, with_timestamp};
 use crate::tables::{Account, Accounts, ByEmail, InRealm, NewerAccount, NewerAccounts, REALM, account, key};
 
-fn account_expiring_at(email: &str, at: u64) -> Account {
-    Account { expires_ms: Some(at), ..account(email) }
+fn account_expiring_at(email: &str, expiry_ms: u64) -> Account {
+    Account { expires_ms: Some(expiry_ms), ..account(email) }
 }
 
 fn replica_with_account(number: u8, row: Account) -> Replica {
@@ -56,10 +56,10 @@ fn record_read_as_live_must_be_live_at_commit() {
 #[test]
 fn record_read_as_expired_must_be_expired_at_commit() {
     let mut replica = replica_with_account(1, account_expiring_at("a", 2_000));
-    for (number, stamp, verdict) in [(2, 1_999, ApplyVerdict::TimeGuard), (3, 2_000, ApplyVerdict::Committed)] {
+    for (number, timestamp, verdict) in [(2, 1_999, ApplyVerdict::TimeGuard), (3, 2_000, ApplyVerdict::Committed)] {
         let (observed, entry) = replica.evaluate(number, 2_500, 9_000, |tx| tx.get::<Accounts>(&key(1))).unwrap();
         assert!(observed.is_none());
-        assert_eq!(replica.apply_one(&with_timestamp(&entry, stamp)).verdict, verdict);
+        assert_eq!(replica.apply_one(&with_timestamp(&entry, timestamp)).verdict, verdict);
     }
 }
 
@@ -85,8 +85,8 @@ fn replacement_of_an_expired_record_inherits_no_fields() {
     let newer = NewerAccount { expires_ms: Some(2_000), suspended: true, ..NewerAccount::default() };
     replica.commit(1, 1_000, |tx| tx.put::<NewerAccounts>(key(1), newer)).0.unwrap();
     replica.commit(2, 2_000, |tx| tx.insert::<Accounts>(key(1), account("a"))).0.unwrap();
-    let again = replica.with_view(2_000, |view| view.get::<NewerAccounts>(&key(1))).unwrap();
-    assert!(!again.row.suspended);
+    let reloaded = replica.with_view(2_000, |view| view.get::<NewerAccounts>(&key(1))).unwrap();
+    assert!(!reloaded.row.suspended);
 }
 
 #[test]
@@ -106,17 +106,17 @@ fn sweep_removes_expired_records_completely_and_nothing_else() {
     assert_eq!(step.mutations.len(), 1);
     replica.apply_one(&with_timestamp(&step, 2_000));
     assert_consistent(&replica);
-    let left = replica.with_view(1_000, |view| view.count(raft_store_core::TableId(900)));
-    assert_eq!(left, 1);
+    let remaining_count = replica.with_view(1_000, |view| view.count(raft_store_core::TableId(900)));
+    assert_eq!(remaining_count, 1);
     assert!(sweep(&replica, 12, 2_000).unwrap().is_none());
 }
 
 #[test]
 fn sweep_skips_records_that_were_rewritten_or_are_live_at_commit() {
     let mut replica = replica_with_account(1, account_expiring_at("a", 2_000));
-    let early = sweep(&replica, 10, 2_000).unwrap().unwrap();
+    let early_sweep = sweep(&replica, 10, 2_000).unwrap().unwrap();
     let stale = sweep(&replica, 11, 2_000).unwrap().unwrap();
-    replica.apply_one(&with_timestamp(&early, 1_999));
+    replica.apply_one(&with_timestamp(&early_sweep, 1_999));
     assert!(
         replica.with_view(1_999, |view| view.get::<Accounts>(&key(1))).is_some(),
         "the record has not expired at that timestamp"

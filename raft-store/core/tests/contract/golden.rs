@@ -31,7 +31,7 @@ fn entry() -> TxEntry {
         guard::Kind::Before(1_700_000_000_000),
         guard::Kind::NotBefore(1_600_000_000_000),
     ];
-    let gone =
+    let conditional_delete =
         DeleteIf { key: row.clone(), revision: 300, not_before_ms: 5, index_entries: vec![index.clone(), vec![9]] };
     let mutations = [
         mutation::Kind::Put(Put { key: row.clone(), fields: b"fields".to_vec(), expires_ms: 1_700_000_000_000 }),
@@ -39,7 +39,7 @@ fn entry() -> TxEntry {
         mutation::Kind::IndexPut(IndexPut { key: index.clone(), record_key: b"k".to_vec() }),
         mutation::Kind::IndexDelete(index),
         mutation::Kind::Touch(layout::epoch_key(SetId(902), b"p")),
-        mutation::Kind::DeleteIf(gone),
+        mutation::Kind::DeleteIf(conditional_delete),
         mutation::Kind::Level(2),
         mutation::Kind::AuditPrune(AuditPrune {
             chain: "r".to_owned(),
@@ -113,13 +113,13 @@ fn verdicts_as_apply_writes_them() {
     let mut replica = Replica::new();
     let create = |tx: &mut Tx<'_>| tx.insert::<Accounts>(key(1), Account { expires_ms: Some(1_500), ..account("a") });
     let stale = replica.build_entry(2, 1_000, 9_000, create);
-    let late = replica.build_entry(3, 1_000, 1_001, create);
+    let late_entry = replica.build_entry(3, 1_000, 1_001, create);
     replica.commit(1, 1_000, create).0.unwrap();
     let reader = replica.build_entry(4, 1_100, 9_000, |tx| raft_store_core::Read::get::<Accounts>(tx, &key(1)));
     let other_level = TxEntry { level: 9, ..reader.clone() };
     let verdicts = [
         replica.apply_one(&with_timestamp(&stale, 1_000)).verdict,
-        replica.apply_one(&with_timestamp(&late, 1_600)).verdict,
+        replica.apply_one(&with_timestamp(&late_entry, 1_600)).verdict,
         replica.apply_one(&with_timestamp(&TxEntry { attempt: vec![5; 16], ..other_level }, 1_600)).verdict,
         replica.apply_one(&with_timestamp(&reader, 1_600)).verdict,
     ];

@@ -90,9 +90,9 @@ fn index_is_backfilled_while_records_change_and_readable_once_complete() {
     fixture.set_colour(0..400, 1);
     let error = fixture.find_by_colour(1).unwrap_err();
     assert_eq!(error.needs_level(), Some("shirts"));
-    let late = IndexBackfill::for_index::<ByColour>();
+    let index_backfill = IndexBackfill::for_index::<ByColour>();
     assert_eq!(
-        fixture.commit(|tx| backfill::run_step(tx, &late)),
+        fixture.commit(|tx| backfill::run_step(tx, &index_backfill)),
         BackfillProgress::Idle,
         "no backfill runs at this cluster level"
     );
@@ -102,7 +102,7 @@ fn index_is_backfilled_while_records_change_and_readable_once_complete() {
         Ok(())
     });
     assert!(fixture.find_by_colour(1).unwrap_err().is_backfilling());
-    assert_eq!(fixture.commit(|tx| backfill::run_step(tx, &late)), BackfillProgress::Advanced);
+    assert_eq!(fixture.commit(|tx| backfill::run_step(tx, &index_backfill)), BackfillProgress::Advanced);
     // One record before and one after the position that the backfill has reached.
     fixture.set_colour([3, 390], 2);
     fixture.commit(|tx| tx.delete::<Shirts>(&4));
@@ -110,13 +110,13 @@ fn index_is_backfilled_while_records_change_and_readable_once_complete() {
     fixture.set_colour([5, 392], 1);
     fixture.set_colour([400], 2);
     assert!(fixture.find_by_colour(2).unwrap_err().is_backfilling());
-    while fixture.commit(|tx| backfill::run_step(tx, &late)) != BackfillProgress::Complete {}
+    while fixture.commit(|tx| backfill::run_step(tx, &index_backfill)) != BackfillProgress::Complete {}
 
     assert_eq!(fixture.find_by_colour(2).unwrap(), [3, 390, 400]);
     let rest: Vec<u32> = (0..400).filter(|number| ![3, 4, 390, 391].contains(number)).collect();
     assert_eq!(fixture.find_by_colour(1).unwrap(), rest);
     assert_eq!(
-        fixture.commit(|tx| backfill::run_step(tx, &late)),
+        fixture.commit(|tx| backfill::run_step(tx, &index_backfill)),
         BackfillProgress::Idle,
         "a completed backfill does not run again"
     );
@@ -130,8 +130,8 @@ fn concurrent_record_change_makes_the_backfill_step_conflict() {
         tx.raise_level(ClusterLevel::LATE_INDEXES);
         Ok(())
     });
-    let late = IndexBackfill::for_index::<ByColour>();
-    let mut stale = fixture.replica.build_entry(1_000, NOW, NOW + 5_000, |tx| backfill::run_step(tx, &late));
+    let index_backfill = IndexBackfill::for_index::<ByColour>();
+    let mut stale = fixture.replica.build_entry(1_000, NOW, NOW + 5_000, |tx| backfill::run_step(tx, &index_backfill));
     stale.timestamp_ms = NOW;
     fixture.set_colour([1], 2);
     let verdict = fixture.replica.apply_one(&stale).verdict;

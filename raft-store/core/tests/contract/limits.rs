@@ -120,14 +120,14 @@ fn entry(guards: Vec<Option<guard::Kind>>, mutations: Vec<Option<mutation::Kind>
 fn entry_from_a_newer_version_stops_the_node_and_writes_nothing() {
     let marker = layout::marker_key(MarkerId(900), &[1]);
     let touch = Some(mutation::Kind::Touch(marker.clone()));
-    let above = Some(mutation::Kind::Level(ClusterLevel::SUPPORTED.0 + 1));
-    let short = wire::TxEntry { attempt: vec![7; 15], ..entry(vec![], vec![touch.clone()]) };
+    let unsupported_level_mutation = Some(mutation::Kind::Level(ClusterLevel::SUPPORTED.0 + 1));
+    let short_attempt_entry = wire::TxEntry { attempt: vec![7; 15], ..entry(vec![], vec![touch.clone()]) };
     for unknown in [
         entry(vec![None], vec![touch.clone()]),
         entry(vec![Some(guard::Kind::Absent(marker)), None], vec![touch.clone()]),
         entry(vec![], vec![touch.clone(), None]),
-        entry(vec![], vec![touch, above]),
-        short,
+        entry(vec![], vec![touch, unsupported_level_mutation]),
+        short_attempt_entry,
     ] {
         let mut replica = Replica::new();
         let before = replica.kv.dump();

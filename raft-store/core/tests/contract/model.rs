@@ -10,7 +10,7 @@ use crate::tables::{Account, Accounts, ByAlias, ByEmail, key};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Model {
     pub(crate) accounts: BTreeMap<u8, (Account, u64)>,
-    pub(crate) uses: BTreeMap<u8, (u64, u64)>,
+    pub(crate) last_uses: BTreeMap<u8, (u64, u64)>,
     pub(crate) markers: BTreeMap<u8, u64>,
     pub(crate) events: Vec<(u64, u8)>,
     now: u64,
@@ -18,13 +18,13 @@ pub(crate) struct Model {
 }
 
 impl Model {
-    /// Runs a script as the transaction at `index`. It is evaluated at `now` and commits at `stamp`.
-    pub(crate) fn commit(&mut self, script: &Script, now: u64, stamp: u64, index: u64) -> Vec<Observation> {
+    /// Runs a script as the transaction at `index`. It is evaluated at `now` and commits at `timestamp`.
+    pub(crate) fn commit(&mut self, script: &Script, now: u64, timestamp: u64, index: u64) -> Vec<Observation> {
         self.now = now;
-        self.timestamp = stamp;
+        self.timestamp = timestamp;
         let observations = run_script(self, script).unwrap();
         let accounts = self.accounts.values_mut().map(|(_, revision)| revision);
-        let uses = self.uses.values_mut().map(|(_, revision)| revision);
+        let uses = self.last_uses.values_mut().map(|(_, revision)| revision);
         for revision in accounts.chain(uses).filter(|revision| **revision == u64::MAX) {
             *revision = index;
         }
@@ -87,7 +87,7 @@ impl ScriptTarget for Model {
         Ok(self.markers.get(&number).copied())
     }
     fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, AbortError> {
-        Ok(self.uses.get(&number).copied())
+        Ok(self.last_uses.get(&number).copied())
     }
     fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError> {
         if self.get(number)?.is_some() {
@@ -119,8 +119,8 @@ impl ScriptTarget for Model {
         self.accounts.remove(&number);
         Ok(live)
     }
-    fn record_use(&mut self, number: u8, at: u64) -> Result<(), AbortError> {
-        self.uses.insert(number, (at, u64::MAX));
+    fn record_use(&mut self, number: u8, used_at: u64) -> Result<(), AbortError> {
+        self.last_uses.insert(number, (used_at, u64::MAX));
         Ok(())
     }
     fn touch(&mut self, number: u8) {

@@ -108,25 +108,25 @@ fn populated_replica() -> Replica {
 /// Asserts that two replicas get the same result from the entry, and that a reopened replica continues like the other.
 /// Returns whether the entry was applied.
 fn assert_applied_identically(entry: &TxEntry) -> Result<bool, TestCaseError> {
-    let mut one = populated_replica();
-    let mut two = populated_replica();
-    let results = [&mut one, &mut two].map(|replica| {
+    let mut first_replica = populated_replica();
+    let mut second_replica = populated_replica();
+    let results = [&mut first_replica, &mut second_replica].map(|replica| {
         let result = replica.apply(&[Some(entry.clone())]);
         result.map_err(|error| error.to_string())
     });
     prop_assert_eq!(&results[0], &results[1]);
-    prop_assert_eq!(one.kv.dump(), two.kv.dump());
+    prop_assert_eq!(first_replica.kv.dump(), second_replica.kv.dump());
     let applied = results[0].is_ok();
     if applied {
-        let mut reopened = Replica::open(one.kv.clone());
-        prop_assert_eq!(reopened.position, two.position);
+        let mut reopened = Replica::open(first_replica.kv.clone());
+        prop_assert_eq!(reopened.position, second_replica.position);
         let next = entry.clone();
-        let results = [&mut reopened, &mut two].map(|replica| {
+        let results = [&mut reopened, &mut second_replica].map(|replica| {
             let result = replica.apply(&[Some(next.clone())]);
             result.map_err(|error| error.to_string())
         });
         prop_assert_eq!(&results[0], &results[1], "after a restart");
-        prop_assert_eq!(reopened.kv.dump(), two.kv.dump());
+        prop_assert_eq!(reopened.kv.dump(), second_replica.kv.dump());
     }
     Ok(applied)
 }

@@ -43,7 +43,7 @@ fn a_transaction_reads_its_own_writes_in_the_order_they_will_have() {
         }
         Ok(())
     });
-    let (inside, _) = replica.commit(2, 1_000, |tx| {
+    let (emails_in_tx, _) = replica.commit(2, 1_000, |tx| {
         tx.insert::<Accounts>(key(5), account("e"))?.unwrap();
         tx.insert::<Accounts>(key(1), account("a"))?.unwrap();
         tx.put::<Accounts>(key(4), account("D"))?.unwrap();
@@ -56,8 +56,8 @@ fn a_transaction_reads_its_own_writes_in_the_order_they_will_have() {
         assert!((4..=5).contains(&tx.count_bound::<InGroup>(&(REALM.to_owned(), 0))?));
         emails(tx)
     });
-    assert_eq!(inside, ["a", "D", "e", "f"]);
-    assert_eq!(replica.with_view(0, |view| emails(view)), inside);
+    assert_eq!(emails_in_tx, ["a", "D", "e", "f"]);
+    assert_eq!(replica.with_view(0, |view| emails(view)), emails_in_tx);
 }
 
 /// Compares every pair among these revisions: an old and a new row, an old and a new marker, and the epoch of the rows'
@@ -80,11 +80,11 @@ fn revisions_compare_the_same_inside_a_transaction_as_after_its_commit() {
         tx.insert::<Accounts>(key(number), account("")).map(Result::unwrap)
     };
     replica.commit(1, 1_000, |tx| write(tx, 1));
-    let (inside, _) = replica.commit(2, 1_000, |tx| {
+    let (order_in_tx, _) = replica.commit(2, 1_000, |tx| {
         write(tx, 2)?;
         revision_order(tx)
     });
-    assert_eq!(replica.with_view(0, |view| revision_order(view)), inside);
+    assert_eq!(replica.with_view(0, |view| revision_order(view)), order_in_tx);
 }
 
 #[test]
@@ -108,12 +108,12 @@ fn a_record_under_several_keys_of_an_index_is_listed_once() {
     let mut replica = Replica::new();
     let row = Account { aliases: vec!["x".to_owned(), "z".to_owned(), "x".to_owned()], ..account("a") };
     let realm = (REALM.to_owned(),);
-    let (inside, _) = replica.commit(1, 1_000, |tx| {
+    let (count_in_tx, _) = replica.commit(1, 1_000, |tx| {
         tx.insert::<Accounts>(key(1), row)?.unwrap();
         Ok(tx.all::<AccountsWithAlias>(&realm)?.len())
     });
-    let (again, _) = replica.commit(2, 1_000, |tx| Ok(tx.all::<AccountsWithAlias>(&realm)?.len()));
-    assert_eq!((inside, again), (1, 1));
+    let (count_after_commit, _) = replica.commit(2, 1_000, |tx| Ok(tx.all::<AccountsWithAlias>(&realm)?.len()));
+    assert_eq!((count_in_tx, count_after_commit), (1, 1));
     assert_eq!(replica.with_view(0, |view| view.all::<AccountsWithAlias>(&realm)).len(), 1);
     assert_eq!(replica.with_view(0, |view| view.count_bound::<AccountsWithAlias>(&realm)), 1);
     assert_eq!(replica.with_view(0, |view| view.scan_index::<ByAlias>(&realm)).len(), 1);

@@ -116,6 +116,6 @@ pub(crate) fn attempt(number: u64) -> AttemptId {
     AttemptId(id)
 }
 
-pub(crate) fn with_timestamp(entry: &wire::TxEntry, stamp: u64) -> wire::TxEntry {
-    wire::TxEntry { timestamp_ms: stamp, ..entry.clone() }
+pub(crate) fn with_timestamp(entry: &wire::TxEntry, timestamp: u64) -> wire::TxEntry {
+    wire::TxEntry { timestamp_ms: timestamp, ..entry.clone() }
 }

@@ -76,7 +76,7 @@ pub(crate) trait ScriptTarget {
     fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError>;
     fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError>;
     fn delete(&mut self, number: u8) -> Result<bool, AbortError>;
-    fn record_use(&mut self, number: u8, at: u64) -> Result<(), AbortError>;
+    fn record_use(&mut self, number: u8, used_at: u64) -> Result<(), AbortError>;
     fn touch(&mut self, number: u8);
     fn audit(&mut self, event: u8);
 }
@@ -204,8 +204,8 @@ impl ScriptTarget for Tx<'_> {
     fn delete(&mut self, number: u8) -> Result<bool, AbortError> {
         Tx::delete::<Accounts>(self, &key(number))
     }
-    fn record_use(&mut self, number: u8, at: u64) -> Result<(), AbortError> {
-        self.put_blind::<LastUses>(&number, &LastUse { at })
+    fn record_use(&mut self, number: u8, used_at: u64) -> Result<(), AbortError> {
+        self.put_blind::<LastUses>(&number, &LastUse { at: used_at })
     }
     fn touch(&mut self, number: u8) {
         Tx::touch::<NotBefore>(self, &number);

@@ -40,7 +40,7 @@ proptest! {
         for (origin, number, email, aliases) in creates {
             let draft = AccountDraft { email, group: 0, aliases, balance: 0, ttl: None };
             let script = vec![Command::Insert(number, draft)];
-            cluster.step(SimulationStep::Evaluate { origin, skew: 0, within: 100, script });
+            cluster.step(SimulationStep::Evaluate { origin, skew: 0, timeout_ms: 100, script });
         }
         for which in order {
             cluster.step(SimulationStep::Deliver(which));
@@ -96,9 +96,9 @@ fn assert_no_phantom(count: fn(&mut Tx<'_>) -> Result<usize, AbortError>) {
         }
     };
     let first_entry = replica.build_entry(1, 1_000, 2_000, insert_if_empty(1));
-    let two = replica.build_entry(2, 1_000, 2_000, insert_if_empty(2));
+    let second_entry = replica.build_entry(2, 1_000, 2_000, insert_if_empty(2));
     assert_eq!(replica.apply_one(&with_timestamp(&first_entry, 1_000)).verdict, ApplyVerdict::Committed);
-    assert!(matches!(replica.apply_one(&with_timestamp(&two, 1_000)).verdict, ApplyVerdict::Conflict(_)));
+    assert!(matches!(replica.apply_one(&with_timestamp(&second_entry, 1_000)).verdict, ApplyVerdict::Conflict(_)));
     assert!(!replica.commit(3, 1_000, insert_if_empty(2)).0);
 }
 
@@ -137,7 +137,7 @@ fn writers_of_one_set_do_not_conflict() {
     let mut replica = Replica::new();
     let create = |number: u8| move |tx: &mut Tx<'_>| tx.insert::<Accounts>(key(number), Account::default());
     let first_entry = replica.build_entry(1, 1_000, 2_000, create(1));
-    let two = replica.build_entry(2, 1_000, 2_000, create(2));
+    let second_entry = replica.build_entry(2, 1_000, 2_000, create(2));
     assert_eq!(replica.apply_one(&with_timestamp(&first_entry, 1_000)).verdict, ApplyVerdict::Committed);
-    assert_eq!(replica.apply_one(&with_timestamp(&two, 1_000)).verdict, ApplyVerdict::Committed);
+    assert_eq!(replica.apply_one(&with_timestamp(&second_entry, 1_000)).verdict, ApplyVerdict::Committed);
 }

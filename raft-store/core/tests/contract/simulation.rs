@@ -20,7 +20,7 @@ const ORIGINS: usize = 3;
 #[derive(Clone, Debug)]
 pub(crate) enum SimulationStep {
     /// An origin runs a script on its state, with its clock off by `skew` ms. The entry may be delivered later.
-    Evaluate { origin: usize, skew: i8, within: u8, script: Script },
+    Evaluate { origin: usize, skew: i8, timeout_ms: u8, script: Script },
     /// One of the entries evaluated so far reaches the leader, possibly as a resend.
     Deliver(prop::sample::Index),
     /// The newest entry reaches the leader.
@@ -43,7 +43,7 @@ pub(crate) fn steps() -> impl Strategy<Value = Vec<SimulationStep>> {
     let any_origin = || 0..ORIGINS;
     let step = prop_oneof![
         6 => (any_origin(), -20i8..20, 0u8..120, script())
-            .prop_map(|(origin, skew, within, script)| SimulationStep::Evaluate { origin, skew, within, script }),
+            .prop_map(|(origin, skew, within, script)| SimulationStep::Evaluate { origin, skew, timeout_ms: within, script }),
         4 => any::<prop::sample::Index>().prop_map(SimulationStep::Deliver),
         4 => Just(SimulationStep::DeliverLast),
         5 => (any_origin(), 1u8..9).prop_map(|(origin, entries)| SimulationStep::CatchUp { origin, entries }),
@@ -59,7 +59,7 @@ pub(crate) fn steps() -> impl Strategy<Value = Vec<SimulationStep>> {
 /// An evaluated entry with its script, evaluation time and results. A sweep entry has none of these.
 struct PendingEntry {
     entry: wire::TxEntry,
-    run: Option<(Script, u64, Vec<Observation>)>,
+    evaluation: Option<(Script, u64, Vec<Observation>)>,
 }
 
 pub(crate) struct SimulatedCluster {
@@ -93,14 +93,14 @@ impl SimulatedCluster {
 
     pub(crate) fn step(&mut self, step: SimulationStep) {
         match step {
-            SimulationStep::Evaluate { origin, skew, within, script } => {
+            SimulationStep::Evaluate { origin, skew, timeout_ms, script } => {
                 let now = self.clock.saturating_add_signed(i64::from(skew));
                 let number = self.evaluated.len() as u64;
-                let deadline = self.clock + u64::from(within);
+                let deadline = self.clock + u64::from(timeout_ms);
                 let evaluation = self.origins[origin]
                     .evaluate(number, now, deadline, |tx| Ok((ScriptTarget::now(tx), run_script(tx, &script)?)));
                 let ((now, observed), entry) = evaluation.unwrap();
-                self.evaluated.push(PendingEntry { entry, run: Some((script, now, observed)) });
+                self.evaluated.push(PendingEntry { entry, evaluation: Some((script, now, observed)) });
             }
             SimulationStep::Deliver(choice) if !self.evaluated.is_empty() => {
                 self.deliver(choice.index(self.evaluated.len()));
@@ -128,7 +128,7 @@ impl SimulatedCluster {
                 let entry =
                     sweep::build_next_entry(&self.leader.snapshot(), &tables, 1, now, number, now.plus_ms(1_000))
                         .unwrap();
-                self.evaluated.extend(entry.map(|entry| PendingEntry { entry, run: None }));
+                self.evaluated.extend(entry.map(|entry| PendingEntry { entry, evaluation: None }));
             }
             SimulationStep::Blank => self.append(None),
             SimulationStep::Tick(ms) => self.clock += u64::from(ms),
@@ -144,8 +144,8 @@ impl SimulatedCluster {
     /// Delivers the evaluated entry at position `choice` to the leader.
     pub(crate) fn deliver(&mut self, choice: usize) {
         // The clocks of successive leaders differ slightly. Cluster time must still never run backwards.
-        let stamp = self.clock - self.log.len() as u64 % 4;
-        let entry = with_timestamp(&self.evaluated[choice].entry, stamp);
+        let timestamp = self.clock - self.log.len() as u64 % 4;
+        let entry = with_timestamp(&self.evaluated[choice].entry, timestamp);
         self.append(Some(entry));
         let index = self.log.len() as u64;
         let applied = self.verdicts.last().cloned().flatten().unwrap();
@@ -161,7 +161,7 @@ impl SimulatedCluster {
         assert_eq!(applied.index.0, index);
         self.conflicts += usize::from(matches!(applied.verdict, ApplyVerdict::Conflict(_)));
         if applied.verdict == ApplyVerdict::Committed {
-            if let Some((script, now, observed)) = &self.evaluated[choice].run {
+            if let Some((script, now, observed)) = &self.evaluated[choice].evaluation {
                 self.commits += 1;
                 assert_eq!(
                     *observed,
@@ -210,8 +210,8 @@ impl SimulatedCluster {
         assert_eq!(other.outcomes.len(), self.leader.outcomes.len());
         assert_eq!(other.position, self.leader.position);
         for number in self.settled.keys() {
-            let here = self.leader.outcomes.get(*number, &self.leader.snapshot()).unwrap();
-            assert_eq!(other.outcomes.get(*number, &other.snapshot()).unwrap(), here);
+            let leader_outcome = self.leader.outcomes.get(*number, &self.leader.snapshot()).unwrap();
+            assert_eq!(other.outcomes.get(*number, &other.snapshot()).unwrap(), leader_outcome);
         }
     }
 }

@@ -85,8 +85,8 @@ fn fields_of_a_newer_version_survive_a_rewrite() {
         })
         .0
         .unwrap();
-    let again = replica.with_view(0, |view| view.get::<NewerAccounts>(&key(1))).unwrap().row;
-    assert_eq!((again.email.as_str(), again.suspended), ("c", true));
+    let reloaded = replica.with_view(0, |view| view.get::<NewerAccounts>(&key(1))).unwrap().row;
+    assert_eq!((reloaded.email.as_str(), reloaded.suspended), ("c", true));
     replica
         .commit(3, 1_000, |tx| {
             tx.delete::<Accounts>(&key(1))?;

@@ -93,25 +93,25 @@ mod tests {
         assert_eq!(check("r", &valid), None);
         let stale = vec![(interval(0, 10), RegisterOp::Write(1, SUCCEEDED)), (interval(11, 12), RegisterOp::Read(0))];
         assert!(check("r", &stale).is_some());
-        let back = vec![
+        let stale_read_history = vec![
             (interval(0, 10), RegisterOp::Write(1, SUCCEEDED)),
             (interval(2, 5), RegisterOp::Read(1)),
             (interval(6, 9), RegisterOp::Read(0)),
         ];
-        assert!(check("r", &back).is_some());
+        assert!(check("r", &stale_read_history).is_some());
     }
 
     #[test]
     fn unknown_write_may_take_effect_late_or_never_but_cannot_be_undone() {
         let unknown = RegisterOp::Write(1, WriteOutcome::Unknown);
-        let late = vec![
+        let late_effect_history = vec![
             (interval(0, 1), unknown),
             (interval(5, 6), RegisterOp::Read(0)),
             (interval(9, 10), RegisterOp::Read(1)),
         ];
-        assert_eq!(check("r", &late), None);
-        let never = vec![(interval(0, 1), unknown), (interval(5, 6), RegisterOp::Read(0))];
-        assert_eq!(check("r", &never), None);
+        assert_eq!(check("r", &late_effect_history), None);
+        let no_effect_history = vec![(interval(0, 1), unknown), (interval(5, 6), RegisterOp::Read(0))];
+        assert_eq!(check("r", &no_effect_history), None);
         let undone = vec![
             (interval(0, 1), unknown),
             (interval(5, 6), RegisterOp::Read(1)),
@@ -127,11 +127,11 @@ mod tests {
     fn two_hundred_operations_with_many_unknown_outcomes_are_checked_quickly() {
         let mut history: RegisterHistory = Vec::new();
         for number in 0..60 {
-            let at = u64::from(number) * 10;
+            let start_time = u64::from(number) * 10;
             let outcome = if number % 3 == 0 { WriteOutcome::Unknown } else { SUCCEEDED };
-            history.push((interval(at, at + 9), RegisterOp::Write(number + 1, outcome)));
-            history.push((interval(at + 2, at + 12), RegisterOp::Read(number + 1)));
-            history.push((interval(at + 10, at + 13), RegisterOp::Read(number + 1)));
+            history.push((interval(start_time, start_time + 9), RegisterOp::Write(number + 1, outcome)));
+            history.push((interval(start_time + 2, start_time + 12), RegisterOp::Read(number + 1)));
+            history.push((interval(start_time + 10, start_time + 13), RegisterOp::Read(number + 1)));
         }
         let start = Instant::now();
         assert_eq!(check("r", &history), None);

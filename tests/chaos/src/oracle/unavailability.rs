@@ -10,9 +10,9 @@ pub(crate) fn longest_gap(acknowledged: &[Instant], from: Instant, to: Instant) 
     timestamps.sort_unstable();
     let mut last = from;
     let mut longest = Duration::ZERO;
-    for at in timestamps {
-        longest = longest.max(at.saturating_duration_since(last));
-        last = at;
+    for timestamp in timestamps {
+        longest = longest.max(timestamp.saturating_duration_since(last));
+        last = timestamp;
     }
     longest
 }

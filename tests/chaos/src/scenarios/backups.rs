@@ -180,17 +180,17 @@ fn run_restore(node: &Node, data: Option<&Path>, from: &Path, bundle: &Path, ext
 /// for this purpose.
 fn create_bundle_with_wrong_key(node: &Node, dir: &Path, from: &Path, original: &Path) -> Result<PathBuf> {
     let other = dir.join("other");
-    let wrong = dir.join("wrong.json");
-    let output = run_restore(node, Some(&other), from, original, &["--new-bundle".as_ref(), wrong.as_ref()])?;
+    let wrong_bundle = dir.join("wrong.json");
+    let output = run_restore(node, Some(&other), from, original, &["--new-bundle".as_ref(), wrong_bundle.as_ref()])?;
     ensure!(output.status.success(), "cannot restore the intact backup: {}", String::from_utf8_lossy(&output.stderr));
     let read = |path: &Path| anyhow::Ok(serde_json::from_slice::<Value>(&fs::read(path)?)?);
-    let mut bundle = read(&wrong)?;
+    let mut bundle = read(&wrong_bundle)?;
     let original = read(original)?;
     let fields = bundle.as_object_mut().context("the recovery bundle is not a JSON object")?;
     fields.remove("earlier_cluster_keys");
     fields.insert("cluster_id".to_owned(), original.get("cluster_id").context("no cluster ID")?.clone());
-    fs::write(&wrong, bundle.to_string())?;
-    Ok(wrong)
+    fs::write(&wrong_bundle, bundle.to_string())?;
+    Ok(wrong_bundle)
 }
 
 async fn corrupted_backup(ctx: &mut ScenarioRun) -> Result<()> {
@@ -201,7 +201,7 @@ async fn corrupted_backup(ctx: &mut ScenarioRun) -> Result<()> {
     let to = dir.to_str().context("the path is not UTF-8")?.to_owned();
     ctx.run_woadctl(follower, &["backup", "create", "--new", "--to", &to])?;
     // This restores the intact backup, which shows that the later rejections are due to the corruption.
-    let wrong = create_bundle_with_wrong_key(ctx.node(follower)?, temp_dir.path(), &dir, &bundle)?;
+    let wrong_bundle = create_bundle_with_wrong_key(ctx.node(follower)?, temp_dir.path(), &dir, &bundle)?;
 
     // Copy the data directory of a node that has been in use.
     ctx.node_mut(follower)?.terminate().await?;
@@ -224,8 +224,8 @@ async fn corrupted_backup(ctx: &mut ScenarioRun) -> Result<()> {
         cases.push((format!("{name}, tampered"), name, run_restore(node, Some(&scratch), &dir, &bundle, &[])?));
         fs::write(&path, &original)?;
     }
-    let wrong = run_restore(ctx.node(follower)?, Some(&scratch), &dir, &wrong, &[])?;
-    cases.push(("another cluster's key".to_owned(), "was sealed with key".to_owned(), wrong));
+    let wrong_key_output = run_restore(ctx.node(follower)?, Some(&scratch), &dir, &wrong_bundle, &[])?;
+    cases.push(("another cluster's key".to_owned(), "was sealed with key".to_owned(), wrong_key_output));
     ctx.record_activations(cases.len());
     for (case, expected, output) in &cases {
         let text = String::from_utf8_lossy(&output.stderr);

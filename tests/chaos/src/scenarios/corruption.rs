@@ -117,8 +117,8 @@ pub(super) fn copy_dir(from: &Path, to: &Path) -> Result<()> {
 /// Corrupts one byte of a file, at the given fraction of its length.
 pub(super) fn flip_byte(path: &Path, numerator: u64, denominator: u64) -> Result<()> {
     let mut bytes = fs::read(path)?;
-    let at = usize::try_from(bytes.len() as u64 * numerator / denominator)?.min(bytes.len().saturating_sub(1));
-    let byte = bytes.get_mut(at).context("the file is empty")?;
+    let offset = usize::try_from(bytes.len() as u64 * numerator / denominator)?.min(bytes.len().saturating_sub(1));
+    let byte = bytes.get_mut(offset).context("the file is empty")?;
     *byte ^= 0x55;
     fs::write(path, bytes).context("damaging")
 }

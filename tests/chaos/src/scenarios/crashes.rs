@@ -86,8 +86,8 @@ async fn kill_at_random_times(ctx: &mut ScenarioRun) -> Result<()> {
     for number in 0_u64..12 {
         let running = ctx.fixture.running_nodes();
         let seed = number.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        let at = usize::try_from(seed >> 33)? % running.len();
-        let Some(index) = running.get(at).copied() else { continue };
+        let position = usize::try_from(seed >> 33)? % running.len();
+        let Some(index) = running.get(position).copied() else { continue };
         ctx.run_for(Duration::from_millis(seed >> 40 & 0x1ff)).await;
         ctx.node_mut(index)?.kill().await?;
         ctx.record_activations(1);

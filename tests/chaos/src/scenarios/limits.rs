@@ -153,10 +153,10 @@ fn raise_open_file_limit() -> Result<()> {
 }
 
 /// Opens connections that send nothing.
-async fn open_idle_connections(at: std::net::SocketAddr, count: usize) -> Vec<TcpStream> {
+async fn open_idle_connections(address: std::net::SocketAddr, count: usize) -> Vec<TcpStream> {
     let mut tasks = JoinSet::new();
     for _ in 0..count {
-        tasks.spawn(tokio::time::timeout(Duration::from_secs(3), TcpStream::connect(at)));
+        tasks.spawn(tokio::time::timeout(Duration::from_secs(3), TcpStream::connect(address)));
     }
     let mut connected = Vec::new();
     while let Some(stream) = tasks.join_next().await {
@@ -228,9 +228,9 @@ async fn login_flood(ctx: &mut ScenarioRun) -> Result<()> {
     let issuer = participants.realm.issuer.clone();
     let mut tasks = JoinSet::new();
     for _ in 0..CONCURRENT_LOGINS {
-        let at = connected.https.clone();
+        let endpoint = connected.https.clone();
         let application = participants.public_client.clone();
-        let mut browser = woad_tests::Browser::for_node(&at, &issuer);
+        let mut browser = woad_tests::Browser::for_node(&endpoint, &issuer);
         let user = user.clone();
         tasks.spawn(async move { application.obtain_code(&mut browser, &user, crate::traffic::SCOPE).await.is_ok() });
     }

@@ -138,7 +138,7 @@ async fn repeated_transfers(ctx: &mut ScenarioRun) -> Result<()> {
     while start.elapsed() < Duration::from_secs(6) {
         let leader = ctx.fixture.leader().await.or_violation("I14", "waiting for a leader")?;
         let others = ctx.other_nodes(leader);
-        let to = *others.get(ctx.stats.activated % 2).context("no other node")?;
+        let to = *others.get(ctx.stats.fault_activations % 2).context("no other node")?;
         match ctx.transfer_leadership(leader, to).await {
             Ok(()) => ctx.record_activations(1),
             Err(_) => rejected += 1,
@@ -191,9 +191,9 @@ async fn join_and_remove(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.wipe_data_dir(leader)?;
     ctx.fixture.cluster.join(leader).await.or_violation("I14", "rejoining the removed node")?;
     ctx.removed_nodes.remove(&leader);
-    let spare = ctx.node(3)?.status_number("node").await?;
+    let spare_node_id = ctx.node(3)?.status_number("node").await?;
     let via_node = *ctx.other_nodes(3).first().context("no other node")?;
-    ctx.remove_member(via_node, spare).await?;
+    ctx.remove_member(via_node, spare_node_id).await?;
     ctx.node_mut(3)?.kill().await?;
     ctx.wipe_data_dir(3)
 }

@@ -240,8 +240,8 @@ async fn overlapping_majorities(ctx: &mut ScenarioRun) -> Result<()> {
     ensure!(running.len() == 5, "five nodes are needed");
     for (position, index) in running.iter().enumerate() {
         // Each node reaches itself and two neighbours, so every node sees a different majority.
-        let far = running.get((position + 2) % 5).context("no such node")?;
-        ctx.testbed.partition(*index, *far)?;
+        let far_node = running.get((position + 2) % 5).context("no such node")?;
+        ctx.testbed.partition(*index, *far_node)?;
     }
     ctx.run_for(Duration::from_secs(6)).await;
     ctx.record_dropped_packets().map(drop)

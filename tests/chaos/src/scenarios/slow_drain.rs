@@ -126,7 +126,7 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
         proxy(ctx, leader)?.drop_requests(node_ip(*follower).into());
         proxy(ctx, *follower)?.drop_requests(node_ip(leader).into());
     }
-    let cut = Instant::now();
+    let partitioned_at = Instant::now();
     ctx.fixture.cluster.wait_for_leader(&followers).await.or_violation("I14", "electing a new leader")?;
 
     let revoke = async || {
@@ -137,7 +137,7 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
         .await
         .or_violation("I14", "without the old leader")?
         .0;
-    ctx.run_for(drain_start.saturating_sub(cut.elapsed())).await;
+    ctx.run_for(drain_start.saturating_sub(partitioned_at.elapsed())).await;
     let old_leader = ctx.node(leader)?;
     let last_entry = old_leader.status_number("last_log").await?;
     let had_backlog = old_leader.status_number("applied").await? < last_entry;

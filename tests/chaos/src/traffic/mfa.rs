@@ -64,20 +64,21 @@ impl Worker {
 
     /// Presents each code at two nodes concurrently.
     pub(super) async fn present_mfa_codes(self, user: TestUser, app: AuthenticatorApp) {
-        let mut one = None;
+        let mut first_login = None;
         let mut other = None;
         let mut codes = Vec::new();
         for number in 0.. {
             if !self.sleep_unless_stopped(PAUSE).await {
                 return;
             }
-            for (node, pending_login) in [(number, &mut one), (number + 1, &mut other)] {
+            for (node, pending_login) in [(number, &mut first_login), (number + 1, &mut other)] {
                 if pending_login.is_none() {
                     *pending_login = self.begin_login(&user, node).await.ok();
                 }
             }
             let code = codes.pop_if(|_| number % TOTP_EVERY != 0).unwrap_or_else(|| app.code_in(1));
-            let (first, second) = tokio::join!(self.submit_code(&mut one, &code), self.submit_code(&mut other, &code));
+            let (first, second) =
+                tokio::join!(self.submit_code(&mut first_login, &code), self.submit_code(&mut other, &code));
             if let Some(mut browser) = first.or(second).filter(|_| codes.is_empty()) {
                 codes = regenerate_recovery_codes(&mut browser).await.unwrap_or_default();
             }

@@ -33,14 +33,14 @@ fn build_chain(script: &mut InputScript<'_>) -> (Vec<(u64, Vec<u8>)>, ChainHead)
     let mut events = Vec::new();
     for position in 0..u64::from(script.next_below(MAX_EVENTS)) {
         let index = Revision(10 + position * 3);
-let stamp = Timestamp(1_000 + position);
+let event_timestamp = Timestamp(1_000 + position);
         let body = script.next_bytes(12).to_vec();
         let digest_of_body = body_digest(&body);
-        head = head.extend(index, event_digest(stamp, digest_of_body));
+        head = head.extend(index, event_digest(event_timestamp, digest_of_body));
         let event = StoredEvent {
             number: head.count,
             index,
-            timestamp: stamp,
+            timestamp: event_timestamp,
             body_digest: digest_of_body,
             head: head.digest,
             body,
@@ -55,29 +55,29 @@ fn tamper(script: &mut InputScript<'_>, events: &mut Vec<(u64, Vec<u8>)>) -> boo
     if events.is_empty() {
         return true;
     }
-    let at = usize::from(script.next_byte()) % events.len();
+    let index = usize::from(script.next_byte()) % events.len();
     let before = events.clone();
     let erasure = match script.next_below(5) {
         0 => false,
         1 => {
-            let value = &mut events[at].1;
+            let value = &mut events[index].1;
             let position = usize::from(script.next_byte()) % value.len();
             value[position] ^= script.next_byte();
             false
         }
         2 => {
             let other = usize::from(script.next_byte()) % before.len();
-            events[at].1.clone_from(&before[other].1);
+            events[index].1.clone_from(&before[other].1);
             false
         }
         3 => {
             // Bodies may be erased.
-            let end = events[at].1.len().min(80);
-            events[at].1.truncate(end);
+            let end = events[index].1.len().min(80);
+            events[index].1.truncate(end);
             true
         }
         _ => {
-            events.remove(at);
+            events.remove(index);
             false
         }
     };

@@ -51,7 +51,7 @@ pub fn target(data: &[u8]) {
         last_ms: 1_700_000_001_000,
         sealed_bytes: data.len() as u64,
     };
-    if let Ok((head, plain)) = open_segment(&test_key_ring(), &segment, &Bytes::copy_from_slice(data)) {
-        assert_eq!((head.about.last_index, plain.as_slice()), (9, PLAINTEXT));
+    if let Ok((head, plaintext)) = open_segment(&test_key_ring(), &segment, &Bytes::copy_from_slice(data)) {
+        assert_eq!((head.metadata.last_index, plaintext.as_slice()), (9, PLAINTEXT));
     }
 }

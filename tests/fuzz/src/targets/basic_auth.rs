@@ -38,9 +38,9 @@ pub const TARGET: Target = Target {
 /// The input is a line with the header value, followed by a form body. Checks that accepted credentials belong to one
 /// client and come from one source.
 pub fn target(data: &[u8]) {
-    let at = data.iter().position(|byte| *byte == b'\n').unwrap_or(data.len());
-    let header = &data[..at];
-let body = data.get(at + 1..).unwrap_or_default();
+    let newline_index = data.iter().position(|byte| *byte == b'\n').unwrap_or(data.len());
+    let header = &data[..newline_index];
+let body = data.get(newline_index + 1..).unwrap_or_default();
     let Ok(form) = Form::parse(body) else { return };
     let mut headers = HeaderMap::new();
     if !header.is_empty() {

@@ -39,8 +39,8 @@ pub const TARGET: Target = Target {
 /// secret.
 pub fn target(data: &[u8]) {
     let variables = data.split(|byte| *byte == b'\n').take(16).filter_map(|line| {
-        let at = line.iter().position(|byte| *byte == b'=')?;
-        Some((OsString::from_vec(line[..at].to_vec()), OsString::from_vec(line[at + 1..].to_vec())))
+        let separator_index = line.iter().position(|byte| *byte == b'=')?;
+        Some((OsString::from_vec(line[..separator_index].to_vec()), OsString::from_vec(line[separator_index + 1..].to_vec())))
     });
     let variables: Vec<_> = variables.collect();
     let is_secret_only_in_token = variables.iter().all(|(name, value)| {

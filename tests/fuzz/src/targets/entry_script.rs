@@ -44,20 +44,20 @@ fn arbitrary_counter_key(script: &mut InputScript<'_>) -> Vec<u8> {
     }
 }
 
-fn arbitrary_revision(script: &mut InputScript<'_>, at: u64) -> u64 {
-    at.saturating_sub(u64::from(script.next_below(4)))
+fn arbitrary_revision(script: &mut InputScript<'_>, current_revision: u64) -> u64 {
+    current_revision.saturating_sub(u64::from(script.next_below(4)))
 }
 
-fn arbitrary_guard(script: &mut InputScript<'_>, at: u64, now: u64) -> guard::Kind {
+fn arbitrary_guard(script: &mut InputScript<'_>, current_revision: u64, now: u64) -> guard::Kind {
     let near = now.saturating_add(u64::from(script.next_byte())).saturating_sub(20);
     match script.next_below(8) {
         0..3 => guard::Kind::Unchanged(KeyRevision {
             key: arbitrary_row_key(script),
-            revision: arbitrary_revision(script, at),
+            revision: arbitrary_revision(script, current_revision),
         }),
         3 => guard::Kind::Unchanged(KeyRevision {
             key: arbitrary_counter_key(script),
-            revision: arbitrary_revision(script, at),
+            revision: arbitrary_revision(script, current_revision),
         }),
         4 => guard::Kind::Absent(arbitrary_row_key(script)),
         5 => guard::Kind::Absent(arbitrary_index_key(script)),
@@ -74,7 +74,7 @@ fn arbitrary_expiry(script: &mut InputScript<'_>, now: u64) -> u64 {
     }
 }
 
-fn arbitrary_mutation(script: &mut InputScript<'_>, at: u64, now: u64) -> mutation::Kind {
+fn arbitrary_mutation(script: &mut InputScript<'_>, current_revision: u64, now: u64) -> mutation::Kind {
     match script.next_below(8) {
         0..3 => mutation::Kind::Put(Put {
             key: arbitrary_row_key(script),
@@ -87,23 +87,23 @@ fn arbitrary_mutation(script: &mut InputScript<'_>, at: u64, now: u64) -> mutati
         6 => mutation::Kind::Touch(arbitrary_counter_key(script)),
         _ => mutation::Kind::DeleteIf(DeleteIf {
             key: arbitrary_row_key(script),
-            revision: arbitrary_revision(script, at),
+            revision: arbitrary_revision(script, current_revision),
             not_before_ms: now.saturating_sub(u64::from(script.next_byte())),
             index_entries: (0..script.next_below(3)).map(|_| arbitrary_index_key(script)).collect(),
         }),
     }
 }
 
-fn arbitrary_entry(script: &mut InputScript<'_>, at: u64, now: &mut u64) -> TxEntry {
+fn arbitrary_entry(script: &mut InputScript<'_>, current_revision: u64, now: &mut u64) -> TxEntry {
     // Time mostly advances a little, sometimes beyond every retention period, and sometimes goes back.
     *now = match script.next_below(16) {
         0 => now.saturating_add(100_000),
         1 => now.saturating_sub(50),
         _ => now.saturating_add(u64::from(script.next_byte())),
     };
-    let guards = (0..script.next_below(3)).map(|_| Guard { kind: Some(arbitrary_guard(script, at, *now)) }).collect();
+    let guards = (0..script.next_below(3)).map(|_| Guard { kind: Some(arbitrary_guard(script, current_revision, *now)) }).collect();
     let mutations =
-        (0..script.next_below(4)).map(|_| Mutation { kind: Some(arbitrary_mutation(script, at, *now)) }).collect();
+        (0..script.next_below(4)).map(|_| Mutation { kind: Some(arbitrary_mutation(script, current_revision, *now)) }).collect();
     let audit = (0..script.next_below(2))
         .map(|_| AuditEvent { chain: "vo".into(), body: script.next_bytes(3).to_vec() })
         .collect();
@@ -124,7 +124,7 @@ fn check_expiry_index(kv: &dyn ReadKv) {
     let rows = kv.prefix(Keyspace::State, &[KeyKind::Row as u8]).unwrap();
     let expected: BTreeSet<Vec<u8>> = rows
         .iter()
-        .filter_map(|(key, value)| Some(layout::expiry_key(RowValue::parse(value).unwrap().expires?, key)))
+        .filter_map(|(key, value)| Some(layout::expiry_key(RowValue::parse(value).unwrap().expires_at?, key)))
         .collect();
     let actual: BTreeSet<Vec<u8>> =
         kv.prefix(Keyspace::State, &[KeyKind::Expiry as u8]).unwrap().into_iter().map(|(key, _)| key).collect();

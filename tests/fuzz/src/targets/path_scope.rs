@@ -39,29 +39,29 @@ fn resolve_path(path: &str, decode: bool) -> Vec<String> {
 pub(super) fn percent_decode(text: &str) -> String {
     let bytes = text.as_bytes();
     let mut out = Vec::new();
-let mut at = 0;
-    while at < bytes.len() {
-        let hex = (bytes[at] == b'%').then(|| text.get(at + 1..at + 3)).flatten();
+let mut offset = 0;
+    while offset < bytes.len() {
+        let hex = (bytes[offset] == b'%').then(|| text.get(offset + 1..offset + 3)).flatten();
         let byte = hex.and_then(|hex| u8::from_str_radix(hex, 16).ok());
-        out.push(byte.unwrap_or(bytes[at]));
-        at += if byte.is_some() { 3 } else { 1 };
+        out.push(byte.unwrap_or(bytes[offset]));
+        offset += if byte.is_some() { 3 } else { 1 };
     }
     String::from_utf8_lossy(&out).into_owned()
 }
 
 /// The input is two lines: the held path and the requested path. Checks that a granted path is inside the held one.
 pub fn target(data: &[u8]) {
-    let Some((held, requested)) = crate::as_utf8(data).and_then(|text| text.split_once('\n')) else { return };
-    if held.contains(' ') {
+    let Some((held_path, requested)) = crate::as_utf8(data).and_then(|text| text.split_once('\n')) else { return };
+    if held_path.contains(' ') {
         return;
     }
-    let Ok(list) = ScopeList::parse(&format!("storage.read:{held}")) else { return };
+    let Ok(list) = ScopeList::parse(&format!("storage.read:{held_path}")) else { return };
     let Ok(scope) = Scope::parse(&format!("storage.read:{requested}")) else { return };
     if HeldScopes::new(&list, &[]).allows(&scope) {
         for decode in [false, true] {
-            let outer = resolve_path(held, decode);
+            let outer = resolve_path(held_path, decode);
 let inner = resolve_path(requested, decode);
-            assert!(inner.starts_with(&outer), "{requested:?} is outside {held:?}");
+            assert!(inner.starts_with(&outer), "{requested:?} is outside {held_path:?}");
         }
     }
     for other in ["storage.modify", "storage.create", "storage.reader", "storage"] {

@@ -35,7 +35,7 @@ fn valid_bundle() -> &'static str {
     TEXT.get_or_init(|| {
         let bundle = RecoveryBundle {
             cluster: "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a".parse().unwrap(),
-            created: Timestamp(1_700_000_000_000),
+            created_at: Timestamp(1_700_000_000_000),
             cluster_key: ClusterKey::from_bytes(&[7; 32]).unwrap(),
             earlier_keys: vec![ClusterKey::from_bytes(&[8; 32]).unwrap()],
             ca: ClusterCa::from_parts(CertificateDer::from(CA.0), CA.1).unwrap(),

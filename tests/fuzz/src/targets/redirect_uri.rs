@@ -45,7 +45,7 @@ fn is_allowed_by_reference(registered: &str, sent: &str) -> bool {
     if registered == sent {
         return true;
     }
-    let (Ok(mut one), Ok(mut other)) = (Url::parse(registered), Url::parse(sent)) else { return false };
+    let (Ok(mut registered_url), Ok(mut other)) = (Url::parse(registered), Url::parse(sent)) else { return false };
     let is_loopback = |url: &Url| match url.host() {
         Some(Host::Ipv4(address)) => address.to_string() == "127.0.0.1",
         Some(Host::Ipv6(address)) => address.is_loopback(),
@@ -53,11 +53,11 @@ fn is_allowed_by_reference(registered: &str, sent: &str) -> bool {
     };
     let is_http_loopback =
         |url: &Url| url.scheme() == "http" && is_loopback(url) && url.username().is_empty() && url.password().is_none();
-    is_http_loopback(&one)
+    is_http_loopback(&registered_url)
         && is_http_loopback(&other)
-        && one.set_port(None).is_ok()
+        && registered_url.set_port(None).is_ok()
         && other.set_port(None).is_ok()
-        && one == other
+        && registered_url == other
 }
 
 /// The input is two lines: the registered URI and the URI in the request.

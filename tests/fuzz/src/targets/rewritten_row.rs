@@ -30,7 +30,7 @@ struct NewerRow {
     #[prost(string, repeated, tag = "4")]
     texts: Vec<String>,
     #[prost(message, optional, tag = "5")]
-    part: Option<NestedMessage>,
+    nested: Option<NestedMessage>,
     #[prost(fixed32, tag = "6")]
     fixed: u32,
     #[prost(double, optional, tag = "7")]
@@ -69,7 +69,7 @@ fn seeds() -> Vec<Vec<u8>> {
         count: 7,
         shared_messages: vec![nested_message(1), NestedMessage::default()],
         texts: vec!["t".into(), String::new()],
-        part: Some(nested_message(2)),
+        nested: Some(nested_message(2)),
         fixed: 9,
         double: Some(0.0),
         numbers: vec![1, 300],
@@ -77,7 +77,7 @@ fn seeds() -> Vec<Vec<u8>> {
     };
     vec![
         newer.encode_to_vec(),
-        NewerRow { part: Some(NestedMessage::default()), ..NewerRow::default() }.encode_to_vec(),
+        NewerRow { nested: Some(NestedMessage::default()), ..NewerRow::default() }.encode_to_vec(),
     ]
 }
 

@@ -63,12 +63,12 @@ fn encode_input(parts: Vec<Part>, fix_flag: u8) -> Vec<u8> {
 fn seeds() -> Vec<Vec<u8>> {
     let mut swapped = valid_parts();
     swapped.swap(1, 2);
-    let mut twice = valid_parts();
-    twice.insert(2, twice[1].clone());
-    let mut without = valid_parts();
-    without.remove(1);
+    let mut duplicated_parts = valid_parts();
+    duplicated_parts.insert(2, duplicated_parts[1].clone());
+    let mut incomplete_parts = valid_parts();
+    incomplete_parts.remove(1);
     let mut seeds: Vec<Vec<u8>> =
-        [valid_parts(), swapped, twice, without].into_iter().map(|parts| encode_input(parts, 1)).collect();
+        [valid_parts(), swapped, duplicated_parts, incomplete_parts].into_iter().map(|parts| encode_input(parts, 1)).collect();
     seeds.push(encode_input(valid_parts(), 0));
     seeds
 }

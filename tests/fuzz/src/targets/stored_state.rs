@@ -41,7 +41,7 @@ pub fn target(data: &[u8]) {
         let space = if script.next_byte() & 0x80 == 0 { Keyspace::State } else { Keyspace::Outcomes };
         let key = script.next_bytes(255).to_vec();
 let value = script.next_bytes(255).to_vec();
-        let _ = RowValue::parse(&value).map(|row| row.expires);
+        let _ = RowValue::parse(&value).map(|row| row.expires_at);
         let _ = (ChainHead::parse(&value), StoredEvent::parse(1, &value), layout::parse_index_target(&value), layout::parse_revision(&value));
         batch.writes.push(WriteOp::Set(space, key, Some(value)));
     }

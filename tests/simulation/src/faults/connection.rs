@@ -39,7 +39,7 @@ impl FaultInjector {
             }
         } else {
             TrafficShaping {
-                gap: Duration::from_millis(simulation.rng.random_range(20..400)),
+                segment_gap: Duration::from_millis(simulation.rng.random_range(20..400)),
                 ..TrafficShaping::default()
             }
         };
@@ -47,7 +47,7 @@ impl FaultInjector {
         let line = format!("n{} to n{}, socket {socket}, {shaping:?} until {until}", from + 1, to + 1);
         simulation.shared.borrow_mut().record_fault("slow-connection", &line);
         simulation.connections.shape(&[socket], shaping);
-        self.scheduled.push((until, ScheduledAction::ResetShaping(vec![socket])));
+        self.scheduled_actions.push((until, ScheduledAction::ResetShaping(vec![socket])));
     }
 
     /// Delays one direction of all open connections between two hosts, perhaps for longer than an election.
@@ -61,6 +61,6 @@ impl FaultInjector {
         let line = format!("n{} to n{} by {delay:?} until {until}", from + 1, to + 1);
         simulation.shared.borrow_mut().record_fault("one-way-delay", &line);
         simulation.connections.shape(&sockets, TrafficShaping { delay, ..TrafficShaping::default() });
-        self.scheduled.push((until, ScheduledAction::ResetShaping(sockets)));
+        self.scheduled_actions.push((until, ScheduledAction::ResetShaping(sockets)));
     }
 }

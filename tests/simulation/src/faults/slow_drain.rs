@@ -47,7 +47,7 @@ impl FaultInjector {
         let sockets = simulation.connections.find(|ends| ends.host == leader && ends.is_client);
         simulation
             .connections
-            .shape(&sockets, TrafficShaping { gap: Duration::from_millis(gap), ..TrafficShaping::default() });
+            .shape(&sockets, TrafficShaping { segment_gap: Duration::from_millis(gap), ..TrafficShaping::default() });
         let mut state = simulation.shared.borrow_mut();
         state.trace_line(&format!("responses to n{} arrive every {gap} ms", leader + 1));
         state.clients.read_only_nodes.insert(leader as u64 + 1);
@@ -83,7 +83,7 @@ impl FaultInjector {
     /// Ends the first phase, and schedules the end of the whole fault for the tick `until`.
     pub(super) fn schedule_slow_drain_end(&mut self, until: u64) {
         if let Some(SlowDrain { leader, sockets, links, .. }) = self.slow_drain.take() {
-            self.scheduled.extend(
+            self.scheduled_actions.extend(
                 [
                     ScheduledAction::RepairLinks(links),
                     ScheduledAction::ResetShaping(sockets),

@@ -27,8 +27,8 @@ const REPLICATION_TIMEOUT_TICKS: u64 = 1_500;
 const EXTRA_REPLICATION_TICKS: u64 = 150;
 
 /// Returns the last log index of a host, or 0 if its member is not open.
-pub(super) fn last_log_index(simulation: &SimulatedCluster, at: usize) -> u64 {
-    let node = simulation.shared.borrow().hosts[at].node.clone();
+pub(super) fn last_log_index(simulation: &SimulatedCluster, host_index: usize) -> u64 {
+    let node = simulation.shared.borrow().hosts[host_index].node.clone();
     node.and_then(|node| node.raft_status().last_log).map_or(0, |last| last.index)
 }
 
@@ -63,19 +63,19 @@ impl FaultInjector {
         for other in others {
             simulation.sim.partition_oneway(format!("n{}", other + 1).as_str(), format!("n{}", leader + 1).as_str());
         }
-        self.scheduled.push((tick + REPLICATION_TIMEOUT_TICKS, ScheduledAction::StrandLeader(stranded)));
+        self.scheduled_actions.push((tick + REPLICATION_TIMEOUT_TICKS, ScheduledAction::StrandLeader(stranded)));
     }
 
     /// Brings the cut forward to shortly after the other nodes have received an entry without the leader's knowledge.
     pub(super) fn advance_stranded_leaders(&mut self, simulation: &SimulatedCluster, tick: u64) {
-        for (at, undo) in &mut self.scheduled {
+        for (due_tick, undo) in &mut self.scheduled_actions {
             if let ScheduledAction::StrandLeader(StrandedLeader {
                 leader, follower, initial_last_index: before, ..
             }) = undo
             {
                 let others = (0..HOSTS).filter(|at| at != leader && at != follower);
                 if others.map(|other| last_log_index(simulation, other)).any(|last| last > *before) {
-                    *at = (*at).min(tick + EXTRA_REPLICATION_TICKS);
+                    *due_tick = (*due_tick).min(tick + EXTRA_REPLICATION_TICKS);
                 }
             }
         }
@@ -100,7 +100,7 @@ impl FaultInjector {
             for (a, b) in &links {
                 simulation.sim.partition(format!("n{}", a + 1).as_str(), format!("n{}", b + 1).as_str());
             }
-            self.scheduled.push((tick + after, ScheduledAction::RepairLinks(links)));
+            self.scheduled_actions.push((tick + after, ScheduledAction::RepairLinks(links)));
         }
     }
 }

@@ -8,7 +8,7 @@ use woad_identity::clients::cedar_policies::PolicySets;
 use woad_identity::clients::client::Clients;
 use woad_identity::tokens::token::VerifiedToken;
 use woad_identity::users::app_role::{CatalogueCache, RoleName};
-use woad_identity::{UserId, access, unchecked};
+use woad_identity::{RecordKey as _, UserId, access, unchecked};
 
 use super::engine::{PolicyEngine, PreparedRequest};
 use super::evaluation::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
@@ -73,7 +73,7 @@ impl DecisionClient {
     /// Wraps the client of a valid token. Returns `None` if the token may not request decisions.
     #[must_use]
     pub fn new(token: &VerifiedToken, client: StoredRecord<Clients>) -> Option<Self> {
-        access::can_request_decisions(token, &client.key.1).then_some(Self(client))
+        access::can_request_decisions(token, client.client_id()).then_some(Self(client))
     }
 
     /// Wraps a client without checking a token, for tests.
@@ -153,9 +153,8 @@ impl DecisionClient {
         }
         let Some(group) = unchecked::group::find_by_full_name(read, realm, &name)? else { return Ok(None) };
         let mut managers = Vec::new();
-        for manager in unchecked::group::list_managers(read, realm, group.key.1)?.into_iter().take(MAX_LISTED_MANAGERS)
-        {
-            managers.push(unchecked::client::pairwise_subject(read, &self.0, manager.key.2)?.to_string());
+        for manager in unchecked::group::list_managers(read, realm, group.id())?.into_iter().take(MAX_LISTED_MANAGERS) {
+            managers.push(unchecked::client::pairwise_subject(read, &self.0, manager.user_id())?.to_string());
         }
         let granted_by = if managers.is_empty() { "administrators" } else { "managers" };
         Ok(Some(SuggestedGrant { role: None, group: Some(name), granted_by, managers }))
@@ -235,7 +234,7 @@ impl DecisionClient {
                     .map(|subject| subject.id),
             );
             if found.len() >= limit || index + 1 == USERS_PER_STEP {
-                return Ok((found, Some(unchecked::client::pairwise_subject(view, &self.0, user.key.1)?)));
+                return Ok((found, Some(unchecked::client::pairwise_subject(view, &self.0, user.id())?)));
             }
         }
         Ok((found, None))

@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_identity::clients::cedar_policies::{POLICY_EXTENSION, entity_literals, find_exact_group};
 use woad_identity::clients::client::Clients;
 use woad_identity::users::app_role::CatalogueCache;
-use woad_identity::{Caller, RealmId, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, unchecked};
 
 use super::files::PolicySetFiles;
 use super::named_users::{UserMatch, find_user};
@@ -62,7 +62,7 @@ fn canonical_id(
         }
         _ => match find_user(view, client, id)? {
             UserMatch::Found(user) => {
-                Ok(Some(unchecked::client::pairwise_subject(view, client, user.key.1)?.to_string()))
+                Ok(Some(unchecked::client::pairwise_subject(view, client, user.id())?.to_string()))
             }
             UserMatch::Unknown | UserMatch::Ambiguous => Ok(None),
         },
@@ -112,7 +112,7 @@ fn describe_defects(
     client: &StoredRecord<Clients>,
     kinds: &[&str],
 ) -> Result<Vec<String>, AbortError> {
-    let files = PolicySetFiles::load_active(view, &client.key.0, &client.key.1)?;
+    let files = PolicySetFiles::load_active(view, client.realm_id(), client.client_id())?;
     let mut defects = match has_conditions(&files.files).then(|| files.compile()) {
         Some(Err(error)) => return Ok(vec![error.to_string()]),
         Some(Ok(engine)) => engine.defects,

@@ -118,7 +118,9 @@ impl PolicyEngine {
                 let lookups = EntityLookups::analyse(&policy, &engine.schema)
                     .map_err(|reason| AuthorizationError::InvalidPolicyFile(name.clone(), reason))?;
                 engine.read_users.extend(lookups.users);
-                engine.defects.extend(lookups.unavailable.iter().map(|data| PolicyDefect::unavailable(name, id, data)));
+                engine
+                    .defects
+                    .extend(lookups.unavailable_data.iter().map(|data| PolicyDefect::unavailable(name, id, data)));
                 if let Some(other) = engine.policies.insert(id.to_owned(), policy.clone()) {
                     return Err(AuthorizationError::InvalidPolicyFile(
                         name.clone(),
@@ -193,9 +195,9 @@ impl PolicyEngine {
         action: &str,
         resource: &PolicyResource,
         context: &Map<String, Value>,
-        NamedUsers { aliases, subjects, ambiguous }: &NamedUsers,
+        NamedUsers { aliases, subjects, ambiguous_id }: &NamedUsers,
     ) -> Result<PreparedRequest<'_>, PolicyDenial> {
-        if let Some(id) = ambiguous {
+        if let Some(id) = ambiguous_id {
             return Err(PolicyDenial::invalid_value(format!(
                 "{id} is the subject of one user and the name of another"
             )));
@@ -360,7 +362,8 @@ impl PreparedRequest<'_> {
 
     /// Returns the roles (`true`) and groups (`false`), by name, each of which would turn a denial into a permit.
     pub(super) fn find_remedies(&self, subject: &PolicySubject) -> Vec<(bool, String)> {
-        let mentioned: BTreeSet<&EntityUid> = self.buckets.iter().flat_map(|bucket| &bucket.mentioned).collect();
+        let mentioned: BTreeSet<&EntityUid> =
+            self.buckets.iter().flat_map(|bucket| &bucket.mentioned_entities).collect();
         let remedies =
             mentioned.into_iter().take(MAX_MENTIONED).filter(|uid| self.decide_with(subject, Some(uid)).is_ok());
         remedies.map(|uid| (*uid.type_name() == self.engine.schema.role, uid.id().unescaped().to_owned())).collect()

@@ -40,7 +40,7 @@ pub(super) struct EntityLookups {
     /// The IDs of user literals.
     pub(super) users: BTreeSet<String>,
     /// Descriptions of the data that Woad cannot supply.
-    pub(super) unavailable: BTreeSet<String>,
+    pub(super) unavailable_data: BTreeSet<String>,
 }
 
 /// The possible values of a policy's variables.
@@ -104,7 +104,7 @@ impl<'a> VariableEnvironment<'a> {
         for (operator, child) in node.as_object().into_iter().flatten() {
             match operator.as_str() {
                 "hasTag" | "getTag" if child.get("left").is_some() => {
-                    lookups.unavailable.insert("tags".to_owned());
+                    lookups.unavailable_data.insert("tags".to_owned());
                 }
                 "in" | "is" if operator == "in" || child.get("in").is_some() => {
                     let mut left = self.resolve_operands(child.get("left"));
@@ -141,11 +141,11 @@ impl EntityLookups {
                 | Operand::RecordLiteral(_) => false,
                 Operand::Entity("User", ValueOrigin::Literal(id)) => self.users.insert(id.to_owned()),
                 Operand::Entity("User", ValueOrigin::UserAttribute) => {
-                    self.unavailable.insert(format!("the {part} of a user in another user's attribute"))
+                    self.unavailable_data.insert(format!("the {part} of a user in another user's attribute"))
                 }
-                Operand::Entity(kind, _) => {
-                    self.unavailable.insert(format!("the {part} of an entity of type {kind} other than `resource`"))
-                }
+                Operand::Entity(kind, _) => self
+                    .unavailable_data
+                    .insert(format!("the {part} of an entity of type {kind} other than `resource`")),
             };
         }
     }

@@ -40,7 +40,7 @@ pub struct PolicySetFiles {
     pub files: BTreeMap<String, String>,
     /// The version that wrote each file.
     #[serde(skip)]
-    written: BTreeMap<String, u64>,
+    file_versions: BTreeMap<String, u64>,
     /// The bindings of the stored file contents. `files` has the current names of the bound groups.
     #[serde(skip)]
     bindings: BTreeMap<String, FileBindings>,
@@ -55,7 +55,8 @@ pub struct PolicyChange {
     /// cases. `null` removes a file.
     pub files: BTreeMap<String, Option<String>>,
     /// Whether to remove the files that are not listed.
-    pub only: bool,
+    #[serde(rename = "only")]
+    pub remove_unlisted: bool,
     /// Start from the files of this earlier version.
     pub from_version: Option<u64>,
     /// Reject the change unless this version is active.
@@ -95,8 +96,9 @@ impl PolicySetFiles {
             return Ok(None);
         };
         let bindings = cedar_policies::load_bindings(read, &stored_version)?;
-        let mut policy_files = Self { version, files: BTreeMap::new(), written: stored_version.row.files, bindings };
-        for name in policy_files.written.keys() {
+        let mut policy_files =
+            Self { version, files: BTreeMap::new(), file_versions: stored_version.row.files, bindings };
+        for name in policy_files.file_versions.keys() {
             let text = policy_files
                 .render(read, realm, client, name)?
                 .ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
@@ -113,7 +115,7 @@ impl PolicySetFiles {
         client: &ClientId,
         name: &str,
     ) -> Result<Option<String>, AbortError> {
-        let (Some(written), Some(bindings)) = (self.written.get(name), self.bindings.get(name)) else {
+        let (Some(written), Some(bindings)) = (self.file_versions.get(name), self.bindings.get(name)) else {
             return Ok(None);
         };
         let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.to_owned(), *written))?;
@@ -132,7 +134,7 @@ impl PolicySetFiles {
     fn bind(&self, view: &View<'_>, realm: &RealmId) -> Result<BTreeMap<String, FileBindings>, AbortError> {
         let mut by_file = BTreeMap::new();
         for (name, text) in self.files.iter().filter(|_| view.level() >= BINDINGS_SINCE) {
-            let stored = self.bindings.get(name).filter(|_| self.written.contains_key(name));
+            let stored = self.bindings.get(name).filter(|_| self.file_versions.contains_key(name));
             let mut bindings = stored.cloned().unwrap_or_else(|| FileBindings::unbound(name, text));
             bindings.bind(view, realm)?;
             by_file.insert(name.clone(), bindings);
@@ -190,8 +192,8 @@ impl PolicyChange {
         &self,
         [before, mut after]: [PolicySetFiles; 2],
     ) -> Result<ValidatedPolicyChange, AuthorizationError> {
-        after.files.retain(|name, _| self.files.get(name).map_or(!self.only, Option::is_some));
-        after.written.retain(|name, _| after.files.contains_key(name));
+        after.files.retain(|name, _| self.files.get(name).map_or(!self.remove_unlisted, Option::is_some));
+        after.file_versions.retain(|name, _| after.files.contains_key(name));
         for (name, text) in self.files.iter().filter_map(|(name, text)| Some((name, text.as_ref()?))) {
             if !is_valid_file_name(name) {
                 let reason = format!(
@@ -202,11 +204,11 @@ impl PolicyChange {
             }
             let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
             if after.files.insert(name.clone(), text.clone()) != Some(text) {
-                after.written.remove(name);
+                after.file_versions.remove(name);
             }
         }
         let size_kib = |new_only: bool| {
-            let counted = after.files.iter().filter(|(name, _)| !new_only || !after.written.contains_key(*name));
+            let counted = after.files.iter().filter(|(name, _)| !new_only || !after.file_versions.contains_key(*name));
             counted.map(|(_, text)| text.len()).sum::<usize>().div_ceil(1024)
         };
         let limits = [
@@ -262,7 +264,8 @@ pub fn save(
     // deleted and created again.
     let is_unchanged =
         |name: &String| Ok::<_, AbortError>(after.render(tx, realm, &client, name)?.as_ref() == after.files.get(name));
-    if old != before.version || after.written.keys().map(is_unchanged).collect::<Result<Vec<_>, _>>()?.contains(&false)
+    if old != before.version
+        || after.file_versions.keys().map(is_unchanged).collect::<Result<Vec<_>, _>>()?.contains(&false)
     {
         return AuthorizationError::VersionConflict(old).into_result();
     }
@@ -273,9 +276,9 @@ pub fn save(
     cedar_policies::guard_against_group_changes(tx, realm)?;
     let bindings = after.bind(tx.unguarded(), realm)?;
     let version = old + 1;
-    let mut files = after.written.clone();
+    let mut files = after.file_versions.clone();
     // None of these can fail with `DuplicateKeyError`: the tables have no unique index.
-    for (name, text) in after.files.iter().filter(|(name, _)| !after.written.contains_key(*name)) {
+    for (name, text) in after.files.iter().filter(|(name, _)| !after.file_versions.contains_key(*name)) {
         let _ = tx.put::<PolicyFiles>(
             (realm.clone(), client.clone(), name.clone(), version),
             PolicyFile { text: text.clone() },
@@ -319,7 +322,8 @@ pub struct PolicyVersionView {
     /// The number of policies.
     pub policies: u64,
     /// The number of test cases.
-    pub tests: u64,
+    #[serde(rename = "tests")]
+    pub test_count: u64,
     /// The file names.
     pub files: Vec<String>,
 }
@@ -339,7 +343,7 @@ pub fn list_versions(
             version: stored_version.key.2,
             saved_ms: at_ms,
             policies,
-            tests,
+            test_count: tests,
             files: files.into_keys().collect(),
         }
     });

@@ -39,7 +39,7 @@ pub(super) struct PolicyBucket {
     /// The policies by principal. Boxed, because most sets are empty and an empty set is large.
     pub(super) policies: AnchorMap<Option<Box<PolicySet>>>,
     /// The first few roles and groups that the bucket's permits refer to.
-    pub(super) mentioned: Vec<EntityUid>,
+    pub(super) mentioned_entities: Vec<EntityUid>,
 }
 
 /// The policies of a policy set, indexed by resource, action and principal.
@@ -78,8 +78,8 @@ impl PolicyIndex {
             // IDs are unique, so this fails only if the policy lists an action twice and has already been added.
             let _ = bucket.policies.get_or_insert(principal.clone()).get_or_insert_default().add(policy.clone());
             for uid in mentioned {
-                if bucket.mentioned.len() < MAX_MENTIONED && !bucket.mentioned.contains(uid) {
-                    bucket.mentioned.push(uid.clone());
+                if bucket.mentioned_entities.len() < MAX_MENTIONED && !bucket.mentioned_entities.contains(uid) {
+                    bucket.mentioned_entities.push(uid.clone());
                 }
             }
         }

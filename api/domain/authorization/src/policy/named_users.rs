@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 use woad_identity::clients::client::Clients;
 use woad_identity::users::user::Users;
-use woad_identity::{UserId, unchecked};
+use woad_identity::{RecordKey as _, UserId, unchecked};
 
 use super::engine::{MAX_PARENTS, PARENTS, PolicyEngine};
 use super::evaluation::PolicyResource;
@@ -23,7 +23,7 @@ pub(super) enum UserMatch {
 
 /// Finds a user by the `sub` that the client knows. Unless the client's subjects are pairwise, the user name works too.
 pub(super) fn find_user(read: &impl Read, client: &StoredRecord<Clients>, id: &str) -> Result<UserMatch, AbortError> {
-    let realm = &client.key.0;
+    let realm = client.realm_id();
     let by_name =
         if client.row.pairwise_sector.is_empty() { unchecked::user::find_by_name(read, realm, id)? } else { None };
     let by_subject = match UserId::parse(id) {
@@ -48,7 +48,7 @@ fn resolve_entity_id(
     Ok(if engine.user_literals.contains(id) {
         id.to_owned()
     } else {
-        unchecked::client::pairwise_subject(read, client, user.key.1)?.to_string()
+        unchecked::client::pairwise_subject(read, client, user.id())?.to_string()
     })
 }
 
@@ -112,7 +112,7 @@ pub(crate) struct NamedUsers {
     pub(super) aliases: UserAliases,
     pub(super) subjects: Vec<PolicySubject>,
     /// An ID that matches two users.
-    pub(super) ambiguous: Option<String>,
+    pub(super) ambiguous_id: Option<String>,
 }
 
 impl NamedUsers {
@@ -141,7 +141,7 @@ impl NamedUsers {
         for (id, is_readable) in mentions.0 {
             match find_user(read, client, id)? {
                 UserMatch::Unknown => {}
-                UserMatch::Ambiguous => users.ambiguous = Some(id.to_owned()),
+                UserMatch::Ambiguous => users.ambiguous_id = Some(id.to_owned()),
                 UserMatch::Found(user) => {
                     let subject = resolve_entity_id(read, client, engine, id, &user)?;
                     if is_readable {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::Deserialize;
+use woad_identity::RecordKey as _;
 use woad_identity::clients::client::Clients;
 use woad_identity::unchecked;
 use woad_identity::users::app_role::CatalogueCache;
@@ -54,7 +55,7 @@ impl PolicySubject {
         let email = row.primary_email().filter(|email| email.verified || email.provenance != self_asserted);
         attributes.extend(email.map(|email| ("email".to_owned(), email.value.clone())));
         let effective_roles = CatalogueCache::new(read, realm)
-            .effective_roles(*id, &|application| application == client.key.1.as_str())?;
+            .effective_roles(*id, &|application| application == client.client_id().as_str())?;
         Ok(Self {
             id: unchecked::client::pairwise_subject(read, client, *id)?.to_string(),
             attributes,

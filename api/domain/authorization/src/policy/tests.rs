@@ -50,7 +50,7 @@ impl Fixture {
             &PolicyEngine,
         ) -> Result<T, raft_store_core::AbortError>,
     ) -> T {
-        let evaluated = self.memory.with_view(|view| {
+        let evaluated = self.memory_store.with_view(|view| {
             let client = DecisionClient::new_for_test(
                 unchecked::client::get(view, &vo(), &ClientId::parse("wiki").unwrap())?.unwrap(),
             );
@@ -96,14 +96,14 @@ fn request_that_no_policy_covers_is_denied() {
     let fixture = Fixture::new();
     fixture.save_policies(SCHEMA, PERMIT_ALL).unwrap();
     let read = build_request("read", &json!({}));
-    let elsewhere =
+    let unknown_type_request =
         EvaluationRequest { resource: PolicyResource { kind: "Disk".into(), ..read.resource.clone() }, ..read.clone() };
     fixture.set_user_active(BEN, false);
     for (user, request, reason) in [
         ("unknown", &read, "unknown_subject"),
         ("ben", &read, "inactive_subject"),
         ("mira", &build_request("burn", &json!({})), "unknown_action"),
-        ("mira", &elsewhere, "unknown_resource_type"),
+        ("mira", &unknown_type_request, "unknown_resource_type"),
         ("mira", &build_request("read", &json!({ "locked": "no" })), "invalid_value"),
     ] {
         assert_eq!(fixture.decide(user, request)["reason"], reason);
@@ -252,7 +252,7 @@ fn a_group_restricts_its_members_if_leaving_it_could_turn_a_denial_into_a_permit
         let policy = format!("{effect} (principal {scope}, action, resource) {condition};")
             .replace("GUESTS", r#"Group::"guests""#);
         fixture.save_policies(SCHEMA, &policy).unwrap();
-        let policies = fixture.memory.with_view(|view| MembershipPolicies::load(view, &vo(), MIRA)).unwrap();
+        let policies = fixture.memory_store.with_view(|view| MembershipPolicies::load(view, &vo(), MIRA)).unwrap();
         assert_eq!(policies.groups_free_of_denials().contains(&guests), is_free, "{policy}");
     }
 }

@@ -7,7 +7,7 @@ use woad_identity::tokens::scope::ScopeList;
 use woad_identity::tokens::token;
 use woad_identity::users::app_role::CatalogueCache;
 use woad_identity::users::user::Users;
-use woad_identity::{GroupId, RealmId, unchecked};
+use woad_identity::{GroupId, RealmId, RecordKey as _, unchecked};
 
 use super::access_filter::{AccessEntry, AccessFilter, COLUMNS};
 use super::parameters::ReportParameters;
@@ -21,25 +21,25 @@ fn build_rows(
     user: StoredRecord<Users>,
     filter: &AccessFilter,
 ) -> Result<Vec<ReportRow>, AbortError> {
-    let id = user.key.1;
-    let mut all = Vec::new();
+    let id = user.id();
+    let mut entries = Vec::new();
     let group_name =
         |group: Option<GroupId>| group.map_or(Ok(None), |group| unchecked::group::full_name(view, &realm.key, group));
     if matches!(filter, AccessFilter::User(_) | AccessFilter::Group(_)) {
         let groups = unchecked::group::effective_groups(view, &realm.key, id)?
             .into_iter()
             .filter(|group| filter.matches_group(group.id));
-        all.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.ends_ms)));
+        entries.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.ends_ms)));
     }
     if !matches!(filter, AccessFilter::Group(_) | AccessFilter::Scope(_)) {
         let effective_roles = CatalogueCache::new(view, &realm.key)
             .effective_roles(id, &|application| filter.matches_application(application))?;
         for assignment in effective_roles.into_iter().filter(|assignment| filter.matches_role(&assignment.role)) {
-            let by_group = group_name(assignment.via_group)?;
-            let through = assignment.included_by.map(|role| role.to_string());
-            all.push(AccessEntry {
-                by_group,
-                through,
+            let via_group = group_name(assignment.via_group)?;
+            let including_role = assignment.included_by.map(|role| role.to_string());
+            entries.push(AccessEntry {
+                via_group,
+                via_role_or_policy: including_role,
                 ..AccessEntry::direct("role", assignment.role.to_string(), assignment.ends_ms)
             });
         }
@@ -49,8 +49,8 @@ fn build_rows(
             for assignment in unchecked::role::list_for_user(view, &realm.key, &user)? {
                 let role = group_name(assignment.role.group())?
                     .map_or_else(|| assignment.role.name().to_owned(), |group| format!("manager:{group}"));
-                all.push(AccessEntry {
-                    by_group: group_name(assignment.via_group)?,
+                entries.push(AccessEntry {
+                    via_group: group_name(assignment.via_group)?,
                     ..AccessEntry::direct("woad-role", role, assignment.ends_ms)
                 });
             }
@@ -62,14 +62,14 @@ fn build_rows(
     let user_name = user.row.user_name.clone();
     let active = unchecked::user::can_act(view, &user)?;
     if !scopes.is_empty() {
-        for (scope, by) in token::list_permitted_scopes(view, realm, user, &scopes)? {
-            all.push(AccessEntry {
-                through: Some(format!("policy {}", by.policy)),
+        for (scope, policy_decision) in token::list_permitted_scopes(view, realm, user, &scopes)? {
+            entries.push(AccessEntry {
+                via_role_or_policy: Some(format!("policy {}", policy_decision.policy)),
                 ..AccessEntry::direct("scope", scope.to_string(), 0)
             });
         }
     }
-    Ok(all.into_iter().map(|access| access.into_row(id, Some(&user_name), active)).collect())
+    Ok(entries.into_iter().map(|access| access.into_row(id, Some(&user_name), active)).collect())
 }
 
 pub(super) fn start(

@@ -94,18 +94,18 @@ impl AccessFilter {
 pub(super) struct AccessEntry {
     pub(super) kind: &'static str,
     pub(super) name: String,
-    pub(super) by_group: Option<String>,
-    pub(super) through: Option<String>,
+    pub(super) via_group: Option<String>,
+    pub(super) via_role_or_policy: Option<String>,
     pub(super) ends_ms: u64,
 }
 
 impl AccessEntry {
     pub(super) const fn direct(kind: &'static str, name: String, ends_ms: u64) -> Self {
-        Self { kind, name, by_group: None, through: None, ends_ms }
+        Self { kind, name, via_group: None, via_role_or_policy: None, ends_ms }
     }
 
     pub(super) fn into_row(self, user: UserId, user_name: Option<&str>, active: bool) -> ReportRow {
-        let sources = [self.by_group, self.through].map(Value::from);
+        let sources = [self.via_group, self.via_role_or_policy].map(Value::from);
         let first = [user.to_string().into(), user_name.into(), active.into(), self.kind.into(), self.name.into()];
         first.into_iter().chain(sources).chain([format_timestamp(self.ends_ms)]).collect()
     }

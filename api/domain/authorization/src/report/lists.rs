@@ -9,7 +9,7 @@ use woad_identity::users::access_review::ReviewItems;
 use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::users::app_role::{CatalogueCache, RoleAssignments};
 use woad_identity::users::{identity_source, organisation};
-use woad_identity::{Caller, RealmId, SourceId, UserId, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, SourceId, UserId, unchecked};
 
 use super::parameters::ReportParameters;
 use super::table::{ReportColumns, ReportStep, scan_listed_users, scan_records, user_cells};
@@ -24,13 +24,13 @@ pub(super) fn start_assignments(
     realm: &RealmId,
     parameters: &ReportParameters,
 ) -> AuthorizationResult<(ReportColumns, ReportStep)> {
-    let only = parameters.get("role").map(role::parse_name).transpose()?;
-    let application =
+    let role_filter = parameters.get("role").map(role::parse_name).transpose()?;
+    let client_filter =
         parameters.get("application").map(|id| find::client(view, realm, id)).transpose()?.map(|client| client.key.1);
     let step = scan_records::<RoleAssignments>(realm.clone(), move |view, realm, assignment| {
         let (_, holder, role) = assignment.key;
-        let is_selected = only.as_ref().is_none_or(|only| *only == role)
-            && application.as_ref().is_none_or(|id| id.as_str() == role.application());
+        let is_selected = role_filter.as_ref().is_none_or(|only| *only == role)
+            && client_filter.as_ref().is_none_or(|id| id.as_str() == role.application());
         if !is_selected
             || CatalogueCache::new(view, &realm.key).find_live_role(&role, assignment.row.created_revision)?.is_none()
         {
@@ -62,7 +62,7 @@ pub(super) fn start_review(
     let campaign = review::load_for_reader(view, realm, review_id, caller)?;
     let mut items = scan_records::<ReviewItems>(campaign.key, |view, realm, item| {
         let (_, _, holder, role) = item.key;
-        let by = find::id_from_bytes(&item.row.decided_by)
+        let reviewer_name = find::id_from_bytes(&item.row.decided_by)
             .map(|id| find::holder_name(view, &realm.key, RoleHolder::User(UserId(id))))
             .transpose()?;
         let holder_cells = [
@@ -74,7 +74,11 @@ pub(super) fn start_review(
         Ok(vec![
             holder_cells
                 .into_iter()
-                .chain([item.row.decision.into(), by.flatten().into(), format_timestamp(item.row.decided_at_ms)])
+                .chain([
+                    item.row.decision.into(),
+                    reviewer_name.flatten().into(),
+                    format_timestamp(item.row.decided_at_ms),
+                ])
                 .collect(),
         ])
     });
@@ -101,8 +105,8 @@ pub(super) fn start_rejected_users(
             if sent.row.rejection.is_empty() {
                 return Ok(Vec::new());
             }
-            let name = find::holder_name(view, &realm.key, RoleHolder::User(sent.key.2))?;
-            Ok(vec![vec![sent.key.2.to_string().into(), name.into(), sent.row.rejection.into()]])
+            let name = find::holder_name(view, &realm.key, RoleHolder::User(sent.user_id()))?;
+            Ok(vec![vec![sent.user_id().to_string().into(), name.into(), sent.row.rejection.into()]])
         });
     Ok((&["user_id", "user_name", "answer"], step))
 }

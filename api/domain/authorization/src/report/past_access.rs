@@ -36,8 +36,8 @@ struct ReplayedState {
     assignments: BTreeMap<RoleHolder, BTreeMap<RoleName, MembershipPeriod>>,
 }
 
-const fn is_active_at(validity: MembershipPeriod, at: u64) -> bool {
-    validity.starts_ms <= at && (validity.ends_ms == 0 || at < validity.ends_ms)
+const fn is_active_at(validity: MembershipPeriod, time_ms: u64) -> bool {
+    validity.starts_ms <= time_ms && (validity.ends_ms == 0 || time_ms < validity.ends_ms)
 }
 
 fn earliest_end(value: u64, other: u64) -> u64 {
@@ -58,17 +58,19 @@ impl ReplayedState {
 
     /// Adds a membership as `group::add_member` does: the user joins the ancestor groups, and memberships in subgroups
     /// are limited to this one's duration.
-    fn add_member(&mut self, user: UserId, group: GroupId, validity: MembershipPeriod, at: u64) {
+    fn add_member(&mut self, user: UserId, group: GroupId, validity: MembershipPeriod, time_ms: u64) {
         let mut user_memberships = self.memberships.remove(&user).unwrap_or_default();
-        user_memberships.retain(|_, validity| validity.ends_ms == 0 || at < validity.ends_ms);
-        for (_, below) in user_memberships.iter_mut().filter(|(id, _)| self.with_ancestors(**id).contains(&group)) {
-            *below = MembershipPeriod {
-                starts_ms: below.starts_ms.max(validity.starts_ms),
-                ends_ms: earliest_end(below.ends_ms, validity.ends_ms),
+        user_memberships.retain(|_, validity| validity.ends_ms == 0 || time_ms < validity.ends_ms);
+        for (_, descendant_period) in
+            user_memberships.iter_mut().filter(|(id, _)| self.with_ancestors(**id).contains(&group))
+        {
+            *descendant_period = MembershipPeriod {
+                starts_ms: descendant_period.starts_ms.max(validity.starts_ms),
+                ends_ms: earliest_end(descendant_period.ends_ms, validity.ends_ms),
             };
         }
-        for above in self.with_ancestors(group) {
-            user_memberships.entry(above).or_insert(validity);
+        for ancestor in self.with_ancestors(group) {
+            user_memberships.entry(ancestor).or_insert(validity);
         }
         user_memberships.insert(group, validity);
         self.memberships.insert(user, user_memberships);
@@ -84,7 +86,7 @@ impl ReplayedState {
     }
 
     /// Applies an event to the state. Returns `None` if the event is not relevant to this report.
-    fn apply_event(&mut self, body: &AuditEventBody<'_>, at: u64) -> Option<()> {
+    fn apply_event(&mut self, body: &AuditEventBody<'_>, time_ms: u64) -> Option<()> {
         let string_field = |name| body.changes.get(name).and_then(Value::as_str);
         let string_list =
             |name| body.changes.get(name).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
@@ -96,7 +98,7 @@ impl ReplayedState {
         let validity = MembershipPeriod { starts_ms: time_field("starts_ms"), ends_ms: time_field("ends_ms") };
         let parent = string_field("parent").and_then(|id| GroupId::parse(id).ok());
         // A change that a restore has repeated is identified by its `kind`.
-        let event_name = if body.what == "restore.repeat" { string_field("kind")? } else { &body.what };
+        let event_name = if body.event_name == "restore.repeat" { string_field("kind")? } else { &body.event_name };
         let parse_holder = || {
             if event_name.starts_with("group") {
                 parse_group().map(RoleHolder::Group)
@@ -127,10 +129,10 @@ impl ReplayedState {
                     .values_mut()
                     .for_each(|user_memberships| user_memberships.retain(|id, _| *id != deleted));
             }
-            "group.add_member" => self.add_member(parse_member()?, parse_group()?, validity, at),
+            "group.add_member" => self.add_member(parse_member()?, parse_group()?, validity, time_ms),
             "group.remove_member" | "member" => {
-                let left: Vec<GroupId> = string_list("left").filter_map(|id| GroupId::parse(id).ok()).collect();
-                self.memberships.get_mut(&parse_member()?)?.retain(|id, _| !left.contains(id));
+                let left_groups: Vec<GroupId> = string_list("left").filter_map(|id| GroupId::parse(id).ok()).collect();
+                self.memberships.get_mut(&parse_member()?)?.retain(|id, _| !left_groups.contains(id));
             }
             "app_role.define" | "app-role-includes" => {
                 self.roles.insert(
@@ -165,37 +167,42 @@ impl ReplayedState {
         found
     }
 
-    fn list_accesses(&self, user: UserId, filter: &AccessFilter, at: u64) -> Vec<AccessEntry> {
+    fn list_accesses(&self, user: UserId, filter: &AccessFilter, time_ms: u64) -> Vec<AccessEntry> {
         let user_memberships = self.memberships.get(&user).cloned().unwrap_or_default();
-        let mut all = Vec::new();
-        let is_in = |group: &GroupId| user_memberships.get(group).is_some_and(|validity| is_active_at(*validity, at));
+        let mut entries = Vec::new();
+        let is_in =
+            |group: &GroupId| user_memberships.get(group).is_some_and(|validity| is_active_at(*validity, time_ms));
         let mut holders = vec![(RoleHolder::User(user), None, 0)];
         for (group, validity) in
             user_memberships.iter().filter(|(group, _)| self.with_ancestors(**group).iter().all(is_in))
         {
             holders.push((RoleHolder::Group(*group), Some(self.full_name(*group)), validity.ends_ms));
-            all.extend(
+            entries.extend(
                 filter
                     .matches_group(*group)
                     .then(|| AccessEntry::direct("group", self.full_name(*group), validity.ends_ms)),
             );
         }
         for (holder, by_group, member_until) in holders {
-            for (assigned, validity) in
-                self.assignments.get(&holder).into_iter().flatten().filter(|(_, validity)| is_active_at(**validity, at))
+            for (assigned, validity) in self
+                .assignments
+                .get(&holder)
+                .into_iter()
+                .flatten()
+                .filter(|(_, validity)| is_active_at(**validity, time_ms))
             {
                 for role in self.expand_role(assigned).into_iter().filter(|role| filter.matches_role(role)) {
-                    let by_group = by_group.clone();
-                    let through = (role != *assigned).then(|| assigned.to_string());
-                    all.push(AccessEntry {
-                        by_group,
-                        through,
+                    let via_group = by_group.clone();
+                    let including_role = (role != *assigned).then(|| assigned.to_string());
+                    entries.push(AccessEntry {
+                        via_group,
+                        via_role_or_policy: including_role,
                         ..AccessEntry::direct("role", role.to_string(), earliest_end(validity.ends_ms, member_until))
                     });
                 }
             }
         }
-        all
+        entries
     }
 
     /// Replays the next batch of events up to a time. Returns whether more events remain.
@@ -236,17 +243,17 @@ impl ReplayedState {
         view: &View<'_>,
         realm: &RealmId,
         filter: &AccessFilter,
-        at: u64,
+        time_ms: u64,
     ) -> Result<Vec<ReportRow>, AbortError> {
-        if let AccessFilter::User(only) = filter {
-            self.users.retain(|user, _| user == only);
+        if let AccessFilter::User(selected_user) = filter {
+            self.users.retain(|user, _| user == selected_user);
         }
         let mut rows = Vec::new();
         for _ in 0..USERS_PER_STEP {
             let Some((user, active)) = self.users.pop_first() else { break };
             let name = find::holder_name(view, realm, RoleHolder::User(user))?;
             rows.extend(
-                self.list_accesses(user, filter, at)
+                self.list_accesses(user, filter, time_ms)
                     .into_iter()
                     .map(|access| access.into_row(user, name.as_deref(), active)),
             );
@@ -255,7 +262,7 @@ impl ReplayedState {
     }
 }
 
-pub(super) fn build_step(filter: AccessFilter, at: u64) -> ReportStep {
+pub(super) fn build_step(filter: AccessFilter, time_ms: u64) -> ReportStep {
     let mut state = ReplayedState::default();
     let mut replayed = 0;
     let mut is_replaying = true;
@@ -263,10 +270,10 @@ pub(super) fn build_step(filter: AccessFilter, at: u64) -> ReportStep {
         // This report cannot be resumed from a cursor.
         table.next = None;
         if is_replaying {
-            is_replaying = state.replay(view, &realm.key, &mut replayed, at, table)?;
+            is_replaying = state.replay(view, &realm.key, &mut replayed, time_ms, table)?;
             return Ok(true);
         }
-        table.rows.extend(state.take_rows(view, &realm.key, &filter, at)?);
+        table.rows.extend(state.take_rows(view, &realm.key, &filter, time_ms)?);
         Ok(!state.users.is_empty())
     })
 }

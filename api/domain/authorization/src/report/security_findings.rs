@@ -9,7 +9,7 @@ use woad_identity::tokens::scope::system::ScopePrivilege;
 use woad_identity::tokens::scope_policy::RealmPolicies;
 use woad_identity::users::identity_source;
 use woad_identity::users::user::Users;
-use woad_identity::{RealmId, access, unchecked};
+use woad_identity::{RealmId, RecordKey as _, access, unchecked};
 
 use super::table::{ReportColumns, ReportRow, ReportStep, scan_records, scan_users};
 use crate::policy::list_ineffective_policies;
@@ -144,7 +144,7 @@ fn realm_rows(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Repor
     let mut rows = finding_rows(None, &realm.row.display_name, &checks);
     for policy in view.all::<RealmPolicies>(&realm.key)? {
         let checks = [("parents-open", policy.row.to_fields()?.leaves_parents_open())];
-        rows.extend(finding_rows(None, &format!("scope policy {}", policy.key.1), &checks));
+        rows.extend(finding_rows(None, &format!("scope policy {}", policy.id()), &checks));
     }
     for reference in unchecked::references::list_unresolved(view, &realm.key)? {
         rows.extend(finding_rows(
@@ -166,9 +166,9 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &StoredRecord<Clients>) -
         && client.row.grant_types.len() > usize::from(client.row.allows_grant(GrantType::ClientCredentials));
     checks.push(("all-roles", has_users && client.row.has_all_role_audiences()));
     checks.push(("unverified-sector", access::has_unverified_sector(&client.row)));
-    let id = client.key.1.as_str();
+    let id = client.client_id().as_str();
     let mut rows = finding_rows(Some(id), &client.row.client_name, &checks);
-    let is_unresolved = has_unknown_role_audience(view, &client.key.0, &client.row.role_audiences)?;
+    let is_unresolved = has_unknown_role_audience(view, client.realm_id(), &client.row.role_audiences)?;
     rows.extend(finding_rows(
         Some(id),
         &format!("client {id} (role_audiences)"),

@@ -9,7 +9,7 @@ use serde_json::Value;
 use woad_identity::access::{self, Permission};
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::users::user::Users;
-use woad_identity::{Caller, RealmId, UserId, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, UserId, unchecked};
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 
@@ -117,7 +117,7 @@ pub(super) fn scan_listed_users(
         let after = table.next.as_deref().map(UserId::parse).transpose().map_err(|_| invalid_cursor())?;
         let users = list(view, &realm.key, after, RECORDS_PER_STEP)?;
         let has_more = users.len() == RECORDS_PER_STEP;
-        table.next = users.last().map(|last| last.key.1.to_string());
+        table.next = users.last().map(|last| last.id().to_string());
         for user in users {
             table.rows.extend(to_rows(view, realm, user)?);
         }
@@ -150,5 +150,5 @@ pub(super) fn scan_records<T: Records + 'static>(
 
 /// Returns the first two cells of a row about a user: the ID and the user name.
 pub(super) fn user_cells(user: &StoredRecord<Users>) -> ReportRow {
-    vec![user.key.1.to_string().into(), user.row.user_name.as_str().into()]
+    vec![user.id().to_string().into(), user.row.user_name.as_str().into()]
 }

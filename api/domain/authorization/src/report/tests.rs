@@ -40,11 +40,11 @@ fn report_is_complete_or_has_a_cursor() {
     }
     assert_eq!((pages, names.len()), (3, 120));
 
-    let mut cut =
+    let mut truncated_report =
         fixture.begin_report("access", &[("role", "wiki/reader"), ("at_ms", &hour(0).to_string())], &root()).unwrap();
-    fixture.read(|view| cut.step(view, 50)).unwrap();
-    let cut = cut.into_table();
-    assert!(!cut.complete && cut.missing.is_some());
+    fixture.read(|view| truncated_report.step(view, 50)).unwrap();
+    let truncated_table = truncated_report.into_table();
+    assert!(!truncated_table.complete && truncated_table.missing.is_some());
 }
 
 #[test]
@@ -104,11 +104,14 @@ fn dry_run_lists_exactly_the_users_whose_scopes_change() {
 #[test]
 fn reports_sum_tokens_and_list_unused_and_weak_objects() {
     let fixture = Fixture::new();
-    let today = fixture.memory.with_view(|view| Ok(stats::day_number(raft_store_core::Read::now(view)))).unwrap();
+    let today = fixture.memory_store.with_view(|view| Ok(stats::day_number(raft_store_core::Read::now(view)))).unwrap();
     for (day, client, tokens) in
         [(today - 40, "batch", 99), (today - 1, "wiki", 2), (today, "wiki", 3), (today, "batch", 1)]
     {
-        fixture.memory.run(|tx| stats::write_client_counts(tx, day, &[(vo(), client.to_owned(), tokens)])).unwrap();
+        fixture
+            .memory_store
+            .run(|tx| stats::write_client_counts(tx, day, &[(vo(), client.to_owned(), tokens)]))
+            .unwrap();
     }
     assert_eq!(cells(&fixture.report("tokens", &[]), &["client_id", "tokens"]), ["batch 1", "wiki 5"]);
     assert!(fixture.report("unused-accounts", &[]).rows.is_empty());
@@ -174,13 +177,13 @@ fn the_weak_report_lists_a_registered_client_outside_its_pairwise_sector() {
 const ROLES: [&str; 3] = ["wiki/reader", "wiki/editor", "staff"];
 
 /// Attempts a change, which may be rejected.
-fn try_change(fixture: &Fixture, now: u64, operation: u8, one: u8, other: u8, hours: [u64; 2]) {
-    let user = [MIRA, BEN][usize::from(one % 2)];
+fn try_change(fixture: &Fixture, now: u64, operation: u8, first_index: u8, other: u8, hours: [u64; 2]) {
+    let user = [MIRA, BEN][usize::from(first_index % 2)];
     let group = gid(other + 1);
     let role = role_name(ROLES[usize::from(other)]);
     let [starts_ms, ends_ms] = hours.map(|hours| if hours < 2 { 0 } else { now + (hours - 1) * HOUR_MS });
     let validity = MembershipPeriod { starts_ms, ends_ms };
-    let holder = if operation % 2 == 0 { User(user) } else { Group(gid(one + 1)) };
+    let holder = if operation.is_multiple_of(2) { User(user) } else { Group(gid(first_index + 1)) };
     let _ = match operation {
         0..=2 => fixture.run(|tx| {
             group::add_member(tx, &vo(), user, group, Some(validity), Provenance::Administrator, &root())
@@ -191,11 +194,16 @@ fn try_change(fixture: &Fixture, now: u64, operation: u8, one: u8, other: u8, ho
         4..=7 => fixture.run(|tx| role::grant(tx, &vo(), &role, holder, validity, &root()).map(drop)),
         8 | 9 => fixture.run(|tx| role::revoke(tx, &vo(), &role, holder, &root())),
         10 => fixture.run(|tx| role::delete(tx, &vo(), &role, &root())),
-        11 | 12 => {
-            fixture.define_role_as(ROLES[usize::from(other)], &ROLES[..usize::from(one.min(other))], false, &root())
-        }
+        11 | 12 => fixture.define_role_as(
+            ROLES[usize::from(other)],
+            &ROLES[..usize::from(first_index.min(other))],
+            false,
+            &root(),
+        ),
         13 => fixture.run(|tx| {
-            group::set_parent(tx, &vo(), group, (one != other).then(|| gid(one + 1)), &root()).into_result().map(drop)
+            group::set_parent(tx, &vo(), group, (first_index != other).then(|| gid(first_index + 1)), &root())
+                .into_result()
+                .map(drop)
         }),
         _ => fixture.run(|tx| user::set_status(tx, &vo(), user, other != 0, &root()).into_result().map(drop)),
     };

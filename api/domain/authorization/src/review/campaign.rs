@@ -26,13 +26,15 @@ pub struct CreateAccessReviewRequest {
     pub name: String,
     /// The client whose roles administrators review. If neither this nor `group` is set, the realm's roles are
     /// reviewed.
-    pub application: Option<String>,
+    #[serde(rename = "application")]
+    pub client_id: Option<String>,
     /// The group whose members are reviewed. The group's managers can also record decisions.
     pub group: Option<String>,
     /// The end of the review, in milliseconds since 1970.
     pub ends_ms: u64,
     /// Whether access that has not been confirmed by the end is revoked.
-    pub withdraw_unanswered: bool,
+    #[serde(rename = "withdraw_unanswered")]
+    pub revokes_unanswered: bool,
 }
 
 pub(super) fn reviewed_group(review: &AccessReview) -> Option<GroupId> {
@@ -57,7 +59,7 @@ pub fn create(
         )
         .into_result();
     }
-    let (application, group) = match (&new.application, &new.group) {
+    let (application, group) = match (&new.client_id, &new.group) {
         (Some(_), Some(_)) => {
             return AuthorizationError::invalid_field(
                 "group",
@@ -75,7 +77,7 @@ pub fn create(
     }
     let review_id = others.last().map_or(1, |last| last.key.1 + 1);
     let ends_ms = new.ends_ms;
-    let revokes_unanswered = new.withdraw_unanswered;
+    let revokes_unanswered = new.revokes_unanswered;
     let row = AccessReview {
         name,
         application,
@@ -116,7 +118,8 @@ pub struct AccessReviewView {
     /// The name of the review.
     pub name: String,
     /// The client whose roles are reviewed.
-    pub application: Option<String>,
+    #[serde(rename = "application")]
+    pub client_id: Option<String>,
     /// The full name of the group whose members are reviewed.
     pub group: Option<String>,
     /// `collecting`, `open`, `held`, `closing` (its end has passed, and unanswered items are being revoked), `closed`
@@ -125,9 +128,11 @@ pub struct AccessReviewView {
     /// The time until which the review accepts decisions, in milliseconds since 1970.
     pub ends_ms: u64,
     /// Whether access that has not been confirmed by the end is revoked.
-    pub withdraw_unanswered: bool,
+    #[serde(rename = "withdraw_unanswered")]
+    pub revokes_unanswered: bool,
     /// The number of unanswered items that a held review would revoke; zero in any other state.
-    pub held: u64,
+    #[serde(rename = "held")]
+    pub held_item_count: u64,
     /// The number of users who would lose a role or a membership as a result, counted when the review was held; zero in
     /// any other state.
     pub held_users: u64,
@@ -135,7 +140,7 @@ pub struct AccessReviewView {
     pub restored: bool,
     /// Whether the caller may record decisions.
     #[serde(skip)]
-    pub answers: bool,
+    pub can_decide: bool,
     /// Whether the caller may extend or cancel the review, or approve it if it is held.
     #[serde(skip)]
     pub can_control: bool,
@@ -168,18 +173,18 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             .map(|id| unchecked::group::full_name(view, realm, id).map(|name| name.unwrap_or_else(|| id.to_string())));
         reviews.push(AccessReviewView {
             id: key.1,
-            answers: state == "open"
+            can_decide: state == "open"
                 && find::has_permission(view, realm, caller, Permission::for_answering_review(reviewed_group(&row)))?,
             can_control: can_control && state != "closed" && state != "cancelled",
-            held: row.held_item_count,
+            held_item_count: row.held_item_count,
             held_users: if row.held_item_count == 0 { 0 } else { row.held_user_count },
             restored: row.restored,
             group: group.transpose()?,
             name: row.name,
-            application: Some(row.application).filter(|id| !id.is_empty()),
+            client_id: Some(row.application).filter(|id| !id.is_empty()),
             state,
             ends_ms: row.ends_ms,
-            withdraw_unanswered: row.revokes_unanswered,
+            revokes_unanswered: row.revokes_unanswered,
         });
     }
     Ok(reviews)

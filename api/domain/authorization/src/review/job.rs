@@ -7,7 +7,7 @@ use woad_identity::transaction_step::OperationError;
 use woad_identity::users::access_review::{AccessReview, AccessReviews, ReviewItem, ReviewItems};
 use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::users::app_role::{CatalogueCache, RoleAssignments, RoleName};
-use woad_identity::{Caller, RealmId, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, unchecked};
 
 use super::campaign::{RETENTION_MS, reviewed_group};
 use super::decision::{REVOKED, record_decision, revoke_access};
@@ -47,7 +47,7 @@ pub struct DueReviews {
     /// The reviews whose list is not complete, whose end has passed, or whose retention time must be renewed.
     pub due: Vec<(RealmId, u64)>,
     /// The number of held reviews.
-    pub held: usize,
+    pub held_count: usize,
 }
 
 /// Finds the access reviews that are due, and counts the held ones.
@@ -56,7 +56,7 @@ pub fn find_due(view: &View<'_>) -> Result<DueReviews, AbortError> {
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
         for StoredRecord { key, row, .. } in view.scan::<AccessReviews>(&realm.key, None, usize::MAX)? {
             if row.held_item_count != 0 {
-                due_reviews.held += 1;
+                due_reviews.held_count += 1;
             } else if expires_early(&row) || (row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0))
             {
                 due_reviews.due.push(key);
@@ -72,12 +72,12 @@ fn read_accesses(
     review: &StoredRecord<AccessReviews>,
     after: Option<&ItemCursor>,
 ) -> Result<(Vec<ItemCursor>, Option<ItemCursor>), AbortError> {
-    let realm = &review.key.0;
+    let realm = review.realm_id();
     if let Some(group) = reviewed_group(&review.row) {
         let after = if let Some((RoleHolder::User(user), _)) = after { Some(*user) } else { None };
         let members = unchecked::group::list_members(view, realm, group, after, RECORDS_PER_STEP)?;
         let accesses: Vec<ItemCursor> =
-            members.iter().map(|membership| (RoleHolder::User(membership.key.1), String::new())).collect();
+            members.iter().map(|membership| (RoleHolder::User(membership.user_id()), String::new())).collect();
         let next = accesses.last().filter(|_| accesses.len() == RECORDS_PER_STEP).cloned();
         return Ok((accesses, next));
     }
@@ -119,7 +119,7 @@ fn read_items(
     review: &StoredRecord<AccessReviews>,
     after: Option<&ItemCursor>,
 ) -> Result<Vec<StoredRecord<ReviewItems>>, AbortError> {
-    let after = after.map(|(holder, role)| (review.key.0.clone(), review.key.1, *holder, role.clone()));
+    let after = after.map(|(holder, role)| (review.realm_id().clone(), review.key.1, *holder, role.clone()));
     EvaluatedTx::new(tx).before().scan::<ReviewItems>(&review.key, after.as_ref(), RECORDS_PER_STEP)
 }
 

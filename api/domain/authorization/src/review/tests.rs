@@ -16,24 +16,24 @@ use crate::testing::{ADA, BEN, DENIED, Fixture, MIRA, assert_rejected, cells, gi
 
 impl Fixture {
     fn create_review(&self, application: Option<&str>, group: Option<&str>) {
-        let application = application.map(str::to_owned);
+        let client_id = application.map(str::to_owned);
         let group = group.map(str::to_owned);
         let new = CreateAccessReviewRequest {
             name: "2027".into(),
-            application,
+            client_id,
             group,
             ends_ms: hour(1),
-            withdraw_unanswered: true,
+            revokes_unanswered: true,
         };
         assert_eq!(self.run(|tx| create(tx, &vo(), &new, &root())), Ok(1));
     }
 
     /// Runs the review job until it has nothing left to do.
     fn run_review_job(&self) {
-        for key in self.memory.with_view(find_due).unwrap().due {
+        for key in self.memory_store.with_view(find_due).unwrap().due {
             let mut progress = None;
             while let Some(next) =
-                self.memory.run(|tx| run_step(tx, &key, progress.as_ref(), &Caller::job("reviews"))).unwrap()
+                self.memory_store.run(|tx| run_step(tx, &key, progress.as_ref(), &Caller::job("reviews"))).unwrap()
             {
                 progress = Some(next);
             }
@@ -60,11 +60,14 @@ impl Fixture {
 
     fn review_state(&self) -> (&'static str, u64) {
         let review = self.read(|view| list(view, &vo(), &root())).unwrap().remove(0);
-        (review.state, review.held)
+        (review.state, review.held_item_count)
     }
 
     fn member_count(&self) -> usize {
-        self.memory.with_view(|view| unchecked::group::list_members(view, &vo(), gid(1), None, 100)).unwrap().len()
+        self.memory_store
+            .with_view(|view| unchecked::group::list_members(view, &vo(), gid(1), None, 100))
+            .unwrap()
+            .len()
     }
 
     fn submit_decision(&self, user: UserId, role: &str, keep: bool, caller: &Caller) -> Result<(), String> {
@@ -98,7 +101,7 @@ fn review_opens_with_a_complete_list_and_revokes_unconfirmed_access() {
     fixture.run(|tx| approve(tx, &vo(), 1, &ada)).unwrap();
     fixture.run_review_job();
     assert_eq!(cells(&fixture.report("access", &[("application", "wiki")]), &["user_name"]), ["mira"]);
-    assert_eq!(fixture.memory.with_view(find_due).unwrap(), DueReviews::default());
+    assert_eq!(fixture.memory_store.with_view(find_due).unwrap(), DueReviews::default());
 }
 
 #[test]
@@ -121,7 +124,7 @@ fn review_that_would_revoke_more_than_ten_is_held_until_it_is_extended() {
     assert_rejected(fixture.run(|tx| approve(tx, &vo(), 1, &root())), "review-not-held");
     fixture.advance_to_review_end();
     assert_eq!((fixture.review_state(), fixture.member_count()), (("held", 11), 11));
-    assert_eq!(fixture.memory.with_view(find_due).unwrap(), DueReviews { due: Vec::new(), held: 1 });
+    assert_eq!(fixture.memory_store.with_view(find_due).unwrap(), DueReviews { due: Vec::new(), held_count: 1 });
 
     let extend_to = |ends_ms| fixture.run(|tx| extend(tx, &vo(), 1, ends_ms, &root()));
     assert_rejected(extend_to(hour(1)), "later than the current one");
@@ -131,7 +134,7 @@ fn review_that_would_revoke_more_than_ten_is_held_until_it_is_extended() {
     fixture.advance_to_review_end();
     assert_eq!((fixture.review_state(), fixture.member_count()), (("closed", 0), 1));
     assert_rejected(extend_to(hour(3)), "review-closed");
-    let items = fixture.memory.with_view(|view| view.scan::<ReviewItems>(&vo(), None, 99)).unwrap();
+    let items = fixture.memory_store.with_view(|view| view.scan::<ReviewItems>(&vo(), None, 99)).unwrap();
     assert!(items.len() == 11 && items.iter().all(|item| item.row.retained_until_ms == hour(2 + 400 * 24)));
 }
 
@@ -143,10 +146,10 @@ fn extended_review_is_kept_for_400_days_after_its_cancellation() {
     fixture.advance_time(Duration::from_millis(299 * DAY_MS));
     fixture.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
     fixture.run_review_job();
-    assert_eq!(fixture.memory.with_view(find_due).unwrap(), DueReviews::default());
+    assert_eq!(fixture.memory_store.with_view(find_due).unwrap(), DueReviews::default());
     let stored_counts = || {
-        let reviews = fixture.memory.with_view(|view| view.scan::<AccessReviews>(&vo(), None, 9)).unwrap();
-        let items = fixture.memory.with_view(|view| view.scan::<ReviewItems>(&vo(), None, 999)).unwrap();
+        let reviews = fixture.memory_store.with_view(|view| view.scan::<AccessReviews>(&vo(), None, 9)).unwrap();
+        let items = fixture.memory_store.with_view(|view| view.scan::<ReviewItems>(&vo(), None, 999)).unwrap();
         (reviews.len(), items.iter().filter(|item| item.row.decision.is_empty()).count())
     };
     fixture.advance_time(Duration::from_millis(399 * DAY_MS));
@@ -218,8 +221,10 @@ fn review_that_is_still_revoking_can_be_cancelled() {
     fixture.advance_time(Duration::from_secs(3600));
     let mut progress = None;
     while fixture.member_count() == 3 {
-        progress =
-            fixture.memory.run(|tx| run_step(tx, &(vo(), 1), progress.as_ref(), &Caller::job("reviews"))).unwrap();
+        progress = fixture
+            .memory_store
+            .run(|tx| run_step(tx, &(vo(), 1), progress.as_ref(), &Caller::job("reviews")))
+            .unwrap();
     }
     let review = fixture.read(|view| list(view, &vo(), &root())).unwrap().remove(0);
     assert_eq!((review.state, review.can_control), ("closing", true));
@@ -231,11 +236,11 @@ fn review_that_is_still_revoking_can_be_cancelled() {
 #[test]
 fn review_from_before_a_restore_revokes_nothing_until_it_is_approved() {
     let (last, members) = Fixture::with_members(2);
-    let past = last.restore_point();
+    let restore_point_state = last.restore_point();
     for member in members {
         last.submit_decision(member, "", true, &root()).unwrap();
     }
-    let new = past.restore(&last);
+    let new = restore_point_state.restore(&last);
     new.advance_to_review_end();
     assert_eq!((new.review_state(), new.member_count()), (("held", 2), 2));
     new.run(|tx| approve(tx, &vo(), 1, &root())).unwrap();
@@ -248,7 +253,7 @@ fn no_new_field_is_written_before_the_upgrade_is_finalised() {
     let (fixture, _) = Fixture::with_members(11);
     let before =
         ApplyPosition { level: ClusterLevel::RELEASE_0_3, applied: fixture.revision(), ..ApplyPosition::default() };
-    let kv = fixture.memory.kv();
+    let kv = fixture.memory_store.kv();
     kv.write(Batch { writes: vec![before.to_write_op()] }).unwrap();
     let state = kv.snapshot();
     let mut tx = Tx::new(View::open(&state, &PlainSealer, Timestamp(hour(1))).unwrap());

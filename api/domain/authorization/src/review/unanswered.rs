@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_enrolment::lifecycle::ExpiryTally;
 use woad_identity::users::access_review::ReviewItems;
 use woad_identity::users::admin_role::RoleHolder;
-use woad_identity::{GroupId, RealmId, UserId, unchecked};
+use woad_identity::{GroupId, RealmId, RecordKey as _, UserId, unchecked};
 
 /// A count in progress. It processes all items in key order, and then reads the members of the groups among them.
 #[derive(Clone, Debug, Default)]
@@ -19,7 +19,7 @@ pub(super) struct UnansweredCount {
     groups: BTreeSet<GroupId>,
     /// The last member that was read from the first of these groups.
     last_member: Option<UserId>,
-    group_members: usize,
+    group_member_count: usize,
     users: BTreeSet<UserId>,
 }
 
@@ -40,9 +40,9 @@ impl UnansweredCount {
     pub(super) fn read_members(&mut self, view: &View<'_>, realm: &RealmId, limit: usize) -> Result<bool, AbortError> {
         let Some(group) = self.groups.first() else { return Ok(true) };
         let page = unchecked::group::list_members(view, realm, *group, self.last_member, limit)?;
-        self.group_members += page.len();
-        self.users.extend(page.iter().map(|membership| membership.key.1));
-        self.last_member = page.last().filter(|_| page.len() == limit).map(|membership| membership.key.1);
+        self.group_member_count += page.len();
+        self.users.extend(page.iter().map(|membership| membership.user_id()));
+        self.last_member = page.last().filter(|_| page.len() == limit).map(|membership| membership.user_id());
         if self.last_member.is_none() {
             self.groups.pop_first();
         }
@@ -56,7 +56,7 @@ impl UnansweredCount {
 
     /// Returns whether the revocations need an administrator's approval.
     pub(super) const fn is_too_many(&self) -> bool {
-        let members = ExpiryTally { total: self.group_members, affected: self.group_members };
+        let members = ExpiryTally { total: self.group_member_count, affected: self.group_member_count };
         self.items.needs_approval() || self.holders.needs_approval() || members.needs_approval()
     }
 }

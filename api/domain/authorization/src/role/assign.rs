@@ -136,7 +136,7 @@ pub fn grant(
         return Ok(GrantOutcome::Given);
     }
     // Only a user can propose, because a client could belong to the approver.
-    let by = caller.user_id().ok_or(AuthorizationError::SecondAdministratorRequired)?.0.to_vec();
+    let proposer_id = caller.user_id().ok_or(AuthorizationError::SecondAdministratorRequired)?.0.to_vec();
     let expires_ms = tx.now().plus_ms(PROPOSAL_LIFETIME_MS).0;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RoleProposals>(
@@ -145,7 +145,7 @@ pub fn grant(
             role_revision: created_revision,
             starts_ms: validity.starts_ms,
             ends_ms: validity.ends_ms,
-            proposed_by: by,
+            proposed_by: proposer_id,
             expires_ms,
         },
     )?;

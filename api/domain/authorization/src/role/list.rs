@@ -106,7 +106,7 @@ pub struct RoleProposalView {
 pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<RoleProposalView>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
     let mut catalogues = CatalogueCache::new(view, realm);
-    let mut all = Vec::new();
+    let mut proposal_views = Vec::new();
     for proposal in view.scan::<RoleProposals>(realm, None, usize::MAX)? {
         let (_, holder, role) = proposal.key;
         let row = proposal.row;
@@ -118,7 +118,7 @@ pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Auth
         let proposer = find::id_from_bytes(&row.proposed_by)
             .map(|id| find::holder_name(view, realm, RoleHolder::User(UserId(id))))
             .transpose()?;
-        all.push(RoleProposalView {
+        proposal_views.push(RoleProposalView {
             role: role.to_string(),
             user: holder.to_string(),
             user_name,
@@ -128,5 +128,5 @@ pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Auth
             expires_ms: row.expires_ms,
         });
     }
-    Ok(all)
+    Ok(proposal_views)
 }

@@ -55,8 +55,8 @@ fn recreated_role_has_none_of_the_old_holders() {
     assert_eq!((fixture.roles_of("mira"), fixture.roles_of("ben")), (vec![], vec!["staff".to_owned()]));
 
     let mut sweep = Some(SweepCursor::default());
-    while let Some(at) = sweep {
-        sweep = fixture.memory.run(|tx| at.step(tx, &vo())).unwrap();
+    while let Some(current_sweep) = sweep {
+        sweep = fixture.memory_store.run(|tx| current_sweep.step(tx, &vo())).unwrap();
     }
     assert_rejected(
         fixture.run(|tx| revoke(tx, &vo(), &parse_name("wiki/editor")?, User(MIRA), &root())),
@@ -79,7 +79,7 @@ fn user_administrator_cannot_confer_a_role_that_they_lack() {
     let helen = fixture.caller("helen");
     let desk = fixture.create_group(1, "desk", None);
     let strong = fixture.create_group(2, "owners", None);
-    let below = fixture.create_group(3, "deputies", Some(2));
+    let subgroup = fixture.create_group(3, "deputies", Some(2));
     fixture.join(HELEN, desk);
     fixture.define_role("wiki/owner", &[]);
     fixture.define_role("staff", &["wiki/owner"]);
@@ -94,7 +94,7 @@ fn user_administrator_cannot_confer_a_role_that_they_lack() {
         DENIED,
     );
     assert_rejected(fixture.define_role_as("desk", &["wiki/owner"], false, &helen), DENIED);
-    for (user, group) in [(HELEN, strong), (HELEN, below), (BEN, strong)] {
+    for (user, group) in [(HELEN, strong), (HELEN, subgroup), (BEN, strong)] {
         assert_rejected(join(user, group), DENIED);
     }
     assert_rejected(
@@ -173,9 +173,9 @@ fn role_that_needs_approval_always_requires_two_administrators() {
 fn an_administrator_cannot_extend_their_own_application_role() {
     let fixture = Fixture::new();
     fixture.define_role("wiki/editor", &[]);
-    let grant_until = |hours, by: &str| {
+    let grant_until = |hours, caller_name: &str| {
         let role = testing::role_name("wiki/editor");
-        let caller = fixture.caller(by);
+        let caller = fixture.caller(caller_name);
         fixture.run(|tx| {
             grant(tx, &vo(), &role, User(ADA), MembershipPeriod { starts_ms: 0, ends_ms: hour(hours) }, &caller)
         })

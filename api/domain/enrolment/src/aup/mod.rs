@@ -14,6 +14,7 @@ pub use signature_request::request_signature;
 
 use raft_store_core::{AbortError, StoredRecord, Tx};
 use serde_json::json;
+use woad_identity::RecordKey as _;
 use woad_identity::events::outbox::{OutboxError, Priority};
 use woad_identity::realms::realm::Realms;
 use woad_identity::users::user::Users;
@@ -46,7 +47,7 @@ fn send_notice(
             (EmailKind::AupSignatureExpiring, json!({ "ends": at_ms.map(format_last_full_day), "link": link }))
         }
     };
-    let topic = format!("rules {}", user.key.1);
+    let topic = format!("rules {}", user.id());
     let email_request = EmailRequest { kind, recipient: &recipient, values, topic: &topic, valid_until: None };
     Ok(email::send_with_priority(tx, realm, &email_request, priority, random)?.map(drop))
 }

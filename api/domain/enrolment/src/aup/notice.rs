@@ -30,7 +30,7 @@ impl AupNotice {
         let has_signed = aup.terms.is_current_version(user.aup_signed_ms);
         // Users who joined later were shown the AUP when they joined.
         let since_ms = if has_signed { user.aup_signed_ms } else { aup.terms.effective_at_ms.max(user.created_ms) };
-        let is_in_window = |at: u64| from_ms < at && at <= to_ms && at >= since_ms;
+        let is_in_window = |time_ms: u64| from_ms < time_ms && time_ms <= to_ms && time_ms >= since_ms;
         // Even if signatures never expire, there is a deadline for signing a new version.
         let days: &[u32] = if aup.document.reminder_days.is_empty() { &[1] } else { &aup.document.reminder_days };
         let reminders = days.iter().filter_map(|days| deadline_ms.checked_sub(u64::from(*days) * DAY_MS));

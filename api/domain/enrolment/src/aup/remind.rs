@@ -9,7 +9,7 @@ use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, AupReminders, Rem
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::unchecked::user;
 use woad_identity::users::user::User;
-use woad_identity::{RealmId, TxResult, UserId};
+use woad_identity::{RealmId, RecordKey as _, TxResult, UserId};
 
 use super::{AupNotice, send_notice};
 use crate::forgotten_password::is_available;
@@ -56,10 +56,10 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId) -> Result<Option<AupReminder
             break;
         }
         for user in page {
-            after = Some(user.key.1);
+            after = Some(user.id());
             scanned += 1;
             if find_due_notice(view, &aup, &user.row, &run).is_some() {
-                users.push(user.key.1);
+                users.push(user.id());
             }
             if users.len() == MAX_NOTIFIED {
                 break;

@@ -45,7 +45,7 @@ fn yearly_aup() -> AupPatch {
 /// Runs all due batches, as the job does, and returns the number of users notified.
 fn run_job(fixture: &TestRealm) -> usize {
     let mut notified = 0;
-    while let Some(batch) = fixture.memory.with_view(|view| next_batch(view, &vo())).unwrap() {
+    while let Some(batch) = fixture.memory_store.with_view(|view| next_batch(view, &vo())).unwrap() {
         let random = [fixture.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
         notified += fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, random));
     }
@@ -57,7 +57,7 @@ fn queued_emails(fixture: &TestRealm) -> BTreeMap<String, String> {
     let list_emails = |view: &raft_store_core::View<'_>| {
         outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())
     };
-    let emails = fixture.memory.with_view(list_emails).unwrap();
+    let emails = fixture.memory_store.with_view(list_emails).unwrap();
     let by_recipient: BTreeMap<_, _> =
         emails.iter().map(|email| (email.row.to.clone(), email.row.about.clone())).collect();
     assert_eq!(by_recipient.len(), emails.len(), "one email per user");
@@ -69,7 +69,7 @@ fn deliver(fixture: &TestRealm) {
     let list_emails = |view: &raft_store_core::View<'_>| {
         outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())
     };
-    for email in fixture.memory.with_view(list_emails).unwrap() {
+    for email in fixture.memory_store.with_view(list_emails).unwrap() {
         fixture.run_operation(|tx| outbox::discard(tx, &email.key, &Caller::system()));
     }
 }
@@ -107,7 +107,7 @@ fn no_users_are_scanned_after_the_deadline_if_signatures_never_expire() {
     fixture.advance_time(15 * DAY);
     assert_eq!(run_job(&fixture), 2, "the time to sign has run out");
     fixture.advance_time(DAY);
-    assert_eq!(fixture.memory.with_view(|view| next_batch(view, &vo())).unwrap(), None);
+    assert_eq!(fixture.memory_store.with_view(|view| next_batch(view, &vo())).unwrap(), None);
     set_aup(&fixture, &AupPatch { text: Some("Be kind.".into()), ..AupPatch::default() });
     assert_eq!(run_job(&fixture), 2, "the AUP has changed");
 }
@@ -154,10 +154,10 @@ fn user_asked_to_sign_again_is_notified_by_email() {
 fn batch_is_processed_only_once() {
     let fixture = new_fixture();
     set_aup(&fixture, &yearly_aup());
-    let batch = fixture.memory.with_view(|view| next_batch(view, &vo())).unwrap().unwrap();
+    let batch = fixture.memory_store.with_view(|view| next_batch(view, &vo())).unwrap().unwrap();
     assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [1; 10])), 2);
     assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [2; 10])), 0);
-    let reminders = fixture.memory.with_view(|view| view.get::<aup::AupReminders>(&vo())).unwrap().unwrap();
+    let reminders = fixture.memory_store.with_view(|view| view.get::<aup::AupReminders>(&vo())).unwrap().unwrap();
     assert_eq!(reminders.row.sent_until_ms, NOW_MS);
 }
 
@@ -184,13 +184,13 @@ fn notices_reflect_a_shorter_validity_and_a_touched_aup() {
         due_notice(new, 10, 13 * day, 14 * day),
         Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) })
     );
-    let ending = aup::AupTerms { validity_days: 10, ..touched };
+    let expiring_terms = aup::AupTerms { validity_days: 10, ..touched };
     assert_eq!(
-        due_notice(ending, 2 * day, 10 * day, 11 * day),
+        due_notice(expiring_terms, 2 * day, 10 * day, 11 * day),
         Some(AupNotice::SignatureExpiry { expires_at_ms: Some(12 * day) })
     );
     assert_eq!(
-        due_notice(ending, 2 * day, 11 * day, 12 * day),
+        due_notice(expiring_terms, 2 * day, 11 * day, 12 * day),
         Some(AupNotice::SignatureExpiry { expires_at_ms: None })
     );
 }

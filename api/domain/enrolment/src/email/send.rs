@@ -18,7 +18,7 @@ const MAX_NAME: usize = 100;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EmailRecipient {
     /// The email address.
-    pub address: String,
+    pub email: String,
     /// The full name, for the greeting. May be empty.
     pub name: String,
     /// The preferred languages, in the format of the `Accept-Language` header. May be empty.
@@ -29,9 +29,9 @@ impl EmailRecipient {
     /// Returns the recipient for a user's primary email address, or `None` if they have none.
     #[must_use]
     pub fn from_user(user: &User) -> Option<Self> {
-        let address = user.primary_email()?.value.clone();
+        let email = user.primary_email()?.value.clone();
         let language = [&user.preferred_language, &user.locale].into_iter().find(|tag| !tag.is_empty());
-        Some(Self { address, name: full_name(user), language: language.cloned().unwrap_or_default() })
+        Some(Self { email, name: full_name(user), language: language.cloned().unwrap_or_default() })
     }
 }
 
@@ -89,10 +89,10 @@ pub(crate) fn send_with_priority(
     let EmailRequest { kind, recipient: to, values, topic, valid_until } = request;
     let values = complete_variables(*kind, realm, &to.name, values);
     let rendered = localise::render_localised(tx, realm, *kind, &to.language, &values)?;
-    let to = mailbox::normalise(&to.address);
+    let to = mailbox::normalise(&to.email);
     let html = String::new();
     let content = MessageContent::Email(EmailContent { to, subject: rendered.subject, text: rendered.text, html });
-    let new = NewMessage { about: kind.name(), content: &content, priority, topic, valid_until: *valid_until };
+    let new = NewMessage { purpose: kind.name(), content: &content, priority, topic, valid_until: *valid_until };
     Ok(outbox::enqueue(tx, Some(&realm.key), &new, random)?.into_inner())
 }
 

@@ -24,7 +24,7 @@ fn system_caller() -> Caller {
 /// Sends an example email to a recipient with these languages, and returns it.
 fn send_example(fixture: &TestRealm, language: &str, kind: EmailKind) -> EmailContent {
     let recipient =
-        EmailRecipient { address: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
+        EmailRecipient { email: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
     let values = kind.example_values(true).into();
     let email_request = EmailRequest { kind, recipient: &recipient, values, topic: "", valid_until: None };
     let random = fixture.revision().0.to_be_bytes();
@@ -33,8 +33,14 @@ fn send_example(fixture: &TestRealm, language: &str, kind: EmailKind) -> EmailCo
         let random = [&random[..], &[0, 0]].concat().try_into().unwrap();
         Ok(TxDecision::Commit(send(tx, &realm, &email_request, random)?))
     });
-    let at = (vo().to_string(), id);
-    match fixture.memory.with_view(|view| outbox::load_entry(view, &at, &system_caller())).unwrap().unwrap().content {
+    let message_key = (vo().to_string(), id);
+    match fixture
+        .memory_store
+        .with_view(|view| outbox::load_entry(view, &message_key, &system_caller()))
+        .unwrap()
+        .unwrap()
+        .content
+    {
         Some(MessageContent::Email(email)) => email,
         other => panic!("{other:?}"),
     }
@@ -46,14 +52,14 @@ fn set_template(fixture: &TestRealm, kind: &str, language: &str, source: &str) -
         let realm = realm::get(tx, &vo())?.unwrap();
         overrides::set(tx, &realm, &key, source, &system_caller())
     };
-    fixture.memory.run(set_override).unwrap()
+    fixture.memory_store.run(set_override).unwrap()
 }
 
 /// If this fails for a new kind of email, its entry in `kind.rs` lacks an example for one of its variables.
 #[test]
 fn every_email_renders_in_every_language() {
     let fixture = new_fixture();
-    let realm = fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap();
+    let realm = fixture.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap();
     for kind in EmailKind::ALL {
         assert!(kind.description().ends_with('.'), "{kind:?}");
         // An invitation may have no groups.
@@ -63,9 +69,9 @@ fn every_email_renders_in_every_language() {
         }
         let minimal = complete_variables(*kind, &realm, "", &minimal.into());
         for (language, source) in kind.built_in_templates() {
-            let most = render_with_examples(&realm, *kind, source)
+            let full_rendering = render_with_examples(&realm, *kind, source)
                 .unwrap_or_else(|error| panic!("{}, {language}, {error}", kind.name()));
-            for written in [most, render(source, &minimal).unwrap()] {
+            for written in [full_rendering, render(source, &minimal).unwrap()] {
                 assert!(!written.text.contains("\n\n\n"), "{}, {language}: {}", kind.name(), written.text);
             }
         }
@@ -96,14 +102,14 @@ fn realm_can_override_templates_and_add_languages() {
     let body_in = |language| send_example(&fixture, language, EmailKind::AccountSuspended).text;
     assert_eq!((body_in("en"), body_in("pl")), ("Bye Mira Vogt\n".into(), "Do widzenia Mira Vogt\n".into()));
     assert!(body_in("de").contains("gesperrt"));
-    let templates = fixture.memory.with_view(|view| overrides::list(view, &vo(), &system_caller())).unwrap();
+    let templates = fixture.memory_store.with_view(|view| overrides::list(view, &vo(), &system_caller())).unwrap();
     let replaced: Vec<_> = templates.iter().filter(|text| text.is_custom).map(|text| text.language.as_str()).collect();
     assert_eq!((replaced, templates.len()), (vec!["en", "pl"], 4 * EmailKind::ALL.len() + 1));
     let key = EmailTemplateKey::parse("account-suspended", "en").unwrap();
     fixture.run_operation(|tx| overrides::reset(tx, &vo(), &key, &system_caller()));
     assert!(body_in("en").contains("suspended"));
     assert_eq!(
-        fixture.memory.run(|tx| overrides::reset(tx, &vo(), &key, &system_caller())).unwrap(),
+        fixture.memory_store.run(|tx| overrides::reset(tx, &vo(), &key, &system_caller())).unwrap(),
         Err(EmailTemplateError::NotFound)
     );
 }
@@ -135,7 +141,7 @@ fn email_goes_to_the_primary_address() {
     let email = |value: &str, primary| Email { value: value.into(), primary, ..Email::default() };
     let emails = vec![email("old@example.org", false), email("new@example.org", true)];
     let user = User { emails, display_name: "Mira".into(), locale: "de-DE".into(), ..User::default() };
-    let expected = EmailRecipient { address: "new@example.org".into(), name: "Mira".into(), language: "de-DE".into() };
+    let expected = EmailRecipient { email: "new@example.org".into(), name: "Mira".into(), language: "de-DE".into() };
     assert_eq!(EmailRecipient::from_user(&user), Some(expected));
     assert_eq!(EmailRecipient::from_user(&User::default()), None);
 }
@@ -143,6 +149,6 @@ fn email_goes_to_the_primary_address() {
 #[test]
 fn links_lead_to_the_issuer() {
     let fixture = new_fixture();
-    let realm = fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap();
+    let realm = fixture.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap();
     assert_eq!(absolute_url(&realm.row, "/link/a"), "https://iam.example.org/link/a");
 }

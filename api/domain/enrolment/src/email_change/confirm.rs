@@ -79,12 +79,13 @@ pub fn confirm(
     let patch = UserPatch { emails: Some(replace_primary(&before.row, &change.new_email)), ..UserPatch::default() };
     // The user has verified the address. This is the only way in which they can change it.
     let provenance = Provenance::SelfService;
-    let entrusted = unchecked::elevated_caller(caller);
-    let changed = match user::update(tx, realm, change.user_id, &patch, None, provenance, &entrusted)?.into_inner() {
-        Ok(changed) => changed,
-        Err(UpdateUserError::EmailTaken) => return reject(ConfirmEmailChangeError::EmailTaken),
-        Err(error) => return reject(ConfirmEmailChangeError::Update(error)),
-    };
+    let privileged_caller = unchecked::elevated_caller(caller);
+    let changed =
+        match user::update(tx, realm, change.user_id, &patch, None, provenance, &privileged_caller)?.into_inner() {
+            Ok(changed) => changed,
+            Err(UpdateUserError::EmailTaken) => return reject(ConfirmEmailChangeError::EmailTaken),
+            Err(error) => return reject(ConfirmEmailChangeError::Update(error)),
+        };
     email_cursor::clear(tx, &realm.key, &cursor_name(change.user_id))?;
     if notify_old_address(tx, realm, &before, &change.new_email, random)? == Err(OutboxError::Full) {
         return reject(ConfirmEmailChangeError::EmailUnavailable);
@@ -101,7 +102,7 @@ fn notify_old_address(
     new: &str,
     random: [u8; 10],
 ) -> Result<Result<(), OutboxError>, AbortError> {
-    let old = EmailRecipient::from_user(&before.row).filter(|old| !mailbox::is_same(&old.address, new));
+    let old = EmailRecipient::from_user(&before.row).filter(|old| !mailbox::is_same(&old.email, new));
     let Some(recipient) = old else { return Ok(Ok(())) };
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
     let email_request = EmailRequest {

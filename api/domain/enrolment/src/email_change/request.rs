@@ -86,7 +86,7 @@ pub fn request_change(
     let email_request = EmailRequest {
         kind: EmailKind::EmailConfirm,
         // Omit the name, because the address may be mistyped and belong to a third party.
-        recipient: &EmailRecipient { address: address.to_owned(), name: String::new(), language },
+        recipient: &EmailRecipient { email: address.to_owned(), name: String::new(), language },
         values: json!({
             "link": email::absolute_url(&realm.row, &format!("/account/email/{secret}")),
             "hours": LINK_LIFETIME.as_secs() / 3600,

@@ -18,14 +18,14 @@ impl Fixture {
         let realm = self.realm_row();
         let random = self.random();
         let caller = self.session_caller(user_id);
-        self.memory.run(|tx| request_change(tx, &realm, address, random, &caller)).unwrap()
+        self.memory_store.run(|tx| request_change(tx, &realm, address, random, &caller)).unwrap()
     }
 
     fn confirm_email_change(&self, actor: UserId, secret: &str) -> Result<(), ConfirmEmailChangeError> {
         let realm = self.realm_row();
         let random = self.random();
         let caller = self.session_caller(actor);
-        self.memory.run(|tx| confirm(tx, &realm, secret, random, &caller)).unwrap().map(drop)
+        self.memory_store.run(|tx| confirm(tx, &realm, secret, random, &caller)).unwrap().map(drop)
     }
 
     /// Returns the link secret in the newest email.
@@ -79,7 +79,8 @@ fn only_the_mailbox_owner_learns_that_an_address_is_taken() {
 #[test]
 fn link_is_invalidated_by_a_newer_link_a_new_password_or_expiry() {
     let fixture = Fixture::new();
-    let is_live = |secret: &str| fixture.memory.with_view(|view| validate_link(view, &vo(), secret)).unwrap().is_some();
+    let is_live =
+        |secret: &str| fixture.memory_store.with_view(|view| validate_link(view, &vo(), secret)).unwrap().is_some();
     fixture.request_email_change(MIRA, "mira@typo.example").unwrap();
     let first = fixture.latest_link_secret();
     fixture.request_email_change(MIRA, NEW_ADDRESS).unwrap();

@@ -8,7 +8,7 @@ use woad_identity::unchecked::{group, user};
 use woad_identity::users::admin_role::{ManagerGrantsOfGroup, RoleHolder};
 use woad_identity::users::group::MembersOfGroup;
 use woad_identity::users::user::Users;
-use woad_identity::{GroupId, RealmId, UserId};
+use woad_identity::{GroupId, RealmId, RecordKey as _, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
 
@@ -41,7 +41,7 @@ pub(crate) fn list_responsible_users(
     id: GroupId,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     for group in group::load_ancestry(read, realm, id)?.unwrap_or_default() {
-        let managers = list_active_managers(read, realm, group.key.1)?;
+        let managers = list_active_managers(read, realm, group.id())?;
         if !managers.is_empty() {
             return Ok(managers);
         }
@@ -56,14 +56,14 @@ fn list_active_managers(
     id: GroupId,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut user_ids: BTreeSet<UserId> =
-        group::list_managers(read, realm, id)?.into_iter().map(|manager| manager.key.2).collect();
+        group::list_managers(read, realm, id)?.into_iter().map(|manager| manager.user_id()).collect();
     if read.level() >= ClusterLevel::RELEASE_0_3 {
         for assignment in read.all::<ManagerGrantsOfGroup>(&(realm.clone(), id))? {
             match assignment.key.1 {
                 RoleHolder::User(user) => drop(user_ids.insert(user)),
                 RoleHolder::Group(holder) => {
                     let members = read.all::<MembersOfGroup>(&(realm.clone(), holder))?.into_iter();
-                    user_ids.extend(members.take(MAX_APPROVERS_PER_GROUP).map(|member| member.key.1));
+                    user_ids.extend(members.take(MAX_APPROVERS_PER_GROUP).map(|member| member.user_id()));
                 }
             }
         }

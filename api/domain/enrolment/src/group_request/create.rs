@@ -10,7 +10,7 @@ use woad_identity::unchecked;
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, RequestId, TxResult, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
-use super::{expect_written, is_supported, reject};
+use super::{expect_written, fail, is_supported};
 
 /// The maximum number of pending requests per user.
 pub const MAX_PENDING: usize = 20;
@@ -102,25 +102,25 @@ fn store(
     write_access: &access::WriteAccess<'_>,
 ) -> TxResult<StoredRecord<GroupRequests>, CreateGroupRequestError> {
     if !is_supported(tx) {
-        return reject(CreateGroupRequestError::UpgradeNotFinalised);
+        return fail(CreateGroupRequestError::UpgradeNotFinalised);
     }
     let notes = match normalise_multiline(notes, MAX_NOTES) {
-        Ok(notes) if notes.is_empty() => return reject(CreateGroupRequestError::MissingNotes),
+        Ok(notes) if notes.is_empty() => return fail(CreateGroupRequestError::MissingNotes),
         Ok(notes) => notes,
-        Err(error) => return reject(CreateGroupRequestError::InvalidNotes(error)),
+        Err(error) => return fail(CreateGroupRequestError::InvalidNotes(error)),
     };
     match find_join_path(tx, &realm.key, user_id, group)? {
-        JoinPath::GroupNotFound => return reject(CreateGroupRequestError::GroupNotFound),
-        JoinPath::AlreadyMember => return reject(CreateGroupRequestError::AlreadyMember),
+        JoinPath::GroupNotFound => return fail(CreateGroupRequestError::GroupNotFound),
+        JoinPath::AlreadyMember => return fail(CreateGroupRequestError::AlreadyMember),
         JoinPath::Through(_) => {}
     }
     let mut pending = group_request::list_for_user(tx, &realm.key, user_id)?;
     pending.retain(|request| request.row.state == GroupRequestState::Pending.stored());
     if pending.iter().any(|request| request.row.group == group.0) {
-        return reject(CreateGroupRequestError::AlreadyRequested);
+        return fail(CreateGroupRequestError::AlreadyRequested);
     }
     if pending.len() >= MAX_PENDING {
-        return reject(CreateGroupRequestError::TooManyPending);
+        return fail(CreateGroupRequestError::TooManyPending);
     }
     let now = tx.now().0;
     let row = GroupRequest {

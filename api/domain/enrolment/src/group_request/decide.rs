@@ -14,7 +14,7 @@ use woad_identity::users::user::Provenance;
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RequestId, TxResult, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
-use super::{GroupRequestNotFoundError, expect_written, reject};
+use super::{GroupRequestNotFoundError, expect_written, fail};
 use crate::dates::format_last_day;
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 use crate::forgotten_password::is_available;
@@ -101,7 +101,7 @@ pub fn decide(
     let Some(stored_request) = group_request::get(tx, &realm.key, id)? else {
         // Other callers must not learn which requests exist.
         access::authorize(tx, &realm.key, caller, Permission::Provision)?;
-        return reject(GroupRequestNotFoundError.into());
+        return fail(GroupRequestNotFoundError.into());
     };
     let user = stored_request.row.user()?;
     let group = stored_request.row.group()?;
@@ -114,10 +114,10 @@ pub fn decide(
         || (join_path == JoinPath::AlreadyMember && to == GroupRequestState::Rejected);
     if is_closed {
         let from = if from == GroupRequestState::Pending { GroupRequestState::Approved } else { from };
-        return reject(DecideGroupRequestError::AlreadyDecided { from, to });
+        return fail(DecideGroupRequestError::AlreadyDecided { from, to });
     }
     if join_path == JoinPath::GroupNotFound {
-        return reject(GroupRequestNotFoundError.into());
+        return fail(GroupRequestNotFoundError.into());
     }
     let now = tx.now();
     let kept_until_ms = now.plus_ms(u64::try_from(RETENTION.as_millis()).unwrap_or(u64::MAX)).0;
@@ -130,15 +130,15 @@ pub fn decide(
             let joined = group::add_member(tx, &realm.key, user, group, validity, provenance, caller)?;
             match joined.into_inner() {
                 Ok(member) => ends_ms = member.row.ends_ms,
-                Err(error) => return reject(error.into()),
+                Err(error) => return fail(error.into()),
             }
             "group_request.approve"
         }
         GroupRequestDecision::Reject { reason } => {
             row.reason = match normalise_multiline(reason, MAX_REASON) {
-                Ok(reason) if reason.is_empty() => return reject(DecideGroupRequestError::MissingReason),
+                Ok(reason) if reason.is_empty() => return fail(DecideGroupRequestError::MissingReason),
                 Ok(reason) => reason,
-                Err(failure) => return reject(DecideGroupRequestError::InvalidReason(failure)),
+                Err(failure) => return fail(DecideGroupRequestError::InvalidReason(failure)),
             };
             "group_request.refuse"
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read};
 use woad_identity::unchecked::group;
-use woad_identity::{GroupId, RealmId, UserId};
+use woad_identity::{GroupId, RealmId, RecordKey as _, UserId};
 
 /// A user's path into a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,10 +26,10 @@ pub(super) fn find_join_path(
 ) -> Result<JoinPath, AbortError> {
     let Some(chain) = group::load_ancestry(read, realm, group_id)? else { return Ok(JoinPath::GroupNotFound) };
     let joined: BTreeSet<GroupId> =
-        group::list_memberships(read, realm, user_id)?.into_iter().map(|member| member.key.2).collect();
+        group::list_memberships(read, realm, user_id)?.into_iter().map(|member| member.group_id()).collect();
     if joined.contains(&group_id) {
         return Ok(JoinPath::AlreadyMember);
     }
-    let topmost = chain.iter().rev().find(|group| !joined.contains(&group.key.1));
-    Ok(topmost.map_or(JoinPath::AlreadyMember, |group| JoinPath::Through(group.key.1)))
+    let topmost = chain.iter().rev().find(|group| !joined.contains(&group.id()));
+    Ok(topmost.map_or(JoinPath::AlreadyMember, |group| JoinPath::Through(group.id())))
 }

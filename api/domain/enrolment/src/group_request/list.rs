@@ -9,7 +9,7 @@ use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::unchecked::{group, user};
 use woad_identity::users::user::Users;
-use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RequestId, UserId};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey as _, RequestId, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
 
@@ -74,12 +74,12 @@ pub fn build_view(
     realm: &RealmId,
     stored: StoredRecord<GroupRequests>,
 ) -> Result<Option<ResolvedGroupRequest>, AbortError> {
-    let id = stored.key.1;
+    let id = stored.id();
     let row = stored.row;
     let (Some(user), group) = (user::get(read, realm, row.user()?)?, row.group()?) else { return Ok(None) };
     let Some(group_name) = group::full_name(read, realm, group)? else { return Ok(None) };
     let mut state = row.state()?;
-    if state == GroupRequestState::Pending && find_join_path(read, realm, user.key.1, group)? == JoinPath::AlreadyMember
+    if state == GroupRequestState::Pending && find_join_path(read, realm, user.id(), group)? == JoinPath::AlreadyMember
     {
         state = GroupRequestState::Approved;
     }
@@ -172,8 +172,8 @@ pub fn find_request(
     let mut sufficient = vec![Permission::ReadRegistrations];
     if let Some(resolved) = &resolved {
         sufficient.push(Permission::ReadGroup(resolved.group));
-        if caller.user_id() == Some(resolved.user.key.1) {
-            sufficient.push(Permission::ReadUserGroups(resolved.user.key.1));
+        if caller.user_id() == Some(resolved.user.id()) {
+            sufficient.push(Permission::ReadUserGroups(resolved.user.id()));
         }
     }
     if !access::check_permissions(read, realm, caller, &sufficient)?.contains(&true) {
@@ -195,7 +195,7 @@ pub fn list(
 ) -> Result<Result<Vec<ResolvedGroupRequest>, TooManyGroupRequestsError>, AbortError> {
     let requests = match &filter.user_name {
         Some(name) => match user::find_by_name(view, realm, name)? {
-            Some(user) => group_request::list_for_user(view, realm, user.key.1)?,
+            Some(user) => group_request::list_for_user(view, realm, user.id())?,
             None => Vec::new(),
         },
         None if filter.state == Some(GroupRequestState::Pending) => group_request::list_pending(view, realm)?,
@@ -221,7 +221,7 @@ pub fn list(
 fn load_all(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<StoredRecord<GroupRequests>>>, AbortError> {
     let mut requests: Vec<StoredRecord<GroupRequests>> = Vec::new();
     loop {
-        let page = group_request::list_page(view, realm, requests.last().map(|last| last.key.1), PAGE_SIZE)?;
+        let page = group_request::list_page(view, realm, requests.last().map(|last| last.id()), PAGE_SIZE)?;
         if page.is_empty() {
             return Ok(Some(requests));
         }
@@ -251,7 +251,7 @@ fn filter_visible(
     let can_read_group =
         check_permissions(view, realm, caller, requests.iter().map(|request| request.group), Permission::ReadGroup)?;
     let can_see = |request: &ResolvedGroupRequest| {
-        (sees_own && caller_id == Some(request.user.key.1)) || can_read_group.get(&request.group) == Some(&true)
+        (sees_own && caller_id == Some(request.user.id())) || can_read_group.get(&request.group) == Some(&true)
     };
     Ok(requests.into_iter().filter(can_see).collect())
 }

@@ -32,7 +32,7 @@ pub use withdraw::withdraw;
 use raft_store_core::{AbortError, Read, Table as _, TxDecision};
 use woad_identity::lifecycle::group_request::GroupRequests;
 use woad_identity::users::user::User;
-use woad_identity::{ClassifiedError, ErrorClass, TxResult};
+use woad_identity::{ClassifiedError, ErrorClass, TxResult, fail};
 
 use crate::email;
 
@@ -45,12 +45,6 @@ impl ClassifiedError for GroupRequestNotFoundError {
     fn kind(&self) -> (ErrorClass, &'static str) {
         (ErrorClass::NotFound, "no-such-request")
     }
-}
-
-/// Returns an error without writing anything.
-#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn reject<T, E>(error: E) -> TxResult<T, E> {
-    Ok(TxDecision::NoWrite(Err(error)))
 }
 
 /// Unwraps a record that this transaction has just written.

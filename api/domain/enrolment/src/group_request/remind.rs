@@ -45,13 +45,13 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Req
         && !pending
             .iter()
             .any(|request| request.row.reminded_ms + to_millis(MIN_INTERVAL) > now && request.row.reminded_ms != 0);
-    let mut due = Vec::new();
+    let mut due_request_ids = Vec::new();
     let mut overdue = Vec::new();
     for request in pending {
         let since = request.row.created_ms.max(request.row.reminded_ms);
         if !matches!(find_join_path(view, &realm.key, request.row.user()?, request.row.group()?)?, JoinPath::Through(_))
         {
-            due.push(request.key.1);
+            due_request_ids.push(request.key.1);
         } else if can_remind && since + to_millis(REMINDER_AGE) <= now {
             overdue.push((since, request.key.1));
         }
@@ -59,9 +59,9 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Req
     // Take the requests that have gone longest without a reminder first. Otherwise a large backlog would hide the
     // others forever.
     overdue.sort_unstable();
-    due.extend(overdue.into_iter().map(|(_, id)| id));
-    due.truncate(BATCH_SIZE);
-    Ok(due)
+    due_request_ids.extend(overdue.into_iter().map(|(_, id)| id));
+    due_request_ids.truncate(BATCH_SIZE);
+    Ok(due_request_ids)
 }
 
 /// Reminds the approvers of these requests, with one email per approver, and closes the obsolete requests. `random` is
@@ -72,7 +72,7 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Req
 pub fn send_reminders(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    due: &[RequestId],
+    due_request_ids: &[RequestId],
     random: [u8; 10],
 ) -> Result<TxDecision<()>, AbortError> {
     if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::GroupRequestsOld.priority())? {
@@ -81,7 +81,7 @@ pub fn send_reminders(
     let now = tx.now().0;
     // Group by email address, because administrators may share a mailbox for requests.
     let mut by_recipient: BTreeMap<String, (EmailRecipient, Vec<String>)> = BTreeMap::new();
-    for id in due {
+    for id in due_request_ids {
         let Some(request) = group_request::get(tx, &realm.key, *id)? else { continue };
         if request.row.state()? != GroupRequestState::Pending {
             continue;
@@ -106,7 +106,7 @@ pub fn send_reminders(
                 let recipients = if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) };
                 for recipient in recipients.into_iter().take(BATCH_SIZE) {
                     by_recipient
-                        .entry(recipient.address.clone())
+                        .entry(recipient.email.clone())
                         .or_insert_with(|| (recipient, Vec::new()))
                         .1
                         .push(line.clone());
@@ -127,7 +127,7 @@ pub fn send_reminders(
                 "more": lines.len().saturating_sub(MAX_LISTED_REQUESTS),
                 "link": email::absolute_url(&realm.row, "/requests/groups"),
             }),
-            topic: &format!("group requests {}", recipient.address),
+            topic: &format!("group requests {}", recipient.email),
             valid_until: None,
         };
         let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, position))?;

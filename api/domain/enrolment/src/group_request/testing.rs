@@ -70,12 +70,13 @@ impl Fixture {
     pub(crate) fn session_caller(&self, id: UserId) -> Caller {
         let (_, name) = USERS.iter().find(|(user_id, _)| *user_id == id).unwrap();
         let token = self.sign_in_user(name);
-        let session = self.memory.with_view(|view| session::validate(view, &vo(), &token.hash())).unwrap().unwrap();
+        let session =
+            self.memory_store.with_view(|view| session::validate(view, &vo(), &token.hash())).unwrap().unwrap();
         Caller::session(&session, None, "r1")
     }
 
     pub(crate) fn realm_row(&self) -> StoredRecord<Realms> {
-        self.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
+        self.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
     }
 
     /// Returns bytes that differ at every revision.

@@ -5,7 +5,7 @@ use woad_identity::access::Caller;
 use woad_identity::events::outbox::{self, MessageContent, MessageKind, MessageState};
 use woad_identity::lifecycle::group_request::{GroupRequest, GroupRequestState, GroupRequests, list_pending};
 use woad_identity::users::group;
-use woad_identity::{GroupId, RequestId, UserId};
+use woad_identity::{GroupId, RecordKey as _, RequestId, UserId};
 use woad_test_realm::vo;
 
 use super::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD, UNMANAGED};
@@ -18,10 +18,10 @@ impl Fixture {
         let realm = self.realm_row();
         let caller = self.session_caller(user);
         let id = RequestId([&self.random()[..], &[7; 6]].concat().try_into().unwrap());
-        self.memory
+        self.memory_store
             .run(|tx| create_request(tx, &realm, group, "I work there.", id, &caller))
             .unwrap()
-            .map(|stored| stored.key.1)
+            .map(|stored| stored.id())
     }
 
     fn decide(
@@ -33,7 +33,7 @@ impl Fixture {
         let realm = self.realm_row();
         let caller = self.session_caller(actor);
         let random = self.random();
-        let result = self.memory.run(|tx| decide(tx, &realm, id, decision, random, &caller))?;
+        let result = self.memory_store.run(|tx| decide(tx, &realm, id, decision, random, &caller))?;
         Ok(result.map(|stored| stored.row.state().unwrap()))
     }
 
@@ -41,13 +41,13 @@ impl Fixture {
         let realm = self.realm_row();
         let caller = self.session_caller(actor);
         let requests: Vec<StoredRecord<GroupRequests>> =
-            self.memory.with_view(|view| super::list_pending(view, &realm, &caller)).unwrap();
-        requests.into_iter().map(|request| request.key.1).collect()
+            self.memory_store.with_view(|view| super::list_pending(view, &realm, &caller)).unwrap();
+        requests.into_iter().map(|request| request.id()).collect()
     }
 
     fn visible_to(&self, actor: UserId, filter: &GroupRequestFilter) -> Vec<String> {
         let caller = self.session_caller(actor);
-        let requests = self.memory.with_view(|view| list(view, &vo(), filter, &caller)).unwrap().unwrap();
+        let requests = self.memory_store.with_view(|view| list(view, &vo(), filter, &caller)).unwrap().unwrap();
         requests
             .iter()
             .map(|request| format!("{} {} {}", request.user.row.user_name, request.group_name, request.state.name()))
@@ -57,7 +57,7 @@ impl Fixture {
     /// Returns the recipient and kind of each email, oldest first.
     fn email_summaries(&self) -> Vec<String> {
         let messages = self
-            .memory
+            .memory_store
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
             .unwrap();
         messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
@@ -71,8 +71,8 @@ impl Fixture {
         let before = self.email_summaries().len();
         let realm = self.realm_row();
         let random = self.random();
-        let due = self.memory.with_view(|view| list_due(view, &realm)).unwrap();
-        self.memory.run(|tx| send_reminders(tx, &realm, &due, random)).unwrap();
+        let due_request_ids = self.memory_store.with_view(|view| list_due(view, &realm)).unwrap();
+        self.memory_store.run(|tx| send_reminders(tx, &realm, &due_request_ids, random)).unwrap();
         self.email_summaries().len() - before
     }
 }
@@ -100,9 +100,9 @@ fn manager_approves_a_membership_request() {
     assert!(fixture.is_group_member(MIRA, CMS));
     assert_eq!(fixture.email_summaries(), ["mira@example.org group-approved"]);
     assert_eq!(fixture.request_membership(MIRA, CMS), Err(CreateGroupRequestError::AlreadyMember));
-    let again =
+    let already_decided_error =
         DecideGroupRequestError::AlreadyDecided { from: GroupRequestState::Approved, to: GroupRequestState::Rejected };
-    assert_eq!(fixture.decide(MAX, id, &rejection("late")).unwrap(), Err(again), "decisions are final");
+    assert_eq!(fixture.decide(MAX, id, &rejection("late")).unwrap(), Err(already_decided_error), "decisions are final");
     assert_eq!(fixture.pending_for(MAX), []);
 }
 
@@ -115,12 +115,12 @@ fn rejected_user_is_told_the_reason_and_can_request_again() {
     assert!(!fixture.is_group_member(MIRA, CMS));
     let system = Caller::system();
     let email = fixture
-        .memory
+        .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 1, &system))
         .unwrap()
         .remove(0);
     let entries =
-        fixture.memory.with_view(|view| outbox::load_entry(view, &email.key, &system)).unwrap().unwrap().content;
+        fixture.memory_store.with_view(|view| outbox::load_entry(view, &email.key, &system)).unwrap().unwrap().content;
     assert!(matches!(entries, Some(MessageContent::Email(email)) if email.text.contains("\nOnly the shift crew.\n")));
     assert!(fixture.request_membership(MIRA, CMS).is_ok());
 }
@@ -136,7 +136,7 @@ fn request_goes_to_the_managers_who_can_add_the_user() {
             let row = woad_identity::lifecycle::group_request::get(view, &vo(), id)?.unwrap().row;
             list_approvers(view, &vo(), &row)
         };
-        fixture.memory.with_view(read_approvers).unwrap().into_iter().map(|user| user.key.1).collect()
+        fixture.memory_store.with_view(read_approvers).unwrap().into_iter().map(|user| user.id()).collect()
     };
     assert_eq!(approvers_of(id), [MAX]);
     fixture.join(MIRA, CMS, None);
@@ -151,9 +151,9 @@ fn request_goes_to_the_managers_who_can_add_the_user() {
 fn approved_membership_can_have_an_expiry() {
     let fixture = Fixture::new();
     let id = fixture.request_membership(MIRA, CMS).unwrap();
-    let past = GroupRequestDecision::Approve { ends_ms: Some(1) };
+    let expired_approval = GroupRequestDecision::Approve { ends_ms: Some(1) };
     assert_eq!(
-        fixture.decide(MAX, id, &past).unwrap(),
+        fixture.decide(MAX, id, &expired_approval).unwrap(),
         Err(DecideGroupRequestError::Membership(group::MembershipError::EmptyPeriod))
     );
     let ends_ms = woad_test_realm::NOW_MS + 86_400_000;
@@ -168,11 +168,11 @@ fn members_see_their_own_requests_and_managers_those_for_their_groups() {
     fixture.request_membership(MIRA, UNMANAGED).unwrap();
     fixture.request_membership(PAT, PROD).unwrap();
     fixture.request_membership(ADA, UNMANAGED).unwrap();
-    let any = GroupRequestFilter::default();
-    assert_eq!(fixture.visible_to(MIRA, &any), ["mira cms pending", "mira free pending"]);
-    assert_eq!(fixture.visible_to(MAX, &any), ["mira cms pending", "pat cms/prod pending"]);
-    assert_eq!(fixture.visible_to(PETRA, &any), ["pat cms/prod pending"]);
-    assert_eq!(fixture.visible_to(ADA, &any).len(), 4);
+    let empty_filter = GroupRequestFilter::default();
+    assert_eq!(fixture.visible_to(MIRA, &empty_filter), ["mira cms pending", "mira free pending"]);
+    assert_eq!(fixture.visible_to(MAX, &empty_filter), ["mira cms pending", "pat cms/prod pending"]);
+    assert_eq!(fixture.visible_to(PETRA, &empty_filter), ["pat cms/prod pending"]);
+    assert_eq!(fixture.visible_to(ADA, &empty_filter).len(), 4);
     let filter_by_user =
         |name: &str| GroupRequestFilter { user_name: Some(name.into()), ..GroupRequestFilter::default() };
     assert_eq!(
@@ -203,7 +203,7 @@ fn members_can_withdraw_only_their_pending_requests() {
     let mira = fixture.session_caller(MIRA);
     let pat = fixture.session_caller(PAT);
     let id = fixture.request_membership(MIRA, CMS).unwrap();
-    let withdraw_as = |id, actor: &Caller| fixture.memory.run(|tx| withdraw(tx, &vo(), id, actor));
+    let withdraw_as = |id, actor: &Caller| fixture.memory_store.run(|tx| withdraw(tx, &vo(), id, actor));
     assert!(withdraw_as(id, &pat).is_err());
     assert_eq!(withdraw_as(id, &mira).unwrap(), Ok(()));
     let id = fixture.request_membership(MIRA, CMS).unwrap();
@@ -219,7 +219,7 @@ fn approvers_are_notified_immediately_if_the_realm_sends_email() {
         fixture.request_membership(MIRA, CMS).unwrap();
         let realm = fixture.realm_row();
         assert_eq!(
-            fixture.memory.with_view(|view| crate::approver_digest::list_due(view, &realm)).unwrap().len(),
+            fixture.memory_store.with_view(|view| crate::approver_digest::list_due(view, &realm)).unwrap().len(),
             notified
         );
     }
@@ -267,7 +267,7 @@ fn every_request_in_a_large_backlog_gets_a_reminder() {
         assert_eq!(fixture.run_reminders(), 1);
         fixture.advance_time(DAY);
     }
-    let requests = fixture.memory.with_view(|view| list_pending(view, &vo())).unwrap();
+    let requests = fixture.memory_store.with_view(|view| list_pending(view, &vo())).unwrap();
     assert!(requests.len() == 160 && requests.iter().all(|request| request.row.reminded_ms != 0));
 }
 

@@ -8,7 +8,7 @@ use woad_identity::{RealmId, RequestId, TxResult, unchecked};
 
 use super::decide::authorize_decision;
 use super::join_path::find_join_path;
-use super::{GroupRequestNotFoundError, reject};
+use super::{GroupRequestNotFoundError, fail};
 
 /// Deletes a request. Members can withdraw their own pending requests, and approvers can delete a request at any time.
 /// No notification is sent.
@@ -23,7 +23,7 @@ pub fn withdraw(
 ) -> TxResult<(), GroupRequestNotFoundError> {
     let Some(request) = group_request::get(tx, realm, id)? else {
         access::authorize(tx, realm, caller, Permission::Provision)?;
-        return reject(GroupRequestNotFoundError);
+        return fail(GroupRequestNotFoundError);
     };
     let user_id = request.row.user()?;
     let group = request.row.group()?;

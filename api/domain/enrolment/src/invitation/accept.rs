@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use raft_store_core::{Read as _, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
+use woad_identity::RecordKey as _;
 use woad_identity::TxResult;
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
@@ -58,7 +59,7 @@ pub fn accept(
     let Some(id) = caller.user_id() else { return not_found() };
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(id))?;
     let Some(user) = user::get(tx, &realm.key, id)? else { return not_found() };
-    let invitation_id = stored.key.1.to_string();
+    let invitation_id = stored.id().to_string();
     let changes = json!({ "user": id.to_string() });
     let is_invited = has_email(&user.row, &stored.row.email);
     if is_invited && access::is_invitation_authorized(tx, &realm.key, &stored.row, Some(id))? {

@@ -8,7 +8,7 @@ use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
 use woad_identity::realms::realm::Realms;
 use woad_identity::text::{to_single_line, trim};
 use woad_identity::unchecked::{self, group};
-use woad_identity::{ClassifiedError, ErrorClass, GroupId, InvitationId, TxResult};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, InvitationId, TxResult, fail};
 
 use super::InvitationNotFoundError;
 use super::notifications::send_invitation;
@@ -60,12 +60,6 @@ impl ClassifiedError for InviteError {
     }
 }
 
-/// Returns an error without writing anything.
-#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn reject<T>(error: InviteError) -> TxResult<T, InviteError> {
-    Ok(TxDecision::NoWrite(Err(error)))
-}
-
 /// Creates an invitation and emails it. If an invitation with this ID already exists, the request is a duplicate and
 /// that invitation is returned.
 ///
@@ -86,14 +80,14 @@ pub fn create(
     let mut groups: Vec<GroupId> = Vec::new();
     for group in &new.groups {
         if group::get(tx, &realm.key, *group)?.is_none() {
-            return reject(InviteError::GroupNotFound);
+            return fail(InviteError::GroupNotFound);
         }
         if !groups.contains(group) {
             groups.push(*group);
         }
     }
     if groups.len() > MAX_GROUPS {
-        return reject(InviteError::TooManyGroups);
+        return fail(InviteError::TooManyGroups);
     }
     let row = Invitation {
         email: trim(&new.email).to_owned(),
@@ -106,7 +100,7 @@ pub fn create(
     };
     let stored = match send_invitation(tx, realm, id, row, randomness)? {
         Ok(stored) => stored,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     let group_ids: Vec<String> = groups.iter().map(ToString::to_string).collect();
     unchecked::record_event(tx, &write_access, "invitation.create", &id.to_string(), json!({ "groups": group_ids }))?;
@@ -124,11 +118,11 @@ pub fn resend(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Invitations>, InviteError> {
-    let Some(existing) = invitation::get(tx, &realm.key, id)? else { return reject(InvitationNotFoundError.into()) };
+    let Some(existing) = invitation::get(tx, &realm.key, id)? else { return fail(InvitationNotFoundError.into()) };
     let write_access = access::authorize_admission(tx, &realm.key, &existing.row.groups()?, caller)?;
     let stored = match send_invitation(tx, realm, id, existing.row, randomness)? {
         Ok(stored) => stored,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     unchecked::record_event(tx, &write_access, "invitation.send_again", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(stored)))

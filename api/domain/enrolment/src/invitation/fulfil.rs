@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 use woad_identity::lifecycle::invitation::Invitations;
 use woad_identity::users::group;
 use woad_identity::users::user::Provenance;
-use woad_identity::{Caller, UserId, unchecked};
+use woad_identity::{Caller, RecordKey as _, UserId, unchecked};
 
 /// Adds a member to the groups of an invitation and deletes the invitation. Groups that have since been deleted are
 /// skipped.
@@ -19,7 +19,7 @@ pub(super) fn fulfil(
     // The callers have checked the permissions of the inviter or approver.
     let actor = unchecked::elevated_caller(caller);
     for id in invitation.row.groups()? {
-        let _ = group::add_member(tx, &invitation.key.0, user_id, id, None, Provenance::Administrator, &actor)?;
+        let _ = group::add_member(tx, invitation.realm_id(), user_id, id, None, Provenance::Administrator, &actor)?;
     }
     tx.delete::<Invitations>(&invitation.key)?;
     Ok(())
@@ -31,13 +31,13 @@ pub(super) fn groups_to_join(
     invitation: &StoredRecord<Invitations>,
     member: UserId,
 ) -> Result<Vec<String>, AbortError> {
-    let realm = &invitation.key.0;
+    let realm = invitation.realm_id();
     let mut names = BTreeSet::new();
     let memberships = unchecked::group::list_memberships(read, realm, member)?;
     for id in invitation.row.groups()? {
         for group in unchecked::group::load_ancestry(read, realm, id)?.unwrap_or_default() {
-            if !memberships.iter().any(|membership| membership.key.2 == group.key.1) {
-                names.extend(unchecked::group::full_name(read, realm, group.key.1)?);
+            if !memberships.iter().any(|membership| membership.group_id() == group.id()) {
+                names.extend(unchecked::group::full_name(read, realm, group.id())?);
             }
         }
     }

@@ -11,7 +11,7 @@ use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::{group, user};
 use woad_identity::users::user::User;
-use woad_identity::{RealmId, UserId};
+use woad_identity::{RealmId, RecordKey as _, UserId};
 
 use super::fulfil::groups_to_join;
 use crate::registration_groups::{OfferedGroup, list_offered_groups};
@@ -35,7 +35,7 @@ pub struct ResolvedInvitation {
 
 impl ResolvedInvitation {
     fn new(read: &impl Read, invitation: StoredRecord<Invitations>) -> Result<Self, AbortError> {
-        let realm = &invitation.key.0;
+        let realm = invitation.realm_id();
         let row = &invitation.row;
         let load_user = |id: Option<UserId>| match id {
             Some(id) => Ok::<_, AbortError>(user::get(read, realm, id)?.map(|user| user.row)),

@@ -8,7 +8,7 @@ use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::invitation::{Invitation, Invitations};
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::{group, user};
-use woad_identity::{GroupId, InvitationId, RealmId, UserId, access};
+use woad_identity::{GroupId, InvitationId, RealmId, RecordKey as _, UserId, access};
 
 use super::fulfil::groups_to_join;
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, LinkRandomness};
@@ -26,8 +26,7 @@ pub(super) fn send_invitation(
     randomness: &LinkRandomness,
 ) -> Result<Result<StoredRecord<Invitations>, OutboxError>, AbortError> {
     let expires_at = tx.now().plus_ms(u64::try_from(LINK_LIFETIME.as_millis()).unwrap_or(u64::MAX));
-    let recipient =
-        EmailRecipient { address: row.email.clone(), name: row.name.clone(), language: row.language.clone() };
+    let recipient = EmailRecipient { email: row.email.clone(), name: row.name.clone(), language: row.language.clone() };
     let email_request = EmailRequest {
         kind: EmailKind::Invitation,
         recipient: &recipient,
@@ -70,12 +69,12 @@ fn find_approver(
     let mut candidates = Vec::from_iter(user::get(view, realm, inviter)?);
     let groups = invitation.groups()?.first().map(|id| group::load_ancestry(view, realm, *id)).transpose()?.flatten();
     for group in groups.unwrap_or_default() {
-        candidates.extend(list_responsible_users(view, realm, group.key.1)?);
+        candidates.extend(list_responsible_users(view, realm, group.id())?);
     }
     candidates.extend(user::active_administrators(view, realm)?);
     for candidate in candidates {
         if let Some(recipient) = EmailRecipient::from_user(&candidate.row)
-            && access::can_invite(view, realm, candidate.key.1, invitation, Some(claimant))?
+            && access::can_invite(view, realm, candidate.id(), invitation, Some(claimant))?
         {
             return Ok(Some(recipient));
         }
@@ -92,10 +91,10 @@ pub(super) fn request_approval(
     random: [u8; 10],
 ) -> Result<(), AbortError> {
     // Claims to an operator's invitation go to the realm's shared mailbox for requests.
-    let shared_mailbox = || EmailRecipient { address: realm.row.requests_mail.clone(), ..EmailRecipient::default() };
+    let shared_mailbox = || EmailRecipient { email: realm.row.requests_mail.clone(), ..EmailRecipient::default() };
     let recipient =
         find_approver(tx.unguarded(), &realm.key, &invitation.row, claimant)?.unwrap_or_else(shared_mailbox);
-    let Some(user) = user::get(tx, &realm.key, claimant)?.filter(|_| !recipient.address.is_empty()) else {
+    let Some(user) = user::get(tx, &realm.key, claimant)?.filter(|_| !recipient.email.is_empty()) else {
         return Ok(());
     };
     let email_request = EmailRequest {
@@ -109,7 +108,7 @@ pub(super) fn request_approval(
             "groups": groups_to_join(tx, invitation, claimant)?,
             "link": email::absolute_url(&realm.row, "/requests/invitations"),
         }),
-        topic: &format!("invitation claimed {}", invitation.key.1),
+        topic: &format!("invitation claimed {}", invitation.id()),
         valid_until: None,
     };
     let _goes_on_without = email::send(tx, realm, &email_request, random)?;

@@ -6,7 +6,7 @@ use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realms;
 use woad_identity::text::{mailbox, trim};
-use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RecordKey as _, RequestId, TxResult, UserId};
 
 use super::InvitationNotFoundError;
 use super::accept::approval_deadline;
@@ -89,7 +89,7 @@ pub fn register(
     let Some(stored) = invitation::find_by_token(tx, &realm.key, token)? else {
         return Ok(TxDecision::NoWrite(Err(InvitationNotFoundError.into())));
     };
-    let new = NewRegistration { invitation: Some(stored.key.1), group: None, ..new.clone() };
+    let new = NewRegistration { invitation: Some(stored.id()), group: None, ..new.clone() };
     let is_invited = mailbox::is_same(trim(&new.email), &stored.row.email);
     if is_invited && access::is_invitation_authorized(tx, &realm.key, &stored.row, None)? {
         let admitted = registration::admit(tx, realm, &new, ids.request, ids.user, randomness, caller)?;

@@ -9,7 +9,7 @@ use woad_identity::lifecycle::invitation::Invitations;
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::users::user;
 use woad_identity::users::user::{Email, Provenance, User, UserPatch};
-use woad_identity::{GroupId, InvitationId, UserId};
+use woad_identity::{GroupId, InvitationId, RecordKey as _, UserId};
 use woad_test_realm::vo;
 
 use super::*;
@@ -44,7 +44,7 @@ impl Fixture {
         let link = self.link_randomness();
         let id = InvitationId([&self.random()[..], &[9; 6]].concat().try_into().unwrap());
         let new = NewInvitation { email: email.into(), groups: groups.to_vec(), ..NewInvitation::default() };
-        let created = self.memory.run(|tx| create(tx, &realm, &new, id, &link, actor))?;
+        let created = self.memory_store.run(|tx| create(tx, &realm, &new, id, &link, actor))?;
         Ok(created.map(|stored| (stored, link)))
     }
 
@@ -52,11 +52,11 @@ impl Fixture {
         let realm = self.realm_row();
         let caller = self.session_caller(actor);
         let random = self.random();
-        self.memory.run(|tx| accept(tx, &realm, &link.token.hash(), random, &caller)).unwrap()
+        self.memory_store.run(|tx| accept(tx, &realm, &link.token.hash(), random, &caller)).unwrap()
     }
 
     pub(super) fn open_invitation_link(&self, link: &LinkRandomness) -> Option<ResolvedInvitation> {
-        self.memory.with_view(|view| find_by_token(view, &vo(), &link.token.hash())).unwrap()
+        self.memory_store.with_view(|view| find_by_token(view, &vo(), &link.token.hash())).unwrap()
     }
 
     pub(super) fn groups(&self, user: UserId) -> Vec<String> {
@@ -70,7 +70,7 @@ impl Fixture {
     /// Returns the recipient and kind of each email, oldest first.
     fn sent_emails(&self) -> Vec<String> {
         let invitations = self
-            .memory
+            .memory_store
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
             .unwrap();
         invitations.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
@@ -79,7 +79,7 @@ impl Fixture {
     fn count_invitations_visible_to(&self, actor: UserId) -> usize {
         let realm = self.realm_row();
         let caller = self.session_caller(actor);
-        self.memory.with_view(|view| list(view, &realm, &caller)).unwrap().len()
+        self.memory_store.with_view(|view| list(view, &realm, &caller)).unwrap().len()
     }
 }
 
@@ -100,7 +100,7 @@ fn member_joins_immediately_if_invited_at_one_of_their_addresses() {
 fn member_with_a_forwarded_invitation_joins_after_the_inviter_approves() {
     let fixture = new_fixture();
     let (stored, link) = fixture.invite(&fixture.session_caller(MAX), BERT, &[CMS]).unwrap().unwrap();
-    let id = stored.key.1;
+    let id = stored.id();
     for _ in 0..2 {
         assert_eq!(fixture.accept(&link, MIRA), Ok(AcceptOutcome::ApprovalRequested));
     }
@@ -110,7 +110,7 @@ fn member_with_a_forwarded_invitation_joins_after_the_inviter_approves() {
     let random = fixture.random();
     let approve_as = |actor| {
         let caller = fixture.session_caller(actor);
-        fixture.memory.run(|tx| approve_claim(tx, &realm, id, random, &caller))
+        fixture.memory_store.run(|tx| approve_claim(tx, &realm, id, random, &caller))
     };
     for unknown in [MIRA, PETRA, PAT] {
         assert!(matches!(approve_as(unknown), Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
@@ -132,7 +132,7 @@ fn second_claimant_of_a_forwarded_invitation_has_to_wait() {
         "the inviter's approval applies only to the first claimant"
     );
     let caller = fixture.session_caller(MAX);
-    fixture.run_operation(|tx| reject_claim(tx, &vo(), stored.key.1, &caller));
+    fixture.run_operation(|tx| reject_claim(tx, &vo(), stored.id(), &caller));
     assert_eq!(fixture.accept(&link, PAT), Ok(AcceptOutcome::ApprovalRequested));
 }
 
@@ -142,7 +142,7 @@ fn invitee_can_still_join_after_a_claim_is_rejected() {
     let (stored, link) = fixture.invite(&fixture.session_caller(MAX), "pat@example.org", &[CMS]).unwrap().unwrap();
     fixture.accept(&link, MIRA).unwrap();
     let caller = fixture.session_caller(ADA);
-    fixture.run_operation(|tx| reject_claim(tx, &vo(), stored.key.1, &caller));
+    fixture.run_operation(|tx| reject_claim(tx, &vo(), stored.id(), &caller));
     assert_eq!(fixture.accept(&link, PAT), Ok(AcceptOutcome::Joined));
     assert_eq!((fixture.groups(MIRA).len(), fixture.groups(PAT)), (0, vec!["cms".to_owned()]));
 }
@@ -159,14 +159,14 @@ fn invitation_is_valid_for_seven_days_and_opening_it_changes_nothing() {
     fixture.advance_time(Duration::from_secs(7 * 86_400 - 1));
     let realm = fixture.realm_row();
     let caller = fixture.session_caller(MAX);
-    let again = fixture.link_randomness();
-    fixture.run_operation(|tx| resend(tx, &realm, stored.key.1, &again, &caller));
+    let resend_randomness = fixture.link_randomness();
+    fixture.run_operation(|tx| resend(tx, &realm, stored.id(), &resend_randomness, &caller));
     assert!(fixture.open_invitation_link(&link).is_none(), "the earlier link is no longer valid");
     fixture.advance_time(Duration::from_secs(7 * 86_400 - 1));
-    assert!(fixture.open_invitation_link(&again).is_some());
+    assert!(fixture.open_invitation_link(&resend_randomness).is_some());
     fixture.advance_time(Duration::from_secs(1));
-    assert!(fixture.open_invitation_link(&again).is_none());
-    assert_eq!(fixture.accept(&again, MIRA), Err(InvitationNotFoundError));
+    assert!(fixture.open_invitation_link(&resend_randomness).is_none());
+    assert_eq!(fixture.accept(&resend_randomness, MIRA), Err(InvitationNotFoundError));
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn managers_can_invite_to_the_groups_offered_at_registration() {
     let count_invitable = |actor| {
         let realm = fixture.realm_row();
         let caller = fixture.session_caller(actor);
-        fixture.memory.with_view(|view| list_invitable_groups(view, &realm, &caller)).unwrap().len()
+        fixture.memory_store.with_view(|view| list_invitable_groups(view, &realm, &caller)).unwrap().len()
     };
     assert_eq!((count_invitable(ADA), count_invitable(MAX), count_invitable(PETRA)), (1, 1, 0));
 }
@@ -246,10 +246,10 @@ fn an_invitation_verifies_only_the_mailbox_that_it_was_sent_to() {
     };
     let realm = fixture.realm_row();
     let link = fixture.link_randomness();
-    let stranger = Caller::anonymous(None, "r");
+    let anonymous_caller = Caller::anonymous(None, "r");
     let ids = RegistrationIds { request: woad_identity::RequestId([7; 16]), user: UserId([7; 16]) };
     let registered =
-        fixture.run_operation(|tx| register(tx, &realm, &invitation.token.hash(), &new, ids, &link, &stranger));
+        fixture.run_operation(|tx| register(tx, &realm, &invitation.token.hash(), &new, ids, &link, &anonymous_caller));
     assert_eq!(registered, InviteeRegistrationOutcome::AwaitingApproval);
 }
 
@@ -263,14 +263,14 @@ fn the_manager_of_a_subgroup_cannot_invite_a_member_into_its_parent() {
     for (actor, expected) in [(PETRA, None), (MAX, Some("cms cms/prod"))] {
         let realm = fixture.realm_row();
         let caller = fixture.session_caller(actor);
-        let open = fixture.memory.with_view(|view| list(view, &realm, &caller)).unwrap().remove(0);
+        let open = fixture.memory_store.with_view(|view| list(view, &realm, &caller)).unwrap().remove(0);
         assert_eq!(open.approvable_groups.map(|groups| groups.join(" ")).as_deref(), expected);
     }
     let approve = |actor| {
         let realm = fixture.realm_row();
         let random = fixture.random();
         let caller = fixture.session_caller(actor);
-        fixture.memory.run(|tx| approve_claim(tx, &realm, stored.key.1, random, &caller))
+        fixture.memory_store.run(|tx| approve_claim(tx, &realm, stored.id(), random, &caller))
     };
     assert!(matches!(approve(PETRA), Err(StoreError::Denied(_))));
     assert_eq!(approve(MAX), Ok(Ok(())));

@@ -41,7 +41,7 @@ pub fn request_approval(
     last_use::record(tx, &realm.key, TimestampKey::ApprovalRequested)?;
     let shared_mailbox = Some(&realm.row.requests_mail).filter(|address| !address.is_empty());
     let recipients = match shared_mailbox {
-        Some(address) => vec![EmailRecipient { address: address.clone(), ..EmailRecipient::default() }],
+        Some(address) => vec![EmailRecipient { email: address.clone(), ..EmailRecipient::default() }],
         None => active_administrators(tx, &realm.key)?
             .iter()
             .filter_map(|administrator| EmailRecipient::from_user(&administrator.row))
@@ -50,7 +50,7 @@ pub fn request_approval(
     let values = json!({ "people": users.awaiting_approval(), "all": users.total, "clients": clients.awaiting_approval(), "realm": realm.key.as_str() });
     for (position, recipient) in recipients.iter().enumerate() {
         let kind = EmailKind::ExpiriesPendingApproval;
-        let topic = format!("ends waiting {}", recipient.address.to_lowercase());
+        let topic = format!("ends waiting {}", recipient.email.to_lowercase());
         let _goes_on_without = stage_email::send(
             tx,
             realm,

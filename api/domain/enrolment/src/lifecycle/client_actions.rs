@@ -9,7 +9,7 @@ use woad_identity::clients::client::{self, Clients};
 use woad_identity::lifecycle::expiry::{self, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked;
-use woad_identity::{Caller, ClientId};
+use woad_identity::{Caller, ClientId, RecordKey as _};
 
 use super::{LifecycleAction, LifecycleActionError, load_state, stage_email};
 use crate::dates::format_last_full_day;
@@ -22,7 +22,7 @@ fn list_recipients(
     client: &StoredRecord<Clients>,
 ) -> Result<Vec<EmailRecipient>, AbortError> {
     let mut recipients = Vec::new();
-    for owner in read_access.owners(&client.key.1)? {
+    for owner in read_access.owners(client.client_id())? {
         recipients.extend(read_access.user(owner)?.and_then(|owner| EmailRecipient::from_user(&owner.row)));
     }
     recipients.extend(
@@ -30,10 +30,10 @@ fn list_recipients(
             .row
             .contacts
             .iter()
-            .map(|address| EmailRecipient { address: address.clone(), ..EmailRecipient::default() }),
+            .map(|address| EmailRecipient { email: address.clone(), ..EmailRecipient::default() }),
     );
     let mut seen_addresses = BTreeSet::new();
-    recipients.retain(|recipient| seen_addresses.insert(recipient.address.to_lowercase()));
+    recipients.retain(|recipient| seen_addresses.insert(recipient.email.to_lowercase()));
     Ok(recipients)
 }
 
@@ -60,7 +60,7 @@ pub(super) fn apply(
     let (mut stage, cause, mut until_ms, content) = match action {
         LifecycleAction::Warn(cause) => {
             let until = now + state.days.grace_ms(cause);
-            let values = json!({ "client": name, "id": id.as_str(), "days": state.days.unused, "until": format_last_full_day(until) });
+            let values = json!({ "client": name, "id": id.as_str(), "days": state.days.unused_days, "until": format_last_full_day(until) });
             (ExpiryStage::PendingSuspension, cause, until, Some((EmailKind::ClientUnused, values)))
         }
         LifecycleAction::Suspend(cause) | LifecycleAction::AnnounceRemoval(cause) => {
@@ -77,7 +77,7 @@ pub(super) fn apply(
     let mut message = None;
     if let Some((kind, values)) = content {
         for (position, recipient) in list_recipients(write_access.read_access(&*tx), &client)?.iter().enumerate() {
-            let topic = format!("end {id} {}", recipient.address.to_lowercase());
+            let topic = format!("end {id} {}", recipient.email.to_lowercase());
             match stage_email::send(
                 tx,
                 realm,

@@ -8,7 +8,7 @@ use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::unchecked::user::{has_expired, last_login};
 use woad_identity::users::user::{UserStatus, Users};
-use woad_identity::{Caller, RealmId};
+use woad_identity::{Caller, RealmId, RecordKey as _};
 
 use super::next_action::{ExpiryState, LifecycleDays, LifecycleState};
 
@@ -30,11 +30,15 @@ fn load_expiry_state(
 
 impl LifecycleDays {
     pub(super) const fn for_users(realm: &Realm) -> Self {
-        Self { grace: realm.end_grace_days, removal: realm.removal_days, unused: realm.unused_account_days }
+        Self {
+            grace_days: realm.end_grace_days,
+            removal_days: realm.removal_days,
+            unused_days: realm.unused_account_days,
+        }
     }
 
     pub(super) const fn for_clients(realm: &Realm) -> Self {
-        Self { unused: realm.unused_client_days, ..Self::for_users(realm) }
+        Self { unused_days: realm.unused_client_days, ..Self::for_users(realm) }
     }
 }
 
@@ -45,12 +49,12 @@ pub(super) fn for_user(
     user: &StoredRecord<Users>,
 ) -> Result<LifecycleState, AbortError> {
     let row = &user.row;
-    let id = user.key.1;
+    let id = user.id();
     let now = read.now();
     let days = LifecycleDays::for_users(&realm.row);
     let is_usable =
         row.status()? == UserStatus::Active && (!has_expired(row, now) || expiry::is_in_grace_period(read, user)?);
-    let idle_since_ms = if days.unused == 0 {
+    let idle_since_ms = if days.unused_days == 0 {
         now.0
     } else {
         let last_seen = [last_login(read, &realm.key, id)?, last_use::get(read, &realm.key, TimestampKey::Used(id))?];
@@ -80,9 +84,9 @@ pub(super) fn for_client(
 ) -> Result<LifecycleState, AbortError> {
     let last_seen = authorize_read(read, &realm.key, caller, Permission::ReadRealm)?;
     let row = &client.row;
-    let id = &client.key.1;
+    let id = client.client_id();
     let days = LifecycleDays::for_clients(&realm.row);
-    let known_since = if days.unused == 0 {
+    let known_since = if days.unused_days == 0 {
         read.now()
     } else {
         last_use::tracked_since(read, &realm.key, TimestampKey::ClientExpiryEnabled)?

@@ -36,7 +36,7 @@ use woad_identity::clients::client::MAX_PAGE;
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::expiry::{self, LifecycleSubject};
 use woad_identity::realms::realm::{Realm, Realms};
-use woad_identity::{Caller, ClientId, TxResult, UserId};
+use woad_identity::{Caller, ClientId, RecordKey as _, TxResult, UserId};
 
 pub use approval_request::{clear_approval_request, request_approval};
 pub use approval_threshold::ExpiryTally;
@@ -110,9 +110,9 @@ pub fn scan_users(
     let users = access::authorize_read(view, &realm.key, caller, Permission::ReadRealm)?.users(after, limit)?;
     let mut page = LifecycleScanPage { due: Vec::new(), tally: ExpiryTally::default(), next: None };
     for user in &users {
-        page.record(LifecycleSubject::User(user.key.1), load_state::for_user(view, realm, user)?, view.now().0);
+        page.record(LifecycleSubject::User(user.id()), load_state::for_user(view, realm, user)?, view.now().0);
     }
-    page.next = users.last().filter(|_| users.len() == limit).map(|last| last.key.1);
+    page.next = users.last().filter(|_| users.len() == limit).map(|last| last.id());
     Ok(page)
 }
 
@@ -130,20 +130,21 @@ pub fn scan_clients(
     let mut page = LifecycleScanPage { due: Vec::new(), tally: ExpiryTally::default(), next: None };
     for client in &clients {
         page.record(
-            LifecycleSubject::Client(client.key.1.clone()),
+            LifecycleSubject::Client(client.client_id().clone()),
             load_state::for_client(view, realm, client, caller)?,
             view.now().0,
         );
     }
-    page.next = clients.last().filter(|_| clients.len() == MAX_PAGE).map(|last| last.key.1.clone());
+    page.next = clients.last().filter(|_| clients.len() == MAX_PAGE).map(|last| last.client_id().clone());
     Ok(page)
 }
 
 impl<Id> LifecycleScanPage<Id> {
-    fn record(&mut self, subject: LifecycleSubject, case: LifecycleState, now: u64) {
-        self.tally.count(case.expiry.is_some_and(|expiry| expiry.needs_approval_by(now.saturating_add(RUN_WINDOW_MS))));
-        let approved = case.expiry.is_some_and(|expiry| expiry.approved);
-        self.due.extend(case.next_action().map(|action| DueAction { subject, action, approved }));
+    fn record(&mut self, subject: LifecycleSubject, state: LifecycleState, now: u64) {
+        self.tally
+            .count(state.expiry.is_some_and(|expiry| expiry.needs_approval_by(now.saturating_add(RUN_WINDOW_MS))));
+        let approved = state.expiry.is_some_and(|expiry| expiry.approved);
+        self.due.extend(state.next_action().map(|action| DueAction { subject, action, approved }));
     }
 }
 
@@ -154,13 +155,13 @@ impl<Id> LifecycleScanPage<Id> {
 pub fn apply_action(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    due: &DueAction,
+    due_action: &DueAction,
     random: [u8; 10],
     caller: &Caller,
 ) -> TxResult<bool, LifecycleActionError> {
-    let applied = match &due.subject {
-        LifecycleSubject::User(id) => user_actions::apply(tx, realm, *id, due.action, random, caller)?,
-        LifecycleSubject::Client(id) => client_actions::apply(tx, realm, id, due.action, random, caller)?,
+    let applied = match &due_action.subject {
+        LifecycleSubject::User(id) => user_actions::apply(tx, realm, *id, due_action.action, random, caller)?,
+        LifecycleSubject::Client(id) => client_actions::apply(tx, realm, id, due_action.action, random, caller)?,
     };
     Ok(match applied {
         Ok(true) => TxDecision::Commit(Ok(true)),

@@ -52,23 +52,23 @@ impl LifecycleAction {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct LifecycleDays {
     /// How long users keep access after their end time.
-    pub(super) grace: u32,
+    pub(super) grace_days: u32,
     /// The time from suspension to removal.
-    pub(super) removal: u32,
+    pub(super) removal_days: u32,
     /// The time without use after which an account or client counts as unused.
-    pub(super) unused: u32,
+    pub(super) unused_days: u32,
 }
 
 impl LifecycleDays {
     /// Returns the length of the grace period, in ms.
     pub(super) fn grace_ms(self, cause: ExpiryCause) -> u64 {
-        let days = if self.grace == 0 && cause == ExpiryCause::Unused { IDLE_GRACE_DAYS } else { self.grace };
+        let days = if self.grace_days == 0 && cause == ExpiryCause::Unused { IDLE_GRACE_DAYS } else { self.grace_days };
         u64::from(days) * DAY_MS
     }
 
     /// Returns the time until removal, in ms; zero if removal is disabled.
     pub(super) fn removal_ms(self) -> u64 {
-        u64::from(self.removal) * DAY_MS
+        u64::from(self.removal_days) * DAY_MS
     }
 }
 
@@ -119,18 +119,19 @@ impl LifecycleState {
     /// Returns the action that is due, if any.
     pub(super) fn next_action(&self) -> Option<LifecycleAction> {
         let cancel = self.expiry.map(|_| LifecycleAction::Cancel);
-        let has_end = self.end_time_ms != 0 && (self.days.grace != 0 || self.days.removal != 0);
+        let has_end = self.end_time_ms != 0 && (self.days.grace_days != 0 || self.days.removal_days != 0);
         if self.is_exempt {
             return cancel;
         }
         if has_end && self.end_time_ms <= self.now {
-            return self.next_action_for(ExpiryCause::EndDate);
+            return self.next_action_for(ExpiryCause::EndTime);
         }
-        let is_unused = self.days.unused != 0 && self.idle_since_ms + u64::from(self.days.unused) * DAY_MS <= self.now;
+        let is_unused =
+            self.days.unused_days != 0 && self.idle_since_ms + u64::from(self.days.unused_days) * DAY_MS <= self.now;
         let expires_soon =
             has_end && self.end_time_ms - self.now <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
         match self.expiry.map(|expiry_state| (expiry_state.stage, expiry_state.cause)) {
-            Some((_, ExpiryCause::Unused)) if self.days.unused != 0 && (is_unused || !self.is_usable) => {
+            Some((_, ExpiryCause::Unused)) if self.days.unused_days != 0 && (is_unused || !self.is_usable) => {
                 self.next_action_for(ExpiryCause::Unused)
             }
             Some((ExpiryStage::Announced, _)) if expires_soon => None,
@@ -142,7 +143,7 @@ impl LifecycleState {
 
     /// Returns the next action of an expiry with this cause.
     fn next_action_for(&self, cause: ExpiryCause) -> Option<LifecycleAction> {
-        let removes = self.days.removal != 0;
+        let removes = self.days.removal_days != 0;
         let expiry_state = self
             .expiry
             .filter(|expiry_state| expiry_state.cause == cause && expiry_state.stage != ExpiryStage::Announced);
@@ -181,7 +182,7 @@ impl LifecycleState {
 
 #[cfg(test)]
 mod tests {
-    use ExpiryCause::{EndDate, Unused};
+    use ExpiryCause::{EndTime, Unused};
     use ExpiryStage::{Announced, PendingRemoval, PendingSuspension, Suspended};
 
     use super::*;
@@ -189,7 +190,7 @@ mod tests {
     const NOW: u64 = 1_000 * DAY_MS;
     const DEFAULT_STATE: LifecycleState = LifecycleState {
         now: NOW,
-        days: LifecycleDays { grace: 7, removal: 30, unused: 0 },
+        days: LifecycleDays { grace_days: 7, removal_days: 30, unused_days: 0 },
         end_time_ms: 0,
         idle_since_ms: NOW,
         is_usable: true,
@@ -206,30 +207,30 @@ mod tests {
         let build_state =
             |expiry, is_usable| LifecycleState { end_time_ms: NOW - 1, is_usable, expiry, ..DEFAULT_STATE };
         for (expiry, is_usable, action) in [
-            (None, true, Some(LifecycleAction::Warn(EndDate))),
-            (Some(expiry_at(Announced, EndDate, false)), true, Some(LifecycleAction::Warn(EndDate))),
-            (Some(expiry_at(PendingSuspension, EndDate, false)), true, None),
-            (Some(expiry_at(PendingSuspension, EndDate, true)), true, Some(LifecycleAction::Suspend(EndDate))),
+            (None, true, Some(LifecycleAction::Warn(EndTime))),
+            (Some(expiry_at(Announced, EndTime, false)), true, Some(LifecycleAction::Warn(EndTime))),
+            (Some(expiry_at(PendingSuspension, EndTime, false)), true, None),
+            (Some(expiry_at(PendingSuspension, EndTime, true)), true, Some(LifecycleAction::Suspend(EndTime))),
             // The user was suspended manually.
             (
-                Some(expiry_at(PendingSuspension, EndDate, false)),
+                Some(expiry_at(PendingSuspension, EndTime, false)),
                 false,
-                Some(LifecycleAction::AnnounceRemoval(EndDate)),
+                Some(LifecycleAction::AnnounceRemoval(EndTime)),
             ),
-            (Some(expiry_at(Suspended, EndDate, false)), false, Some(LifecycleAction::AnnounceRemoval(EndDate))),
-            (Some(expiry_at(PendingRemoval, EndDate, false)), false, None),
-            (Some(expiry_at(PendingRemoval, EndDate, true)), false, Some(LifecycleAction::Remove(EndDate))),
+            (Some(expiry_at(Suspended, EndTime, false)), false, Some(LifecycleAction::AnnounceRemoval(EndTime))),
+            (Some(expiry_at(PendingRemoval, EndTime, false)), false, None),
+            (Some(expiry_at(PendingRemoval, EndTime, true)), false, Some(LifecycleAction::Remove(EndTime))),
             // The user was resumed.
-            (Some(expiry_at(PendingRemoval, EndDate, true)), true, Some(LifecycleAction::Warn(EndDate))),
+            (Some(expiry_at(PendingRemoval, EndTime, true)), true, Some(LifecycleAction::Warn(EndTime))),
         ] {
             assert_eq!(build_state(expiry, is_usable).next_action(), action, "{expiry:?} {is_usable}");
             let exempt = LifecycleState { is_exempt: true, ..build_state(expiry, is_usable) };
             assert_eq!(exempt.next_action(), expiry.map(|_| LifecycleAction::Cancel));
         }
-        let late = ExpiryState { is_late: true, ..expiry_at(PendingRemoval, EndDate, false) };
+        let late = ExpiryState { is_late: true, ..expiry_at(PendingRemoval, EndTime, false) };
         assert_eq!(build_state(Some(late), false).next_action(), Some(LifecycleAction::Postpone));
-        let not_told = ExpiryState { until_ms: 0, ..expiry_at(PendingSuspension, EndDate, false) };
-        assert_eq!(build_state(Some(not_told), true).next_action(), Some(LifecycleAction::Warn(EndDate)));
+        let not_told = ExpiryState { until_ms: 0, ..expiry_at(PendingSuspension, EndTime, false) };
+        assert_eq!(build_state(Some(not_told), true).next_action(), Some(LifecycleAction::Warn(EndTime)));
     }
 
     #[test]
@@ -239,9 +240,9 @@ mod tests {
         };
         assert_eq!(action_for(15, None), None);
         assert_eq!(action_for(14, None), Some(LifecycleAction::Announce));
-        assert_eq!(action_for(1, Some(expiry_at(Announced, EndDate, false))), None);
+        assert_eq!(action_for(1, Some(expiry_at(Announced, EndTime, false))), None);
         assert_eq!(
-            action_for(90, Some(expiry_at(Announced, EndDate, false))),
+            action_for(90, Some(expiry_at(Announced, EndTime, false))),
             Some(LifecycleAction::Cancel),
             "the end time was postponed"
         );
@@ -252,16 +253,17 @@ mod tests {
         let expired = LifecycleState {
             end_time_ms: NOW - 1,
             is_usable: false,
-            days: LifecycleDays { grace: 0, ..DEFAULT_STATE.days },
+            days: LifecycleDays { grace_days: 0, ..DEFAULT_STATE.days },
             ..DEFAULT_STATE
         };
-        assert_eq!(expired.next_action(), Some(LifecycleAction::AnnounceRemoval(EndDate)));
+        assert_eq!(expired.next_action(), Some(LifecycleAction::AnnounceRemoval(EndTime)));
         assert_eq!(
             LifecycleState { days: LifecycleDays::default(), ..expired }.next_action(),
             None,
             "no action without lifecycle settings, as in release 0.2"
         );
-        let with_grace = LifecycleState { days: LifecycleDays { grace: 7, ..LifecycleDays::default() }, ..expired };
+        let with_grace =
+            LifecycleState { days: LifecycleDays { grace_days: 7, ..LifecycleDays::default() }, ..expired };
         assert_eq!(
             with_grace.next_action(),
             None,
@@ -274,18 +276,18 @@ mod tests {
         let state = LifecycleState {
             end_time_ms: NOW - 1,
             is_usable: false,
-            days: LifecycleDays { removal: 0, ..DEFAULT_STATE.days },
+            days: LifecycleDays { removal_days: 0, ..DEFAULT_STATE.days },
             ..DEFAULT_STATE
         };
-        let pending = LifecycleState { expiry: Some(expiry_at(PendingRemoval, EndDate, true)), ..state };
-        assert_eq!(pending.next_action(), Some(LifecycleAction::KeepSuspended(EndDate)));
-        assert_eq!(LifecycleState { expiry: Some(expiry_at(Suspended, EndDate, false)), ..state }.next_action(), None);
+        let pending = LifecycleState { expiry: Some(expiry_at(PendingRemoval, EndTime, true)), ..state };
+        assert_eq!(pending.next_action(), Some(LifecycleAction::KeepSuspended(EndTime)));
+        assert_eq!(LifecycleState { expiry: Some(expiry_at(Suspended, EndTime, false)), ..state }.next_action(), None);
     }
 
     #[test]
     fn unused_account_expires_and_a_use_cancels_the_expiry() {
         let idle = LifecycleState {
-            days: LifecycleDays { grace: 0, removal: 30, unused: 100 },
+            days: LifecycleDays { grace_days: 0, removal_days: 30, unused_days: 100 },
             idle_since_ms: NOW - 100 * DAY_MS,
             ..DEFAULT_STATE
         };
@@ -323,6 +325,6 @@ mod tests {
         }
         let ended =
             LifecycleState { end_time_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };
-        assert_eq!(ended.next_action(), Some(LifecycleAction::Warn(EndDate)), "each cause has its own email");
+        assert_eq!(ended.next_action(), Some(LifecycleAction::Warn(EndTime)), "each cause has its own email");
     }
 }

@@ -33,21 +33,27 @@ fn update_settings(fixture: &TestRealm, settings: SettingsPatch) {
 }
 
 fn realm_row(fixture: &TestRealm) -> StoredRecord<Realms> {
-    fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
+    fixture.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
 }
 
 /// Runs the job once and returns the new emails, oldest first.
 fn run_job(fixture: &TestRealm) -> Vec<String> {
     let previous_count = email_summaries(fixture).len();
     let realm = realm_row(fixture);
-    let users = fixture.memory.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap();
-    let clients = fixture.memory.with_view(|view| scan_clients(view, &realm, None, &job_caller())).unwrap();
+    let users = fixture.memory_store.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap();
+    let clients = fixture.memory_store.with_view(|view| scan_clients(view, &realm, None, &job_caller())).unwrap();
     assert!(!users.tally.needs_approval() && !clients.tally.needs_approval());
-    for due in users.due.into_iter().chain(clients.due) {
+    for due_action in users.due.into_iter().chain(clients.due) {
         let random = [fixture.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
-        assert!(fixture.run_operation(|tx| apply_action(tx, &realm, &due, random, &job_caller())), "{due:?}");
+        assert!(
+            fixture.run_operation(|tx| apply_action(tx, &realm, &due_action, random, &job_caller())),
+            "{due_action:?}"
+        );
         // A concurrent leader that repeats the action does nothing.
-        assert!(!fixture.run_operation(|tx| apply_action(tx, &realm, &due, random, &job_caller())), "{due:?}");
+        assert!(
+            !fixture.run_operation(|tx| apply_action(tx, &realm, &due_action, random, &job_caller())),
+            "{due_action:?}"
+        );
     }
     email_summaries(fixture).split_off(previous_count)
 }
@@ -55,7 +61,7 @@ fn run_job(fixture: &TestRealm) -> Vec<String> {
 /// Returns the recipient and kind of each email.
 fn email_summaries(fixture: &TestRealm) -> Vec<String> {
     let messages = fixture
-        .memory
+        .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
         .unwrap();
     messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
@@ -75,8 +81,8 @@ fn stage_label(fixture: &TestRealm, id: UserId) -> Option<String> {
     labels.into_iter().find(|label| label.name == "lifecycle.status").map(|label| label.value)
 }
 
-fn set_account_end(fixture: &TestRealm, id: UserId, at: u64) {
-    fixture.run_operation(|tx| user::set_end_time(tx, &vo(), id, Some(at), &job_caller()));
+fn set_account_end(fixture: &TestRealm, id: UserId, end_ms: u64) {
+    fixture.run_operation(|tx| user::set_end_time(tx, &vo(), id, Some(end_ms), &job_caller()));
 }
 
 /// INDIGO IAM counts the days until removal from the end time, which can be entered manually.
@@ -133,8 +139,8 @@ fn removal_is_postponed_by_the_delay_of_its_email() {
         |view: &View<'_>| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &job_caller());
     let sender = SenderProcess { node: 1, process: 1 };
     let sent = DeliveryOutcome::Sent("250 queued".into());
-    for email in fixture.memory.with_view(list_emails).unwrap() {
-        fixture.memory.run(|tx| outbox::record_outcome(tx, &email.key, &sender, false, &sent)).unwrap();
+    for email in fixture.memory_store.with_view(list_emails).unwrap() {
+        fixture.memory_store.run(|tx| outbox::record_outcome(tx, &email.key, &sender, false, &sent)).unwrap();
     }
     assert!(run_job(&fixture).is_empty());
     // By now the outbox no longer has the email.
@@ -215,7 +221,7 @@ fn single_action_exempts_a_user() {
     update_settings(&fixture, SettingsPatch { end_grace_days: Some(0), ..SettingsPatch::default() });
     let realm = realm_row(&fixture);
     assert_eq!(
-        fixture.memory.run(|tx| exempt(tx, &realm, &subject, &job_caller())).unwrap(),
+        fixture.memory_store.run(|tx| exempt(tx, &realm, &subject, &job_caller())).unwrap(),
         Err(ExemptError::EndTimePassed)
     );
 }
@@ -229,11 +235,13 @@ fn last_administrator_does_not_expire() {
     assert_eq!(run_job(&fixture), ["mira@example.org account-unused"]);
     fixture.advance_time(DAY * 14);
     let realm = realm_row(&fixture);
-    let due_actions = fixture.memory.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap().due;
-    let [due] = due_actions.as_slice() else { panic!("{due_actions:?}") };
-    let taken = fixture.memory.run(|tx| apply_action(tx, &realm, due, [9; 10], &job_caller())).unwrap();
+    let due_actions =
+        fixture.memory_store.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap().due;
+    let [due_action] = due_actions.as_slice() else { panic!("{due_actions:?}") };
+    let is_applied =
+        fixture.memory_store.run(|tx| apply_action(tx, &realm, due_action, [9; 10], &job_caller())).unwrap();
     assert_eq!(
-        (taken, status(&fixture, MIRA)),
+        (is_applied, status(&fixture, MIRA)),
         (Err(LifecycleActionError::LastAdministrator), Some(UserStatus::Active))
     );
 }
@@ -284,20 +292,24 @@ fn administrators_are_asked_weekly_until_nothing_awaits_approval() {
     fixture.insert_anna();
     fixture.run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &job_caller()));
     let realm = realm_row(&fixture);
-    let many = ExpiryTally { total: 1_000, affected: 300 };
+    let large_tally = ExpiryTally { total: 1_000, affected: 300 };
     let queue_request = || {
         fixture
-            .memory
-            .run(|tx| request_approval(tx, &realm, many, ExpiryTally::default(), [3; 10], &job_caller()))
+            .memory_store
+            .run(|tx| request_approval(tx, &realm, large_tally, ExpiryTally::default(), [3; 10], &job_caller()))
             .unwrap();
     };
     queue_request();
     queue_request();
     assert_eq!(email_summaries(&fixture), ["anna@example.org ends-waiting"]);
     let is_awaiting_approval = || {
-        fixture.memory.with_view(|view| last_use::get(view, &vo(), TimestampKey::ApprovalRequested)).unwrap().is_some()
+        fixture
+            .memory_store
+            .with_view(|view| last_use::get(view, &vo(), TimestampKey::ApprovalRequested))
+            .unwrap()
+            .is_some()
     };
     assert!(is_awaiting_approval());
-    fixture.memory.run(|tx| clear_approval_request(tx, &realm, &job_caller())).unwrap();
+    fixture.memory_store.run(|tx| clear_approval_request(tx, &realm, &job_caller())).unwrap();
     assert!(!is_awaiting_approval());
 }

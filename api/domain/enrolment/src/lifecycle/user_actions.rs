@@ -9,7 +9,7 @@ use woad_identity::lifecycle::expiry::{
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::{self, user as domain_user};
 use woad_identity::users::user::{self, DeleteUserError, Label, Provenance, UserPatch, UserStatusError, Users};
-use woad_identity::{Caller, UserId};
+use woad_identity::{Caller, RecordKey as _, UserId};
 
 use super::next_action::LifecycleDays;
 use super::{LifecycleAction, LifecycleActionError, load_state, stage_email};
@@ -40,7 +40,7 @@ fn plan_stage(
     Some(match action {
         LifecycleAction::Announce => NextStage {
             stage: ExpiryStage::Announced,
-            cause: ExpiryCause::EndDate,
+            cause: ExpiryCause::EndTime,
             until_ms: end_ms,
             email: Some((EmailKind::AccountExpiring, template_values(format_last_day(end_ms)))),
         },
@@ -48,9 +48,9 @@ fn plan_stage(
             let until_ms = now + days.grace_ms(cause);
             let until = format_last_full_day(until_ms);
             let content = match cause {
-                ExpiryCause::EndDate => (EmailKind::AccountInGrace, template_values(until)),
+                ExpiryCause::EndTime => (EmailKind::AccountInGrace, template_values(until)),
                 ExpiryCause::Unused => {
-                    let days = days.unused;
+                    let days = days.unused_days;
                     let link = email::absolute_url(&realm.row, "/account");
                     let values = json!({ "user": user, "days": days, "until": until, "help": help, "link": link });
                     (EmailKind::AccountUnused, values)
@@ -177,7 +177,7 @@ fn update_stage_labels(
     if labels != account.row.labels {
         let patch = UserPatch { labels: Some(labels), ..UserPatch::default() };
         let _goes_on_without =
-            user::update(tx, realm, account.key.1, &patch, None, Provenance::Administrator, caller)?.into_inner();
+            user::update(tx, realm, account.id(), &patch, None, Provenance::Administrator, caller)?.into_inner();
     }
     Ok(())
 }

@@ -7,7 +7,7 @@ use woad_identity::access::{self, Caller, Permission};
 use woad_identity::unchecked::{group as groups, user};
 use woad_identity::users::group::{self, MembershipError, MembershipPeriod};
 use woad_identity::users::user::{Provenance, Users};
-use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, TxResult, UserId};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey as _, TxResult, UserId};
 
 use super::PAGE_SIZE;
 
@@ -76,11 +76,11 @@ pub fn list_expiring(
     loop {
         let page = groups::list_members(view, realm, group, after, PAGE_SIZE)?;
         let Some(last) = page.last() else { break };
-        after = Some(last.key.1);
+        after = Some(last.user_id());
         let expiring = page
             .iter()
             .filter(|membership| membership.row.ends_ms > now && membership.row.ends_ms <= now + lookahead_ms);
-        found.extend(expiring.map(|membership| (membership.row.ends_ms, membership.key.1)));
+        found.extend(expiring.map(|membership| (membership.row.ends_ms, membership.user_id())));
     }
     found.sort_unstable();
     let mut members = Vec::new();
@@ -107,7 +107,7 @@ pub fn extend(
     let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
     let memberships = groups::list_memberships(tx, realm, user)?;
     let membership_in = |group: GroupId| {
-        memberships.iter().find(|membership| membership.key.2 == group).map(|membership| &membership.row)
+        memberships.iter().find(|membership| membership.group_id() == group).map(|membership| &membership.row)
     };
     let (Some(chain), Some(current)) = (groups::load_ancestry(tx, realm, group)?, membership_in(group)) else {
         return reject(ExtendMembershipError::NotMember);
@@ -115,16 +115,16 @@ pub fn extend(
     if current.ends_ms == 0 || (ends_ms != 0 && ends_ms <= current.ends_ms) {
         return reject(ExtendMembershipError::NotLater);
     }
-    let parent = chain.get(1).and_then(|parent| membership_in(parent.key.1)).map_or(0, |parent| parent.ends_ms);
+    let parent = chain.get(1).and_then(|parent| membership_in(parent.id())).map_or(0, |parent| parent.ends_ms);
     if parent != 0 && (ends_ms == 0 || ends_ms > parent) {
         return reject(ExtendMembershipError::ParentExpiresEarlier);
     }
     // Extend the topmost group first, because a membership cannot outlast the one in the parent group.
     let mut to_extend = Vec::new();
     for membership in memberships.iter().filter(|membership| membership.row.ends_ms == current.ends_ms) {
-        let chain = groups::load_ancestry(tx, realm, membership.key.2)?.unwrap_or_default();
-        if chain.iter().any(|parent| parent.key.1 == group) {
-            to_extend.push((chain.len(), membership.key.2, membership.row.starts_ms));
+        let chain = groups::load_ancestry(tx, realm, membership.group_id())?.unwrap_or_default();
+        if chain.iter().any(|parent| parent.id() == group) {
+            to_extend.push((chain.len(), membership.group_id(), membership.row.starts_ms));
         }
     }
     to_extend.sort_unstable();

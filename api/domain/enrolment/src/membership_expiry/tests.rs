@@ -4,7 +4,7 @@ use raft_store_core::DAY;
 use raft_store_core::Read as _;
 use woad_identity::Caller;
 use woad_identity::events::outbox::{MessageKind, MessageState};
-use woad_identity::restore::apply_held_end_date;
+use woad_identity::restore::apply_held_end_time;
 use woad_identity::users::group::MembershipPeriod;
 use woad_test_realm::vo;
 
@@ -15,13 +15,13 @@ use crate::group_request::testing::{CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD};
 fn run_job(fixture: &Fixture) -> Vec<String> {
     let previous_count = email_summaries(fixture).len();
     let realm = fixture.realm_row();
-    for group in fixture.memory.with_view(|view| list_groups(view, &realm, None, 99)).unwrap() {
-        while let Some(batch) = fixture.memory.with_view(|view| next_batch(view, &realm.key, group)).unwrap() {
+    for group in fixture.memory_store.with_view(|view| list_groups(view, &realm, None, 99)).unwrap() {
+        while let Some(batch) = fixture.memory_store.with_view(|view| next_batch(view, &realm.key, group)).unwrap() {
             let random = fixture.random();
-            assert!(fixture.memory.run(|tx| send_notices(tx, &realm, &batch, random)).unwrap());
+            assert!(fixture.memory_store.run(|tx| send_notices(tx, &realm, &batch, random)).unwrap());
             // A concurrent leader that repeats the batch writes nothing.
             let revision = fixture.revision();
-            assert!(fixture.memory.run(|tx| send_notices(tx, &realm, &batch, random)).unwrap());
+            assert!(fixture.memory_store.run(|tx| send_notices(tx, &realm, &batch, random)).unwrap());
             assert_eq!(fixture.revision(), revision);
         }
     }
@@ -34,14 +34,14 @@ fn run_job(fixture: &Fixture) -> Vec<String> {
 fn email_summaries(fixture: &Fixture) -> Vec<String> {
     let caller = Caller::system();
     let messages = fixture
-        .memory
+        .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 999, &caller))
         .unwrap();
     messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
 }
 
 fn join(fixture: &Fixture, user: UserId, group: GroupId, days: u32) {
-    let now = fixture.memory.with_view(|view| Ok(view.now())).unwrap();
+    let now = fixture.memory_store.with_view(|view| Ok(view.now())).unwrap();
     let ends_ms = now.0 + u64::from(days) * 86_400_000;
     fixture.join(user, group, Some(MembershipPeriod { ends_ms, ..MembershipPeriod::PERMANENT }));
 }
@@ -92,14 +92,14 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     join(&fixture, MIRA, CMS, 90);
     let max = fixture.session_caller(MAX);
     let petra = fixture.session_caller(PETRA);
-    let list_cms = |caller: &Caller| fixture.memory.with_view(|view| list_expiring(view, &vo(), CMS, 9, caller));
+    let list_cms = |caller: &Caller| fixture.memory_store.with_view(|view| list_expiring(view, &vo(), CMS, 9, caller));
     assert!(list_cms(&petra).is_err(), "Petra manages only the subgroup");
     let expiring = list_cms(&max).unwrap().unwrap();
     assert_eq!((expiring.group_name.as_str(), expiring.count, expiring.members[0].1.key.1), ("cms", 1, PAT));
 
     let days_from_now = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
     let extend = |user, group, ends_ms, caller: &Caller| {
-        fixture.memory.run(|tx| extend(tx, &vo(), user, group, ends_ms, caller)).unwrap()
+        fixture.memory_store.run(|tx| extend(tx, &vo(), user, group, ends_ms, caller)).unwrap()
     };
     let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
     assert_eq!(extend(PAT, PROD, days_from_now(40), &petra), Err(ExtendMembershipError::ParentExpiresEarlier));
@@ -118,11 +118,11 @@ fn extending_a_membership_leaves_the_date_of_a_subgroup_held() {
     join(&fixture, PAT, CMS, 30);
     join(&fixture, PAT, PROD, 30);
     let key = (vo(), PAT, PROD);
-    fixture.hold_end_date(&key, days_from_now(5), days_from_now(30));
+    fixture.hold_end_time(&key, days_from_now(5), days_from_now(30));
 
     let manager = fixture.session_caller(MAX);
     fixture.run_operation(|tx| extend(tx, &vo(), PAT, CMS, days_from_now(40), &manager));
-    assert!(fixture.run_operation(|tx| apply_held_end_date(tx, &key, &Caller::system())));
+    assert!(fixture.run_operation(|tx| apply_held_end_time(tx, &key, &Caller::system())));
     let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
     assert_eq!((membership_end(CMS), membership_end(PROD)), (days_from_now(40), days_from_now(5)));
 }

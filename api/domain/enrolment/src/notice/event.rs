@@ -56,8 +56,8 @@ impl FactorChange {
 /// The fields of an audit event that notices need.
 #[derive(Deserialize)]
 struct AuditEventFields<'a> {
-    #[serde(borrow)]
-    what: Cow<'a, str>,
+    #[serde(rename = "what", borrow)]
+    event_name: Cow<'a, str>,
     actor: AuditActorFields<'a>,
     #[serde(borrow)]
     object: Cow<'a, str>,
@@ -78,7 +78,7 @@ fn parse_fields(event: &StoredEvent) -> Option<AuditEventFields<'_>> {
 impl NoticeEvent {
     /// Classifies an audit event, or returns `None` if it causes no notice. `neighbours` holds the surrounding events.
     pub(super) fn from_audit_event(event: &StoredEvent, neighbours: &[StoredEvent]) -> Option<Self> {
-        let AuditEventFields { what, actor, object, changes } = parse_fields(event)?;
+        let AuditEventFields { event_name, actor, object, changes } = parse_fields(event)?;
         // The cluster's jobs send their own notifications.
         if actor.kind == "system" {
             return None;
@@ -87,7 +87,7 @@ impl NoticeEvent {
         let client_id = || ClientId::parse(&object).ok();
         let has_kind = |kind: &str| changes.get("kind").is_some_and(|candidate| candidate == kind);
         let factors_changed = |change| user_id().map(|id| Self::FactorsChanged(id, change));
-        match what.as_ref() {
+        match event_name.as_ref() {
             "user.add_factor" if has_kind("recovery_codes") => factors_changed(FactorChange::RecoveryCodesRenewed),
             "user.add_factor" => factors_changed(FactorChange::Added),
             "user.remove_factor" => factors_changed(FactorChange::Removed),
@@ -109,7 +109,7 @@ impl NoticeEvent {
                 let is_link_redemption = |other: &StoredEvent| {
                     other.index == event.index
                         && parse_fields(other)
-                            .is_some_and(|parsed| parsed.what == "link.redeem" && parsed.object == object)
+                            .is_some_and(|parsed| parsed.event_name == "link.redeem" && parsed.object == object)
                 };
                 user_id().filter(|_| !neighbours.iter().any(is_link_redemption)).map(Self::PasswordChanged)
             }

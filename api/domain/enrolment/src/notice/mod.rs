@@ -92,19 +92,21 @@ pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<
 pub fn send_due(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    due: &DueNotice,
+    due_notice: &DueNotice,
     random: [u8; 10],
 ) -> Result<TxDecision<bool>, AbortError> {
-    if email_cursor::get(tx, realm, CURSOR_NAME)?.map(|move_cursor| move_cursor.position) != due.previous_position {
+    if email_cursor::get(tx, realm, CURSOR_NAME)?.map(|move_cursor| move_cursor.position)
+        != due_notice.previous_position
+    {
         return Ok(TxDecision::NoWrite(true));
     }
     let Some(realm) = realm::get(tx, realm)? else { return Ok(TxDecision::NoWrite(true)) };
-    if let Some(notice_event) = &due.event
+    if let Some(notice_event) = &due_notice.event
         && notifications::send(tx, &realm, notice_event, random)? == Err(OutboxError::Full)
     {
         return Ok(TxDecision::NoWrite(false));
     }
-    match due.next_position {
+    match due_notice.next_position {
         Some(through) => email_cursor::set(tx, &realm.key, CURSOR_NAME, through, None)?,
         None => email_cursor::clear(tx, &realm.key, CURSOR_NAME)?,
     }

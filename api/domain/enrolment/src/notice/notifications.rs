@@ -6,7 +6,7 @@ use woad_identity::access::{self, Permission};
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::realms::realm::Realms;
 use woad_identity::users::user::Users;
-use woad_identity::{Caller, ClientId, unchecked};
+use woad_identity::{Caller, ClientId, RecordKey as _, unchecked};
 
 use super::event::{FactorChange, NoticeEvent};
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, absolute_url};
@@ -65,7 +65,7 @@ fn build_user_notice(
     event: &NoticeEvent,
 ) -> NoticeContent {
     let user = &account.row.user_name;
-    let id = account.key.1;
+    let id = account.id();
     let link_to = |path| absolute_url(&realm.row, path);
     let help = Some(&realm.row.support_mail).filter(|email| !email.is_empty());
     let (kind, values, topic_prefix) = match event {
@@ -115,9 +115,9 @@ fn build_client_notice(
         if !client.row.client_name.is_empty() {
             name = client.row.client_name;
         }
-        for address in client.row.contacts {
-            if !recipients.iter().any(|recipient| recipient.address.eq_ignore_ascii_case(&address)) {
-                recipients.push(EmailRecipient { address, ..EmailRecipient::default() });
+        for email in client.row.contacts {
+            if !recipients.iter().any(|recipient| recipient.email.eq_ignore_ascii_case(&email)) {
+                recipients.push(EmailRecipient { email, ..EmailRecipient::default() });
             }
         }
     }

@@ -24,13 +24,14 @@ fn set_email_language(fixture: &TestRealm, language: &str) {
 /// Runs all due work and returns the kinds of the new emails.
 fn run_job(fixture: &TestRealm) -> Vec<String> {
     let previous = email_kinds(fixture);
-    let next_notice = || fixture.memory.with_view(|view| find_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
-    while let Some(due) = next_notice() {
+    let next_notice =
+        || fixture.memory_store.with_view(|view| find_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
+    while let Some(due_notice) = next_notice() {
         let random = [fixture.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
-        assert!(fixture.memory.run(|tx| send_due(tx, &vo(), &due, random)).unwrap());
+        assert!(fixture.memory_store.run(|tx| send_due(tx, &vo(), &due_notice, random)).unwrap());
         // A concurrent leader that repeats the work writes nothing.
         let revision = fixture.revision();
-        assert!(fixture.memory.run(|tx| send_due(tx, &vo(), &due, random)).unwrap());
+        assert!(fixture.memory_store.run(|tx| send_due(tx, &vo(), &due_notice, random)).unwrap());
         assert_eq!(fixture.revision(), revision);
     }
     email_kinds(fixture).split_off(previous.len())
@@ -39,7 +40,7 @@ fn run_job(fixture: &TestRealm) -> Vec<String> {
 /// Returns the kinds of all emails, oldest first.
 fn email_kinds(fixture: &TestRealm) -> Vec<String> {
     let messages = fixture
-        .memory
+        .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &operator()))
         .unwrap();
     messages.into_iter().rev().map(|email| email.row.about).collect()

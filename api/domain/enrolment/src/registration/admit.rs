@@ -9,7 +9,7 @@ use super::account::{self, CreateAccountError};
 use super::decide::mark_approved;
 use super::form::{NewRegistration, SubmitRegistrationError};
 use super::notifications::create_password_link;
-use super::{reject, save_request};
+use super::{fail, save_request};
 use crate::email::LinkRandomness;
 
 /// An error from creating an invitee's account.
@@ -56,11 +56,11 @@ pub(crate) fn admit(
 ) -> TxResult<StoredRecord<RegistrationRequests>, AdmitError> {
     let row = match new.build_record(tx, realm, user, false)? {
         Ok(row) => RegistrationRequest { created_ms: tx.now().0, proved: true, ..row },
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     let user = match account::create_account(tx, realm, &row, caller)? {
         Ok(user) => user,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     create_password_link(tx, realm, &user, randomness, caller)?;
     let row = mark_approved(tx, &unchecked::unchecked_access(&realm.key, caller), id, row, &user, None)?;

@@ -7,11 +7,11 @@ use woad_identity::lifecycle::registration::{self, RegistrationRequest, Registra
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::{Realms, RegistrationMode};
 use woad_identity::text::mailbox;
-use woad_identity::{Caller, RealmId, RequestId, TxResult, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, RequestId, TxResult, unchecked};
 
 use super::decide::mark_approved;
 use super::notifications::{LINK_LIFETIME, notify_auto_approved};
-use super::{RegistrationNotFoundError, account, reject, save_request};
+use super::{RegistrationNotFoundError, account, fail, save_request};
 
 /// Finds the registration request whose emailed link has this secret. Any holder of the link may do this. It changes
 /// nothing, because programs such as spam filters open links before users do.
@@ -43,10 +43,10 @@ pub fn confirm(
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
     let Some(stored) = registration::find_by_link(tx, &realm.key, token)? else {
-        return reject(RegistrationNotFoundError);
+        return fail(RegistrationNotFoundError);
     };
     let write_access = unchecked::unchecked_access(&realm.key, caller);
-    let id = stored.key.1;
+    let id = stored.id();
     let row = match stored.row.status()? {
         RequestStatus::New => {
             delete_other_requests(tx, realm, &stored)?;
@@ -116,7 +116,7 @@ fn auto_approve(
     }
     let Ok(user) = account::create_account(tx, realm, &row, caller)? else { return Ok(row) };
     let actor = unchecked::elevated_caller(caller);
-    let _ = one_time_link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, *token, LINK_LIFETIME, &actor)?;
+    let _ = one_time_link::create(tx, &realm.key, user.id(), LinkKind::NewAccount, *token, LINK_LIFETIME, &actor)?;
     let message = notify_auto_approved(tx, realm, id, &row, &user, random)?;
     mark_approved(tx, &unchecked::unchecked_access(&realm.key, caller), id, row, &user, message)
 }

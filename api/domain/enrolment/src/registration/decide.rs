@@ -14,7 +14,7 @@ use woad_identity::{ClassifiedError, ErrorClass, RequestId, TxResult, unchecked}
 use super::account::{self, CreateAccountError};
 use super::notifications::{notify_approved, notify_rejected};
 use super::permissions::authorize_decision;
-use super::{RETENTION, RegistrationNotFoundError, add_duration, reject, save_request};
+use super::{RETENTION, RegistrationNotFoundError, add_duration, fail, save_request};
 use crate::email::LinkRandomness;
 
 /// The maximum length of a rejection reason, in characters.
@@ -108,7 +108,7 @@ pub fn decide(
 ) -> TxResult<StoredRecord<RegistrationRequests>, DecideRegistrationError> {
     let (stored, write_access) = match find_for_decision(tx, realm, id, caller)? {
         Ok(stored) => stored,
-        Err(not_found) => return reject(not_found.into()),
+        Err(not_found) => return fail(not_found.into()),
     };
     let from = stored.row.status()?;
     let to = match decision {
@@ -116,7 +116,7 @@ pub fn decide(
         RegistrationDecision::Reject { .. } => RequestStatus::Rejected,
     };
     if !from.is_open() {
-        return reject(DecideRegistrationError::AlreadyDecided { from, to });
+        return fail(DecideRegistrationError::AlreadyDecided { from, to });
     }
     let mut row = stored.row;
     let row = match decision {
@@ -126,7 +126,7 @@ pub fn decide(
             }
             let user = match account::create_account(tx, realm, &row, caller)? {
                 Ok(user) => user,
-                Err(error) => return reject(error.into()),
+                Err(error) => return fail(error.into()),
             };
             let message = notify_approved(tx, realm, id, &user, randomness, caller)?;
             mark_approved(tx, &write_access, id, row, &user, message)?
@@ -134,7 +134,7 @@ pub fn decide(
         RegistrationDecision::Reject { reason, notify } => {
             row.reason = match normalise_multiline(reason, MAX_REASON) {
                 Ok(reason) => reason,
-                Err(failure) => return reject(DecideRegistrationError::InvalidReason(failure)),
+                Err(failure) => return fail(DecideRegistrationError::InvalidReason(failure)),
             };
             let message =
                 if *notify { notify_rejected(tx, realm, id, &row, randomness.message_id_bytes)? } else { None };

@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, View};
 use woad_identity::lifecycle::registration::RegistrationRequest;
 use woad_identity::unchecked::user;
 use woad_identity::users::user::NameParts;
-use woad_identity::{RealmId, UserId};
+use woad_identity::{RealmId, RecordKey as _, UserId};
 
 use super::account::to_certificate_identity;
 
@@ -53,7 +53,7 @@ pub fn find_duplicates(
     let mut user_ids = BTreeSet::new();
     if let Some(certificate) = &request.certificate {
         let certificate = to_certificate_identity(certificate)?;
-        let holder = user::find_by_certificate(view, realm, &certificate)?.map(|user| user.key.1);
+        let holder = user::find_by_certificate(view, realm, &certificate)?.map(|user| user.id());
         user_ids.extend(holder.map(|id| (DuplicateMatch::Certificate, id)));
         let same_subject = user::find_by_subject(view, realm, &certificate.subject)?.into_iter().take(MAX_MATCHES);
         user_ids.extend(
@@ -61,11 +61,11 @@ pub fn find_duplicates(
         );
     }
     let same_email = user::find_by_email(view, realm, &request.email)?.into_iter().take(MAX_MATCHES);
-    user_ids.extend(same_email.map(|user| (DuplicateMatch::Email, user.key.1)));
+    user_ids.extend(same_email.map(|user| (DuplicateMatch::Email, user.id())));
     let name =
         NameParts { given: request.given_name.clone(), family: request.family_name.clone(), ..NameParts::default() };
     let same_name = user::find_by_similar_name(view, realm, &name, MAX_MATCHES)?;
-    user_ids.extend(same_name.into_iter().map(|user| (DuplicateMatch::Name, user.key.1)));
+    user_ids.extend(same_name.into_iter().map(|user| (DuplicateMatch::Name, user.id())));
     // Exclude the account that was created from this request.
     let own_id = request.account()?;
     Ok(user_ids.into_iter().filter(|(_, id)| *id != own_id).map(|(match_kind, id)| (id, match_kind)).collect())

@@ -10,7 +10,7 @@ use woad_identity::users::user::InvalidUserError;
 use woad_identity::{Caller, RequestId, TxResult, unchecked};
 
 use super::form::{MAX_NOTES, build_user_patch};
-use super::{reject, save_request};
+use super::{fail, save_request};
 
 /// Stores the request as confirmed. `row` holds the applicant's input, the ID of their future account, and the time of
 /// submission. No email is sent.
@@ -34,7 +34,7 @@ pub fn import_request(
         ..row.clone()
     };
     if let Err(invalid) = build_user_patch(&row).and_then(|fields| fields.validate()) {
-        return reject(invalid);
+        return fail(invalid);
     }
     save_request(tx, &realm.key, id, row)?;
     unchecked::record_event(tx, &write_access, "registration.apply", &id.to_string(), Value::Null)?;

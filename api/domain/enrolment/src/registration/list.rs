@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
+use woad_identity::RecordKey as _;
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::events::outbox::{Outbox, OutboxMessage};
 use woad_identity::lifecycle::registration::{self, RegistrationRequests, RequestStatus};
@@ -60,7 +61,7 @@ fn load_by_status(
     for status in statuses {
         requests.extend(registration::list(view, &realm.key, *status)?);
     }
-    requests.sort_by_key(|request| (request.row.created_ms, request.key.1));
+    requests.sort_by_key(|request| (request.row.created_ms, request.id()));
     Ok(requests)
 }
 

@@ -14,12 +14,12 @@ use woad_identity::users::group;
 use woad_identity::users::user::{
     self, Email, LinkIdentityError, NewCertificate, Provenance, UpdateUserError, UserPatch, Users,
 };
-use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RecordKey as _, RequestId, TxResult, UserId};
 
 use super::account::to_certificate_identity;
 use super::decide::{find_for_decision, mark_approved};
 use super::notifications::send_merge_offer;
-use super::{RegistrationNotFoundError, reject, save_request};
+use super::{RegistrationNotFoundError, fail, save_request};
 use crate::email::LinkRandomness;
 
 /// An error from merging a registration request into an existing account.
@@ -77,21 +77,21 @@ pub fn offer_merge(
 ) -> TxResult<StoredRecord<RegistrationRequests>, MergeRegistrationError> {
     let (stored, write_access) = match find_for_decision(tx, realm, id, caller)? {
         Ok(stored) => stored,
-        Err(not_found) => return reject(not_found.into()),
+        Err(not_found) => return fail(not_found.into()),
     };
     let status = stored.row.status()?;
     if status != RequestStatus::Confirmed {
-        return reject(MergeRegistrationError::NotConfirmed(status));
+        return fail(MergeRegistrationError::NotConfirmed(status));
     }
     if domain_user::get(tx, &realm.key, member)?.is_none() {
-        return reject(MergeRegistrationError::UserNotFound);
+        return fail(MergeRegistrationError::UserNotFound);
     }
     group::authorize_add_member(tx, &realm.key, member, &stored.row.groups()?, caller)?;
     let decided_by = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
     let row = RegistrationRequest { decided_by, matching_user: member.0.to_vec(), ..stored.row };
     let row = match send_merge_offer(tx, realm, id, row, randomness)? {
         Ok(row) => row,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     let changes = json!({ "user": member.to_string() });
     unchecked::record_event(tx, &write_access, "registration.offer", &id.to_string(), changes)?;
@@ -110,15 +110,15 @@ pub fn merge(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, MergeRegistrationError> {
     let Some(stored) = registration::find_by_link(tx, &realm.key, token)? else {
-        return reject(RegistrationNotFoundError.into());
+        return fail(RegistrationNotFoundError.into());
     };
-    let Some(member) = stored.row.matching_user()? else { return reject(RegistrationNotFoundError.into()) };
+    let Some(member) = stored.row.matching_user()? else { return fail(RegistrationNotFoundError.into()) };
     let status = stored.row.status()?;
     if status != RequestStatus::Confirmed {
-        return reject(MergeRegistrationError::NotConfirmed(status));
+        return fail(MergeRegistrationError::NotConfirmed(status));
     }
     if caller.user_id() != Some(member) {
-        return reject(MergeRegistrationError::WrongUser);
+        return fail(MergeRegistrationError::WrongUser);
     }
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(member))?;
     // Treat the offer like an invitation: since it was made, its author may have lost a role, or a group may have
@@ -133,12 +133,12 @@ pub fn merge(
         )?;
     }
     if let Err(error) = apply_to_account(tx, realm, &stored.row, member, caller)? {
-        return reject(error);
+        return fail(error);
     }
     let user = domain_user::get(tx, &realm.key, member)?.ok_or_else(|| AbortError::corrupt("member"))?;
     let row = RegistrationRequest { account: member.0.to_vec(), ..stored.row };
-    let row = mark_approved(tx, &write_access, stored.key.1, row, &user, None)?;
-    save_request(tx, &realm.key, stored.key.1, row)?;
+    let row = mark_approved(tx, &write_access, stored.id(), row, &user, None)?;
+    save_request(tx, &realm.key, stored.id(), row)?;
     Ok(TxDecision::Commit(Ok(user)))
 }
 

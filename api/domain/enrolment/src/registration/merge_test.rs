@@ -1,5 +1,6 @@
 //! Tests for registration requests from users who already have an account.
 
+use woad_identity::RecordKey as _;
 use woad_identity::access::Caller;
 use woad_identity::lifecycle::registration::{self, RequestStatus};
 use woad_identity::users::user::{self, CertificateIdentity, NameParts, NewCertificate, Provenance, UserPatch};
@@ -45,7 +46,7 @@ fn approver_sees_possible_duplicate_members() {
     let fixture = new_fixture();
     let duplicates_of = |certificate| {
         let id = register_again(&fixture, certificate);
-        let duplicates = fixture.memory.with_view(|view| {
+        let duplicates = fixture.memory_store.with_view(|view| {
             let request = registration::get(view, &vo(), id)?.unwrap();
             find_duplicates(view, &vo(), &request.row)
         });
@@ -74,12 +75,12 @@ fn second_registration_becomes_a_second_login_once_the_member_confirms() {
         "registrations are not merged automatically"
     );
     let merge_as =
-        |provenance: &Caller| fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), provenance)).unwrap();
+        |provenance: &Caller| fixture.memory_store.run(|tx| merge(tx, &realm, &link.token.hash(), provenance)).unwrap();
     for other in [anonymous_caller(), fixture.session_caller(PAT)] {
         assert_eq!(merge_as(&other).unwrap_err(), MergeRegistrationError::WrongUser);
     }
     let mira = merge_as(&fixture.session_caller(MIRA)).unwrap();
-    assert_eq!((mira.key.1, mira.row.certificates.len(), mira.row.emails.len()), (MIRA, 2, 2));
+    assert_eq!((mira.id(), mira.row.certificates.len(), mira.row.emails.len()), (MIRA, 2, 2));
     assert_eq!(mira.row.name.unwrap().given, "Mira", "Mira's profile is unchanged");
     assert!(fixture.user_named("lena").is_none(), "no second account is created");
     let request = fixture.find_registration(&link).unwrap();
@@ -105,6 +106,6 @@ fn a_merge_needs_the_permissions_that_its_author_has_now() {
     fixture.run_operation(|tx| {
         admin_role::grant(tx, &vo(), Role::Administrator, RoleHolder::Group(CMS), None, &Caller::system())
     });
-    let merged = fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), &mira));
+    let merged = fixture.memory_store.run(|tx| merge(tx, &realm, &link.token.hash(), &mira));
     assert!(matches!(merged, Err(raft_store_core::StoreError::Denied(_))), "{merged:?}");
 }

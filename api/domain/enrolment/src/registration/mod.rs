@@ -51,7 +51,7 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
-use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, TxResult};
+use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, TxResult, fail};
 
 /// How long a request stays listed after the decision. For that long, its link shows the applicant the result.
 pub const RETENTION: Duration = Duration::from_secs(30 * 86_400);
@@ -65,12 +65,6 @@ impl ClassifiedError for RegistrationNotFoundError {
     fn kind(&self) -> (ErrorClass, &'static str) {
         (ErrorClass::NotFound, "no-such-registration")
     }
-}
-
-/// Returns an error without writing anything.
-#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn reject<T, E>(error: E) -> TxResult<T, E> {
-    Ok(TxDecision::NoWrite(Err(error)))
 }
 
 fn add_duration(now: Timestamp, duration: Duration) -> Timestamp {

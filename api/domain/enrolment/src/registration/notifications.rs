@@ -11,7 +11,7 @@ use woad_identity::lifecycle::registration::RegistrationRequest;
 use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::users::user::Users;
-use woad_identity::{Caller, RequestId, unchecked};
+use woad_identity::{Caller, RecordKey as _, RequestId, unchecked};
 
 use super::add_duration;
 use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send};
@@ -22,7 +22,7 @@ pub const LINK_LIFETIME: Duration = LinkKind::NewAccount.max_lifetime();
 const LINK_LIFETIME_DAYS: u64 = LINK_LIFETIME.as_secs() / 86_400;
 
 fn applicant_recipient(row: &RegistrationRequest) -> EmailRecipient {
-    EmailRecipient { address: row.email.clone(), name: row.full_name(), language: row.language.clone() }
+    EmailRecipient { email: row.email.clone(), name: row.full_name(), language: row.language.clone() }
 }
 
 /// Asks the owner of the address to confirm the request. Any earlier link is revoked.
@@ -95,9 +95,9 @@ pub(super) fn notify_existing_member(
     let email_request = EmailRequest {
         kind: EmailKind::RegistrationExistingUser,
         // Omit the name: the applicant chose theirs freely, and the member's must not be disclosed.
-        recipient: &EmailRecipient { address: recipient, name: String::new(), ..applicant_recipient(row) },
+        recipient: &EmailRecipient { email: recipient, name: String::new(), ..applicant_recipient(row) },
         values: json!({ "user": member.row.user_name, "link": link, "help": help }),
-        topic: &format!("registration-known/{}", member.key.1),
+        topic: &format!("registration-known/{}", member.id()),
         valid_until: None,
     };
     send(tx, realm, &email_request, random)
@@ -161,7 +161,7 @@ pub(super) fn create_password_link(
     let hash = randomness.token.hash();
     // Only the owner of the mailbox sees the link, so the caller needs no permission on the account.
     let actor = unchecked::elevated_caller(caller);
-    Ok(one_time_link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, hash, LINK_LIFETIME, &actor)?
+    Ok(one_time_link::create(tx, &realm.key, user.id(), LinkKind::NewAccount, hash, LINK_LIFETIME, &actor)?
         .into_inner()
         .is_ok())
 }

@@ -14,7 +14,7 @@ use super::decide::find_for_decision;
 use super::existing_member::find_conflicting_member;
 use super::form::build_user_patch;
 use super::notifications::{notify_approved, send_confirmation};
-use super::{RegistrationNotFoundError, reject, save_request};
+use super::{RegistrationNotFoundError, fail, save_request};
 use crate::email::LinkRandomness;
 
 /// An error from resending the email about a registration request.
@@ -73,7 +73,7 @@ pub fn resend(
 ) -> TxResult<StoredRecord<RegistrationRequests>, ResendError> {
     let (stored, write_access) = match find_for_decision(tx, realm, id, caller)? {
         Ok(stored) => stored,
-        Err(not_found) => return reject(not_found.into()),
+        Err(not_found) => return fail(not_found.into()),
     };
     let sent = match stored.row.status()? {
         RequestStatus::New => resend_confirmation(tx, realm, id, stored.row, corrected, randomness)?,
@@ -83,7 +83,7 @@ pub fn resend(
     };
     let row = match sent {
         Ok(row) => row,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let changes = json!({ "corrected": corrected.is_some() });
     unchecked::record_event(tx, &write_access, "registration.send_again", &id.to_string(), changes)?;

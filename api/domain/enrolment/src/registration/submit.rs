@@ -12,7 +12,7 @@ use super::existing_member::find_conflicting_member;
 use super::form::{NewRegistration, SubmitRegistrationError};
 use super::notifications::{notify_existing_member, send_confirmation};
 use super::permissions::can_decide_any;
-use super::{reject, save_request};
+use super::{fail, save_request};
 use crate::email::{LinkRandomness, try_acquire_email_quota};
 
 /// Accepts a registration request and emails the owner of the address to confirm it. `user_id` is the ID that the
@@ -32,30 +32,30 @@ pub fn submit(
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, SubmitRegistrationError> {
     if realm.row.registration()? == RegistrationMode::Off && new.invitation.is_none() {
-        return reject(SubmitRegistrationError::Closed);
+        return fail(SubmitRegistrationError::Closed);
     }
     let trusted = can_decide_any(tx, realm, caller)?;
     let keep_labels = !new.labels.is_empty() && access::can_label_new_user(tx, &realm.key, caller)?;
     let row = match new.build_record(tx, realm, user_id, keep_labels)? {
         Ok(row) => row,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if !trusted && !try_acquire_email_quota(tx, &realm.key, &row.email, caller.ip())? {
-        return reject(SubmitRegistrationError::RateLimited);
+        return fail(SubmitRegistrationError::RateLimited);
     }
     let now = tx.now().0;
     let row =
         RegistrationRequest { status: RequestStatus::New.stored().into(), created_ms: now, changed_ms: now, ..row };
     if let Some(member) = find_conflicting_member(tx, realm, &row.email)? {
         if let Err(error) = notify_existing_member(tx, realm, &row, &member, randomness.message_id_bytes)? {
-            return reject(map_outbox_error(error));
+            return fail(map_outbox_error(error));
         }
         let key = (realm.key.clone(), id);
         return Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))));
     }
     let row = match send_confirmation(tx, realm, id, row, randomness)? {
         Ok(row) => row,
-        Err(error) => return reject(map_outbox_error(error)),
+        Err(error) => return fail(map_outbox_error(error)),
     };
     let groups: Vec<String> = row.groups()?.iter().map(ToString::to_string).collect();
     let stored = save_request(tx, &realm.key, id, row)?;

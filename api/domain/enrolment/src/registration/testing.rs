@@ -7,7 +7,7 @@ use woad_identity::events::outbox::{self, EmailContent, MessageContent, MessageK
 use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus};
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::users::user::User;
-use woad_identity::{RequestId, UserId};
+use woad_identity::{RecordKey as _, RequestId, UserId};
 use woad_test_realm::vo;
 
 use super::*;
@@ -65,7 +65,7 @@ impl Fixture {
         let seed = self.revision().0.to_be_bytes();
         let id = RequestId([seed; 2].concat().try_into().unwrap());
         let user = UserId([seed, [7; 8]].concat().try_into().unwrap());
-        let result = self.memory.run(|tx| submit(tx, &realm, new, id, user, &randomness, caller)).unwrap();
+        let result = self.memory_store.run(|tx| submit(tx, &realm, new, id, user, &randomness, caller)).unwrap();
         result.map(|request| (request, randomness))
     }
 
@@ -75,14 +75,14 @@ impl Fixture {
     ) -> Result<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
         let realm = self.realm_row();
         let random = self.random();
-        self.memory.run(|tx| confirm(tx, &realm, &link.token.hash(), random, &anonymous_caller())).unwrap()
+        self.memory_store.run(|tx| confirm(tx, &realm, &link.token.hash(), random, &anonymous_caller())).unwrap()
     }
 
     /// Submits and confirms a registration request.
     pub(crate) fn confirmed_applicant(&self, new: &NewRegistration) -> (RequestId, LinkRandomness) {
         let (request, link) = self.submit_registration(new, &anonymous_caller()).unwrap();
         assert_eq!(self.confirm_registration(&link).unwrap().row.status().unwrap(), RequestStatus::Confirmed);
-        (request.key.1, link)
+        (request.id(), link)
     }
 
     pub(crate) fn decide_registration(
@@ -93,7 +93,7 @@ impl Fixture {
     ) -> Result<Result<(StoredRecord<RegistrationRequests>, LinkRandomness), DecideRegistrationError>, StoreError> {
         let realm = self.realm_row();
         let randomness = self.new_link();
-        let decided = self.memory.run(|tx| decide(tx, &realm, id, decision, &randomness, caller))?;
+        let decided = self.memory_store.run(|tx| decide(tx, &realm, id, decision, &randomness, caller))?;
         Ok(decided.map(|request| (request, randomness)))
     }
 
@@ -106,11 +106,11 @@ impl Fixture {
     }
 
     pub(crate) fn find_registration(&self, link: &LinkRandomness) -> Option<StoredRecord<RegistrationRequests>> {
-        self.memory.with_view(|view| find_by_link(view, &vo(), &link.token.hash())).unwrap()
+        self.memory_store.with_view(|view| find_by_link(view, &vo(), &link.token.hash())).unwrap()
     }
 
     pub(crate) fn password_link(&self, link: &LinkRandomness) -> Result<LiveLink, InvalidLinkError> {
-        self.memory.with_view(|view| one_time_link::validate(view, &vo(), &link.token.hash())).unwrap()
+        self.memory_store.with_view(|view| one_time_link::validate(view, &vo(), &link.token.hash())).unwrap()
     }
 
     pub(crate) fn user_named(&self, user_name: &str) -> Option<User> {
@@ -119,7 +119,7 @@ impl Fixture {
 
     /// Returns the recipient, kind and text of each queued email, oldest first.
     pub(crate) fn queued_emails(&self) -> Vec<(String, String, String)> {
-        let read = self.memory.with_view(|view| {
+        let read = self.memory_store.with_view(|view| {
             let queued = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
             queued
                 .iter()

@@ -8,7 +8,7 @@ use woad_identity::lifecycle::registration::RequestStatus;
 use woad_identity::realms::realm::SettingsPatch;
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::users::user::{self, Email, Label, Provenance, UserPatch};
-use woad_identity::{GroupId, RequestId, UserId};
+use woad_identity::{GroupId, RecordKey as _, RequestId, UserId};
 use woad_test_realm::vo;
 
 use super::testing::{LENA, anonymous_caller, lena_registration};
@@ -34,11 +34,11 @@ fn applicant_registers_confirms_is_approved_and_chooses_a_password() {
     }
     assert!(fixture.user_named("lena").is_none());
     fixture.confirm_registration(&link).unwrap();
-    let (approved, password) = fixture.approve_registration(request.key.1, &fixture.session_caller(ADA)).unwrap();
+    let (approved, password) = fixture.approve_registration(request.id(), &fixture.session_caller(ADA)).unwrap();
     let user = fixture.user_named("Lena").unwrap();
     assert_eq!(user.name.as_ref().unwrap().family, "Holm");
     assert!(user.emails[0].verified && user.emails[0].value == LENA);
-    assert_eq!(fixture.password_link(&password).unwrap().user.key.1, approved.row.account().unwrap());
+    assert_eq!(fixture.password_link(&password).unwrap().user.id(), approved.row.account().unwrap());
     let emails = fixture.queued_emails();
     let template: Vec<_> = emails.iter().map(|(to, template, _)| (to.as_str(), template.as_str())).collect();
     assert_eq!(template, [(LENA, "registration-approved")], "the approval email replaces the unsent first email");
@@ -72,7 +72,7 @@ fn applicants_cannot_label_themselves() {
 
     let bert = NewRegistration { user_name: "bert".into(), email: "bert@example.org".into(), ..labelled.clone() };
     let (request, _) = fixture.submit_registration(&bert, &fixture.session_caller(ADA)).unwrap();
-    fixture.approve_registration(request.key.1, &fixture.session_caller(ADA)).unwrap();
+    fixture.approve_registration(request.id(), &fixture.session_caller(ADA)).unwrap();
     assert_eq!(
         fixture.user_named("bert").unwrap().labels,
         std::slice::from_ref(&ignore),
@@ -102,15 +102,15 @@ fn applicants_cannot_label_themselves() {
 
 /// Removes the remaining data of an erased user, as the cluster's job does.
 fn finish_erasing(fixture: &Fixture, pseudonym: UserId) {
-    let at = (vo(), pseudonym);
+    let erasure_key = (vo(), pseudonym);
     let job = Caller::job("erasures");
-    let mut erasing = ErasureScan::new(at.clone());
+    let mut erasing = ErasureScan::new(erasure_key.clone());
     loop {
-        match fixture.memory.with_view(|view| erasing.scan_next(view)).unwrap() {
+        match fixture.memory_store.with_view(|view| erasing.scan_next(view)).unwrap() {
             ScanOutcome::Found(step) => {
-                while fixture.memory.run(|tx| erasure::apply_step(tx, &at, &step, &job)).unwrap() == StepOutcome::Repeat
-                {
-                }
+                while fixture.memory_store.run(|tx| erasure::apply_step(tx, &erasure_key, &step, &job)).unwrap()
+                    == StepOutcome::Repeat
+                {}
             }
             ScanOutcome::Continue => {}
             ScanOutcome::Finished => break,
@@ -144,7 +144,7 @@ fn applicant_does_not_get_the_user_name_of_an_erased_user() {
 fn confirming_after_approval_only_verifies_the_address() {
     let fixture = Fixture::with_registration();
     let (request, link) = fixture.submit_registration(&lena_registration(), &anonymous_caller()).unwrap();
-    fixture.approve_registration(request.key.1, &fixture.session_caller(ADA)).unwrap();
+    fixture.approve_registration(request.id(), &fixture.session_caller(ADA)).unwrap();
     assert!(!fixture.user_named("lena").unwrap().emails[0].verified);
     let emails = fixture.queued_emails();
     for _ in 0..2 {
@@ -152,7 +152,7 @@ fn confirming_after_approval_only_verifies_the_address() {
     }
     assert!(fixture.user_named("lena").unwrap().emails[0].verified);
     assert_eq!(fixture.queued_emails(), emails, "approvers are not notified again");
-    let again = fixture.decide_registration(request.key.1, &rejection("", true), &fixture.session_caller(ADA)).unwrap();
+    let again = fixture.decide_registration(request.id(), &rejection("", true), &fixture.session_caller(ADA)).unwrap();
     let from = RequestStatus::Approved;
     let to = RequestStatus::Rejected;
     assert_eq!(again.unwrap_err(), DecideRegistrationError::AlreadyDecided { from, to });
@@ -185,8 +185,8 @@ fn unconfirmed_request_expires_and_reserves_nothing() {
     let other = NewRegistration { email: "other@example.org".into(), ..lena_registration() };
     let (id, _) = fixture.confirmed_applicant(&other);
     assert_eq!(fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap().0.row.user_name, "lena");
-    let late = fixture.confirm_registration(&link).unwrap();
-    let (approved, _) = fixture.approve_registration(late.key.1, &fixture.session_caller(ADA)).unwrap();
+    let late_request = fixture.confirm_registration(&link).unwrap();
+    let (approved, _) = fixture.approve_registration(late_request.id(), &fixture.session_caller(ADA)).unwrap();
     assert_eq!(approved.row.user_name, "lena2", "the name was taken in the meantime, so the user gets a new one");
     assert!(fixture.queued_emails().iter().any(|(to, _, text)| to == LENA && text.contains("lena2")));
 
@@ -221,20 +221,22 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     let fixture = Fixture::with_registration();
     let wrong = NewRegistration { email: "lena@exmple.org".into(), ..lena_registration() };
     let (request, first) = fixture.submit_registration(&wrong, &anonymous_caller()).unwrap();
-    let id = request.key.1;
+    let id = request.id();
     let sender = SenderProcess { node: 1, process: 1 };
-    let at = (vo().to_string(), request.row.message_id().unwrap().unwrap());
+    let message_key = (vo().to_string(), request.row.message_id().unwrap().unwrap());
     let error = DeliveryOutcome::Rejected("550 no such domain".into());
-    fixture.memory.run(|tx| outbox::claim(tx, &at, &sender)).unwrap().unwrap();
-    fixture.memory.run(|tx| outbox::record_outcome(tx, &at, &sender, true, &error)).unwrap();
+    fixture.memory_store.run(|tx| outbox::claim(tx, &message_key, &sender)).unwrap().unwrap();
+    fixture.memory_store.run(|tx| outbox::record_outcome(tx, &message_key, &sender, true, &error)).unwrap();
     let realm = fixture.realm_row();
     let ada = fixture.session_caller(ADA);
-    let request_view = fixture.memory.with_view(|view| build_view(view, list_pending(view, &realm, &ada)?.remove(0)));
+    let request_view =
+        fixture.memory_store.with_view(|view| build_view(view, list_pending(view, &realm, &ada)?.remove(0)));
     assert_eq!(request_view.unwrap().last_email.unwrap().answer, "550 no such domain");
 
     let second = fixture.new_link();
-    let resend_to =
-        |corrected: &str| fixture.memory.run(|tx| resend(tx, &realm, id, Some(corrected), &second, &ada)).unwrap();
+    let resend_to = |corrected: &str| {
+        fixture.memory_store.run(|tx| resend(tx, &realm, id, Some(corrected), &second, &ada)).unwrap()
+    };
     assert_eq!(resend_to("mira@example.org").unwrap_err(), ResendError::EmailTaken);
     assert!(matches!(resend_to("nowhere"), Err(ResendError::InvalidEmail(_))));
     assert_eq!(resend_to(LENA).unwrap().row.email, LENA);
@@ -252,7 +254,7 @@ fn a_lost_link_to_the_first_password_is_sent_again() {
     let ada = fixture.session_caller(ADA);
     let resend_link = || {
         let fresh = fixture.new_link();
-        fixture.memory.run(|tx| resend(tx, &realm, id, None, &fresh, &ada)).unwrap().map(|_| fresh)
+        fixture.memory_store.run(|tx| resend(tx, &realm, id, None, &fresh, &ada)).unwrap().map(|_| fresh)
     };
     assert_eq!(resend_link().unwrap_err(), ResendError::NothingToSend(RequestStatus::Confirmed));
     fixture.approve_registration(id, &ada).unwrap();
@@ -264,7 +266,7 @@ fn the_link_to_the_first_password_goes_to_the_address_that_the_account_has_now()
     let fixture = Fixture::with_registration();
     let wrong = NewRegistration { email: "lena@exmple.org".into(), ..lena_registration() };
     let (request, _) = fixture.submit_registration(&wrong, &anonymous_caller()).unwrap();
-    let id = request.key.1;
+    let id = request.id();
     let realm = fixture.realm_row();
     let ada = fixture.session_caller(ADA);
     let account = fixture.approve_registration(id, &ada).unwrap().0.row.account().unwrap();
@@ -273,7 +275,7 @@ fn the_link_to_the_first_password_goes_to_the_address_that_the_account_has_now()
     fixture.run_operation(|tx| user::update(tx, &realm, account, &patch, None, Provenance::Administrator, &ada));
     let resend_link = || {
         let fresh = fixture.new_link();
-        fixture.memory.run(|tx| resend(tx, &realm, id, None, &fresh, &ada)).unwrap().map(drop)
+        fixture.memory_store.run(|tx| resend(tx, &realm, id, None, &fresh, &ada)).unwrap().map(drop)
     };
     assert_eq!(resend_link(), Ok(()));
     assert_eq!(fixture.queued_emails().pop().unwrap().0, LENA);
@@ -294,9 +296,9 @@ fn managers_decide_only_requests_for_their_group() {
     };
     let ours = register_in(Some(CMS), "nora");
     let others = register_in(None, "otto");
-    let pending_for = |by: &Caller| -> Vec<RequestId> {
-        let requests = fixture.memory.with_view(|view| list_pending(view, &fixture.realm_row(), by)).unwrap();
-        requests.into_iter().map(|request| request.key.1).collect()
+    let pending_for = |caller: &Caller| -> Vec<RequestId> {
+        let requests = fixture.memory_store.with_view(|view| list_pending(view, &fixture.realm_row(), caller)).unwrap();
+        requests.into_iter().map(|request| request.id()).collect()
     };
     assert_eq!(pending_for(&fixture.session_caller(ADA)), [ours, others]);
     assert_eq!(
@@ -329,7 +331,7 @@ fn rejected_applicant_is_told_the_reason_if_the_address_is_verified() {
     assert!(fixture.user_named("lena").is_none());
     let (request, _) = fixture.submit_registration(&lena_registration(), &anonymous_caller()).unwrap();
     let before = fixture.queued_emails().len();
-    fixture.decide_registration(request.key.1, &rejection("No.", true), &fixture.session_caller(ADA)).unwrap().unwrap();
+    fixture.decide_registration(request.id(), &rejection("No.", true), &fixture.session_caller(ADA)).unwrap().unwrap();
     assert_eq!(fixture.queued_emails().len(), before);
     fixture.advance_time(RETENTION);
     assert_eq!(fixture.find_registration(&link), None, "the request is deleted after the retention period");

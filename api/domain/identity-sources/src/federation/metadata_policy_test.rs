@@ -56,30 +56,30 @@ fn default_fills_in_and_merges_only_with_its_equal() {
 
 #[test]
 fn one_of_checks_and_merges_to_an_intersection_that_is_not_empty() {
-    let both = [json!({"one_of": ["a", "b"]}), json!({"one_of": ["b", "c"]})];
-    assert_resolves_to(json!("b"), &both, json!("b"));
-    assert_resolves_to(ABSENT, &both, ABSENT);
-    assert_rejected(json!("a"), &both, "not in one_of");
-    assert_rejected(json!("c"), &both, "not in one_of");
+    let policies = [json!({"one_of": ["a", "b"]}), json!({"one_of": ["b", "c"]})];
+    assert_resolves_to(json!("b"), &policies, json!("b"));
+    assert_resolves_to(ABSENT, &policies, ABSENT);
+    assert_rejected(json!("a"), &policies, "not in one_of");
+    assert_rejected(json!("c"), &policies, "not in one_of");
     assert_rejected(ABSENT, &[json!({"one_of": ["a"]}), json!({"one_of": ["c"]})], "one_of is empty");
 }
 
 #[test]
 fn subset_of_filters_and_merges_to_the_intersection() {
-    let both = [json!({"subset_of": ["a", "b"]}), json!({"subset_of": ["b", "c"], "essential": false})];
-    assert_resolves_to(json!(["a", "b", "c"]), &both, json!(["b"]));
-    assert_resolves_to(ABSENT, &both, ABSENT);
+    let policies = [json!({"subset_of": ["a", "b"]}), json!({"subset_of": ["b", "c"], "essential": false})];
+    assert_resolves_to(json!(["a", "b", "c"]), &policies, json!(["b"]));
+    assert_resolves_to(ABSENT, &policies, ABSENT);
     assert_resolves_to(json!(["z"]), &[json!({"subset_of": ["a"], "essential": true})], json!([]));
     assert_resolves_to(json!(["a"]), &[json!({"subset_of": ["a"]}), json!({"subset_of": ["b"]})], json!([]));
 }
 
 #[test]
 fn superset_of_checks_and_merges_to_the_union() {
-    let both = [json!({"superset_of": ["a"]}), json!({"superset_of": ["b"]})];
-    assert_resolves_to(json!(["c", "b", "a"]), &both, json!(["c", "b", "a"]));
-    assert_resolves_to(ABSENT, &both, ABSENT);
-    assert_rejected(json!(["a"]), &both, "superset_of");
-    assert_rejected(json!(["b"]), &both, "superset_of");
+    let policies = [json!({"superset_of": ["a"]}), json!({"superset_of": ["b"]})];
+    assert_resolves_to(json!(["c", "b", "a"]), &policies, json!(["c", "b", "a"]));
+    assert_resolves_to(ABSENT, &policies, ABSENT);
+    assert_rejected(json!(["a"]), &policies, "superset_of");
+    assert_rejected(json!(["b"]), &policies, "superset_of");
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn essential_requires_a_value_and_subordinates_cannot_relax_it() {
 
 #[test]
 fn conflicting_operators_are_rejected_in_one_policy_and_across_two() {
-    for (one, other) in [
+    for (first_policy, other) in [
         (json!({"value": null}), json!({"essential": true})),
         (json!({"value": null}), json!({"default": "a"})),
         (json!({"value": ["a"]}), json!({"add": ["b"]})),
@@ -105,8 +105,9 @@ fn conflicting_operators_are_rejected_in_one_policy_and_across_two() {
         (json!({"subset_of": ["a"]}), json!({"superset_of": ["b"]})),
         (json!({"superset_of": ["a"]}), json!({"one_of": ["a"]})),
     ] {
-        let both: Value = [&one, &other].into_iter().flat_map(|value| value.as_object().unwrap().clone()).collect();
-        for superiors in [vec![both], vec![one.clone(), other.clone()], vec![other, one]] {
+        let merged_policy: Value =
+            [&first_policy, &other].into_iter().flat_map(|value| value.as_object().unwrap().clone()).collect();
+        for superiors in [vec![merged_policy], vec![first_policy.clone(), other.clone()], vec![other, first_policy]] {
             assert_rejected(ABSENT, &superiors, "");
         }
     }

@@ -62,8 +62,9 @@ impl TrustChain {
             if constraints.max_path_length.is_some_and(|max| intermediates > max) {
                 return Err(format!("{issuer} allows fewer intermediates below it"));
             }
-            let mut below = subordinate_statements.iter().take(intermediates + 1).map(EntityStatement::subject);
-            if let Some(id) = below.find(|id| !constraints.naming.allows(id)) {
+            let mut subordinate_ids =
+                subordinate_statements.iter().take(intermediates + 1).map(EntityStatement::subject);
+            if let Some(id) = subordinate_ids.find(|id| !constraints.naming.allows(id)) {
                 return Err(format!("{issuer} does not allow the name of {id}"));
             }
         }

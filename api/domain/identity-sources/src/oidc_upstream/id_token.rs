@@ -112,9 +112,9 @@ pub fn verify_id_token(
     let client = source.text(identity_source::CLIENT_ID);
     let claimed = Claims::from_json(&claims);
     let audiences = claimed.get_all("aud").unwrap_or_default();
-    let to_float = |at: u64| f64::from(u32::try_from(at).unwrap_or(u32::MAX));
+    let to_float = |seconds: u64| f64::from(u32::try_from(seconds).unwrap_or(u32::MAX));
     let now = to_float(now);
-    let min_auth_time = login_state.proved_after.map(to_float);
+    let min_auth_time = login_state.min_auth_time.map(to_float);
     let checks = [
         ("aud", audiences.iter().any(|audience| audience == client)),
         ("azp", string_claim("azp").map_or(audiences.len() == 1, |party| party == client)),

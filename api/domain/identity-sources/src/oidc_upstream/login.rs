@@ -7,7 +7,7 @@ use woad_identity::authentication::signin::{self, NewSession, SignInProgress};
 use woad_identity::realms::realm::{Realm, Realms, RegistrationMode};
 use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity::users::user::{self, LinkedIdentity, Provenance};
-use woad_identity::{Caller, TxResult, unchecked};
+use woad_identity::{Caller, RecordKey as _, TxResult, unchecked};
 use woad_settings::identity_source;
 
 use super::id_token::UpstreamIdentity;
@@ -75,7 +75,7 @@ pub fn complete_login(
     for other in &identity.identifiers {
         // An identifier that cannot be linked, for example because of the limit, does not block the sign-in.
         if let Ok(updated) =
-            user::link_identity(tx, &realm.key, user.key.1, other, provenance, &source.as_caller(caller))?.into_inner()
+            user::link_identity(tx, &realm.key, user.id(), other, provenance, &source.as_caller(caller))?.into_inner()
         {
             user = updated;
         }
@@ -105,7 +105,7 @@ pub fn record_missing_groups(
     };
     let result = if too_many { "refused" } else { source.text(identity_source::GROUPS_ABSENT) };
     let actor = source.as_caller(caller);
-    let changes = json!({ "user": user.key.1.to_string(), "result": result });
+    let changes = json!({ "user": user.id().to_string(), "result": result });
     unchecked::record_event(
         tx,
         &unchecked::unchecked_access(&source.realm, &actor),

@@ -45,17 +45,20 @@ pub fn redirect_uri(realm: &Realm, source: &SourceConfig) -> String {
 /// The state that a browser keeps while the user signs in at a provider. Only that browser has it.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct UpstreamLoginState {
-    manager: String,
+    #[serde(rename = "manager")]
+    source_id: String,
     /// The secret from which the state, the nonce and the PKCE code verifier are derived.
     secret: String,
     /// Whether the upstream account is to be linked instead of signing the user in.
     pub links: bool,
     /// The earliest acceptable authentication time, in seconds, or `None` if an existing session at the provider is
     /// enough.
-    pub(crate) proved_after: Option<u64>,
+    #[serde(rename = "proved_after")]
+    pub(crate) min_auth_time: Option<u64>,
     /// The user's destination, as a continuation. Empty if the destination is their account page, or if it travels in
     /// the `state` parameter.
-    going: String,
+    #[serde(rename = "going")]
+    return_to: String,
 }
 
 /// The parameters of a provider's callback.
@@ -106,11 +109,11 @@ impl UpstreamLoginState {
         let destination =
             if destination.len() <= MAX_CONTINUATION_BYTES { destination.to_owned() } else { String::new() };
         Self {
-            manager: source.id.to_string(),
+            source_id: source.id.to_string(),
             secret: BASE64_URL_SAFE_NO_PAD.encode(random),
             links,
-            proved_after: reauthenticate_at,
-            going: destination,
+            min_auth_time: reauthenticate_at,
+            return_to: destination,
         }
     }
 
@@ -143,7 +146,7 @@ impl UpstreamLoginState {
         else {
             return Ok(None);
         };
-        let source = SourceId::parse(&login_state.manager)
+        let source = SourceId::parse(&login_state.source_id)
             .ok()
             .map(|id| SourceConfig::load(read, realm, &id))
             .transpose()?
@@ -167,7 +170,7 @@ impl UpstreamLoginState {
     /// the cookie.
     #[must_use]
     pub fn request_id(&self, idp_entity_id: &str) -> String {
-        format!("_{}.{}", self.derive(&format!("request {idp_entity_id}")), self.manager)
+        format!("_{}.{}", self.derive(&format!("request {idp_entity_id}")), self.source_id)
     }
 
     /// Extracts the identity source's ID from a SAML request ID.
@@ -180,7 +183,7 @@ impl UpstreamLoginState {
     /// continuation was too long for the cookie.
     #[must_use]
     pub fn continuation<'a>(&'a self, returned: &'a str) -> &'a str {
-        if self.going.is_empty() { returned } else { &self.going }
+        if self.return_to.is_empty() { returned } else { &self.return_to }
     }
 
     pub(super) fn nonce(&self) -> String {
@@ -199,7 +202,7 @@ impl UpstreamLoginState {
         now: u64,
     ) -> String {
         let mut state = self.derive("state");
-        if self.going != destination {
+        if self.return_to != destination {
             state = format!("{state}.{destination}");
         }
         let mut query = Serializer::new(String::new());
@@ -215,8 +218,9 @@ impl UpstreamLoginState {
         if source.kind == SourceKind::Oidc {
             query.append_pair("nonce", &self.nonce());
             query.extend_pairs(source.is_on(identity_source::FORM_POST).then_some(("response_mode", "form_post")));
-            query
-                .extend_pairs(self.proved_after.map(|_| [("prompt", "login"), ("max_age", "0")]).into_iter().flatten());
+            query.extend_pairs(
+                self.min_auth_time.map(|_| [("prompt", "login"), ("max_age", "0")]).into_iter().flatten(),
+            );
         }
         let endpoint = &metadata.authorization_endpoint;
         let mut query = query.finish();
@@ -236,7 +240,7 @@ impl UpstreamLoginState {
         source: &SourceConfig,
         params: CallbackParams<'a>,
     ) -> Result<&'a str, CallbackError> {
-        let (state, destination) = params.state.split_once('.').unwrap_or((params.state, &self.going));
+        let (state, destination) = params.state.split_once('.').unwrap_or((params.state, &self.return_to));
         if !bool::from(state.as_bytes().ct_eq(self.derive("state").as_bytes())) {
             return Err(CallbackError::StateMismatch);
         }

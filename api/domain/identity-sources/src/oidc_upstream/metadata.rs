@@ -25,7 +25,7 @@ pub struct ProviderMetadata {
     pub(super) authorization_response_iss_parameter_supported: bool,
     /// The expiry time of the trust chain that this metadata came from, in seconds since the Unix epoch.
     #[serde(skip)]
-    pub ends: Option<u64>,
+    pub trust_chain_expires_at: Option<u64>,
 }
 
 /// Returns whether an issuer belongs to the identity source: it is the configured issuer or that of one of its tenants.

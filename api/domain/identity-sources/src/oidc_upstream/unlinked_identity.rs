@@ -32,7 +32,8 @@ pub struct UnlinkedIdentity {
     /// The email address at the provider, verified or not; may be empty.
     pub email: String,
     /// Whether the source's settings allow the user to register with this identity.
-    pub may_apply: bool,
+    #[serde(rename = "may_apply")]
+    pub can_register: bool,
 }
 
 impl UnlinkedIdentity {
@@ -41,7 +42,7 @@ impl UnlinkedIdentity {
     pub fn new(source: &SourceConfig, identity: &UpstreamIdentity, user: &MappedUser) -> Self {
         let LinkedIdentity { kind, issuer, subject, .. } = identity.account.clone();
         let (name, email) = user.name_and_email();
-        let may_apply = source.text(identity_source::JIT) != "refuse" && !source.is_on(identity_source::SCIM);
+        let can_register = source.text(identity_source::JIT) != "refuse" && !source.is_on(identity_source::SCIM);
         Self {
             provider: source.display_name().to_owned(),
             issuer,
@@ -50,7 +51,7 @@ impl UnlinkedIdentity {
             login: user.login.clone(),
             name,
             email,
-            may_apply,
+            can_register,
         }
     }
 

@@ -69,5 +69,5 @@ pub(crate) fn list_valid<'a>(
     now_ms: u64,
 ) -> impl Iterator<Item = &'a MetadataFeed> {
     let loaded = list_urls(source).filter_map(|url| state.feeds.iter().find(|feed| feed.url == url));
-    loaded.filter(move |feed| feed.institutes != 0 && (feed.valid_until_ms == 0 || feed.valid_until_ms > now_ms))
+    loaded.filter(move |feed| feed.idp_count != 0 && (feed.valid_until_ms == 0 || feed.valid_until_ms > now_ms))
 }

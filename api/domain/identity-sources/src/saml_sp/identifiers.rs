@@ -10,7 +10,7 @@ use raft_store_core::{AbortError, Read, Tx};
 use serde_json::{Map, Value, json};
 use woad_identity::authentication::session::SamlIdpSession;
 use woad_identity::users::user::{LinkedIdentity, limits};
-use woad_identity::{Caller, UserId, text, unchecked};
+use woad_identity::{Caller, RecordKey as _, UserId, text, unchecked};
 use woad_saml::{NameId, SamlIdp, VerifiedAssertion, attribute};
 use woad_settings::identity_source;
 
@@ -129,7 +129,7 @@ pub fn select(
     let mut chosen = None;
     for (position, identifier) in identity.identifiers.iter().enumerate() {
         if let Some(user) = unchecked::user::find_by_identity(read, &source.realm, identifier.identity_key())? {
-            users.insert(user.key.1);
+            users.insert(user.id());
             chosen = chosen.or(Some((position, identifier, user)));
         }
     }

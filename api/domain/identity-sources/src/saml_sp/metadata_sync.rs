@@ -42,7 +42,7 @@ pub fn find_due(
         return Ok(Some(requested));
     }
     let interval = source.duration(identity_source::SYNC_EVERY);
-    let has_failed = state.feeds.iter().any(|feed| !feed.fault.is_empty());
+    let has_failed = state.feeds.iter().any(|feed| !feed.last_error.is_empty());
     let delay = if has_failed { interval.min(MAX_RETRY_DELAY) } else { interval };
     let is_due = state.settings_revision != source.revision.0
         || (!interval.is_zero() && elapsed.is_none_or(|elapsed| elapsed >= delay));
@@ -133,22 +133,25 @@ pub fn finish(
     caller: &Caller,
 ) -> Result<(), AbortError> {
     let old = sync_runs::load_state(tx, source)?;
-    let mut new = SyncState { answered: plan.request_number().max(old.answered), ..old.clone() };
-    let merge_feed =
-        |feed: &MetadataFeed| match old.feeds.iter().find(|before| before.url == feed.url && !feed.fault.is_empty()) {
-            Some(before) => MetadataFeed { fault: feed.fault.clone(), ..before.clone() },
-            None => feed.clone(),
-        };
+    let mut new = SyncState { completed_runs: plan.request_number().max(old.completed_runs), ..old.clone() };
+    let merge_feed = |feed: &MetadataFeed| match old
+        .feeds
+        .iter()
+        .find(|before| before.url == feed.url && !feed.last_error.is_empty())
+    {
+        Some(before) => MetadataFeed { last_error: feed.last_error.clone(), ..before.clone() },
+        None => feed.clone(),
+    };
     if !report.dry_run {
         new.feeds = outcomes.iter().map(merge_feed).collect();
         new.settings_revision = source.revision.0;
-        new.certificate_ends_ms = if report.fault.is_empty() { certificate_ends_ms } else { old.certificate_ends_ms };
+        new.certificate_ends_ms = if report.error.is_empty() { certificate_ends_ms } else { old.certificate_ends_ms };
     }
     let has_written = !report.dry_run && report.created + report.changed + report.removed > 0;
     if new == old && !has_written {
         return Ok(());
     }
-    let has_failed_feed = |state: &SyncState| state.feeds.iter().any(|feed| !feed.fault.is_empty());
+    let has_failed_feed = |state: &SyncState| state.feeds.iter().any(|feed| !feed.last_error.is_empty());
     if has_written || has_failed_feed(&old) != has_failed_feed(&new) {
         let SyncReport { created, changed, removed, .. } = report;
         let changes = json!({ "created": created, "changed": changed, "institutes_removed": removed, "failed": has_failed_feed(&new) });
@@ -161,8 +164,8 @@ pub fn finish(
             changes,
         )?;
     }
-    new.last =
-        Some(SyncReport { ended_ms: tx.now().0, fault: text::to_single_line(&report.fault, 1000), ..report.clone() });
+    new.last_report =
+        Some(SyncReport { ended_ms: tx.now().0, error: text::to_single_line(&report.error, 1000), ..report.clone() });
     put_state(tx, source, new)
 }
 

@@ -47,7 +47,7 @@ pub fn store(
     response: &VerifiedResponse,
     token: TokenHash,
 ) -> Result<TxDecision<bool>, AbortError> {
-    let VerifiedAssertion { issuer, id, ends: expires_at, .. } = &response.assertion;
+    let VerifiedAssertion { issuer, id, expires_at: expires_at, .. } = &response.assertion;
     if expires_at * 1000 <= tx.now().0 || !mark_used(tx, realm, issuer, id, *expires_at)? {
         return Ok(TxDecision::NoWrite(false));
     }
@@ -73,9 +73,9 @@ pub fn redeem(
 ) -> Result<TxDecision<Option<VerifiedResponse>>, AbortError> {
     let key = (realm.clone(), token);
     let Some(stored) = tx.get::<PostedSamlResponses>(&key)? else { return Ok(TxDecision::NoWrite(None)) };
-    let plain = tx.open::<PostedSamlResponses>(&key, &SealedValue(stored.row.sealed_content))?;
+    let plaintext = tx.open::<PostedSamlResponses>(&key, &SealedValue(stored.row.sealed_content))?;
     tx.delete::<PostedSamlResponses>(&key)?;
-    Ok(TxDecision::Commit(serde_json::from_slice(&plain).ok()))
+    Ok(TxDecision::Commit(serde_json::from_slice(&plaintext).ok()))
 }
 
 impl VerifiedResponse {
@@ -89,7 +89,7 @@ impl VerifiedResponse {
         let contexts = source.text(identity_source::AUTHN_CONTEXTS);
         if !bool::from(assertion.request.as_bytes().ct_eq(login_state.request_id(&assertion.issuer).as_bytes())) {
             Err(CallbackError::StateMismatch)
-        } else if login_state.proved_after.is_some_and(|time| !assertion.is_authenticated_since(time)) {
+        } else if login_state.min_auth_time.is_some_and(|time| !assertion.is_authenticated_since(time)) {
             Err(CallbackError::NotReauthenticated)
         } else if !contexts.is_empty() && !contexts.split(' ').any(|class| class == assertion.context) {
             Err(CallbackError::AuthnContextMismatch)

@@ -93,8 +93,9 @@ impl IdpSearchIndex {
     }
 
     fn positions_with_prefix<'a>(&'a self, prefix: &'a String) -> impl Iterator<Item = usize> + 'a {
-        let words = self.by_word.range::<String, _>(prefix..).take_while(move |(word, _)| word.starts_with(prefix));
-        words.flat_map(|(_, positions)| positions.iter().copied())
+        let matching_entries =
+            self.by_word.range::<String, _>(prefix..).take_while(move |(word, _)| word.starts_with(prefix));
+        matching_entries.flat_map(|(_, positions)| positions.iter().copied())
     }
 
     /// Returns at most `limit` IdPs in which every word of the query is the prefix of a word, with whole-word matches

@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
+use crate::RecordKey as _;
 use crate::authentication::factor;
 use crate::clients::client::Clients;
 use crate::ids::{ClientId, UserId};
@@ -11,7 +12,7 @@ use crate::users::{app_role, user};
 
 /// Whether the tokens of `client` may carry a user's roles in `application`.
 pub(crate) fn can_carry_roles(client: &StoredRecord<Clients>, application: &str) -> bool {
-    application == client.key.1.as_str() || client.row.has_role_audience(application)
+    application == client.client_id().as_str() || client.row.has_role_audience(application)
 }
 
 /// Whether the client, or any client among the audiences, accepts only users who presented a second factor.
@@ -24,7 +25,8 @@ pub(crate) fn requires_second_factor(
         return Ok(true);
     }
     for id in audience.values().iter().filter_map(|value| ClientId::parse(value).ok()) {
-        if read.get::<Clients>(&(client.key.0.clone(), id))?.is_some_and(|target| target.row.require_second_factor) {
+        if read.get::<Clients>(&(client.realm_id().clone(), id))?.is_some_and(|target| target.row.require_second_factor)
+        {
             return Ok(true);
         }
     }

@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRe
 use super::account_part::AccountPart;
 use super::caller::{Caller, CallerCredential};
 use super::permission::{Permission, SELF_WRITE_SCOPE};
+use crate::RecordKey as _;
 use crate::authentication::session;
 use crate::authentication::session::Amr;
 use crate::ids::RealmId;
@@ -118,11 +119,11 @@ impl AccessContext {
         // in 0.2.
         let is_before_auditors = permission == Permission::ReadAudit && read.level() < ClusterLevel::RELEASE_0_3;
         let permission = if is_before_auditors { Permission::ReadRealm } else { permission };
-        let grants_permission = |role: Role| role.grants_permission(permission, user.key.1);
+        let grants_permission = |role: Role| role.grants_permission(permission, user.id());
         // The cheapest checks come first: most callers are administrators or act on their own data.
         Ok(admin_role::in_user_record(&user.row).any(grants_permission)
             || self.has_personal_permission(read, realm, permission)?
-            || admin_role::effective_grants(read, realm, user.key.1)?.iter().any(|held| grants_permission(held.role)))
+            || admin_role::effective_grants(read, realm, user.id())?.iter().any(|held| grants_permission(held.role)))
     }
 
     /// Whether the permission is one that the user has over their own data or over the groups they manage.
@@ -133,9 +134,9 @@ impl AccessContext {
         permission: Permission,
     ) -> Result<bool, AbortError> {
         let (caller_id, can_write) = match self {
-            Self::Session(user, _) => (user.key.1, true),
+            Self::Session(user, _) => (user.id(), true),
             Self::UserToken { scopes, user, allows_self_service: true, .. } => {
-                (user.key.1, scopes.allows(SELF_WRITE_SCOPE))
+                (user.id(), scopes.allows(SELF_WRITE_SCOPE))
             }
             Self::Operator
             | Self::UserToken { .. }

@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Read};
 use super::caller::Caller;
 use super::permission::Permission;
 use super::{WriteAccess, authorize};
+use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::lifecycle::invitation::Invitation;
 use crate::users::admin_role::{self, Role};
@@ -25,7 +26,7 @@ fn is_allowed<T>(check: Result<T, AbortError>) -> Result<bool, AbortError> {
 pub fn joining_grants_roles(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Result<bool, AbortError> {
     let mut joined = Vec::new();
     for id in groups {
-        joined.extend(group::load_ancestry(read, realm, *id)?.unwrap_or_default().into_iter().map(|group| group.key.1));
+        joined.extend(group::load_ancestry(read, realm, *id)?.unwrap_or_default().into_iter().map(|group| group.id()));
     }
     Ok(admin_role::is_any_granted_to(read, realm, &joined)?
         || !app_role::effective::assigned_to_groups(read, realm, &joined)?.is_empty())

@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
+use crate::RecordKey as _;
 use crate::clients::client::{self, Client, registration};
 use crate::users::admin_role::{self, Role};
 use crate::users::user::Users;
@@ -10,8 +11,8 @@ use crate::users::{app_role, group};
 /// Returns the administrative roles that taking over this account would give: the user's own, including those that
 /// start later, and the equivalent roles of the clients that they own.
 pub(crate) fn user_privileges(read: &impl Read, user: &StoredRecord<Users>) -> Result<Vec<Role>, AbortError> {
-    let realm = &user.key.0;
-    let id = user.key.1;
+    let realm = user.realm_id();
+    let id = user.id();
     let mut roles: Vec<Role> = admin_role::in_user_record(&user.row).collect();
     roles.extend(group::list_managed_by(read, realm, id)?.into_iter().map(Role::Manager));
     roles.extend(admin_role::current_and_future_grants(read, realm, id)?);

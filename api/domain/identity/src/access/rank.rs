@@ -10,6 +10,7 @@ use super::context::AccessContext;
 use super::permission::Permission;
 use super::privileges::{client_privileges, user_privileges};
 use super::{WriteAccess, authorize};
+use crate::RecordKey as _;
 use crate::clients::client::{self, Client};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::users::admin_role::{self, Role};
@@ -68,7 +69,7 @@ pub(crate) fn authorize_group_rename(
             return Err(AbortError::denied(PermissionDenial::Outranked));
         }
         subtree.push(group);
-        unvisited.extend(group::list_subgroups(read, realm, Some(group))?.into_iter().map(|subgroup| subgroup.key.1));
+        unvisited.extend(group::list_subgroups(read, realm, Some(group))?.into_iter().map(|subgroup| subgroup.id()));
     }
     require_rank(read, realm, caller, PrivilegeHolder::Groups(&subtree))
 }
@@ -146,7 +147,7 @@ impl AccessContext {
         }
         match self {
             Self::Session(user, _) | Self::UserToken { user, .. } => {
-                app_role::effective::has_permanently(read, realm, user.key.1, roles)
+                app_role::effective::has_permanently(read, realm, user.id(), roles)
             }
             Self::Operator | Self::ClientToken(_) | Self::IdentitySource | Self::Unauthenticated => Ok(false),
         }

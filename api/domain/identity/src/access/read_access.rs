@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, AuditChain, Read, Revision, StoredRecord, Time
 use super::caller::Caller;
 use super::source_filter::SourceFilter;
 use super::user_summary::summarise_user;
+use crate::RecordKey as _;
 use crate::authentication::factor::{self, UserFactors};
 use crate::authentication::session::{self, Sessions};
 use crate::authentication::{password, signin};
@@ -17,7 +18,7 @@ use crate::protocols::oauth::exchange::policy::ExchangePolicies;
 use crate::protocols::oauth::refresh::{self, ActiveRefreshToken, RefreshFamilies};
 use crate::protocols::voms::{self, Fqan, GroupExplanation, MemberListError, VoMemberListing, Vos};
 use crate::references::{Reference, ReferenceTarget, find};
-use crate::restore::{self, HeldEndDateStatus, HeldEndDates, HeldRoleEnds};
+use crate::restore::{self, HeldEndTimeStatus, HeldEndTimes, HeldRoleEnds};
 use crate::tokens::consent::{self, ClientAccessList};
 use crate::tokens::scope_policy::{self, PolicyId, ScopePolicies};
 use crate::tokens::token;
@@ -221,7 +222,7 @@ impl<R: Read> ReadAccess<'_, R> {
     /// Returns all memberships of a user, including those not yet in force because they, or a membership in an ancestor
     /// group, have not started.
     pub fn user_memberships(self, user: UserId) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
-        self.filter_visible(group::list_memberships(self.read, self.realm, user)?, |item| (user, item.key.2))
+        self.filter_visible(group::list_memberships(self.read, self.realm, user)?, |item| (user, item.group_id()))
     }
 
     /// Returns the owners whose status prevents a client from getting the scopes that its owners chose.
@@ -247,7 +248,7 @@ impl<R: Read> ReadAccess<'_, R> {
         // An identity source must not remove members who were added locally.
         let is_visible =
             |row: &Membership| self.source_filter.is_none() || row.provenance == Provenance::IdentitySource.to_stored();
-        Ok(members.into_iter().filter(|member| is_visible(&member.row)).map(|member| member.key.1).collect())
+        Ok(members.into_iter().filter(|member| is_visible(&member.row)).map(|member| member.user_id()).collect())
     }
 
     /// Returns the permanent managers of a group, ordered by user ID.
@@ -372,8 +373,8 @@ impl ReadAccess<'_, View<'_>> {
             let remaining = limit - results.len();
             let page = group::list_members(self.read, self.realm, group, after, remaining)?;
             let is_last = page.len() < remaining;
-            after = page.last().map(|last| last.key.1);
-            results.extend(self.filter_visible(page, |item| (item.key.1, group))?);
+            after = page.last().map(|last| last.user_id());
+            results.extend(self.filter_visible(page, |item| (item.user_id(), group))?);
             if is_last || results.len() == limit {
                 return Ok(results);
             }
@@ -381,14 +382,14 @@ impl ReadAccess<'_, View<'_>> {
     }
 
     /// Lists at most `limit` end dates that are on hold since a restore, after `after`, for all users or for one.
-    pub fn held_end_dates(
+    pub fn held_end_times(
         self,
         selector: Option<UserId>,
         after: Option<(UserId, GroupId)>,
         limit: usize,
-    ) -> Result<Vec<StoredRecord<HeldEndDates>>, AbortError> {
+    ) -> Result<Vec<StoredRecord<HeldEndTimes>>, AbortError> {
         let after = after.map(|(user, group)| (self.realm.clone(), user, group));
-        restore::list_held_end_dates(self.read, self.realm, selector, after.as_ref(), limit)
+        restore::list_held_end_times(self.read, self.realm, selector, after.as_ref(), limit)
     }
 
     /// Lists at most `limit` role end dates that are on hold since a restore, after `after`, for all users or for one.
@@ -402,14 +403,17 @@ impl ReadAccess<'_, View<'_>> {
         restore::list_held_role_ends(self.read, self.realm, selector, after.as_ref(), limit)
     }
 
-    /// Returns the status of a date from [`held_end_dates`](Self::held_end_dates).
-    pub fn held_end_date_status(self, held: &StoredRecord<HeldEndDates>) -> Result<HeldEndDateStatus, AbortError> {
-        restore::held_end_date_status(self.read, held)
+    /// Returns the status of a date from [`held_end_times`](Self::held_end_times).
+    pub fn held_end_time_status(self, held_date: &StoredRecord<HeldEndTimes>) -> Result<HeldEndTimeStatus, AbortError> {
+        restore::held_end_time_status(self.read, held_date)
     }
 
     /// Returns the status of a date from [`held_role_expiries`](Self::held_role_expiries).
-    pub fn held_role_expiry_status(self, held: &StoredRecord<HeldRoleEnds>) -> Result<HeldEndDateStatus, AbortError> {
-        restore::held_role_end_status(self.read, held)
+    pub fn held_role_expiry_status(
+        self,
+        held_role_end: &StoredRecord<HeldRoleEnds>,
+    ) -> Result<HeldEndTimeStatus, AbortError> {
+        restore::held_role_end_status(self.read, held_role_end)
     }
 
     /// Lists at most `limit` role assignments after `after`: temporary ones, those to a group, and those of roles
@@ -493,7 +497,7 @@ impl ReadAccess<'_, View<'_>> {
             self.read,
             &AuditChain::Realm(self.realm.to_string()),
             search,
-            actor_user.map(|user| user.key.1),
+            actor_user.map(|user| user.id()),
         )
     }
 }

@@ -74,8 +74,8 @@ pub(super) fn setup() -> TokenFixture {
     }
     fixture.join(9, 7);
     let tomorrow = MembershipPeriod { starts_ms: START.0 + 86_400_000, ends_ms: 0 };
-    let by = Provenance::Administrator;
-    fixture.transact(|tx| group::add_member(tx, &vo(), NOVA, STAFF, Some(tomorrow), by, &root())).unwrap();
+    let provenance = Provenance::Administrator;
+    fixture.transact(|tx| group::add_member(tx, &vo(), NOVA, STAFF, Some(tomorrow), provenance, &root())).unwrap();
     fixture.add_client("sync", "scim:write", ClientPatch::default());
     fixture.add_client("wiki", "openid profile", ClientPatch::default());
     fixture.transact(|tx| registration::add_owner(tx, &vo(), &id("sync"), OWEN, &root())).unwrap();
@@ -98,14 +98,16 @@ fn set_password_action(user: UserId) -> TestAction<'static> {
 }
 
 pub(super) fn join_action(user: UserId, group: GroupId) -> TestAction<'static> {
-    let by = Provenance::Administrator;
-    Box::new(move |tx, caller| group::add_member(tx, &vo(), user, group, None, by, caller).into_result().map(drop))
+    let provenance = Provenance::Administrator;
+    Box::new(move |tx, caller| {
+        group::add_member(tx, &vo(), user, group, None, provenance, caller).into_result().map(drop)
+    })
 }
 
 pub(super) fn update_user_action(fixture: &TokenFixture, user: UserId, patch: UserPatch) -> TestAction<'_> {
     let realm = fixture.realm();
-    let by = Provenance::Administrator;
-    Box::new(move |tx, caller| user::update(tx, &realm, user, &patch, None, by, caller).into_result().map(drop))
+    let provenance = Provenance::Administrator;
+    Box::new(move |tx, caller| user::update(tx, &realm, user, &patch, None, provenance, caller).into_result().map(drop))
 }
 
 fn create_group_action(parent: Option<GroupId>) -> TestAction<'static> {
@@ -158,7 +160,7 @@ fn authorize_action(permission: Permission) -> TestAction<'static> {
 }
 
 fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
-    let by = Provenance::Administrator;
+    let provenance = Provenance::Administrator;
     let certificate = CertificateIdentity::from_names("CN=Mallory", "CN=CA").unwrap();
     let certificate = NewCertificate { identity: certificate, label: String::new(), primary: false };
     let key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
@@ -171,11 +173,11 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
         ("a password", set_password_action(user)),
         (
             "a temporary password",
-            Box::new(move |tx, by| password::set_temporary(tx, &vo(), user, &hash(), by).into_result()),
+            Box::new(move |tx, provenance| password::set_temporary(tx, &vo(), user, &hash(), provenance).into_result()),
         ),
         (
             "no password",
-            Box::new(move |tx, by| match password::remove(tx, &vo(), user, by).into_result() {
+            Box::new(move |tx, provenance| match password::remove(tx, &vo(), user, provenance).into_result() {
                 // The user has no password. Only a caller who may remove it gets this error.
                 Err(OperationError::Rejected(_)) => Ok(()),
                 result => result,
@@ -183,8 +185,8 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
         ),
         (
             "a link",
-            Box::new(move |tx, by| {
-                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, link_hash, lifetime, by)
+            Box::new(move |tx, provenance| {
+                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, link_hash, lifetime, provenance)
                     .into_result()
                     .map(drop)
             }),
@@ -192,27 +194,34 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
         (
             "a certificate",
             Box::new(move |tx, caller| {
-                user::add_certificate(tx, &vo(), user, &certificate, by, caller).into_result().map(drop)
+                user::add_certificate(tx, &vo(), user, &certificate, provenance, caller).into_result().map(drop)
             }),
         ),
         (
             "an SSH key",
-            Box::new(move |tx, caller| user::add_ssh_key(tx, &vo(), user, &key, by, caller).into_result().map(drop)),
+            Box::new(move |tx, caller| {
+                user::add_ssh_key(tx, &vo(), user, &key, provenance, caller).into_result().map(drop)
+            }),
         ),
         (
             "an account elsewhere",
             Box::new(move |tx, caller| {
-                user::link_identity(tx, &vo(), user, &external, by, caller).into_result().map(drop)
+                user::link_identity(tx, &vo(), user, &external, provenance, caller).into_result().map(drop)
             }),
         ),
-        ("a suspension", Box::new(move |tx, by| user::set_status(tx, &vo(), user, false, by).into_result().map(drop))),
-        ("a deletion", Box::new(move |tx, by| user::delete(tx, &vo(), user, by).into_result())),
+        (
+            "a suspension",
+            Box::new(move |tx, provenance| {
+                user::set_status(tx, &vo(), user, false, provenance).into_result().map(drop)
+            }),
+        ),
+        ("a deletion", Box::new(move |tx, provenance| user::delete(tx, &vo(), user, provenance).into_result())),
     ]
 }
 
 /// Returns `+` if the action succeeds and `-` if it is denied. Nothing is written.
-fn try_action(fixture: &TokenFixture, by: &Caller, description: &str, action: &TestAction<'_>) -> char {
-    let result = fixture.store.run(|tx| match action(tx, by) {
+fn try_action(fixture: &TokenFixture, caller: &Caller, description: &str, action: &TestAction<'_>) -> char {
+    let result = fixture.store.run(|tx| match action(tx, caller) {
         Ok(()) => Ok(TxDecision::NoWrite(())),
         Err(OperationError::Abort(abort)) => Err::<_, AbortError>(abort),
         Err(OperationError::Rejected(rejection)) => panic!("{description}: {rejection}"),
@@ -312,25 +321,25 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
         ("+ - - + + - -   - - - -", "see policies", authorize_action(Permission::ReadRealm)),
         ("+ - - + - - -   - - - -", "see the history", authorize_action(Permission::ReadAudit)),
     ];
-    let mut wrong = Vec::new();
-    for (marks, description, action) in &table {
-        let expected: String = marks.split_whitespace().collect();
+    let mut mismatches = Vec::new();
+    for (expected_outcomes, description, action) in &table {
+        let expected: String = expected_outcomes.split_whitespace().collect();
         let actual: String = callers.iter().map(|by| try_action(&fixture, by, description, action)).collect();
         if actual != expected {
-            wrong.push(format!("{actual} in place of {expected}: {description}"));
+            mismatches.push(format!("{actual} in place of {expected}: {description}"));
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(mismatches.is_empty(), "\n{}", mismatches.join("\n"));
 }
 
 /// A client that manages clients, for an administrator or for itself, cannot create or take over a more privileged one.
 #[test]
 fn a_token_grants_no_more_than_its_scopes() {
     let fixture = setup();
-    let more = "iam:admin.clients iam:self.write registration:write proxy:generate";
-    for by in [
+    let other_scopes = "iam:admin.clients iam:self.write registration:write proxy:generate";
+    for caller in [
         user_token_caller(&fixture, 3, "openid iam:admin.clients iam:self.write"),
-        client_token_caller(&fixture, "console", more),
+        client_token_caller(&fixture, "console", other_scopes),
     ] {
         for (expected, description, action) in [
             ('+', "create a client", create_client_action(&fixture, "openid storage.read:/")),
@@ -340,7 +349,12 @@ fn a_token_grants_no_more_than_its_scopes() {
             ('-', "give a client privileges", set_scope_action(&fixture, "wiki", "openid scim:write")),
             ('-', "secret of a privileged client", rotate_secret_action("sync")),
         ] {
-            assert_eq!(try_action(&fixture, &by, description, &action), expected, "{description} by {}", by.name());
+            assert_eq!(
+                try_action(&fixture, &caller, description, &action),
+                expected,
+                "{description} by {}",
+                caller.name()
+            );
         }
     }
 }
@@ -350,10 +364,10 @@ fn a_token_grants_no_more_than_its_scopes() {
 fn a_user_administrator_cannot_take_over_an_administrator() {
     let fixture = setup();
     fixture.transact(|tx| user::set_authority(tx, &vo(), uid(1), Authority::Administrator, true, &root())).unwrap();
-    for by in [session_caller(&fixture, PIA), user_token_caller(&fixture, 5, "openid scim:write")] {
+    for caller in [session_caller(&fixture, PIA), user_token_caller(&fixture, 5, "openid scim:write")] {
         for (user, expected) in [(ADA, '-'), (BEN, '+')] {
             for (description, action) in &takeover_actions(user) {
-                assert_eq!(try_action(&fixture, &by, description, action), expected, "{description} for {user}");
+                assert_eq!(try_action(&fixture, &caller, description, action), expected, "{description} for {user}");
             }
         }
     }
@@ -382,11 +396,11 @@ fn tokens_have_the_scopes_that_the_role_grants() {
 #[test]
 fn a_role_stops_applying_immediately_however_it_is_lost() {
     let fixture = setup();
-    let soon = START.0 + 5_000;
-    grant(&fixture, Role::UserAdministrator, RoleHolder::User(BEN), Some(soon));
+    let expiry_ms = START.0 + 5_000;
+    grant(&fixture, Role::UserAdministrator, RoleHolder::User(BEN), Some(expiry_ms));
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(OTHER_GROUP), None);
     fixture.join(1, 6);
-    let try_set_password = |by: &Caller| try_action(&fixture, by, "password", &set_password_action(uid(8)));
+    let try_set_password = |caller: &Caller| try_action(&fixture, caller, "password", &set_password_action(uid(8)));
     let ben = session_caller(&fixture, BEN);
     let alice = session_caller(&fixture, uid(1));
     let pia = session_caller(&fixture, PIA);
@@ -410,7 +424,7 @@ fn losing_a_role_conflicts_with_using_it() {
     let pia = session_caller(&fixture, PIA);
     let greta = session_caller(&fixture, GRETA);
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(STAFF), None);
-    let suspend = |by: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &by);
+    let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &caller);
     let revoke_role =
         |holder| move |tx: &mut Tx<'_>| admin_role::revoke(tx, &vo(), Role::UserAdministrator, holder, &root());
     assert!(

@@ -4,6 +4,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 
 use super::caller::{Caller, CallerCredential};
+use crate::RecordKey as _;
 use crate::ids::{GroupId, MAX_SOURCE_ID, RealmId, SourceId};
 use crate::text::fold;
 use crate::users::group::{self, Groups};
@@ -87,7 +88,7 @@ impl SourceFilter {
         while users.len() < limit {
             let page = group::list(view, realm, after, GROUP_BATCH_SIZE)?;
             let Some(last) = page.last() else { break };
-            after = Some(last.key.1);
+            after = Some(last.id());
             for group in page {
                 users.extend(self.filter_group(view, group)?);
             }

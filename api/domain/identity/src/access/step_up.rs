@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Timestam
 use super::caller::{Caller, CallerCredential};
 use super::context::{AccessContext, AuthStrength};
 use super::privileges::is_privileged_user;
+use crate::RecordKey as _;
 use crate::authentication::factor;
 use crate::authentication::session::{self, LiveSession, RECENT_SIGN_IN_MS};
 use crate::ids::{RealmId, UserId};
@@ -12,7 +13,7 @@ use crate::realms::realm;
 use crate::users::user::Users;
 
 fn is_under_mfa_rule(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
-    realm::get(read, &user.key.0)?.map_or(Ok(false), |realm| factor::is_required(read, &realm.row, user))
+    realm::get(read, user.realm_id())?.map_or(Ok(false), |realm| factor::is_required(read, &realm.row, user))
 }
 
 impl AccessContext {

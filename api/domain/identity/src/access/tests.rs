@@ -275,8 +275,8 @@ fn assert_matrix(fixture: &TestRealm, table: &str, callers: &[(&str, Caller)]) {
     let mut checked = 0;
     for (name, permission) in PERMISSIONS {
         let line = lines.next().unwrap();
-        let marks = line.strip_prefix(name).unwrap_or_else(|| panic!("{name} is not next: {line}"));
-        for ((caller_name, caller), expected) in callers.iter().zip(marks.split_whitespace()) {
+        let expected_outcomes = line.strip_prefix(name).unwrap_or_else(|| panic!("{name} is not next: {line}"));
+        for ((caller_name, caller), expected) in callers.iter().zip(expected_outcomes.split_whitespace()) {
             let actual = if check_permission(fixture, &vo(), caller, permission).is_ok() { "+" } else { "-" };
             if actual != expected {
                 mismatches.push(format!("{name} for {caller_name}: {actual} in place of {expected}"));
@@ -404,8 +404,8 @@ fn losing_a_permission_conflicts_with_using_it() {
     let ops = client_token_caller(&fixture, "ops", "scim:write");
     let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &caller);
     let join = |tx: &mut Tx<'_>| {
-        let by = user::Provenance::Administrator;
-        crate::users::group::add_member(tx, &vo(), BEN, gid(2), None, by, &alice)
+        let provenance = user::Provenance::Administrator;
+        crate::users::group::add_member(tx, &vo(), BEN, gid(2), None, provenance, &alice)
     };
     let revoke_authority =
         |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), ADA, Authority::Administrator, false, &root());

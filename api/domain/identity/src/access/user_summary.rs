@@ -4,6 +4,7 @@ use raft_store_core::{AbortError, Read};
 
 use super::context::AccessContext;
 use super::permission::Permission;
+use crate::RecordKey as _;
 use crate::ids::{RealmId, UserId};
 use crate::users::user::User;
 
@@ -17,14 +18,14 @@ impl AccessContext {
     ) -> Result<Option<UserId>, AbortError> {
         let (Self::Session(user, _) | Self::UserToken { user, .. }) = self else { return Ok(None) };
         let shows_others = match permission {
-            Permission::ReadUser(id) | Permission::ReadAccount(id) | Permission::ReadUserGroups(id) => id != user.key.1,
+            Permission::ReadUser(id) | Permission::ReadAccount(id) | Permission::ReadUserGroups(id) => id != user.id(),
             Permission::SearchUsers | Permission::ReadGroup(_) | Permission::ManageGroup(_) => true,
             _ => false,
         };
         let is_limited = shows_others
             && !self.has_permission(read, realm, Permission::ReadUsers)?
             && !self.has_permission(read, realm, Permission::Provision)?;
-        Ok(is_limited.then_some(user.key.1))
+        Ok(is_limited.then_some(user.id()))
     }
 }
 

@@ -40,14 +40,14 @@ mod tests {
     #[test]
     fn token_is_valid_only_for_its_browser_and_until_it_expires() {
         let fixture = TestRealm::new();
-        let mine = TokenHash::digest(b"mine");
+        let own_session_hash = TokenHash::digest(b"mine");
         let yours = TokenHash::digest(b"yours");
-        let csrf_token = fixture.store.with_view(|view| issue_token(view, &vo(), &mine)).unwrap();
+        let csrf_token = fixture.store.with_view(|view| issue_token(view, &vo(), &own_session_hash)).unwrap();
         let is_valid =
             |browser| fixture.store.with_view(|view| verify_token(view, &vo(), browser, &csrf_token)).unwrap();
-        assert!(is_valid(&mine));
+        assert!(is_valid(&own_session_hash));
         assert!(!is_valid(&yours));
         fixture.advance_seconds(MAX_FORM_AGE.as_secs() + 1);
-        assert!(!is_valid(&mine));
+        assert!(!is_valid(&own_session_hash));
     }
 }

@@ -55,17 +55,23 @@ impl BackupSchedule {
         self.recipients =
             parse_recipients(&self.recipients).map_err(|requirement| invalid("backup.recipients", &requirement))?;
 
-        let every = u64::from(self.every_seconds);
-        check_range("backup.every", every, Self::MIN_EVERY_SECONDS, Self::MAX_EVERY_SECONDS, format_duration)?;
+        let interval_seconds = u64::from(self.every_seconds);
+        check_range(
+            "backup.every",
+            interval_seconds,
+            Self::MIN_EVERY_SECONDS,
+            Self::MAX_EVERY_SECONDS,
+            format_duration,
+        )?;
         check_range("backup.keep", self.keep.into(), 1, Self::MAX_KEEP, |number| number.to_string())?;
         if let Some(keep_for) = self.keep_for_seconds {
             // A retention shorter than the backup interval would keep only the latest backup.
-            check_range("backup.keep_for", keep_for, every, Self::MAX_KEEP_FOR_SECONDS, format_duration)?;
+            check_range("backup.keep_for", keep_for, interval_seconds, Self::MAX_KEEP_FOR_SECONDS, format_duration)?;
         }
-        if let Some(every) = self.drill_every_seconds {
+        if let Some(drill_interval_seconds) = self.drill_every_seconds {
             check_range(
                 "backup.drill_every",
-                every.into(),
+                drill_interval_seconds.into(),
                 Self::MIN_EVERY_SECONDS,
                 Self::MAX_DRILL_EVERY_SECONDS,
                 format_duration,

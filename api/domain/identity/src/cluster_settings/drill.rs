@@ -33,11 +33,11 @@ fn drill_schedule(newest: &SettingsVersion) -> Result<Option<(BackupSchedule, u6
 pub fn find_due_drill(read: &impl Read) -> Result<Option<BackupSchedule>, AbortError> {
     let Some(newest) = super::load_latest_version(read)? else { return Ok(None) };
     let Some((backup, interval)) = drill_schedule(&newest.row)? else { return Ok(None) };
-    let due = newest.row.drill.is_none_or(|last| {
+    let is_due = newest.row.drill.is_none_or(|last| {
         let delay = if last.failure.is_empty() { interval } else { interval.min(RETRY_DELAY_MS) };
         read.now().0 >= last.ended_ms.saturating_add(delay)
     });
-    Ok(due.then_some(backup))
+    Ok(is_due.then_some(backup))
 }
 
 /// Returns the status of the restore drills.

@@ -15,8 +15,8 @@ fn drill_status(fixture: &SettingsFixture) -> DrillStatus {
     fixture.0.with_view(|view| load_drill_status(view)).unwrap()
 }
 
-fn finish_drill(fixture: &SettingsFixture, at: u64, failure: &str) {
-    fixture.0.set_now(START.plus_ms(at));
+fn finish_drill(fixture: &SettingsFixture, finish_offset_ms: u64, failure: &str) {
+    fixture.0.set_now(START.plus_ms(finish_offset_ms));
     fixture.0.run(|tx| save_drill_result(tx, "/srv/backup", "b1", failure, &JOB)).unwrap();
 }
 
@@ -27,11 +27,11 @@ fn drill_is_due_after_its_interval_and_sooner_after_a_failure() {
     fixture.edit(|backup| backup.drill_every_seconds = Some(86_400)).unwrap();
     assert!(is_due(&fixture));
     // Each case gives the time of the drill, its failure, and the delay until the next drill.
-    for (at, failure, pause) in [(HOUR, "", DAY), (2 * DAY, "damaged", HOUR), (3 * DAY, "", DAY)] {
-        finish_drill(&fixture, at, failure);
-        for (later, expected) in [(pause - 1, false), (pause, true)] {
-            fixture.0.set_now(START.plus_ms(at + later));
-            assert_eq!(is_due(&fixture), expected, "{later} ms after {at}");
+    for (finish_offset_ms, failure, pause) in [(HOUR, "", DAY), (2 * DAY, "damaged", HOUR), (3 * DAY, "", DAY)] {
+        finish_drill(&fixture, finish_offset_ms, failure);
+        for (elapsed_ms, expected) in [(pause - 1, false), (pause, true)] {
+            fixture.0.set_now(START.plus_ms(finish_offset_ms + elapsed_ms));
+            assert_eq!(is_due(&fixture), expected, "{elapsed_ms} ms after {finish_offset_ms}");
         }
     }
     // An ordinary settings change keeps the drill result, but a new target needs its own drill.

@@ -47,7 +47,8 @@ pub struct BackupSchedule {
     /// The ID that the first backup left at the target, by which nodes recognise the target; empty if there is none
     /// yet.
     #[prost(string, tag = "9")]
-    pub mark: String,
+    #[serde(rename = "mark")]
+    pub target_id: String,
     /// The interval between restore drills, in seconds; null if the cluster runs no automatic drills.
     #[prost(uint32, optional, tag = "10")]
     pub drill_every_seconds: Option<u32>,

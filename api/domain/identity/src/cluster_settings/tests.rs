@@ -121,8 +121,8 @@ fn settings_can_be_rolled_back_to_an_earlier_version() {
     fixture.roll_back(4).unwrap();
     fixture.roll_back(1).unwrap();
     assert_eq!(fixture.versions().len(), 4, "rolling back to identical settings adds no version");
-    for none in [0, 5, u64::MAX] {
-        assert_eq!(fixture.roll_back(none), Err(SettingsError::VersionNotFound(none)));
+    for unknown_version in [0, 5, u64::MAX] {
+        assert_eq!(fixture.roll_back(unknown_version), Err(SettingsError::VersionNotFound(unknown_version)));
     }
 }
 
@@ -145,15 +145,15 @@ fn mark_belongs_to_its_backup_target() {
     assert!(!fixture.save_backup_mark("/srv/other", "m1"), "the directory is not a target of this schedule");
     assert!(fixture.save_backup_mark("/srv/backup", "m1") && fixture.save_backup_mark("/srv/backup", "m1"));
     assert!(!fixture.save_backup_mark("/srv/backup", "m2"), "the directory already has a marker");
-    assert_eq!((fixture.backup().mark.as_str(), fixture.versions()), ("m1", vec![1]));
+    assert_eq!((fixture.backup().target_id.as_str(), fixture.versions()), ("m1", vec![1]));
 
     fixture.edit(|backup| backup.keep = 8).unwrap();
-    assert_eq!(fixture.backup().mark, "m1");
+    assert_eq!(fixture.backup().target_id, "m1");
     fixture.edit(|backup| "/srv/other".clone_into(&mut backup.to)).unwrap();
-    assert_eq!(fixture.backup().mark, "");
+    assert_eq!(fixture.backup().target_id, "");
     fixture.save_backup_mark("/srv/other", "m2");
     fixture.roll_back(1).unwrap();
-    assert_eq!((fixture.backup().to.as_str(), fixture.backup().mark.as_str()), ("/srv/backup", "m1"));
+    assert_eq!((fixture.backup().to.as_str(), fixture.backup().target_id.as_str()), ("/srv/backup", "m1"));
 }
 
 #[test]
@@ -258,7 +258,7 @@ fn record_encodings_are_stable() {
         log_cap_bytes: 5,
         recipients: vec![ANNA.into(), BERT.into()],
         credentials_file: "/etc/woad/backup.credentials".into(),
-        mark: "mark".into(),
+        target_id: "mark".into(),
         drill_every_seconds: Some(6),
     };
     let settings = record::encode(&ClusterSettings { backup: Some(backup) }, &[]).unwrap();

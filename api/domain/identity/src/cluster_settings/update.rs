@@ -9,7 +9,7 @@ use crate::access::Caller;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::events::event;
 use crate::realms::realm::SettingError;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The number of versions that are kept, including the latest. It is small enough for the list to stay readable.
 pub const KEPT_VERSIONS: u64 = 100;
@@ -50,12 +50,12 @@ pub fn update(
     caller: &Caller,
 ) -> TxResult<(), SettingsError> {
     let Some(newest) = load_for_update(tx, if_revision, caller)? else {
-        return reject(SettingsError::ConcurrentChange);
+        return fail(SettingsError::ConcurrentChange);
     };
     let mut settings = newest.settings()?;
     edit(&mut settings);
     if let Some(backup) = &mut settings.backup {
-        backup.mark.clear();
+        backup.target_id.clear();
     }
     let base = newest.settings.clone();
     write_version(tx, newest, settings, &base, "settings.update", caller)
@@ -91,13 +91,13 @@ pub fn roll_back(
     caller: &Caller,
 ) -> TxResult<(), SettingsError> {
     let Some(newest) = load_for_update(tx, if_revision, caller)? else {
-        return reject(SettingsError::ConcurrentChange);
+        return fail(SettingsError::ConcurrentChange);
     };
     if version == newest.version && version > 0 {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     let Some(previous) = tx.get::<PreviousSettings>(&version)? else {
-        return reject(SettingsError::VersionNotFound(version));
+        return fail(SettingsError::VersionNotFound(version));
     };
     write_version(tx, newest, previous.row.settings()?, &previous.row.settings, "settings.roll_back", caller)
 }
@@ -120,10 +120,10 @@ pub fn save_backup_mark(
     let Some(backup) = settings.backup.as_mut().filter(|backup| backup.to == to) else {
         return Ok(TxDecision::NoWrite(false));
     };
-    if !backup.mark.is_empty() {
-        return Ok(TxDecision::NoWrite(backup.mark == mark));
+    if !backup.target_id.is_empty() {
+        return Ok(TxDecision::NoWrite(backup.target_id == mark));
     }
-    mark.clone_into(&mut backup.mark);
+    mark.clone_into(&mut backup.target_id);
     let bytes = encode(&settings, &newest.row.settings)?;
     let version = newest.row.version.to_string();
     event::record(tx, &AuditChain::Cluster, "settings.note_mark", &version, json!({ "mark": mark }), caller)?;
@@ -157,12 +157,12 @@ fn write_version(
     let old = newest.settings()?;
     if let Some(backup) = &mut settings.backup {
         if let Err(error) = backup.normalise() {
-            return reject(SettingsError::InvalidSetting(error));
+            return fail(SettingsError::InvalidSetting(error));
         }
         // An unchanged target keeps its mark. A different target has the mark that was saved when it was in use, or
         // none yet.
         if let Some(before) = old.backup.as_ref().filter(|before| before.to == backup.to) {
-            backup.mark.clone_from(&before.mark);
+            backup.target_id.clone_from(&before.target_id);
         }
     }
     if settings == old {

@@ -12,10 +12,11 @@ use crate::access::{Caller, Principal};
 /// An event's body, for writing. The names and order of its fields are stable, because other programs read them.
 #[derive(Serialize)]
 struct NewEventBody<'a> {
-    what: &'a str,
+    #[serde(rename = "what")]
+    event_name: &'a str,
     actor: AuditActor<'a>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    address: Option<IpAddr>,
+    #[serde(rename = "address", skip_serializing_if = "Option::is_none")]
+    ip: Option<IpAddr>,
     #[serde(skip_serializing_if = "str::is_empty")]
     request: &'a str,
     /// Empty in the cluster's chain.
@@ -37,9 +38,9 @@ pub(crate) fn record(
     caller: &Caller,
 ) -> Result<(), AbortError> {
     let body = NewEventBody {
-        what: action,
+        event_name: action,
         actor: AuditActor::from(&caller.principal),
-        address: caller.ip,
+        ip: caller.ip,
         request: &caller.request_id,
         realm: chain.name(),
         object,
@@ -55,13 +56,14 @@ pub(crate) fn record(
 #[derive(Deserialize)]
 pub struct AuditEventBody<'a> {
     /// The event's name.
-    #[serde(borrow, alias = "action")]
-    pub what: Cow<'a, str>,
+    #[serde(rename = "what", borrow, alias = "action")]
+    pub event_name: Cow<'a, str>,
     /// The actor.
     #[serde(borrow, default)]
     pub actor: AuditActor<'a>,
     /// The IP address that the request came from.
-    pub address: Option<IpAddr>,
+    #[serde(rename = "address")]
+    pub ip: Option<IpAddr>,
     /// The request's ID.
     #[serde(borrow, default)]
     pub request: Cow<'a, str>,

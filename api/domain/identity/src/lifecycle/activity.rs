@@ -47,7 +47,7 @@ impl ActivityTracker {
 /// # Errors
 /// When storage fails.
 pub fn filter_due(view: &View<'_>, active: &[ActiveSubject]) -> Result<Vec<ActiveSubject>, AbortError> {
-    let mut due = Vec::new();
+    let mut due_subjects = Vec::new();
     for (realm, subject) in active {
         let is_due = match subject {
             LifecycleSubject::User(id) if view.level() >= LastUses::SINCE => {
@@ -59,19 +59,19 @@ pub fn filter_due(view: &View<'_>, active: &[ActiveSubject]) -> Result<Vec<Activ
                 .is_some_and(|client| registration::should_record_use(&client.row, view.now())),
         };
         if is_due {
-            due.push((realm.clone(), subject.clone()));
+            due_subjects.push((realm.clone(), subject.clone()));
         }
     }
-    Ok(due)
+    Ok(due_subjects)
 }
 
 /// Writes that these users and clients are active, skipping any that have been deleted.
 ///
 /// # Errors
 /// When storage fails.
-pub fn write(tx: &mut Tx<'_>, due: &[ActiveSubject]) -> Result<TxDecision<()>, AbortError> {
+pub fn write(tx: &mut Tx<'_>, due_subjects: &[ActiveSubject]) -> Result<TxDecision<()>, AbortError> {
     let mut written = false;
-    for (realm, subject) in due {
+    for (realm, subject) in due_subjects {
         written |= match subject {
             LifecycleSubject::User(id) if user::get(tx, realm, *id)?.is_some() => {
                 last_use::record(tx, realm, TimestampKey::Used(*id))?;

@@ -38,13 +38,17 @@ pub fn set(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     name: &str,
-    through: u64,
+    position: u64,
     lifetime: Option<Duration>,
 ) -> Result<(), AbortError> {
     let now = tx.now();
     let expiry_ms = |lifetime: Duration| now.plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX)).0;
-    let row =
-        EmailCount { count: 0, counted_ms: now.0, expires_ms: lifetime.map_or(0, expiry_ms), cursor_position: through };
+    let row = EmailCount {
+        count: 0,
+        counted_ms: now.0,
+        expires_ms: lifetime.map_or(0, expiry_ms),
+        cursor_position: position,
+    };
     let record_key = hashed_key(tx, realm, [KEY_LABEL, name.as_bytes()])?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<EmailCounts>(record_key, row)?;

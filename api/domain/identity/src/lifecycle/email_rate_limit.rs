@@ -163,8 +163,8 @@ mod tests {
         for number in 0..5 {
             assert!(is_allowed(&fixture, "mira@example.org", &format!("192.0.2.{number}")));
         }
-        for same in ["Mira@Example.org", "mira+news@example.org"] {
-            assert!(!is_allowed(&fixture, same, "192.0.2.9"), "{same}");
+        for equivalent_spelling in ["Mira@Example.org", "mira+news@example.org"] {
+            assert!(!is_allowed(&fixture, equivalent_spelling, "192.0.2.9"), "{equivalent_spelling}");
         }
         assert!(is_allowed(&fixture, "bert@example.org", "192.0.2.9"));
         fixture.advance_seconds(20 * 60);

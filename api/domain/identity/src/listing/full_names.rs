@@ -18,7 +18,7 @@ const TERMINATOR: u8 = 0xff;
 pub(super) struct GroupNameIndex {
     slots: Vec<Slot>,
     /// The offset in `text` at which each name ends.
-    ends: Vec<usize>,
+    end_offsets: Vec<usize>,
     text: Vec<u8>,
 }
 
@@ -36,7 +36,7 @@ impl GroupNameIndex {
             names.slots.push(slot);
             names.text.extend_from_slice(name.as_bytes());
             names.text.push(TERMINATOR);
-            names.ends.push(names.text.len());
+            names.end_offsets.push(names.text.len());
         }
         names
     }
@@ -47,8 +47,8 @@ impl GroupNameIndex {
         let mut found = RowSelection::default();
         let mut from = 0;
         while let Some(position) = self.text.get(from..).and_then(|rest| finder.find(rest)) {
-            let at = self.ends.partition_point(|end| *end <= from + position);
-            let (Some(slot), Some(end)) = (self.slots.get(at), self.ends.get(at)) else { break };
+            let index = self.end_offsets.partition_point(|end| *end <= from + position);
+            let (Some(slot), Some(end)) = (self.slots.get(index), self.end_offsets.get(index)) else { break };
             found.set(*slot, true);
             from = *end;
         }
@@ -57,8 +57,8 @@ impl GroupNameIndex {
 
     /// Returns the folded full name at this position.
     pub(super) fn name(&self, position: usize) -> Option<&[u8]> {
-        let start = position.checked_sub(1).map_or(Some(0), |before| self.ends.get(before).copied())?;
-        self.text.get(start..self.ends.get(position)?.checked_sub(1)?)
+        let start = position.checked_sub(1).map_or(Some(0), |before| self.end_offsets.get(before).copied())?;
+        self.text.get(start..self.end_offsets.get(position)?.checked_sub(1)?)
     }
 
     /// Returns the slot of the group at this position.

@@ -83,9 +83,9 @@ fn expected_page<K: Ord>(
     }
 }
 
-fn key(by: SearchOrder, user: &User) -> (bool, String, String) {
+fn key(sort_order: SearchOrder, user: &User) -> (bool, String, String) {
     let name = user.name.as_ref().unwrap();
-    match by {
+    match sort_order {
         SearchOrder::Name => (full_name(user).is_empty(), fold_text(&name.given), fold_text(&name.family)),
         SearchOrder::UserName => (false, fold_text(&user.user_name), String::new()),
         SearchOrder::Email => (
@@ -100,26 +100,27 @@ fn key(by: SearchOrder, user: &User) -> (bool, String, String) {
 fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCaseError> {
     let positions = start..start + 7;
     for text in TEXTS {
-        for by in [SearchOrder::Name, SearchOrder::UserName, SearchOrder::Email, SearchOrder::Created] {
+        for sort_order in [SearchOrder::Name, SearchOrder::UserName, SearchOrder::Email, SearchOrder::Created] {
             for descending in [false, true] {
                 let matches_id_prefix = |id: &ResourceId| UserId(*id).to_string().starts_with(text);
                 let is_match = |id: &ResourceId, user: &User| matches_text(user, text) || matches_id_prefix(id);
-                let expected = expected_page(users, is_match, |user| key(by, user), descending, positions.clone());
+                let expected =
+                    expected_page(users, is_match, |user| key(sort_order, user), descending, positions.clone());
                 let results = lists.search_users(
-                    &UserSearch { text, sort_by: by, descending, summary_only: false },
+                    &UserSearch { text, sort_by: sort_order, descending, summary_only: false },
                     positions.clone(),
                 );
-                prop_assert_eq!(results, expected, "{:?} {:?} {}", text, by, descending);
+                prop_assert_eq!(results, expected, "{:?} {:?} {}", text, sort_order, descending);
             }
         }
-        let some: Vec<ResourceId> = (0..3000).step_by(17).map(id).collect();
+        let candidate_ids: Vec<ResourceId> = (0..3000).step_by(17).map(id).collect();
         let expected_by_name = |is_match: &dyn Fn(&ResourceId, &User) -> bool| {
             expected_page(users, is_match, |user| key(SearchOrder::UserName, user), false, positions.clone())
         };
-        let among = expected_by_name(&|id, user| some.contains(id) && matches_text(user, text));
-        prop_assert_eq!(lists.search_users_among(&some, text, positions.clone()), among);
-        let others = expected_by_name(&|id, user| !some.contains(id) && matches_text(user, text));
-        prop_assert_eq!(lists.search_users_excluding(&some, text, positions.clone()), others);
+        let among = expected_by_name(&|id, user| candidate_ids.contains(id) && matches_text(user, text));
+        prop_assert_eq!(lists.search_users_among(&candidate_ids, text, positions.clone()), among);
+        let others = expected_by_name(&|id, user| !candidate_ids.contains(id) && matches_text(user, text));
+        prop_assert_eq!(lists.search_users_excluding(&candidate_ids, text, positions.clone()), others);
     }
     let expected_users = |is_match: &dyn Fn(&User) -> bool| {
         expected_page(

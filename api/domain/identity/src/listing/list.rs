@@ -85,13 +85,13 @@ impl ResourceList {
     /// Returns the list sorted by a field's first value, then by ID, with rows that have no value last. Returns `None`
     /// if this sort index is not built.
     #[must_use]
-    pub fn sorted_by(&self, by: ListField) -> Option<SortedView<'_>> {
-        self.sorted_by_fields(&[by])
+    pub fn sorted_by(&self, sort_field: ListField) -> Option<SortedView<'_>> {
+        self.sorted_by_fields(&[sort_field])
     }
 
     /// Returns the list sorted by several fields, or `None` if this sort index is not built.
-    pub(super) fn sorted_by_fields(&self, by: &[ListField]) -> Option<SortedView<'_>> {
-        self.orders.iter().find(|order| order.fields() == by).map(|order| SortedView::all(&self.rows, order))
+    pub(super) fn sorted_by_fields(&self, sort_fields: &[ListField]) -> Option<SortedView<'_>> {
+        self.orders.iter().find(|order| order.fields() == sort_fields).map(|order| SortedView::all(&self.rows, order))
     }
 
     pub(super) fn slot(&self, id: &ResourceId) -> Option<Slot> {
@@ -159,14 +159,14 @@ impl ResourceList {
             } else {
                 scanned += matched.len();
                 chunk.narrow(matched, &hints);
-                for at in matched.iter() {
-                    if !chunk.row(at).is_some_and(filter.predicate) {
-                        matched.set(at, false);
+                for row_index in matched.iter() {
+                    if !chunk.row(row_index).is_some_and(filter.predicate) {
+                        matched.set(row_index, false);
                     }
                 }
             }
-            count = count + matched.len();
-            done = done + 1;
+            count += matched.len();
+            done += 1;
             if count > limit {
                 break;
             }
@@ -193,9 +193,10 @@ impl ResourceList {
         let hints = self.rows.prioritize_hints(&filter.hints);
         let mut candidates: Vec<Option<ChunkBitSet>> = vec![None; self.rows.chunk_views().len()];
         let matching_id = |slot: Slot| {
-            let (chunk, at) = split_slot(slot);
+            let (chunk, row_index) = split_slot(slot);
             let rows = self.rows.chunk_view(chunk)?;
-            let may_match = candidates.get_mut(chunk)?.get_or_insert_with(|| rows.candidates(&hints)).contains(at);
+            let may_match =
+                candidates.get_mut(chunk)?.get_or_insert_with(|| rows.candidates(&hints)).contains(row_index);
             let (id, row) = self.rows.get(slot).filter(|_| may_match)?;
             (filter.predicate)(row).then_some(id)
         };
@@ -211,8 +212,8 @@ impl ResourceList {
     pub(super) fn apply_changes(&mut self, changes: &RowChanges, orders: &'static [SortFields]) {
         self.full_names = Arc::default();
         // A realm that gets its first user late lacks the sort indexes that the other realms have by then.
-        for by in orders.iter().skip(self.orders.len()) {
-            self.orders.push(SortIndex::new(by));
+        for sort_fields in orders.iter().skip(self.orders.len()) {
+            self.orders.push(SortIndex::new(sort_fields));
         }
         let changes =
             changes.iter().map(|(id, row)| RowUpdate { id: *id, slot: self.slot(id), new_row: row.as_deref() });
@@ -254,7 +255,7 @@ impl ResourceList {
     }
 
     /// Builds one more sort index.
-    pub(super) fn build_index(&mut self, by: SortFields) {
-        self.orders.push(SortIndex::build(by, &self.rows, &self.by_id));
+    pub(super) fn build_index(&mut self, sort_fields: SortFields) {
+        self.orders.push(SortIndex::build(sort_fields, &self.rows, &self.by_id));
     }
 }

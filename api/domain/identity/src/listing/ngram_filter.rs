@@ -74,13 +74,13 @@ impl SearchHints {
     /// Keeps in `candidates` only the rows that contain the short text. `bytes` holds all rows, and `ends` the offset
     /// at which each ends.
     pub(super) fn narrow(&self, candidates: &mut ChunkBitSet, bytes: &[u8], ends: &[u32]) {
-        let Some(short) = &self.short_text else { return };
+        let Some(short_text_finder) = &self.short_text else { return };
         let mut matching = ChunkBitSet::default();
         let mut from = 0;
-        while let Some(offset) = bytes.get(from..).and_then(|rest| short.find(rest)) {
-            let at = ends.partition_point(|end| *end as usize <= from + offset);
-            let Some(end) = ends.get(at) else { break };
-            matching.set(at, true);
+        while let Some(offset) = bytes.get(from..).and_then(|rest| short_text_finder.find(rest)) {
+            let row_index = ends.partition_point(|end| *end as usize <= from + offset);
+            let Some(end) = ends.get(row_index) else { break };
+            matching.set(row_index, true);
             from = *end as usize;
         }
         candidates.retain(&matching);
@@ -89,12 +89,12 @@ impl SearchHints {
 
 /// Calls `f` with each bucket of a row.
 fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
-    let mut given = &[][..];
+    let mut given_name = &[][..];
     let mut family = &[][..];
     for (field, value) in row.entries() {
         match field {
             ListField::FamilyName => family = value,
-            ListField::GivenName => given = value,
+            ListField::GivenName => given_name = value,
             ListField::UserName
             | ListField::DisplayName
             | ListField::FormattedName
@@ -119,8 +119,8 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
         text_buckets(value).for_each(&mut f);
     }
     // "given family" is searched as one text.
-    if !given.is_empty() && !family.is_empty() {
-        let end = given.get(given.len().saturating_sub(3)..).unwrap_or_default();
+    if !given_name.is_empty() && !family.is_empty() {
+        let end = given_name.get(given_name.len().saturating_sub(3)..).unwrap_or_default();
         let start = family.get(..family.len().min(3)).unwrap_or_default();
         text_buckets(&[end, b" ", start].concat()).for_each(f);
     }
@@ -133,8 +133,8 @@ pub(super) struct ChunkSignature(Arc<[ChunkBitSet]>);
 impl ChunkSignature {
     pub(super) fn build<'a>(rows: impl Iterator<Item = (usize, RowFields<'a>)>) -> Self {
         let mut sets = vec![ChunkBitSet::default(); BUCKETS];
-        for (at, row) in rows {
-            Self::add(&mut sets, at, row);
+        for (row_index, row) in rows {
+            Self::add(&mut sets, row_index, row);
         }
         Self(sets.into())
     }
@@ -143,22 +143,22 @@ impl ChunkSignature {
         self.0.is_empty()
     }
 
-    fn add(sets: &mut [ChunkBitSet], at: usize, row: RowFields<'_>) {
+    fn add(sets: &mut [ChunkBitSet], row_index: usize, row: RowFields<'_>) {
         for_each_bucket(row, |bucket| {
             if let Some(set) = sets.get_mut(bucket) {
-                set.set(at, true);
+                set.set(row_index, true);
             }
         });
     }
 
     /// Replaces the buckets of a slot with those of `row`.
-    pub(super) fn put(&mut self, at: usize, row: RowFields<'_>) {
-        debug_assert!(at < CHUNK_SIZE);
+    pub(super) fn put(&mut self, row_index: usize, row: RowFields<'_>) {
+        debug_assert!(row_index < CHUNK_SIZE);
         let sets = Arc::make_mut(&mut self.0);
         for set in sets.iter_mut() {
-            set.set(at, false);
+            set.set(row_index, false);
         }
-        Self::add(sets, at, row);
+        Self::add(sets, row_index, row);
     }
 
     /// Returns the rows that are in all the hinted buckets, or `None` if the signature is not built or there are no

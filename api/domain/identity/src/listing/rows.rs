@@ -13,17 +13,17 @@ use super::slots::{CHUNK_SIZE, ChunkBitSet, Slot, split_slot};
 struct RowChunk {
     ids: Vec<ResourceId>,
     /// The offset in `bytes` at which each row ends.
-    ends: Vec<u32>,
+    end_offsets: Vec<u32>,
     bytes: Vec<u8>,
     /// The slots that have a row.
     occupied: ChunkBitSet,
 }
 
 impl RowChunk {
-    fn row(&self, at: usize) -> Option<RowFields<'_>> {
-        let end_offset = |at: usize| self.ends.get(at).map(|end| *end as usize);
-        let start = at.checked_sub(1).map_or(Some(0), end_offset)?;
-        self.bytes.get(start..end_offset(at)?).filter(|row| !row.is_empty()).map(RowFields)
+    fn row(&self, row_index: usize) -> Option<RowFields<'_>> {
+        let end_offset = |index: usize| self.end_offsets.get(index).map(|end| *end as usize);
+        let start = row_index.checked_sub(1).map_or(Some(0), end_offset)?;
+        self.bytes.get(start..end_offset(row_index)?).filter(|row| !row.is_empty()).map(RowFields)
     }
 
     fn push(&mut self, id: ResourceId, row: &[u8]) {
@@ -31,27 +31,27 @@ impl RowChunk {
         self.ids.push(id);
         self.bytes.extend_from_slice(row);
         // A chunk stays far below 4 GiB: a record holds at most 1 MiB, which bounds the names in it.
-        self.ends.push(u32::try_from(self.bytes.len()).unwrap_or(u32::MAX));
+        self.end_offsets.push(u32::try_from(self.bytes.len()).unwrap_or(u32::MAX));
         if self.ids.len() == CHUNK_SIZE {
             self.ids.shrink_to_fit();
-            self.ends.shrink_to_fit();
+            self.end_offsets.shrink_to_fit();
             self.bytes.shrink_to_fit();
         }
     }
 
     /// Replaces a row. An empty row frees the slot.
-    fn put(&mut self, at: usize, id: ResourceId, row: &[u8]) {
-        let old = self.row(at).map_or(0, |row| row.0.len());
-        let Some(end) = self.ends.get(at).map(|end| *end as usize) else { return };
+    fn put(&mut self, row_index: usize, id: ResourceId, row: &[u8]) {
+        let old = self.row(row_index).map_or(0, |row| row.0.len());
+        let Some(end) = self.end_offsets.get(row_index).map(|end| *end as usize) else { return };
         self.bytes.reserve_exact(row.len().saturating_sub(old));
         self.bytes.splice(end - old..end, row.iter().copied());
-        for end in self.ends.iter_mut().skip(at) {
+        for end in self.end_offsets.iter_mut().skip(row_index) {
             *end = u32::try_from(*end as usize + row.len() - old).unwrap_or(u32::MAX);
         }
-        if let Some(stored_id) = self.ids.get_mut(at) {
+        if let Some(stored_id) = self.ids.get_mut(row_index) {
             *stored_id = id;
         }
-        self.occupied.set(at, !row.is_empty());
+        self.occupied.set(row_index, !row.is_empty());
     }
 
     fn build_signature(&self) -> ChunkSignature {
@@ -77,10 +77,10 @@ impl IndexedChunk {
         }
     }
 
-    fn put(&mut self, at: usize, id: ResourceId, row: &[u8]) {
-        Arc::make_mut(&mut self.data).put(at, id, row);
+    fn put(&mut self, row_index: usize, id: ResourceId, row: &[u8]) {
+        Arc::make_mut(&mut self.data).put(row_index, id, row);
         if !self.signature.is_empty() {
-            self.signature.put(at, RowFields(row));
+            self.signature.put(row_index, RowFields(row));
         }
     }
 
@@ -95,7 +95,7 @@ impl IndexedChunk {
 pub(super) struct RowStore {
     chunks: Arc<Vec<IndexedChunk>>,
     /// Slots freed by removed resources.
-    free: Arc<Vec<Slot>>,
+    free_slots: Arc<Vec<Slot>>,
     count: usize,
     change_count: u64,
 }
@@ -127,12 +127,12 @@ impl<'a> ChunkView<'a> {
 
     /// Keeps in `rows` only those that contain the search text, if that text is too short to have n-gram buckets.
     pub(super) fn narrow(self, rows: &mut ChunkBitSet, hints: &SearchHints) {
-        hints.narrow(rows, &self.chunk.data.bytes, &self.chunk.data.ends);
+        hints.narrow(rows, &self.chunk.data.bytes, &self.chunk.data.end_offsets);
     }
 
     /// Returns the row at an offset in the chunk.
-    pub(super) fn row(self, at: usize) -> Option<RowFields<'a>> {
-        self.chunk.data.row(at)
+    pub(super) fn row(self, row_index: usize) -> Option<RowFields<'a>> {
+        self.chunk.data.row(row_index)
     }
 }
 
@@ -142,14 +142,14 @@ impl RowStore {
     }
 
     pub(super) fn row(&self, slot: Slot) -> Option<RowFields<'_>> {
-        let (chunk, at) = split_slot(slot);
-        self.chunks.get(chunk)?.data.row(at)
+        let (chunk, row_index) = split_slot(slot);
+        self.chunks.get(chunk)?.data.row(row_index)
     }
 
     /// Returns the ID of the resource in a slot.
     pub(super) fn id(&self, slot: Slot) -> Option<&ResourceId> {
-        let (chunk, at) = split_slot(slot);
-        self.chunks.get(chunk)?.data.ids.get(at)
+        let (chunk, row_index) = split_slot(slot);
+        self.chunks.get(chunk)?.data.ids.get(row_index)
     }
 
     pub(super) fn get(&self, slot: Slot) -> Option<(ResourceId, RowFields<'_>)> {
@@ -166,8 +166,8 @@ impl RowStore {
         self.chunks.iter().map(|indexed| indexed.candidates(hints)).collect()
     }
 
-    pub(super) fn chunk_view(&self, at: usize) -> Option<ChunkView<'_>> {
-        self.chunks.get(at).map(ChunkView::new)
+    pub(super) fn chunk_view(&self, chunk_index: usize) -> Option<ChunkView<'_>> {
+        self.chunks.get(chunk_index).map(ChunkView::new)
     }
 
     /// Returns a copy of the hints with the most selective ones first.
@@ -194,29 +194,29 @@ impl RowStore {
     /// Inserts a new row and returns its slot.
     pub(super) fn insert(&mut self, id: ResourceId, row: &[u8]) -> Slot {
         self.count += 1;
-        if let Some(slot) = self.free.last().copied() {
-            Arc::make_mut(&mut self.free).pop();
-            let (chunk, at) = split_slot(slot);
-            self.modify_chunk(chunk, |indexed| indexed.put(at, id, row));
+        if let Some(slot) = self.free_slots.last().copied() {
+            Arc::make_mut(&mut self.free_slots).pop();
+            let (chunk, row_index) = split_slot(slot);
+            self.modify_chunk(chunk, |indexed| indexed.put(row_index, id, row));
             return slot;
         }
         let last = self.chunks.len().saturating_sub(1);
         let used = self.chunks.last().map_or(0, |indexed| indexed.data.ids.len());
-        let (chunk, at) = if used == CHUNK_SIZE { (last + 1, 0) } else { (last, used) };
+        let (chunk, row_index) = if used == CHUNK_SIZE { (last + 1, 0) } else { (last, used) };
         self.modify_chunk(chunk, |indexed| indexed.push(id, row));
         // More resources than a `Slot` can number would not fit into memory.
-        Slot::try_from(chunk * CHUNK_SIZE + at).unwrap_or(Slot::MAX)
+        Slot::try_from(chunk * CHUNK_SIZE + row_index).unwrap_or(Slot::MAX)
     }
 
     /// Replaces the row in a slot.
     pub(super) fn replace(&mut self, slot: Slot, id: ResourceId, row: &[u8]) {
-        let (chunk, at) = split_slot(slot);
-        self.modify_chunk(chunk, |indexed| indexed.put(at, id, row));
+        let (chunk, row_index) = split_slot(slot);
+        self.modify_chunk(chunk, |indexed| indexed.put(row_index, id, row));
     }
 
     pub(super) fn remove(&mut self, slot: Slot) {
         self.count -= 1;
         self.replace(slot, ResourceId::default(), &[]);
-        Arc::make_mut(&mut self.free).push(slot);
+        Arc::make_mut(&mut self.free_slots).push(slot);
     }
 }

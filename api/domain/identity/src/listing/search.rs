@@ -86,12 +86,12 @@ impl TextMatcher {
 
     /// Returns whether the text occurs in "given family", the user name, or another searched field.
     fn matches_user(&self, row: RowFields<'_>, searched: SearchedFields) -> bool {
-        let mut given = &[][..];
+        let mut given_name = &[][..];
         let mut family = &[][..];
         for (field, value) in row.entries() {
             match field {
                 ListField::FamilyName => family = value,
-                ListField::GivenName => given = value,
+                ListField::GivenName => given_name = value,
                 ListField::CertificateSubject if searched != SearchedFields::EmailsAndCertificates => continue,
                 ListField::Email if searched == SearchedFields::PrimaryEmail && row.first(field) != Some(value) => {
                     continue;
@@ -103,7 +103,7 @@ impl TextMatcher {
                 return true;
             }
         }
-        !given.is_empty() && !family.is_empty() && self.spans_names(given, family)
+        !given_name.is_empty() && !family.is_empty() && self.spans_names(given_name, family)
     }
 
     /// Returns whether the text begins in the given name and ends in the family name.

@@ -22,9 +22,9 @@ pub(super) struct CachedSearch {
 
 impl CachedSearch {
     /// Returns the matching rows of a chunk, or `None` if the chunk is new or has changed since the search.
-    pub(super) fn matches_in(&self, at: usize, chunk: ChunkView<'_>) -> Option<ChunkBitSet> {
-        let is_same = self.versions.get(at) == Some(&chunk.version);
-        self.matches.get(at).filter(|_| is_same).copied()
+    pub(super) fn matches_in(&self, chunk_index: usize, chunk: ChunkView<'_>) -> Option<ChunkBitSet> {
+        let is_same = self.versions.get(chunk_index) == Some(&chunk.version);
+        self.matches.get(chunk_index).filter(|_| is_same).copied()
     }
 }
 
@@ -37,8 +37,8 @@ pub(super) struct SearchCache(Mutex<VecDeque<CacheEntry>>);
 impl SearchCache {
     pub(super) fn get(&self, name: &[u8]) -> Option<Arc<CachedSearch>> {
         let mut entries = self.0.lock();
-        let at = entries.iter().position(|(key, _)| **key == *name)?;
-        let entry = entries.remove(at)?;
+        let index = entries.iter().position(|(key, _)| **key == *name)?;
+        let entry = entries.remove(index)?;
         let result = Arc::clone(&entry.1);
         entries.push_back(entry);
         Some(result)

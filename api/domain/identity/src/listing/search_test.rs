@@ -5,6 +5,7 @@ use raft_store_core::memory::MemoryStore;
 use raft_store_core::{Tx, TxDecision};
 
 use super::*;
+use crate::RecordKey as _;
 use crate::access::ReadAccess;
 use crate::ids::{GroupId, UserId};
 use crate::testing::{START, vo};
@@ -52,9 +53,9 @@ fn lists(users: &[(u8, User)], groups: &[(u8, Group)]) -> (std::sync::Arc<Memory
         Ok(TxDecision::Commit(()))
     };
     store.run(write).unwrap();
-    let mut lists = ListCache::default();
-    while !store.with_view(|view| lists.sync(view, 100)).unwrap() {}
-    let lists = lists.for_realm(ReadAccess::new(&(), &vo()));
+    let mut list_cache = ListCache::default();
+    while !store.with_view(|view| list_cache.sync(view, 100)).unwrap() {}
+    let lists = list_cache.for_realm(ReadAccess::new(&(), &vo()));
     (store, lists)
 }
 
@@ -106,18 +107,18 @@ fn users_are_found_by_part_of_name_or_email_or_by_id_prefix() {
 #[test]
 fn users_are_paged_in_the_requested_order() {
     let lists = three_users();
-    for (by, expected) in [
+    for (sort_order, expected) in [
         (SearchOrder::Name, [0x3c, 0x2b, 0x1a]),
         (SearchOrder::UserName, [0x3c, 0x1a, 0x2b]),
         (SearchOrder::Email, [0x3c, 0x1a, 0x2b]),
         (SearchOrder::Created, [0x3c, 0x2b, 0x1a]),
     ] {
-        let search = UserSearch { text: "", sort_by: by, ..UserSearch::default() };
-        assert_eq!(id_bytes(&lists.search_users(&search, ALL)), expected, "{by:?}");
+        let search = UserSearch { text: "", sort_by: sort_order, ..UserSearch::default() };
+        assert_eq!(id_bytes(&lists.search_users(&search, ALL)), expected, "{sort_order:?}");
         let page = lists.search_users(&search, 1..2);
-        assert_eq!((page.total, id_bytes(&page)), (3, vec![expected[1]]), "{by:?}");
+        assert_eq!((page.total, id_bytes(&page)), (3, vec![expected[1]]), "{sort_order:?}");
         let page = lists.search_users(&UserSearch { descending: true, ..search }, 2..9);
-        assert_eq!((page.total, id_bytes(&page)), (3, vec![expected[0]]), "{by:?}");
+        assert_eq!((page.total, id_bytes(&page)), (3, vec![expected[0]]), "{sort_order:?}");
         assert_eq!(lists.search_users(&search, 3..9), SearchResults { total: 3, ids: Vec::new() });
     }
 }
@@ -152,12 +153,12 @@ fn users_are_found_by_label_authority_or_within_a_group() {
 /// Fetches all pages, one user per page, and returns those users and the total count.
 fn collect_pages(users: &ResourceList, mut query: users::UserListQuery) -> (Vec<u8>, usize) {
     query.page_size = 1;
-    let mut all = Vec::new();
+    let mut collected_ids = Vec::new();
     let number = query.count_matches(users);
     loop {
         let page = query.fetch_page(users);
-        all.extend(page.ids.iter().map(|id| id[0]));
-        let Some(next) = page.next else { return (all, number) };
+        collected_ids.extend(page.ids.iter().map(|id| id[0]));
+        let Some(next) = page.next else { return (collected_ids, number) };
         query.after = Some(users::PageCursor::parse(query.sort_by, query.is_reverse, &next).unwrap());
     }
 }
@@ -176,15 +177,19 @@ fn count_covers_all_pages_for_any_filter() {
         &[],
     );
     let query = users::UserListQuery::default;
-    let soon = users::UserListQuery { end_time_range: Some(40..51), sort_by: ListField::EndTime, ..query() };
+    let ending_soon_query =
+        users::UserListQuery { end_time_range: Some(40..51), sort_by: ListField::EndTime, ..query() };
     let batch = users::UserListQuery { only_ids: Some([[1; 16], [4; 16], [9; 16]].into()), ..query() };
     for (user_query, expected) in [
         (query(), vec![2, 4, 3, 1]),
         (users::UserListQuery { active: Some(false), ..query() }, vec![4]),
         (users::UserListQuery { terms: users::UserListQuery::parse_terms("VOGT  x.example"), ..query() }, vec![2, 1]),
-        (soon.clone(), vec![2, 1]),
-        (users::UserListQuery { is_reverse: true, ..soon.clone() }, vec![1, 2]),
-        (users::UserListQuery { sort_by: ListField::UserName, terms: vec!["mira".into()], ..soon }, vec![1]),
+        (ending_soon_query.clone(), vec![2, 1]),
+        (users::UserListQuery { is_reverse: true, ..ending_soon_query.clone() }, vec![1, 2]),
+        (
+            users::UserListQuery { sort_by: ListField::UserName, terms: vec!["mira".into()], ..ending_soon_query },
+            vec![1],
+        ),
         (batch.clone(), vec![4, 1]),
         (users::UserListQuery { active: Some(true), is_reverse: true, ..batch }, vec![1]),
     ] {
@@ -239,8 +244,8 @@ proptest! {
                 let name = format!("{} {}", name.given, name.family);
                 let certificate = &stored.row.certificates[0].subject;
                 let values = [name.trim(), &stored.row.user_name, &stored.row.emails[0].value, certificate];
-                if values.iter().any(|value| fold_text(value).contains(&needle)) || stored.key.1.to_string().starts_with(&needle) {
-                    found.push((fold_text(&stored.row.user_name), stored.key.1.0));
+                if values.iter().any(|value| fold_text(value).contains(&needle)) || stored.id().to_string().starts_with(&needle) {
+                    found.push((fold_text(&stored.row.user_name), stored.id().0));
                 }
             }
             found.sort();

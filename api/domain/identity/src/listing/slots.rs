@@ -17,13 +17,13 @@ pub(super) const fn split_slot(slot: Slot) -> (usize, usize) {
 pub(super) struct ChunkBitSet([u64; CHUNK_SIZE / 64]);
 
 impl ChunkBitSet {
-    pub(super) fn contains(&self, at: usize) -> bool {
-        self.0.get(at / 64).is_some_and(|bits| bits >> (at % 64) & 1 == 1)
+    pub(super) fn contains(&self, bit_index: usize) -> bool {
+        self.0.get(bit_index / 64).is_some_and(|bits| bits >> (bit_index % 64) & 1 == 1)
     }
 
-    pub(super) fn set(&mut self, at: usize, is_set: bool) {
-        if let Some(bits) = self.0.get_mut(at / 64) {
-            *bits = *bits & !(1 << (at % 64)) | u64::from(is_set) << (at % 64);
+    pub(super) fn set(&mut self, bit_index: usize, is_set: bool) {
+        if let Some(bits) = self.0.get_mut(bit_index / 64) {
+            *bits = *bits & !(1 << (bit_index % 64)) | u64::from(is_set) << (bit_index % 64);
         }
     }
 
@@ -73,17 +73,17 @@ impl RowSelection {
     }
 
     pub(super) fn contains(&self, slot: Slot) -> bool {
-        let (chunk, at) = split_slot(slot);
-        self.chunks.get(chunk).is_some_and(|chunk| chunk.contains(at))
+        let (chunk, bit_index) = split_slot(slot);
+        self.chunks.get(chunk).is_some_and(|chunk| chunk.contains(bit_index))
     }
 
     pub(super) fn set(&mut self, slot: Slot, is_set: bool) {
-        let (chunk, at) = split_slot(slot);
+        let (chunk, bit_index) = split_slot(slot);
         if is_set && chunk >= self.chunks.len() {
             self.chunks.resize(chunk + 1, ChunkBitSet::default());
         }
         if let Some(chunk) = self.chunks.get_mut(chunk) {
-            chunk.set(at, is_set);
+            chunk.set(bit_index, is_set);
         }
     }
 

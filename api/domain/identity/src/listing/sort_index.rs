@@ -23,17 +23,17 @@ pub(super) type SortFields = &'static [ListField];
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct SortValues<'a> {
     is_none: bool,
-    first: &'a [u8],
-    second: &'a [u8],
+    primary: &'a [u8],
+    secondary: &'a [u8],
 }
 
 impl<'a> SortValues<'a> {
-    fn from_row(by: SortFields, row: RowFields<'a>) -> Self {
-        let sort_value = |at: usize| by.get(at).and_then(|by| row.first(*by));
+    fn from_row(sort_fields: SortFields, row: RowFields<'a>) -> Self {
+        let sort_value = |index: usize| sort_fields.get(index).and_then(|by| row.first(*by));
         let first = sort_value(0);
         let second = sort_value(1);
         let is_none = first.or(second).is_none();
-        Self { is_none, first: first.unwrap_or_default(), second: second.unwrap_or_default() }
+        Self { is_none, primary: first.unwrap_or_default(), secondary: second.unwrap_or_default() }
     }
 
     /// Packs some bytes of both values, starting at offset `from`, into a number that sorts the same way. Names contain
@@ -42,9 +42,9 @@ impl<'a> SortValues<'a> {
         if self.is_none {
             return u64::MAX;
         }
-        let second = (!self.second.is_empty()).then_some([0].iter().chain(self.second)).into_iter().flatten();
-        let mut rest = self.first.get(from.min(self.first.len())..).unwrap_or_default().iter().chain(second);
-        if let Some(skipped) = from.checked_sub(self.first.len() + 1) {
+        let second = (!self.secondary.is_empty()).then_some([0].iter().chain(self.secondary)).into_iter().flatten();
+        let mut rest = self.primary.get(from.min(self.primary.len())..).unwrap_or_default().iter().chain(second);
+        if let Some(skipped) = from.checked_sub(self.primary.len() + 1) {
             // Everything before the offset is in the first value, or is the zero byte after it.
             rest.nth(skipped);
         }
@@ -52,7 +52,7 @@ impl<'a> SortValues<'a> {
         let mut length = 0;
         for (to, byte) in bytes.iter_mut().take(PREFIX_BYTES).zip(rest.by_ref()) {
             *to = *byte;
-            length = length + 1;
+            length += 1;
         }
         // The length goes last, so that `a` sorts before `a\0`. It is one greater if more bytes follow.
         u64::from_be_bytes(bytes) | (length + u64::from(rest.next().is_some()))
@@ -68,18 +68,18 @@ pub(super) struct SortKey<'a> {
 
 impl<'a> SortKey<'a> {
     /// Returns the sort key of a resource.
-    pub(super) fn from_row(by: SortFields, id: ResourceId, row: RowFields<'a>) -> Self {
-        Self { values: SortValues::from_row(by, row), id }
+    pub(super) fn from_row(sort_fields: SortFields, id: ResourceId, row: RowFields<'a>) -> Self {
+        Self { values: SortValues::from_row(sort_fields, row), id }
     }
 
     /// Builds a sort key from a value, for indexes over at most one field.
     pub(super) fn from_value(value: Option<&'a [u8]>, id: ResourceId) -> Self {
-        Self { values: SortValues { is_none: value.is_none(), first: value.unwrap_or_default(), second: &[] }, id }
+        Self { values: SortValues { is_none: value.is_none(), primary: value.unwrap_or_default(), secondary: &[] }, id }
     }
 
     /// Returns a number that preserves the order: a greater key has an equal or greater number.
-    fn prefix(&self, by: SortFields) -> u64 {
-        if !by.is_empty() {
+    fn prefix(&self, sort_fields: SortFields) -> u64 {
+        if !sort_fields.is_empty() {
             return self.values.prefix(0);
         }
         self.id.first_chunk().copied().map_or(0, u64::from_be_bytes)
@@ -103,14 +103,14 @@ pub(super) struct SortIndex {
 
 impl SortIndex {
     /// Creates an empty index.
-    pub(super) fn new(by: SortFields) -> Self {
-        Self { fields: by, chunks: Arc::default() }
+    pub(super) fn new(sort_fields: SortFields) -> Self {
+        Self { fields: sort_fields, chunks: Arc::default() }
     }
 
     /// Builds the index by sorting all rows, which `by_id` supplies in order of ID.
-    pub(super) fn build(by: SortFields, rows: &RowStore, by_id: &Self) -> Self {
+    pub(super) fn build(sort_fields: SortFields, rows: &RowStore, by_id: &Self) -> Self {
         let sort_prefix =
-            |slot, from| rows.row(slot).map_or(u64::MAX, |row| SortValues::from_row(by, row).prefix(from));
+            |slot, from| rows.row(slot).map_or(u64::MAX, |row| SortValues::from_row(sort_fields, row).prefix(from));
         let mut entries: Vec<(u64, Slot)> =
             by_id.slots(0..rows.len()).map(|slot| (sort_prefix(slot, 0), slot)).collect();
         // Sort by the first bytes of the values, then sort each run of ties by the following bytes. Many values share a
@@ -133,7 +133,7 @@ impl SortIndex {
                 start += run.len();
             }
         }
-        let mut order = Self::new(by);
+        let mut order = Self::new(sort_fields);
         // Fill chunks to three quarters, to leave room for later inserts.
         let parts = entries.chunks(MAX_CHUNK_SLOTS / 4 * 3).map(|part| part.iter().map(|(_, slot)| *slot).collect());
         order.chunks = Arc::new(parts.map(|slots| order.new_chunk(rows, slots)).collect());
@@ -175,25 +175,25 @@ impl SortIndex {
             Ordering::Equal => chunk.slots.first().is_some_and(|slot| is_before(slot, true)),
             order => order.is_lt(),
         };
-        let at = self.chunks.partition_point(starts_before).saturating_sub(1);
-        let Some(chunk) = self.chunks.get(at) else { return (at, 0) };
+        let chunk_index = self.chunks.partition_point(starts_before).saturating_sub(1);
+        let Some(chunk) = self.chunks.get(chunk_index) else { return (chunk_index, 0) };
         // New users go at the end of some indexes, as do all rows while the tables are loaded.
         if chunk.slots.last().is_some_and(|slot| is_before(slot, inclusive)) {
-            return (at, chunk.slots.len());
+            return (chunk_index, chunk.slots.len());
         }
-        (at, chunk.slots.partition_point(|slot| is_before(slot, inclusive)))
+        (chunk_index, chunk.slots.partition_point(|slot| is_before(slot, inclusive)))
     }
 
     /// Counts the slots that sort before `key`. With `inclusive`, a slot that has the key is counted too.
     pub(super) fn count_before(&self, rows: &RowStore, key: &SortKey<'_>, inclusive: bool) -> usize {
-        let (at, within) = self.find(rows, key, inclusive);
-        self.chunks.iter().take(at).map(|chunk| chunk.slots.len()).sum::<usize>() + within
+        let (chunk_index, index_in_chunk) = self.find(rows, key, inclusive);
+        self.chunks.iter().take(chunk_index).map(|chunk| chunk.slots.len()).sum::<usize>() + index_in_chunk
     }
 
     /// Returns the slot of the resource that has this key.
     pub(super) fn get(&self, rows: &RowStore, key: &SortKey<'_>) -> Option<Slot> {
-        let (at, within) = self.find(rows, key, false);
-        let slot = *self.chunks.get(at)?.slots.get(within)?;
+        let (chunk_index, index_in_chunk) = self.find(rows, key, false);
+        let slot = *self.chunks.get(chunk_index)?.slots.get(index_in_chunk)?;
         (self.key(rows, slot)? == *key).then_some(slot)
     }
 
@@ -220,53 +220,58 @@ impl SortIndex {
 
     /// Removes a slot. `rows` must still hold its old row.
     pub(super) fn remove(&mut self, rows: &RowStore, slot: Slot) {
-        let Some((at, within)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else { return };
-        if self.chunks.get(at).and_then(|chunk| chunk.slots.get(within)) != Some(&slot) {
+        let Some((chunk_index, index_in_chunk)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else {
+            return;
+        };
+        if self.chunks.get(chunk_index).and_then(|chunk| chunk.slots.get(index_in_chunk)) != Some(&slot) {
             return;
         }
         let chunks = Arc::make_mut(&mut self.chunks);
-        let Some(chunk) = chunks.get_mut(at) else { return };
+        let Some(chunk) = chunks.get_mut(chunk_index) else { return };
         let slots = Arc::make_mut(&mut chunk.slots);
-        slots.remove(within);
+        slots.remove(index_in_chunk);
         match slots.first().copied() {
-            None => drop(chunks.remove(at)),
-            Some(first) if within == 0 => self.update_first_prefix(rows, at, first),
+            None => drop(chunks.remove(chunk_index)),
+            Some(first) if index_in_chunk == 0 => self.update_first_prefix(rows, chunk_index, first),
             Some(_) => {}
         }
     }
 
     /// Updates a chunk's cached prefix after its first slot has changed.
-    fn update_first_prefix(&mut self, rows: &RowStore, at: usize, first: Slot) {
+    fn update_first_prefix(&mut self, rows: &RowStore, chunk_index: usize, first: Slot) {
         let prefix = self.key(rows, first).map(|key| key.prefix(self.fields));
-        if let (Some(chunk), Some(prefix)) = (Arc::make_mut(&mut self.chunks).get_mut(at), prefix) {
+        if let (Some(chunk), Some(prefix)) = (Arc::make_mut(&mut self.chunks).get_mut(chunk_index), prefix) {
             chunk.first_prefix = prefix;
         }
     }
 
     /// Inserts a slot. `rows` must already hold its new row.
     pub(super) fn insert(&mut self, rows: &RowStore, slot: Slot) {
-        let Some((at, within)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else { return };
-        let is_last = at + 1 >= self.chunks.len();
-        let free_slots = self.chunks.get(at).map_or(0, |chunk| MAX_CHUNK_SLOTS.saturating_sub(chunk.slots.len()));
+        let Some((chunk_index, index_in_chunk)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else {
+            return;
+        };
+        let is_last = chunk_index + 1 >= self.chunks.len();
+        let free_slots =
+            self.chunks.get(chunk_index).map_or(0, |chunk| MAX_CHUNK_SLOTS.saturating_sub(chunk.slots.len()));
         // Rows that are added at the end, such as the newest users, start a new chunk instead of splitting a full one.
-        if free_slots == 0 && is_last && (within == MAX_CHUNK_SLOTS || self.chunks.is_empty()) {
+        if free_slots == 0 && is_last && (index_in_chunk == MAX_CHUNK_SLOTS || self.chunks.is_empty()) {
             let chunk = self.new_chunk(rows, vec![slot]);
             Arc::make_mut(&mut self.chunks).push(chunk);
             return;
         }
-        let Some(chunk) = Arc::make_mut(&mut self.chunks).get_mut(at) else { return };
+        let Some(chunk) = Arc::make_mut(&mut self.chunks).get_mut(chunk_index) else { return };
         let slots = Arc::make_mut(&mut chunk.slots);
         if slots.len() == slots.capacity() {
             slots.reserve_exact(GROWTH_SLOTS);
         }
-        slots.insert(within, slot);
-        let half = (free_slots == 0).then(|| slots.split_off(slots.len() / 2));
-        if within == 0 {
-            self.update_first_prefix(rows, at, slot);
+        slots.insert(index_in_chunk, slot);
+        let upper_half = (free_slots == 0).then(|| slots.split_off(slots.len() / 2));
+        if index_in_chunk == 0 {
+            self.update_first_prefix(rows, chunk_index, slot);
         }
-        if let Some(half) = half {
-            let half = self.new_chunk(rows, half);
-            Arc::make_mut(&mut self.chunks).insert(at + 1, half);
+        if let Some(upper_half) = upper_half {
+            let upper_chunk = self.new_chunk(rows, upper_half);
+            Arc::make_mut(&mut self.chunks).insert(chunk_index + 1, upper_chunk);
         }
     }
 }

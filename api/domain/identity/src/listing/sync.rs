@@ -121,9 +121,9 @@ impl<T: ListedTable> TableSync<T> {
     /// left to do. Call `sync` with the same view first.
     fn load_step(&mut self, view: &View<'_>, count: usize) -> Result<bool, AbortError> {
         let LoadProgress::UpTo(last) = &self.progress else {
-            if let Some(by) = T::SORT_ORDERS.get(self.built_orders) {
+            if let Some(sort_fields) = T::SORT_ORDERS.get(self.built_orders) {
                 for list in self.realms.values_mut() {
-                    list.build_index(by);
+                    list.build_index(sort_fields);
                 }
                 self.built_orders += 1;
             }

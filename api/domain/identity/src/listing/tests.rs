@@ -58,8 +58,8 @@ fn write(store: &MemoryStore, changes: &[UserChange]) {
 }
 
 /// Syncs the lists with the store until they are complete, `step` records at a time.
-fn sync_until_complete(store: &MemoryStore, lists: &mut ListCache, step: usize) {
-    while !store.with_view(|view| lists.sync(view, step)).unwrap() {}
+fn sync_until_complete(store: &MemoryStore, list_cache: &mut ListCache, step: usize) {
+    while !store.with_view(|view| list_cache.sync(view, step)).unwrap() {}
 }
 
 type DecodedRow = (ResourceId, Vec<(ListField, Vec<u8>)>);
@@ -94,24 +94,24 @@ fn check(store: &MemoryStore, synced: &ListCache) {
             assert_eq!((count_before(false), count_before(true)), (position, position + 1));
             assert_eq!(list.by_id().ids(position..end), ids[position..end]);
         }
-        for by in RANGE_FILTER_FIELDS {
-            check_order(&list, by, &ids);
+        for sort_field in RANGE_FILTER_FIELDS {
+            check_order(&list, sort_field, &ids);
         }
     }
 }
 
-fn check_order(list: &ResourceList, by: ListField, ids: &[ResourceId]) {
-    let order = list.sorted_by(by).unwrap();
-    let sort_value = |id: &ResourceId| list.get(id).unwrap().first(by);
+fn check_order(list: &ResourceList, sort_field: ListField, ids: &[ResourceId]) {
+    let order = list.sorted_by(sort_field).unwrap();
+    let sort_value = |id: &ResourceId| list.get(id).unwrap().first(sort_field);
     let mut sorted = ids.to_vec();
     sorted.sort_by_key(|id| (sort_value(id).is_none(), sort_value(id), *id));
-    assert_eq!(order.ids(0..ids.len()), sorted, "{by:?}");
+    assert_eq!(order.ids(0..ids.len()), sorted, "{sort_field:?}");
     for position in (0..ids.len()).step_by(37) {
         let id = &sorted[position];
         let end = (position + 5).min(ids.len());
         let count_before = |inclusive| order.count_before(sort_value(id), *id, inclusive);
-        assert_eq!((count_before(false), count_before(true)), (position, position + 1), "{by:?}");
-        assert_eq!(order.ids(position..end), sorted[position..end], "{by:?}");
+        assert_eq!((count_before(false), count_before(true)), (position, position + 1), "{sort_field:?}");
+        assert_eq!(order.ids(position..end), sorted[position..end], "{sort_field:?}");
     }
 }
 
@@ -162,9 +162,9 @@ fn row_holds_names_emails_and_times_in_comparable_form() {
         Ok(TxDecision::Commit(()))
     };
     store.run(write).unwrap();
-    let mut lists = ListCache::default();
-    sync_until_complete(&store, &mut lists, 10);
-    let lists = lists.for_realm(ReadAccess::new(&(), &vo()));
+    let mut list_cache = ListCache::default();
+    sync_until_complete(&store, &mut list_cache, 10);
+    let lists = list_cache.for_realm(ReadAccess::new(&(), &vo()));
     let fields = lists.users.get(&id(1).0).unwrap();
     let values_of =
         |field| fields.values(field).map(|value| String::from_utf8_lossy(value).into_owned()).collect::<Vec<_>>();

@@ -107,8 +107,8 @@ impl UserListQuery {
             let mut values = SEARCHED_FIELDS.iter().flat_map(|field| fields.values(*field).take(value_limit(field)));
             values.any(|value| String::from_utf8_lossy(value).contains(term.as_str()))
         };
-        let ends_within = |within: &Range<u64>| {
-            let range = encode_timestamp(within.start)..encode_timestamp(within.end);
+        let ends_within = |time_range: &Range<u64>| {
+            let range = encode_timestamp(time_range.start)..encode_timestamp(time_range.end);
             fields.first(ListField::EndTime).is_some_and(|end| *end >= range.start[..] && *end < range.end[..])
         };
         self.active.is_none_or(|active| active == fields.is_active())
@@ -122,13 +122,13 @@ impl UserListQuery {
     /// Returns the page that follows the query's cursor.
     #[must_use]
     pub fn fetch_page(&self, users: &ResourceList) -> UserListPage {
-        let few = self.select_if_small(users);
-        let total = few.as_ref().map(RowSelection::len).or_else(|| self.indexed_total(users));
+        let small_selection = self.select_if_small(users);
+        let total = small_selection.as_ref().map(RowSelection::len).or_else(|| self.indexed_total(users));
         let Some(order) = users.sorted_by(self.sort_by) else {
             return UserListPage { total, ..UserListPage::default() };
         };
         let predicate = |fields: RowFields<'_>| self.matches(fields);
-        let (order, filter) = match &few {
+        let (order, filter) = match &small_selection {
             Some(few) => (order.restrict_to(few), RowFilter::new(&|_| true)),
             None => (order, self.build_filter(&predicate)),
         };
@@ -243,15 +243,15 @@ impl ResourceList {
 }
 
 impl PageCursor {
-    fn after_user(users: &ResourceList, by: ListField, id: ResourceId) -> Self {
-        Self { value: users.get(&id).and_then(|fields| fields.first(by)).map(<[u8]>::to_vec), id }
+    fn after_user(users: &ResourceList, sort_field: ListField, id: ResourceId) -> Self {
+        Self { value: users.get(&id).and_then(|fields| fields.first(sort_field)).map(<[u8]>::to_vec), id }
     }
 
     /// Encodes the cursor for callers. When sorting by user name it is the last user's name, so that it can also be
     /// written by hand.
-    fn encode(&self, by: ListField) -> String {
+    fn encode(&self, sort_field: ListField) -> String {
         let value = self.value.as_deref();
-        if by == ListField::UserName {
+        if sort_field == ListField::UserName {
             return String::from_utf8_lossy(value.unwrap_or_default()).into_owned();
         }
         let marked = value.map(|value| [b"=", value].concat()).unwrap_or_default();
@@ -260,8 +260,8 @@ impl PageCursor {
 
     /// Parses a cursor for this sort order. Returns `None` if the text is not a valid cursor.
     #[must_use]
-    pub fn parse(by: ListField, is_reverse: bool, text: &str) -> Option<Self> {
-        if by == ListField::UserName {
+    pub fn parse(sort_field: ListField, is_reverse: bool, text: &str) -> Option<Self> {
+        if sort_field == ListField::UserName {
             // User names are unique, so the lowest or highest ID places the cursor just before or after the name.
             let id = if is_reverse { [0; 16] } else { [0xff; 16] };
             return Some(Self { value: Some(fold_text(text).into_bytes()), id });

@@ -43,7 +43,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Group, Restrict, &[t::VOS, t::VO_SIGNERS]),
     // A scope policy that denies prevents the deletion instead: see `Reference::on_delete`.
     (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GRANTED_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
-    (Group, Invalidate, &[t::MEMBERSHIPS, t::GROUP_REMAINS, t::USERS, t::HELD_END_DATES, t::HELD_ROLE_ENDS]),
+    (Group, Invalidate, &[t::MEMBERSHIPS, t::GROUP_REMAINS, t::USERS, t::HELD_END_TIMES, t::HELD_ROLE_ENDS]),
     (Group, Invalidate, &[t::INVITATIONS, t::REGISTRATION_REQUESTS, t::GROUP_REQUESTS, t::EXPIRY_NOTICES]),
     (Group, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
     (Client, Cascade, &[t::CLIENTS, t::EXCHANGE_POLICIES, t::SUBSCRIPTIONS, t::POLICY_SETS, t::POLICY_VERSIONS]),

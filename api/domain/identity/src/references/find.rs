@@ -7,6 +7,7 @@ use woad_settings::identity_source::{GROUP_PARENT, MOVE_FROM};
 use super::declarations::{OnDelete, TargetKind};
 use super::reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};
 use super::settings::{resolve_group, visit_realm, visit_source};
+use crate::RecordKey as _;
 use crate::clients::cedar_policies;
 use crate::clients::cedar_policies::{POLICY_EXTENSION, PolicyFiles, PolicySets};
 use crate::clients::client::{Clients, ClientsWithRoleAudience};
@@ -30,10 +31,7 @@ fn find_in_settings(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let resolve_target = |entry: &str| {
         let id = GroupId::parse(entry).ok().map(|id| group::get(read.unguarded(), realm, id)).transpose()?.flatten();
         Ok::<_, AbortError>(
-            id.map_or_else(
-                || ReferenceTarget::GroupName(entry.to_owned()),
-                |group| ReferenceTarget::Group(group.key.1),
-            ),
+            id.map_or_else(|| ReferenceTarget::GroupName(entry.to_owned()), |group| ReferenceTarget::Group(group.id())),
         )
     };
     let mut references = Vec::new();
@@ -85,8 +83,7 @@ fn find_in_exchange_policies(read: &impl Read, realm: &RealmId) -> ReferencesRes
             ClientSelector::ById(id) => Some(ReferenceTarget::Client(id.to_string())),
         });
         let targets = clients.chain(fields.scopes.into_iter().map(|rule| ReferenceTarget::Scope(rule.scope)));
-        references
-            .extend(targets.map(|target| Reference::new(ReferrerKind::ExchangePolicy, &stored.key.1, "", target)));
+        references.extend(targets.map(|target| Reference::new(ReferrerKind::ExchangePolicy, &stored.id(), "", target)));
     }
     Ok(references)
 }
@@ -116,7 +113,7 @@ fn find_in_subscriptions(read: &impl Read, realm: &RealmId) -> ReferencesResult 
 fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
     for version in cedar_policies::current_versions(read, realm)? {
-        let client = &version.key.1;
+        let client = version.client_id();
         let files = cedar_policies::load_bindings(read.unguarded(), &version)?;
         for (file, bindings) in files.iter().filter(|(file, _)| file.ends_with(POLICY_EXTENSION)) {
             let resolve_group = |name: &String| {
@@ -166,9 +163,10 @@ fn find_files_with_user(view: &View<'_>, realm: &RealmId, user: UserId) -> Resul
         let Some(client) = view.get::<Clients>(&(realm.clone(), version.key.1))? else { continue };
         let subject = pairwise::to_subject(view, realm, &client.row.pairwise_sector, user)?.to_string();
         for (name, written) in version.row.files {
-            let file = view.get::<PolicyFiles>(&(realm.clone(), client.key.1.clone(), name.clone(), written))?;
-            references
-                .extend(file.filter(|file| file.row.text.contains(&subject)).map(|_| (client.key.1.clone(), name)));
+            let file = view.get::<PolicyFiles>(&(realm.clone(), client.client_id().clone(), name.clone(), written))?;
+            references.extend(
+                file.filter(|file| file.row.text.contains(&subject)).map(|_| (client.client_id().clone(), name)),
+            );
         }
     }
     Ok(references)
@@ -199,7 +197,7 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
         }
         ReferenceTarget::Client(id) => {
             for client in read.all::<ClientsWithRoleAudience>(&(realm.clone(), id.clone()))? {
-                add(ReferrerKind::Client, client.key.1.to_string(), "role_audiences");
+                add(ReferrerKind::Client, client.client_id().to_string(), "role_audiences");
             }
             for role in CatalogueCache::new(read, realm).get(id)?.roles.keys() {
                 add(ReferrerKind::Role, RoleName::from_stored(id, role).to_string(), "");

@@ -10,6 +10,7 @@ use super::declarations::TargetKind;
 use super::find::find_by_kind;
 use super::migrate::{bind, can_bind};
 use super::reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};
+use crate::RecordKey as _;
 use crate::access::{self, Caller};
 use crate::clients::cedar_policies::{BINDINGS_SINCE, GroupNameMarker};
 use crate::domain_error::{ClassifiedError, ErrorClass};
@@ -91,10 +92,10 @@ pub(crate) fn is_other_groups_id(
 /// groups by ID, and would not.
 fn find_naming_source(read: &impl Read, group: &StoredRecord<Groups>) -> Result<Option<Reference>, AbortError> {
     let source =
-        SourceId::parse(&group.row.source).map_or(Ok(None), |id| identity_source::get(read, &group.key.0, &id))?;
+        SourceId::parse(&group.row.source).map_or(Ok(None), |id| identity_source::get(read, group.realm_id(), &id))?;
     let by_name = source.filter(|source| source.row.settings.get(SCIM.name).is_none_or(|value| value != "true"));
     Ok(by_name.map(|source| {
-        Reference::new(ReferrerKind::IdentitySource, &source.key.1, "", ReferenceTarget::Group(group.key.1))
+        Reference::new(ReferrerKind::IdentitySource, source.source_id(), "", ReferenceTarget::Group(group.id()))
     }))
 }
 
@@ -128,7 +129,7 @@ pub(crate) fn prepare_rename(
             .map(|target| group::load_ancestry(view, realm, target))
             .transpose()?
             .flatten();
-        if !chain.iter().flatten().any(|ancestor| ancestor.key.1 == *id) {
+        if !chain.iter().flatten().any(|ancestor| ancestor.id() == *id) {
             // A source that has not created its parent group yet would create the old name again.
             if reference.field == GROUP_PARENT.name
                 && matches!(&reference.target, ReferenceTarget::GroupName(name) if fold_segments(name).starts_with(&old_path))

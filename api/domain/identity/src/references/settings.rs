@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_settings::identity_source::{DEFAULT_GROUPS, GROUP_MAP, GROUP_PARENT};
 
+use crate::RecordKey as _;
 use crate::clients::cedar_policies::BINDINGS_SINCE;
 use crate::ids::{GroupId, RealmId};
 use crate::realms::realm::{Realm, Realms};
@@ -30,7 +31,7 @@ pub fn resolve_group(read: &impl Read, realm: &RealmId, entry: &str) -> Result<O
     {
         return Ok(Some(id));
     }
-    Ok(group::find_by_full_name(read, realm, entry.trim_start_matches('/'))?.map(|group| group.key.1))
+    Ok(group::find_by_full_name(read, realm, entry.trim_start_matches('/'))?.map(|group| group.id()))
 }
 
 fn to_id(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {

@@ -12,9 +12,13 @@ use crate::realms::realm;
 const PAGE_SIZE: usize = 1000;
 
 /// Returns the events of one chain after the restore point, and whether some of them have been pruned.
-fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(Vec<StoredEvent>, bool), AbortError> {
+fn load_events(
+    restore_point: &View<'_>,
+    last: &View<'_>,
+    chain: &AuditChain,
+) -> Result<(Vec<StoredEvent>, bool), AbortError> {
     let name = chain.name();
-    let from = past.audit_head(name)?.count;
+    let from = restore_point.audit_head(name)?.count;
     let end = last.audit_head(name)?.count;
     let mut events = Vec::new();
     let kept_after = last.audit_base(name)?.head.count;
@@ -34,18 +38,18 @@ fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(
 ///
 /// # Errors
 /// When storage fails, or an event is malformed.
-pub fn revocations_since(past: &View<'_>, last: &View<'_>) -> Result<Revocations, AbortError> {
-    let realms = realm::list(past)?.into_iter().map(|realm| AuditChain::Realm(realm.key.to_string()));
+pub fn revocations_since(restore_point: &View<'_>, last: &View<'_>) -> Result<Revocations, AbortError> {
+    let realms = realm::list(restore_point)?.into_iter().map(|realm| AuditChain::Realm(realm.key.to_string()));
     let chains: Vec<AuditChain> = [AuditChain::Cluster].into_iter().chain(realms).collect();
-    let mut all = Vec::new();
+    let mut all_events = Vec::new();
     let mut incomplete = Vec::new();
     for chain in &chains {
-        let (events, is_pruned) = load_events(past, last, chain)?;
-        all.extend(events.into_iter().map(|event| (chain.name(), event)));
+        let (events, is_pruned) = load_events(restore_point, last, chain)?;
+        all_events.extend(events.into_iter().map(|event| (chain.name(), event)));
         incomplete.extend(is_pruned.then_some(chain.name()));
     }
-    all.sort_by_key(|(_, event)| event.index);
-    let events = all.iter().map(|(chain, event)| RawAuditEvent {
+    all_events.sort_by_key(|(_, event)| event.index);
+    let events = all_events.iter().map(|(chain, event)| RawAuditEvent {
         chain,
         body: &event.body,
         revision: event.index,
@@ -57,5 +61,5 @@ pub fn revocations_since(past: &View<'_>, last: &View<'_>) -> Result<Revocations
         revision: last.revision(),
         timestamp: last.now(),
     });
-    collect_revocations(past, last, pruned.chain(events))
+    collect_revocations(restore_point, last, pruned.chain(events))
 }

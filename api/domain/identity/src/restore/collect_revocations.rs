@@ -57,17 +57,17 @@ pub struct RevocationCollector<'a> {
     pruned_chains: BTreeSet<String>,
 }
 
-/// Returns the revocations, suspensions and similar changes after the restore point that are still in effect. `past` is
+/// Returns the revocations, suspensions and similar changes after the restore point that are still in effect. `restore_point` is
 /// the state at the restore point, `last` is the last known state, and `events` are the events between them, in order.
 ///
 /// # Errors
 /// When storage fails, or an event is malformed.
 pub fn collect_revocations<'e>(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     events: impl IntoIterator<Item = RawAuditEvent<'e>>,
 ) -> Result<Revocations, AbortError> {
-    let mut collector = RevocationCollector::new(past, last);
+    let mut collector = RevocationCollector::new(restore_point, last);
     events.into_iter().try_for_each(|event| collector.add_event(&event))?;
     collector.finish()
 }
@@ -85,15 +85,15 @@ const fn is_role_event_relevant(revocation: &mut Revocation, ends_ms: Option<u64
 impl<'a> RevocationCollector<'a> {
     /// Creates a collector that works like [`collect_revocations`], for events that arrive incrementally.
     #[must_use]
-    pub fn new(past: &'a View<'a>, last: &'a View<'a>) -> Self {
+    pub fn new(restore_point_view: &'a View<'a>, last: &'a View<'a>) -> Self {
         let realms = BTreeMap::new();
         let authors = BTreeSet::new();
         let pruned_chains = BTreeSet::new();
         Self {
-            restore_point: past,
+            restore_point: restore_point_view,
             last_state: last,
             revocations: Vec::new(),
-            side_effects: SideEffectCollector::new(past, last),
+            side_effects: SideEffectCollector::new(restore_point_view, last),
             histories: ChangeHistories::default(),
             password_resets: Vec::new(),
             realms,
@@ -130,7 +130,7 @@ impl<'a> RevocationCollector<'a> {
                 self.password_resets.push(PasswordReset { author, realm: name, user });
             }
         }
-        let (kinds, is_regrant) = revocation_kind::classify_event(&body.what, &body.changes);
+        let (kinds, is_regrant) = revocation_kind::classify_event(&body.event_name, &body.changes);
         for kind in kinds {
             let object = match RevocationTarget::parse(kind, &body.object, &body.changes) {
                 Some(object) => object,
@@ -188,15 +188,15 @@ impl<'a> RevocationCollector<'a> {
         realm: Option<&RealmId>,
         event: &AuditEventBody<'_>,
     ) -> Result<bool, AbortError> {
-        let past = self.restore_point;
+        let restore_point_view = self.restore_point;
         let last = self.last_state;
         if let RevocationTarget::Event(number) = revocation.target {
-            return Ok(number <= past.audit_head(&revocation.realm)?.count);
+            return Ok(number <= restore_point_view.audit_head(&revocation.realm)?.count);
         }
         let Some(realm) = realm else { return Ok(false) };
         Ok(match &revocation.target {
             RevocationTarget::User(id) => {
-                let Some(user) = user::get(past, realm, *id)? else { return Ok(false) };
+                let Some(user) = user::get(restore_point_view, realm, *id)? else { return Ok(false) };
                 match revocation.kind {
                     RevocationKind::EndTime => {
                         let end = if user.row.end_time_ms == 0 { u64::MAX } else { user.row.end_time_ms };
@@ -213,51 +213,56 @@ impl<'a> RevocationCollector<'a> {
                 }
             }
             RevocationTarget::Client(id) => {
-                let client = client::get(past, realm, id)?;
+                let client = client::get(restore_point_view, realm, id)?;
                 client.is_some_and(|client| {
                     revocation.reinstates || revocation.kind != RevocationKind::ClientSuspension || client.row.active
                 })
             }
-            RevocationTarget::Consent(target) => user::get(past, realm, target.0)?.is_some(),
+            RevocationTarget::Consent(target) => user::get(restore_point_view, realm, target.0)?.is_some(),
             // An authorization code that was used twice need not have a refresh token.
             RevocationTarget::Grant(id) => {
-                !event.what.starts_with("refresh.") || past.get::<RefreshFamilies>(&(realm.clone(), *id))?.is_some()
+                !event.event_name.starts_with("refresh.")
+                    || restore_point_view.get::<RefreshFamilies>(&(realm.clone(), *id))?.is_some()
             }
             // Tokens issued after the restore point are revoked anyway.
             RevocationTarget::Token(jti) => {
-                Jti::parse(jti).is_ok_and(|jti| jti.revision <= past.revision())
+                Jti::parse(jti).is_ok_and(|jti| jti.revision <= restore_point_view.revision())
                     && last.get::<RevokedTokens>(&(realm.clone(), jti.clone()))?.is_some()
             }
             RevocationTarget::Role(target) => {
-                let ends_ms =
-                    past.get::<RoleGrants>(&(realm.clone(), target.0, target.1))?.map(|held| held.row.ends_ms);
+                let ends_ms = restore_point_view
+                    .get::<RoleGrants>(&(realm.clone(), target.0, target.1))?
+                    .map(|held| held.row.ends_ms);
                 is_role_event_relevant(revocation, ends_ms)
             }
             RevocationTarget::AppRole(target) => {
-                let ends_ms = past
+                let ends_ms = restore_point_view
                     .get::<RoleAssignments>(&(realm.clone(), target.0, target.1.clone()))?
                     .map(|held| held.row.ends_ms);
                 is_role_event_relevant(revocation, ends_ms)
             }
-            RevocationTarget::Member(target) => !removals_to_repeat(past, last, realm, target)?.is_empty(),
+            RevocationTarget::Member(target) => {
+                !removals_to_repeat(restore_point_view, last, realm, target)?.is_empty()
+            }
             RevocationTarget::Manager(target) => {
-                revocation.reinstates || past.get::<GroupManagers>(&(realm.clone(), target.0, target.1))?.is_some()
+                revocation.reinstates
+                    || restore_point_view.get::<GroupManagers>(&(realm.clone(), target.0, target.1))?.is_some()
             }
             RevocationTarget::Owner(target) => {
                 revocation.reinstates
-                    || past.get::<ClientOwners>(&(realm.clone(), target.1.clone(), target.0))?.is_some()
+                    || restore_point_view.get::<ClientOwners>(&(realm.clone(), target.1.clone(), target.0))?.is_some()
             }
             RevocationTarget::RoleDefinition(role) if revocation.kind == RevocationKind::AppRoleDeletion => {
-                is_role_deleted(past, last, realm, role)?
+                is_role_deleted(restore_point_view, last, realm, role)?
             }
             RevocationTarget::RoleDefinition(role) => {
                 let remaining_includes =
                     event.changes.get("includes").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-                lost_includes(past, last, realm, role)?
+                lost_includes(restore_point_view, last, realm, role)?
                     .iter()
                     .any(|lost| remaining_includes.iter().all(|item| item != lost))
             }
-            RevocationTarget::Invitation(id) => is_invitation_invalidated(past, last, realm, *id)?,
+            RevocationTarget::Invitation(id) => is_invitation_invalidated(restore_point_view, last, realm, *id)?,
             RevocationTarget::Realm | RevocationTarget::Key(_) | RevocationTarget::Event(_) => true,
         })
     }

@@ -23,11 +23,11 @@ fn new_key(kid: &str) -> GeneratedKey {
 }
 
 fn set_key_state(fixture: &TestRealm, kid: &str, state: KeyState) {
-    let at = (vo(), Kid::parse(kid).unwrap());
+    let record_key = (vo(), Kid::parse(kid).unwrap());
     fixture.commit(|tx| {
-        let mut row = tx.get::<SigningKeys>(&at).unwrap().unwrap().row;
+        let mut row = tx.get::<SigningKeys>(&record_key).unwrap().unwrap().row;
         row.state = state.stored();
-        tx.put::<SigningKeys>(at.clone(), row).unwrap().unwrap();
+        tx.put::<SigningKeys>(record_key.clone(), row).unwrap().unwrap();
     });
 }
 
@@ -37,7 +37,7 @@ fn new_password_secret_and_key_work_and_old_ones_are_rejected() {
     let last = setup();
     create_user(&last, ANNA, "anna", Some(&hash_password("leaked")));
     let old_key_token = last.issue_token("robot");
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("fresh"), &root())).unwrap();
     let secret = ClientSecret::from_random(&[2; 64]);
     last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
@@ -47,12 +47,12 @@ fn new_password_secret_and_key_work_and_old_ones_are_rejected() {
     last.commit(|tx| crate::tokens::keys::store(tx, &vo(), &key, KeyState::Active).unwrap().unwrap());
     set_key_state(&last, "es1", KeyState::Retired);
 
-    let revocations = find_revocations(&past, &last);
+    let revocations = find_revocations(&restore_point, &last);
     assert_eq!(
         count_by_kind(&revocations),
         [(RevocationKind::Password, 1), (RevocationKind::ClientSecret, 1), (RevocationKind::SigningKey, 1)]
     );
-    let new = begin_restore(&past, 1);
+    let new = begin_restore(&restore_point, 1);
     assert!(new.is_active(&old_key_token) && has_password(&new, ANNA, "leaked"));
     assert_eq!(repeat_all(&new, &last, &revocations), 3);
     assert!(!new.is_active(&old_key_token) && !has_password(&new, ANNA, "leaked") && has_password(&new, ANNA, "fresh"));
@@ -65,12 +65,12 @@ fn new_password_secret_and_key_work_and_old_ones_are_rejected() {
 #[test]
 fn keys_added_after_the_restore_point_keep_signing() {
     let last = setup();
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     set_key_state(&last, "es1", KeyState::Published);
     let key = new_key("es3");
     last.commit(|tx| crate::tokens::keys::store(tx, &vo(), &key, KeyState::Active).unwrap().unwrap());
     let token = last.issue_token("robot");
-    let new = begin_restore(&past, 1);
+    let new = begin_restore(&restore_point, 1);
     let copy_keys = || {
         let copy_from = |last: &raft_store_core::View<'_>| {
             Ok(new.store.run(|tx| copy_signing_keys(tx, last, &vo()).map(TxDecision::Commit)).unwrap())
@@ -88,14 +88,14 @@ fn keys_added_after_the_restore_point_keep_signing() {
 fn client_authenticates_with_its_latest_credentials() {
     let last = setup();
     let old_client_token = last.issue_token("robot");
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     last.transact(|tx| client::delete(tx, &vo(), &id("robot"), &root())).unwrap();
     last.add_client("robot", "openid", ClientPatch::default());
     let secret = ClientSecret::from_random(&[2; 64]);
     last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
         .unwrap();
-    let new = begin_restore(&past, 1);
-    repeat_all(&new, &last, &find_revocations(&past, &last));
+    let new = begin_restore(&restore_point, 1);
+    repeat_all(&new, &last, &find_revocations(&restore_point, &last));
     let login = |secret| new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic);
     assert!(login(SECRET).is_err() && login(secret.reveal()).is_ok() && !new.is_active(&old_client_token));
 }
@@ -103,16 +103,16 @@ fn client_authenticates_with_its_latest_credentials() {
 #[test]
 fn restore_does_not_make_a_client_public() {
     let last = setup();
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     let update_client = |patch: ClientPatch| {
         let realm = last.realm();
         last.transact(|tx| client::update(tx, &realm, &id("robot"), &patch, &root())).unwrap();
     };
     update_client(ClientPatch { scope: Some("openid profile".into()), ..ClientPatch::default() });
-    assert!(find_revocations(&past, &last).is_empty(), "a change of scopes is not a revocation");
+    assert!(find_revocations(&restore_point, &last).is_empty(), "a change of scopes is not a revocation");
     update_client(ClientPatch { token_endpoint_auth_method: Some("none".into()), ..ClientPatch::default() });
-    let new = begin_restore(&past, 1);
-    assert_eq!(repeat_all(&new, &last, &find_revocations(&past, &last)), 1);
+    let new = begin_restore(&restore_point, 1);
+    assert_eq!(repeat_all(&new, &last, &find_revocations(&restore_point, &last)), 1);
     assert!(new.login("robot").is_err() && new.authenticate_client("robot", None, AuthMethod::None).is_err());
 }
 
@@ -121,25 +121,25 @@ fn latest_refresh_token_keeps_working() {
     let mut flow = FlowFixture::new();
     let old = flow.issue_refresh_token("web");
     let untouched = flow.issue_refresh_token("app");
-    let past = fork_restore_point(&flow.fixture);
+    let restore_point = fork_restore_point(&flow.fixture);
     let rotated_token = flow.refresh("web", &old).unwrap();
     flow.fixture.advance_seconds(60);
-    let new = begin_restore(&past, 1);
+    let new = begin_restore(&restore_point, 1);
     new.advance_seconds(60);
     let last = std::mem::replace(&mut flow.fixture, new);
-    let taken = past.store.with_view(|past| {
+    let total_copied = restore_point.store.with_view(|past| {
         let steps = last.store.with_view(|last| {
             let mut families = UsedFamilyScanner::new(past, last);
-            let mut taken = 0;
+            let mut copied_count = 0;
             while let Some(step) = families.next_step()? {
                 let copy_families = |tx: &mut Tx<'_>| copy_refresh_families(tx, last, &step).map(TxDecision::Commit);
-                taken += flow.fixture.store.run(copy_families).unwrap();
+                copied_count += flow.fixture.store.run(copy_families).unwrap();
             }
-            Ok(taken)
+            Ok(copied_count)
         });
         Ok(steps.unwrap())
     });
-    assert_eq!(taken, Ok(1), "the unused family is not copied");
+    assert_eq!(total_copied, Ok(1), "the unused family is not copied");
     assert!(flow.refresh("web", &rotated_token).is_ok() && flow.refresh("app", &untouched).is_ok());
     assert!(flow.refresh("web", &old).is_err());
 }
@@ -148,7 +148,7 @@ fn latest_refresh_token_keeps_working() {
 fn credentials_changed_by_an_excluded_author_are_not_copied() {
     let last = setup();
     create_user(&last, ANNA, "anna", Some(&hash_password("leaked")));
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     let secrets = [2, 3].map(|byte| ClientSecret::from_random(&[byte; 64]));
     for (caller, password, secret) in [(root(), "fresh", &secrets[0]), (sync_operator(), "planted", &secrets[1])] {
         last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password(password), &caller)).unwrap();
@@ -157,11 +157,14 @@ fn credentials_changed_by_an_excluded_author_are_not_copied() {
         })
         .unwrap();
     }
-    let mut revocations = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&restore_point, &last);
     revocations.without_author("sync").unwrap();
 
-    let listed: Vec<String> =
-        plan_restore(&past, &last, revocations.clone()).reverted.into_iter().map(|item| item.change).collect();
+    let listed: Vec<String> = plan_restore(&restore_point, &last, revocations.clone())
+        .reverted_restrictions
+        .into_iter()
+        .map(|item| item.change)
+        .collect();
     assert_eq!(
         listed,
         [
@@ -169,7 +172,7 @@ fn credentials_changed_by_an_excluded_author_are_not_copied() {
             "client robot: a left-out author may have set its credentials, so they are removed"
         ]
     );
-    let new = restore(&past, &last, revocations);
+    let new = restore(&restore_point, &last, revocations);
     assert!(!["leaked", "fresh", "planted"].iter().any(|password| has_password(&new, ANNA, password)));
     for secret in [SECRET, secrets[0].reveal(), secrets[1].reveal()] {
         assert!(new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic).is_err());
@@ -180,7 +183,7 @@ fn credentials_changed_by_an_excluded_author_are_not_copied() {
 fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_client() {
     let last = setup();
     create_user(&last, ANNA, "anna", Some(&hash_password("old")));
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     let hash = TokenHash::digest(b"link");
     let lifetime = std::time::Duration::from_secs(60);
     last.transact(|tx| {
@@ -198,9 +201,9 @@ fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_clien
     // The recreated client has the secret `SECRET`.
     last.add_client("robot", "openid", ClientPatch::default());
 
-    let mut revocations = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&restore_point, &last);
     revocations.without_author("sync").unwrap();
-    let new = restore(&past, &last, revocations);
+    let new = restore(&restore_point, &last, revocations);
     assert!(!has_password(&new, ANNA, "planted"));
     assert!(new.authenticate_client("robot", Some(SECRET), AuthMethod::ClientSecretBasic).is_err());
 }
@@ -209,7 +212,7 @@ fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_clien
 fn password_is_not_copied_if_an_excluded_author_linked_an_account_to_the_user() {
     let last = setup();
     create_user(&last, ANNA, "anna", Some(&hash_password("old")));
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     let issuer = "https://idp.example".to_owned();
     let subject = "intruder".to_owned();
     let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };
@@ -217,8 +220,8 @@ fn password_is_not_copied_if_an_excluded_author_linked_an_account_to_the_user() 
         .unwrap();
     last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("planted"), &root())).unwrap();
 
-    let mut revocations = find_revocations(&past, &last);
-    assert!(has_password(&restore(&past, &last, revocations.clone()), ANNA, "planted"));
+    let mut revocations = find_revocations(&restore_point, &last);
+    assert!(has_password(&restore(&restore_point, &last, revocations.clone()), ANNA, "planted"));
     revocations.without_author("sync").unwrap();
-    assert!(!has_password(&restore(&past, &last, revocations), ANNA, "planted"));
+    assert!(!has_password(&restore(&restore_point, &last, revocations), ANNA, "planted"));
 }

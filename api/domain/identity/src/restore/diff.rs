@@ -45,14 +45,14 @@ impl<'a, T: Table> PeekableTable<'a, T> {
 
 /// Calls `visit` for each changed record, in key order. Reads the table once in each state.
 pub(super) fn for_each_change<T: Table>(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     mut visit: impl FnMut(RowChange<T>) -> Result<(), AbortError>,
 ) -> Result<(), AbortError> {
-    if past.revision() == last.revision() {
+    if restore_point.revision() == last.revision() {
         return Ok(());
     }
-    let mut old = PeekableTable::<T>::new(past);
+    let mut old = PeekableTable::<T>::new(restore_point);
     let mut new = PeekableTable::<T>::new(last);
     loop {
         let order = match (old.peek_key()?, new.peek_key()?) {

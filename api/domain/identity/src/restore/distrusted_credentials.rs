@@ -24,8 +24,8 @@ impl PasswordReset {
     pub(super) fn affected_user(event: &AuditEventBody<'_>) -> Option<UserId> {
         let fields = event.changes.get("fields").and_then(Value::as_array);
         let changes_emails =
-            event.what == "user.update" && fields.is_some_and(|names| names.iter().any(|name| name == "emails"));
-        (matches!(&*event.what, "link.create" | "user.link_identity") || changes_emails)
+            event.event_name == "user.update" && fields.is_some_and(|names| names.iter().any(|name| name == "emails"));
+        (matches!(&*event.event_name, "link.create" | "user.link_identity") || changes_emails)
             .then(|| UserId::parse(&event.object).ok())
             .flatten()
     }

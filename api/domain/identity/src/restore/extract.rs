@@ -58,21 +58,21 @@ pub struct LaterRestriction {
     pub repeated: bool,
 }
 
-/// Lists the later restrictions in all realms. `past` is the state at the restore point.
+/// Lists the later restrictions in all realms. `restore_point` is the state at the restore point.
 ///
 /// # Errors
 /// When storage fails.
-pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<LaterRestriction>, AbortError> {
+pub fn later_restrictions(restore_point: &View<'_>, plan: &RestorePlan) -> Result<Vec<LaterRestriction>, AbortError> {
     let mut changes = Vec::new();
     for revocation in plan.revocations.iter() {
-        changes.extend(describe_revocation(past, revocation, true)?);
+        changes.extend(describe_revocation(restore_point, revocation, true)?);
     }
     for revocation in plan.revocations.excluded() {
-        changes.extend(describe_revocation(past, revocation, false)?);
+        changes.extend(describe_revocation(restore_point, revocation, false)?);
     }
     let unwritten = LIFECYCLES.iter().filter(|table| table.on_extract() != OnExtract::Written);
     let skipped: BTreeSet<&str> = unwritten.map(|table| table.name()).collect();
-    for restriction in plan.reverted.iter().filter(|restriction| !skipped.contains(restriction.table)) {
+    for restriction in plan.reverted_restrictions.iter().filter(|restriction| !skipped.contains(restriction.table)) {
         let Some((user, _)) = &restriction.user else { continue };
         let groups = match &restriction.extract_scope {
             ExtractScope::Nothing => continue,
@@ -92,7 +92,7 @@ pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<Lat
 
 /// Returns the entries for a revocation: one for each of its groups, and none if it cannot affect an extract.
 fn describe_revocation(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     revocation: &Revocation,
     repeated: bool,
 ) -> Result<Vec<LaterRestriction>, AbortError> {
@@ -125,7 +125,7 @@ fn describe_revocation(
     let mut entries = Vec::new();
     for id in groups {
         entries.extend(
-            group::full_name(past, &realm, id)?
+            group::full_name(restore_point, &realm, id)?
                 .map(|name| build_restriction(user, Some(id), &format!("{change} {name}"))),
         );
     }

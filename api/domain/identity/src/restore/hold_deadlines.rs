@@ -4,11 +4,12 @@
 use raft_store_core::{AbortError, Read as _, Table as _, View};
 
 use super::diff::for_each_change;
-use super::end_date_search::{EndDateScanner, ExpiringRecord, FutureEndDate, hold_end_dates};
+use super::end_time_search::{EndTimeScanner, ExpiringRecord, FutureEndTime, hold_end_times};
 use super::keep_latest::put_steps;
 use super::restriction::{AccessReduction, Restriction, StateComparison};
-use super::role_end_dates;
+use super::role_end_times;
 use super::table_lifecycle::RestoreStep;
+use crate::RecordKey as _;
 use crate::clients::client::registration::{ClientRegistration, IDLE_LIFETIME_MS, Registrations};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::expiry;
@@ -58,24 +59,24 @@ impl HoldPlan {
 pub(crate) const ACCOUNTS: HoldRule = HoldRule {
     description: "end dates of accounts do not apply until you decide; a user with a role keeps the later date that was set \
            since (woadctl user held-end-dates)",
-    plan: |states| plan_end_dates(states, EndDateScanner::for_accounts(states.restore_point)),
+    plan: |states| plan_end_times(states, EndTimeScanner::for_accounts(states.restore_point)),
 };
 
 pub(crate) const MEMBERSHIPS: HoldRule = HoldRule {
     description: "end dates of memberships do not apply until you decide; a user with a role keeps the later date that was \
            set since (woadctl user held-end-dates)",
-    plan: |states| plan_end_dates(states, EndDateScanner::for_memberships(states.restore_point)),
+    plan: |states| plan_end_times(states, EndTimeScanner::for_memberships(states.restore_point)),
 };
 
 pub(crate) const ROLES: HoldRule = HoldRule {
     description: "roles keep the later end date that they were given since, until you decide (woadctl user held-end-dates)",
-    plan: role_end_dates::plan_extended_roles,
+    plan: role_end_times::plan_extended_roles,
 };
 
 pub(crate) const APP_ROLES: HoldRule = HoldRule {
     description: "application roles keep the later end date that they were given since, until you decide (woadctl user \
            held-end-dates)",
-    plan: role_end_dates::plan_extended_app_roles,
+    plan: role_end_times::plan_extended_app_roles,
 };
 
 pub(crate) const REVIEWS: HoldRule = HoldRule {
@@ -94,15 +95,15 @@ pub(crate) const SUBSCRIPTIONS: &str = "event subscriptions are disabled until y
 pub(crate) const EXPIRIES: &str = "notice periods before a suspension or removal start again";
 pub(crate) const LAST_USES: &str = "the inactivity period of accounts and clients starts again at the restore";
 
-fn plan_end_dates(states: &StateComparison<'_>, mut dates: EndDateScanner<'_>) -> Result<HoldPlan, AbortError> {
-    let mut holds = HoldPlan::default();
-    while let Some(batch) = dates.next_step()? {
+fn plan_end_times(states: &StateComparison<'_>, mut scanner: EndTimeScanner<'_>) -> Result<HoldPlan, AbortError> {
+    let mut hold_plan = HoldPlan::default();
+    while let Some(batch) = scanner.next_step()? {
         let mut step = Vec::new();
         let mut expired = Vec::new();
         for date in batch {
             let (realm, user) = date.user();
             if !has_role(states.restore_point, realm, user)? {
-                holds.restrictions.extend(report_expiry(states, &date)?);
+                hold_plan.restrictions.extend(report_expiry(states, &date)?);
                 expired.extend(find_expired_account(states.last_state, &date)?);
                 step.push(date);
             } else if !states.has_excluded_author {
@@ -112,16 +113,16 @@ fn plan_end_dates(states: &StateComparison<'_>, mut dates: EndDateScanner<'_>) -
                 let description = match &date.record {
                     ExpiringRecord::Account { .. } => "the account".to_owned(),
                     ExpiringRecord::Membership(stored) => {
-                        format!("the membership in {}", states.group_name(realm, stored.key.2)?)
+                        format!("the membership in {}", states.group_name(realm, stored.group_id())?)
                     }
                 };
-                holds.list_lost_extension(states, realm, RoleHolder::User(user), &description)?;
+                hold_plan.list_lost_extension(states, realm, RoleHolder::User(user), &description)?;
             }
         }
-        holds.count += step.len();
-        holds.steps.push(Box::new(move |tx| hold_end_dates(tx, &step).map(drop)));
+        hold_plan.count += step.len();
+        hold_plan.steps.push(Box::new(move |tx| hold_end_times(tx, &step).map(drop)));
         if !expired.is_empty() {
-            holds.steps.push(Box::new(move |tx| {
+            hold_plan.steps.push(Box::new(move |tx| {
                 for account in &expired {
                     tx.touch::<UserNotBefore>(account);
                 }
@@ -129,14 +130,15 @@ fn plan_end_dates(states: &StateComparison<'_>, mut dates: EndDateScanner<'_>) -
             }));
         }
     }
-    holds.restrictions.sort_by_key(|restriction| restriction.table);
-    Ok(holds)
+    hold_plan.restrictions.sort_by_key(|restriction| restriction.table);
+    Ok(hold_plan)
 }
 
 /// Returns whether a user has an administrative or an application role, directly or through a group, now or starting
 /// later.
 fn has_role(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
-    let groups: Vec<_> = group::list_memberships(view, realm, id)?.iter().map(|membership| membership.key.2).collect();
+    let groups: Vec<_> =
+        group::list_memberships(view, realm, id)?.iter().map(|membership| membership.group_id()).collect();
     Ok(user::get(view, realm, id)?.is_some_and(|user| admin_role::in_user_record(&user.row).next().is_some())
         || !group::list_managed_by(view, realm, id)?.is_empty()
         || !admin_role::current_and_future_grants(view, realm, id)?.is_empty()
@@ -146,7 +148,7 @@ fn has_role(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<bool, AbortE
 
 /// Returns the account if it has expired in the last state and is not in a grace period. Holding its end date must not
 /// revive its tokens: even an extension that was never saved would have revoked them.
-fn find_expired_account(last: &View<'_>, date: &FutureEndDate) -> Result<Option<(RealmId, UserId)>, AbortError> {
+fn find_expired_account(last: &View<'_>, date: &FutureEndTime) -> Result<Option<(RealmId, UserId)>, AbortError> {
     let has_passed = |end_ms: u64| (1..=last.now().0).contains(&end_ms);
     let ExpiringRecord::Account { user: account, end_ms, .. } = &date.record else { return Ok(None) };
     let has_expired = has_passed(*end_ms)
@@ -158,7 +160,7 @@ fn find_expired_account(last: &View<'_>, date: &FutureEndDate) -> Result<Option<
 }
 
 /// Reports an end date that had taken effect in the last state.
-fn report_expiry(states: &StateComparison<'_>, date: &FutureEndDate) -> Result<Option<Restriction>, AbortError> {
+fn report_expiry(states: &StateComparison<'_>, date: &FutureEndTime) -> Result<Option<Restriction>, AbortError> {
     let last = states.last_state;
     let now = states.last_state.now().0;
     match &date.record {

@@ -22,9 +22,9 @@ pub struct IncarnationTag {
 
 impl IncarnationTag {
     /// Generates a tag with a source of random bytes.
-    pub fn generate(fill: impl FnOnce(&mut [u8])) -> Self {
+    pub fn generate(fill_random: impl FnOnce(&mut [u8])) -> Self {
         let mut prefix = vec![0; 4];
-        fill(&mut prefix);
+        fill_random(&mut prefix);
         Self { prefix }
     }
 

@@ -59,11 +59,11 @@ fn each_of_several_restores_invalidates_the_tokens_it_lost() {
         assert_eq!(third.is_active(token), expected_active);
     }
     // A restore to a point before the first restore loses the entire second incarnation.
-    let again = begin_restore(&at_restore_point, 2);
+    let second_restore = begin_restore(&at_restore_point, 2);
     for (token, expected_active) in
         [(&first_token, true), (&second_token, false), (&lost_in_first, false), (&lost_of_second, false)]
     {
-        assert_eq!(again.is_active(token), expected_active);
+        assert_eq!(second_restore.is_active(token), expected_active);
     }
 }
 
@@ -72,10 +72,10 @@ fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
     const START: u64 = (1 << 44) + 4_000;
     let old = setup();
     let original = old.issue_token("robot");
-    let past = fork_restore_point(&old);
-    let superseded = [1, 2].map(|incarnation| begin_restore(&past, incarnation).issue_token("robot"));
-    let new = TestRealm { store: past.store.fork(Revision(START)), keys: KeyCache::new() };
-    new.commit(|tx| begin_incarnation(tx, &RestoreInfo { tag: tag(2), ..restore_params(&past, 1) }).unwrap());
+    let restore_point = fork_restore_point(&old);
+    let superseded = [1, 2].map(|incarnation| begin_restore(&restore_point, incarnation).issue_token("robot"));
+    let new = TestRealm { store: restore_point.store.fork(Revision(START)), keys: KeyCache::new() };
+    new.commit(|tx| begin_incarnation(tx, &RestoreInfo { tag: tag(2), ..restore_params(&restore_point, 1) }).unwrap());
     let new_token = new.issue_token("robot");
     assert!(
         new.is_active(&original) && new.is_active(&new_token) && !superseded.iter().any(|token| new.is_active(token))
@@ -84,7 +84,7 @@ fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
     let record = new.store.with_view(|view| view.get::<PastIncarnations>(&0)).unwrap().unwrap().row;
     assert_eq!(
         lost_revision_range(0, &record),
-        [past.revision().0 + 1, START - 1],
+        [restore_point.revision().0 + 1, START - 1],
         "the revocation list covers the lost revisions"
     );
     let restored_again = begin_restore(&fork_restore_point(&new), 2);
@@ -93,12 +93,15 @@ fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
 
 #[test]
 fn restores_with_the_same_revisions_reject_each_others_tokens() {
-    let past = fork_restore_point(&setup());
-    let [one, other] =
-        [1, 2].map(|byte| begin_restore_with(&past, &RestoreInfo { tag: tag(byte), ..restore_params(&past, 1) }));
-    assert_eq!(one.revision(), other.revision());
-    let tokens = [one.issue_token("robot"), other.issue_token("robot")];
-    for (cluster, expected) in [(&one, [true, false]), (&other, [false, true]), (&past, [false, false])] {
+    let restore_point = fork_restore_point(&setup());
+    let [first_restore, other] = [1, 2].map(|byte| {
+        begin_restore_with(&restore_point, &RestoreInfo { tag: tag(byte), ..restore_params(&restore_point, 1) })
+    });
+    assert_eq!(first_restore.revision(), other.revision());
+    let tokens = [first_restore.issue_token("robot"), other.issue_token("robot")];
+    for (cluster, expected) in
+        [(&first_restore, [true, false]), (&other, [false, true]), (&restore_point, [false, false])]
+    {
         advance_revision(cluster);
         assert_eq!(tokens.each_ref().map(|token| cluster.is_active(token)), expected);
     }
@@ -122,11 +125,11 @@ fn a_recovery_during_an_upgrade_has_no_tag_and_compares_revisions() {
         new
     };
     let earlier = recover(0);
-    let later = recover(20_000);
+    let later_recovery = recover(20_000);
     let before_finalising = earlier.issue_token("robot");
     earlier.store.set_level(ClusterLevel::RELEASE_0_4);
     assert!(earlier.is_active(&before_finalising) && earlier.is_active(&earlier.issue_token("robot")));
-    assert!(!earlier.is_active(&later.issue_token("robot")));
+    assert!(!earlier.is_active(&later_recovery.issue_token("robot")));
 }
 
 #[test]
@@ -150,8 +153,8 @@ fn restore_adds_one_read_to_token_validation() {
         assert!(fixture.is_active(token));
         fixture.store.read_counts().keys - before.keys
     };
-    let usual = count_reads(&old, &token);
-    assert_eq!((count_reads(&new, &fresh), count_reads(&new, &token)), (usual + 1, usual + 1));
+    let baseline_reads = count_reads(&old, &token);
+    assert_eq!((count_reads(&new, &fresh), count_reads(&new, &token)), (baseline_reads + 1, baseline_reads + 1));
 }
 
 #[test]
@@ -194,8 +197,10 @@ fn restore_is_recorded_in_the_cluster_audit_chain() {
 #[test]
 fn restore_requires_a_new_incarnation() {
     let at_restore_point = fork_restore_point(&setup());
-    let none = RestoreInfo { incarnation: 0, ..restore_params(&at_restore_point, 1) };
-    let result = at_restore_point.store.run(|tx| begin_incarnation(tx, &none).map(raft_store_core::TxDecision::Commit));
+    let invalid_params = RestoreInfo { incarnation: 0, ..restore_params(&at_restore_point, 1) };
+    let result = at_restore_point
+        .store
+        .run(|tx| begin_incarnation(tx, &invalid_params).map(raft_store_core::TxDecision::Commit));
     assert_eq!(result, Err(StoreError::Stopped));
 }
 
@@ -209,8 +214,8 @@ fn record_encodings_are_stable() {
         backup: "backup-1".into(),
         next_revision: 0,
     };
-    let held = HeldEndDate { end_ms: 1, held_ms: 2, ..Default::default() };
-    let records = [("past life", incarnation.encode_to_vec()), ("held end date", held.encode_to_vec())];
+    let held_date = HeldEndTime { end_ms: 1, held_ms: 2, ..Default::default() };
+    let records = [("past life", incarnation.encode_to_vec()), ("held end date", held_date.encode_to_vec())];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
     compare("records-restore.txt", &lines);
 }

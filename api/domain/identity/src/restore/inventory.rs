@@ -4,6 +4,7 @@ use raft_store_core::{AbortError, Index as _, Read as _, StoredRecord, View};
 use serde::Serialize;
 
 use super::paged_scan::PagedScan;
+use crate::RecordKey as _;
 use crate::clients::client::Clients;
 use crate::clients::client::registration::ClientOwners;
 use crate::ids::{GroupId, RealmId, UserId};
@@ -24,7 +25,8 @@ pub struct Inventory {
     /// The number of realms.
     pub realms: u64,
     /// The number of users in all realms.
-    pub people: u64,
+    #[serde(rename = "people")]
+    pub users: u64,
     /// The number of groups.
     pub groups: u64,
     /// The number of group memberships.
@@ -32,13 +34,14 @@ pub struct Inventory {
     /// The number of clients.
     pub clients: u64,
     /// Descriptions of the first inconsistent records.
-    pub faults: Vec<String>,
+    #[serde(rename = "faults")]
+    pub inconsistencies: Vec<String>,
 }
 
 impl Inventory {
     fn add_error(&mut self, description: impl FnOnce() -> String) {
-        if self.faults.len() < MAX_ERRORS {
-            self.faults.push(description());
+        if self.inconsistencies.len() < MAX_ERRORS {
+            self.inconsistencies.push(description());
         }
     }
 }
@@ -64,7 +67,7 @@ pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
     check_users(view, &mut report)?;
     check_groups(view, &mut report)?;
     for vo in voms::list(view)? {
-        check_realm_exists(view, &vo.key.0, &mut report, || format!("VO {}", vo.key.1))?;
+        check_realm_exists(view, vo.realm_id(), &mut report, || format!("VO {}", vo.key.1))?;
     }
     let mut clients = PagedScan::<Clients>::new();
     while let Some(page) = clients.next_page(view)? {
@@ -106,7 +109,7 @@ fn check_users(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortError
     let mut users = PagedScan::<Users>::new();
     while let Some(page) = users.next_page(view)? {
         for user in page {
-            report.people += 1;
+            report.users += 1;
             let (realm_id, id) = &user.key;
             check_realm_exists(view, realm_id, report, || format!("user {id}"))?;
             for name in UserByName::keys(&user.key, &user.row) {

@@ -28,11 +28,8 @@ fn setup() -> TestRealm {
 #[test]
 fn all_records_are_counted_and_consistent() {
     let inventory = setup().store.with_view(build_inventory).unwrap();
-    assert_eq!(
-        [inventory.realms, inventory.people, inventory.groups, inventory.memberships, inventory.clients],
-        [1; 5]
-    );
-    assert!(inventory.faults.is_empty(), "{:?}", inventory.faults);
+    assert_eq!([inventory.realms, inventory.users, inventory.groups, inventory.memberships, inventory.clients], [1; 5]);
+    assert!(inventory.inconsistencies.is_empty(), "{:?}", inventory.inconsistencies);
 }
 
 #[test]
@@ -60,7 +57,7 @@ fn dangling_references_are_reported() {
             tx.delete::<SigningKeys>(&key.key).unwrap();
         }
     });
-    let errors = fixture.store.with_view(build_inventory).unwrap().faults;
+    let errors = fixture.store.with_view(build_inventory).unwrap().inconsistencies;
     assert_eq!(errors.len(), 3, "{errors:?}");
     for (error, expected_id) in
         errors.iter().zip([vo().to_string(), missing_user.to_string(), missing_group.to_string()])

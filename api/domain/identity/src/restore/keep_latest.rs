@@ -21,8 +21,8 @@ const BATCH_SIZE: usize = 50;
 
 type StepsResult<'a> = Result<Vec<RestoreStep<'a>>, AbortError>;
 
-fn realm_ids(past: &View<'_>) -> Result<BTreeSet<RealmId>, AbortError> {
-    Ok(realm::list(past)?.into_iter().map(|realm| realm.key).collect())
+fn realm_ids(restore_point: &View<'_>) -> Result<BTreeSet<RealmId>, AbortError> {
+    Ok(realm::list(restore_point)?.into_iter().map(|realm| realm.key).collect())
 }
 
 /// Returns the steps that write these records.
@@ -40,10 +40,10 @@ pub(super) fn put_steps<T: Table>(records: &[(T::Key, T::Row)]) -> Vec<RestoreSt
 }
 
 /// Copies the records that were written after the restore point, in the realms that exist at that point.
-pub(super) fn copy_records<'a, T: Table>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
-    let realms = realm_ids(past)?;
+pub(super) fn copy_records<'a, T: Table>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let realms = realm_ids(restore_point)?;
     let mut records = Vec::new();
-    for_each_change::<T>(past, last, |change| {
+    for_each_change::<T>(restore_point, last, |change| {
         if realm_of(&change.key.to_bytes()).is_some_and(|realm| realms.contains(&realm)) {
             records.extend(change.after.map(|row| (change.key, row)));
         }
@@ -54,19 +54,20 @@ pub(super) fn copy_records<'a, T: Table>(past: &View<'_>, last: &'a View<'a>) ->
 
 /// Copies the list of accounts at each SCIM target, and marks the accounts of users who were created after the restore
 /// point.
-pub(crate) fn copy_scim_accounts<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+pub(crate) fn copy_scim_accounts<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let mut ledgers = BTreeSet::new();
-    for target in past.scan::<Subscriptions>(&(), None, usize::MAX)? {
+    for target in restore_point.scan::<Subscriptions>(&(), None, usize::MAX)? {
         // IDs that another server has assigned would identify the wrong accounts at this target.
         if last.get::<Subscriptions>(&target.key)?.is_none_or(|newest| newest.row.url == target.row.url) {
             ledgers.insert((target.key.0.clone(), subscription::provisioning_key(&target)));
         }
     }
     let mut records = Vec::new();
-    for_each_change::<ProvisionedUsers>(past, last, |change| {
+    for_each_change::<ProvisionedUsers>(restore_point, last, |change| {
         let (realm, ledger, id) = &change.key;
         if let Some(mut row) = change.after.filter(|_| ledgers.contains(&(realm.clone(), ledger.clone()))) {
-            row.lost_in_restore |= user::get(past, realm, *id)?.is_none() && user::get(last, realm, *id)?.is_some();
+            row.lost_in_restore |=
+                user::get(restore_point, realm, *id)?.is_none() && user::get(last, realm, *id)?.is_some();
             records.push((change.key, row));
         }
         Ok(())
@@ -75,28 +76,28 @@ pub(crate) fn copy_scim_accounts<'a>(past: &View<'_>, last: &'a View<'a>) -> Ste
 }
 
 /// Returns a [`copy_signing_keys`] step for each realm.
-pub(crate) fn plan_signing_keys<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+pub(crate) fn plan_signing_keys<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let build_step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_signing_keys(tx, last, &realm).map(drop)) };
-    Ok(realm_ids(past)?.into_iter().map(build_step).collect())
+    Ok(realm_ids(restore_point)?.into_iter().map(build_step).collect())
 }
 
 /// Returns a [`copy_vo_signers`] step for each realm.
-pub(crate) fn plan_vo_signers<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+pub(crate) fn plan_vo_signers<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let build_step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_vo_signers(tx, last, &realm)) };
-    Ok(realm_ids(past)?.into_iter().map(build_step).collect())
+    Ok(realm_ids(restore_point)?.into_iter().map(build_step).collect())
 }
 
 /// Returns a [`keep_longer_retention`] step for the cluster's audit chain and for each realm's.
-pub(crate) fn plan_retentions<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+pub(crate) fn plan_retentions<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let build_step =
         |chain| -> RestoreStep<'a> { Box::new(move |tx| keep_longer_retention(tx, last, &chain).map(drop)) };
-    let realms = realm_ids(past)?.into_iter().map(|realm| AuditChain::Realm(realm.to_string()));
+    let realms = realm_ids(restore_point)?.into_iter().map(|realm| AuditChain::Realm(realm.to_string()));
     Ok([AuditChain::Cluster].into_iter().chain(realms).map(build_step).collect())
 }
 
 /// Returns the [`copy_refresh_families`] steps for the families that were used after the restore point.
-pub(crate) fn plan_refresh_families<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
-    let mut families = UsedFamilyScanner::new(past, last);
+pub(crate) fn plan_refresh_families<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let mut families = UsedFamilyScanner::new(restore_point, last);
     let mut steps = Vec::<RestoreStep<'a>>::new();
     while let Some(keys) = families.next_step()? {
         steps.push(Box::new(move |tx| copy_refresh_families(tx, last, &keys).map(drop)));
@@ -105,10 +106,10 @@ pub(crate) fn plan_refresh_families<'a>(past: &View<'_>, last: &'a View<'a>) -> 
 }
 
 /// Returns the steps that repeat the erasure of users who were erased after the restore point.
-pub(crate) fn plan_erasures<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+pub(crate) fn plan_erasures<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let mut steps = Vec::<RestoreStep<'a>>::new();
-    for realm in realm_ids(past)? {
-        for erased in erasure::list_erased_since(past, last, &realm)? {
+    for realm in realm_ids(restore_point)? {
+        for erased in erasure::list_erased_since(restore_point, last, &realm)? {
             steps.push(Box::new(move |tx| erasure::erase_again(tx, &erased)));
         }
     }

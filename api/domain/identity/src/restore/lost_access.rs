@@ -56,13 +56,13 @@ fn for_each_record<T: Table>(
 
 /// Adds the access that a realm's clients have lost.
 fn add_client_losses(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
     losses: &mut Vec<LostAccess>,
 ) -> Result<(), AbortError> {
-    let point = Some(past.revision());
-    for_each_record::<Clients>(past, realm, |StoredRecord { key, row: before, .. }| {
+    let point = Some(restore_point.revision());
+    for_each_record::<Clients>(restore_point, realm, |StoredRecord { key, row: before, .. }| {
         let client_loss = |kind| lost_access(kind, RevocationTarget::Client(key.1.clone()));
         let Some(now) = last.get::<Clients>(&key)? else {
             losses.push(client_loss(RevocationKind::ClientDeletion));
@@ -83,13 +83,17 @@ fn add_client_losses(
 }
 
 /// Returns all access that a realm's users and clients have lost.
-pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<LostAccess>, AbortError> {
-    let point = Some(past.revision());
-    let mut losses = find_definition_and_owner_losses(past, last, realm)?;
+pub(super) fn find_losses(
+    restore_point: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+) -> Result<Vec<LostAccess>, AbortError> {
+    let point = Some(restore_point.revision());
+    let mut losses = find_definition_and_owner_losses(restore_point, last, realm)?;
     if last.marker::<RealmNotBefore>(realm)? > point {
         losses.push(lost_access(RevocationKind::RealmTokens, RevocationTarget::Realm));
     }
-    for_each_record::<Users>(past, realm, |StoredRecord { key, row: before, .. }| {
+    for_each_record::<Users>(restore_point, realm, |StoredRecord { key, row: before, .. }| {
         let user_loss = |kind| lost_access(kind, RevocationTarget::User(key.1));
         let Some(now) = last.get::<Users>(&key)? else {
             // An erased user is not restored at all.
@@ -102,11 +106,11 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
         if now.row.end_time_ms > 0 && (before.end_time_ms == 0 || now.row.end_time_ms < before.end_time_ms) {
             losses.push(LostAccess { end_ms: now.row.end_time_ms, ..user_loss(RevocationKind::EndTime) });
         }
-        let password = past.get::<Passwords>(&key)?.map(|stored| stored.row);
+        let password = restore_point.get::<Passwords>(&key)?.map(|stored| stored.row);
         if password.is_some() && password != last.get::<Passwords>(&key)?.map(|stored| stored.row) {
             losses.push(user_loss(RevocationKind::Password));
         }
-        if !factor::get(past, realm, key.1)?.has_same_credentials(&factor::get(last, realm, key.1)?) {
+        if !factor::get(restore_point, realm, key.1)?.has_same_credentials(&factor::get(last, realm, key.1)?) {
             losses.push(user_loss(RevocationKind::Factors));
         }
         if last.marker::<UserNotBefore>(&key)? > point {
@@ -114,8 +118,8 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
         }
         Ok(())
     })?;
-    add_client_losses(past, last, realm, &mut losses)?;
-    for_each_record::<Consents>(past, realm, |StoredRecord { key, .. }| {
+    add_client_losses(restore_point, last, realm, &mut losses)?;
+    for_each_record::<Consents>(restore_point, realm, |StoredRecord { key, .. }| {
         if last.get::<Consents>(&key)?.is_none() || last.marker::<ConsentNotBefore>(&key)? > point {
             losses.push(lost_access(RevocationKind::Consent, RevocationTarget::Consent(Box::new((key.1, key.2)))));
         }
@@ -123,33 +127,39 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
     })?;
     for_each_record::<RevokedTokens>(last, realm, |StoredRecord { key, .. }| {
         // Tokens issued after the restore point are revoked anyway.
-        if past.get::<RevokedTokens>(&key)?.is_none() && Jti::parse(&key.1).is_ok_and(|jti| Some(jti.revision) <= point)
+        if restore_point.get::<RevokedTokens>(&key)?.is_none()
+            && Jti::parse(&key.1).is_ok_and(|jti| Some(jti.revision) <= point)
         {
             losses.push(lost_access(RevocationKind::AccessToken, RevocationTarget::Token(key.1)));
         }
         Ok(())
     })?;
-    let mut groups_with_roles = add_app_role_losses(past, last, realm, &mut losses)?;
-    for_each_record::<RoleGrants>(past, realm, |StoredRecord { key: (realm, holder, role), row: before, .. }| {
-        let kind = match holder {
-            RoleHolder::User(_) => RevocationKind::Role,
-            RoleHolder::Group(group) => {
-                groups_with_roles.insert(group);
-                RevocationKind::GroupRole
+    let mut groups_with_roles = add_app_role_losses(restore_point, last, realm, &mut losses)?;
+    for_each_record::<RoleGrants>(
+        restore_point,
+        realm,
+        |StoredRecord { key: (realm, holder, role), row: before, .. }| {
+            let kind = match holder {
+                RoleHolder::User(_) => RevocationKind::Role,
+                RoleHolder::Group(group) => {
+                    groups_with_roles.insert(group);
+                    RevocationKind::GroupRole
+                }
+            };
+            let now = last.get::<RoleGrants>(&(realm, holder, role))?.map(|now| now.row.ends_ms);
+            let is_earlier = |end: u64| end != 0 && (before.ends_ms == 0 || end < before.ends_ms);
+            if now.is_none_or(is_earlier) {
+                let end_ms = now.unwrap_or_default();
+                losses
+                    .push(LostAccess { end_ms, ..lost_access(kind, RevocationTarget::Role(Box::new((holder, role)))) });
             }
-        };
-        let now = last.get::<RoleGrants>(&(realm, holder, role))?.map(|now| now.row.ends_ms);
-        let is_earlier = |end: u64| end != 0 && (before.ends_ms == 0 || end < before.ends_ms);
-        if now.is_none_or(is_earlier) {
-            let end_ms = now.unwrap_or_default();
-            losses.push(LostAccess { end_ms, ..lost_access(kind, RevocationTarget::Role(Box::new((holder, role)))) });
-        }
-        Ok(())
-    })?;
+            Ok(())
+        },
+    )?;
     for group in groups_with_roles {
-        losses.extend(find_membership_losses(past, last, realm, group)?);
+        losses.extend(find_membership_losses(restore_point, last, realm, group)?);
     }
-    for_each_record::<GroupManagers>(past, realm, |StoredRecord { key, .. }| {
+    for_each_record::<GroupManagers>(restore_point, realm, |StoredRecord { key, .. }| {
         let exists =
             last.get::<Groups>(&(key.0.clone(), key.1))?.is_some() && user::get(last, &key.0, key.2)?.is_some();
         if exists && last.get::<GroupManagers>(&key)?.is_none() {
@@ -157,7 +167,7 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
         }
         Ok(())
     })?;
-    for_each_record::<RefreshFamilies>(past, realm, |StoredRecord { key, .. }| {
+    for_each_record::<RefreshFamilies>(restore_point, realm, |StoredRecord { key, .. }| {
         if last.get::<RefreshFamilies>(&key)?.is_none() {
             losses.push(lost_access(RevocationKind::Grant, RevocationTarget::Grant(key.1)));
         }
@@ -176,24 +186,24 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
 /// Returns the application roles that were deleted or now include fewer roles, and the owners who were removed, for
 /// clients that still exist.
 fn find_definition_and_owner_losses(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
 ) -> Result<Vec<LostAccess>, AbortError> {
     let mut losses = Vec::new();
-    for_each_record::<RoleCatalogues>(past, realm, |StoredRecord { key: (_, application), row, .. }| {
+    for_each_record::<RoleCatalogues>(restore_point, realm, |StoredRecord { key: (_, application), row, .. }| {
         if let Ok(id) = ClientId::parse(&application)
             && client::get(last, realm, &id)?.is_none()
         {
             return Ok(());
         }
         for role in row.roles.keys().map(|name| RoleName::from_stored(&application, name)) {
-            if is_role_deleted(past, last, realm, &role)? {
+            if is_role_deleted(restore_point, last, realm, &role)? {
                 losses.push(lost_access(
                     RevocationKind::AppRoleDeletion,
                     RevocationTarget::RoleDefinition(Box::new(role)),
                 ));
-            } else if !lost_includes(past, last, realm, &role)?.is_empty() {
+            } else if !lost_includes(restore_point, last, realm, &role)?.is_empty() {
                 losses.push(lost_access(
                     RevocationKind::AppRoleIncludes,
                     RevocationTarget::RoleDefinition(Box::new(role)),
@@ -202,7 +212,7 @@ fn find_definition_and_owner_losses(
         }
         Ok(())
     })?;
-    for_each_record::<ClientOwners>(past, realm, |StoredRecord { key, .. }| {
+    for_each_record::<ClientOwners>(restore_point, realm, |StoredRecord { key, .. }| {
         let exists = client::get(last, realm, &key.1)?.is_some() && user::get(last, realm, key.2)?.is_some();
         if exists && last.get::<ClientOwners>(&key)?.is_none() {
             losses.push(lost_access(RevocationKind::ClientOwner, RevocationTarget::Owner(Box::new((key.2, key.1)))));
@@ -215,12 +225,12 @@ fn find_definition_and_owner_losses(
 /// Returns whether the link of an invitation that exists at the restore point was revoked, used or replaced. An expired
 /// one stays expired anyway.
 pub(super) fn is_invitation_invalidated(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
     id: InvitationId,
 ) -> Result<bool, AbortError> {
-    let Some(before) = invitation::get(past, realm, id)? else { return Ok(false) };
+    let Some(before) = invitation::get(restore_point, realm, id)? else { return Ok(false) };
     let has_another_link =
         invitation::get(last, realm, id)?.is_none_or(|now| now.row.token_hash != before.row.token_hash);
     Ok(has_another_link && before.row.expires_ms > last.now().0)
@@ -228,13 +238,13 @@ pub(super) fn is_invitation_invalidated(
 
 /// Returns all invitations of a realm whose links were revoked, used or replaced.
 pub(super) fn find_invalidated_invitations(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
 ) -> Result<Vec<LostAccess>, AbortError> {
     let mut losses = Vec::new();
-    for StoredRecord { key: (_, id), .. } in invitation::list(past, realm)? {
-        if is_invitation_invalidated(past, last, realm, id)? {
+    for StoredRecord { key: (_, id), .. } in invitation::list(restore_point, realm)? {
+        if is_invitation_invalidated(restore_point, last, realm, id)? {
             losses.push(lost_access(RevocationKind::Invitation, RevocationTarget::Invitation(id)));
         }
     }
@@ -243,13 +253,13 @@ pub(super) fn find_invalidated_invitations(
 
 /// Adds the application roles that were revoked or expire earlier. Returns the groups that have an application role.
 fn add_app_role_losses(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
     losses: &mut Vec<LostAccess>,
 ) -> Result<BTreeSet<GroupId>, AbortError> {
     let mut groups = BTreeSet::new();
-    for_each_record::<RoleAssignments>(past, realm, |StoredRecord { key, row: before, .. }| {
+    for_each_record::<RoleAssignments>(restore_point, realm, |StoredRecord { key, row: before, .. }| {
         let kind = match key.1 {
             RoleHolder::User(_) => RevocationKind::AppRole,
             RoleHolder::Group(group) => {
@@ -272,17 +282,17 @@ fn add_app_role_losses(
 /// Returns the memberships that were removed from a group, although the group and the user still exist and the
 /// membership has not expired.
 fn find_membership_losses(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
     group: GroupId,
 ) -> Result<Vec<LostAccess>, AbortError> {
-    let at = (realm.clone(), group);
+    let group_key = (realm.clone(), group);
     let mut losses = Vec::new();
-    if last.get::<Groups>(&at)?.is_none() {
+    if last.get::<Groups>(&group_key)?.is_none() {
         return Ok(losses);
     }
-    for StoredRecord { key, row, .. } in past.all::<MembersOfGroup>(&at)? {
+    for StoredRecord { key, row, .. } in restore_point.all::<MembersOfGroup>(&group_key)? {
         let is_unexpired = row.ends_ms == 0 || row.ends_ms > last.now().0;
         if is_unexpired && last.get::<Memberships>(&key)?.is_none() && user::get(last, realm, key.1)?.is_some() {
             losses.push(lost_access(RevocationKind::Member, RevocationTarget::Member(Box::new((key.1, vec![group])))));

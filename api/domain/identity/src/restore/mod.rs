@@ -35,13 +35,13 @@ mod begin;
 mod collect_revocations;
 mod diff;
 mod distrusted_credentials;
-mod end_date_record;
-mod end_date_search;
-mod end_dates;
+mod end_time_record;
+mod end_time_search;
+mod end_times;
 mod extract;
 pub(crate) mod hold_deadlines;
 mod incarnation_tag;
-mod inherited_end_dates;
+mod inherited_end_times;
 mod inventory;
 pub(crate) mod keep_latest;
 mod lost_access;
@@ -54,7 +54,7 @@ pub(crate) mod restriction;
 mod retention;
 mod revocation;
 mod revocation_kind;
-mod role_end_dates;
+mod role_end_times;
 mod scrub;
 mod scrub_filter;
 pub(crate) mod scrub_records;
@@ -71,7 +71,7 @@ pub(crate) use revocation_kind::event_names;
 #[cfg(test)]
 mod credentials_test;
 #[cfg(test)]
-mod end_dates_test;
+mod end_times_test;
 #[cfg(test)]
 mod incarnation_test;
 #[cfg(test)]
@@ -92,15 +92,15 @@ pub(crate) mod testing;
 pub use audit_chains::revocations_since;
 pub use begin::{RestoreInfo, begin_incarnation};
 pub use collect_revocations::{RawAuditEvent, RevocationCollector, collect_revocations};
-pub use end_date_record::{HeldDatesOfUser, HeldEndDate, HeldEndDates};
-pub(crate) use end_date_record::{delete_held_date, purge as purge_held};
-pub use end_date_search::{EndDateScanner, FutureEndDate, hold_end_dates};
-pub use end_dates::{
-    HeldEndDateError, HeldEndDateStatus, apply_held_end_date, count_held_end_dates, drop_held_end_date,
+pub use end_time_record::{HeldDatesOfUser, HeldEndTime, HeldEndTimes};
+pub(crate) use end_time_record::{delete_held_date, purge as purge_held};
+pub use end_time_search::{EndTimeScanner, FutureEndTime, hold_end_times};
+pub use end_times::{
+    HeldEndTimeError, HeldEndTimeStatus, apply_held_end_time, count_held_end_times, drop_held_end_time,
 };
 pub use extract::{ExtractOmissions, LaterRestriction, extract_omissions, later_restrictions};
 pub use incarnation_tag::{IncarnationTag, IncarnationTags, tag_incarnation};
-pub(crate) use inherited_end_dates::{InheritedEnd, copy_held_date, keep_held_dates, pending_held_date};
+pub(crate) use inherited_end_times::{InheritedEnd, copy_held_date, keep_held_dates, pending_held_date};
 pub use inventory::{Inventory, build_inventory};
 pub use plan::{HeldDeadlines, RestorePlan};
 pub(crate) use pre_restore::lost_revision_range;
@@ -114,7 +114,7 @@ pub use restriction::{
 pub use retention::keep_longer_retention;
 pub use revocation::{AuthorLookupError, Revocation, RevocationTarget, Revocations};
 pub use revocation_kind::{RevocationKind, restricting_events};
-pub use role_end_dates::{HeldRoleEnd, HeldRoleEnds, HeldRoleKey, apply_held_role_end, drop_held_role_end};
+pub use role_end_times::{HeldRoleEnd, HeldRoleEnds, HeldRoleKey, apply_held_role_end, drop_held_role_end};
 pub use scrub::{ScrubCounts, ScrubSummary, scrub_steps, summarise_scrub};
 pub use scrub_filter::ScrubFilter;
 pub use scrub_records::SCRUBBED_USER_NAME_PREFIX;
@@ -127,7 +127,7 @@ pub use signing_keys::copy_signing_keys;
 pub use summary::{RevocationSummary, RevocationSummaryLine, summarise_revocations};
 pub use table_lifecycle::RestoreStep;
 
-pub(crate) use end_dates::{held_end_date_status, list_held_end_dates};
+pub(crate) use end_times::{held_end_time_status, list_held_end_times};
 pub(crate) use incarnation_tag::{current_tag, is_from_other_cluster};
 pub(crate) use pre_restore::{is_pre_restore, is_revision_retained, is_session_retained, restored_at};
-pub(crate) use role_end_dates::{held_role_end_status, list_held_role_ends};
+pub(crate) use role_end_times::{held_role_end_status, list_held_role_ends};

@@ -25,13 +25,13 @@ pub struct RestorePlan {
     /// The revocations that are repeated.
     pub revocations: Revocations,
     /// Changes after the restore point that narrowed access and are not repeated, grouped by table.
-    pub reverted: Vec<Restriction>,
+    pub reverted_restrictions: Vec<Restriction>,
     /// The deadlines that are held.
-    pub held: Vec<HeldDeadlines>,
+    pub held_deadlines: Vec<HeldDeadlines>,
     /// The names of the tables with records that are copied from the last state.
-    pub kept_latest: Vec<&'static str>,
+    pub kept_latest_tables: Vec<&'static str>,
     /// The names of the tables with records that the restore invalidates.
-    pub invalidated: Vec<&'static str>,
+    pub invalidated_tables: Vec<&'static str>,
     hold_steps: Vec<RestoreStep<'static>>,
 }
 
@@ -40,40 +40,53 @@ impl RestorePlan {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn new(past: &View<'_>, last: &View<'_>, revocations: Revocations) -> Result<Self, AbortError> {
-        let comparison = StateComparison::new(past, last, &revocations)?;
-        let mut reverted = restriction::list_excluded(&comparison, &revocations)?;
-        reverted.extend(restriction::list_distrusted_credentials(&comparison, &revocations)?);
-        reverted.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
-        reverted.extend(restriction::list_removed_credentials(&comparison, &revocations)?);
-        let mut held = Vec::new();
-        let mut kept_latest = Vec::new();
-        let mut invalidated = Vec::new();
+    pub fn new(restore_point: &View<'_>, last: &View<'_>, revocations: Revocations) -> Result<Self, AbortError> {
+        let comparison = StateComparison::new(restore_point, last, &revocations)?;
+        let mut reverted_restrictions = restriction::list_excluded(&comparison, &revocations)?;
+        reverted_restrictions.extend(restriction::list_distrusted_credentials(&comparison, &revocations)?);
+        reverted_restrictions.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
+        reverted_restrictions.extend(restriction::list_removed_credentials(&comparison, &revocations)?);
+        let mut held_deadlines = Vec::new();
+        let mut kept_latest_tables = Vec::new();
+        let mut invalidated_tables = Vec::new();
         let mut hold_steps = Vec::new();
         for table in LIFECYCLES {
-            reverted.extend(table.restrictions(&comparison)?);
+            reverted_restrictions.extend(table.restrictions(&comparison)?);
             for action in table.on_restore() {
                 match action {
-                    RestoreAction::KeepLatest(_) if table.has_records(last, None)? => kept_latest.push(table.name()),
-                    RestoreAction::End if table.has_records(past, None)? => invalidated.push(table.name()),
-                    RestoreAction::HoldOnRead(description) if table.has_records(past, None)? => {
-                        held.push(HeldDeadlines { count: None, description });
+                    RestoreAction::KeepLatest(_) if table.has_records(last, None)? => {
+                        kept_latest_tables.push(table.name())
+                    }
+                    RestoreAction::End if table.has_records(restore_point, None)? => {
+                        invalidated_tables.push(table.name())
+                    }
+                    RestoreAction::HoldOnRead(description) if table.has_records(restore_point, None)? => {
+                        held_deadlines.push(HeldDeadlines { count: None, description });
                     }
                     RestoreAction::Hold(rule) => {
-                        let holds = (rule.plan)(&comparison)?;
-                        held.extend(
-                            (holds.count != 0)
-                                .then_some(HeldDeadlines { count: Some(holds.count), description: rule.description }),
+                        let hold_plan = (rule.plan)(&comparison)?;
+                        held_deadlines.extend(
+                            (hold_plan.count != 0).then_some(HeldDeadlines {
+                                count: Some(hold_plan.count),
+                                description: rule.description,
+                            }),
                         );
-                        reverted.extend(holds.restrictions);
-                        hold_steps.extend(holds.steps);
+                        reverted_restrictions.extend(hold_plan.restrictions);
+                        hold_steps.extend(hold_plan.steps);
                     }
                     _ => {}
                 }
             }
         }
         drop(comparison);
-        Ok(Self { revocations, reverted, held, kept_latest, invalidated, hold_steps })
+        Ok(Self {
+            revocations,
+            reverted_restrictions,
+            held_deadlines,
+            kept_latest_tables,
+            invalidated_tables,
+            hold_steps,
+        })
     }
 
     /// Returns the transactions of the restored cluster, in order. The cluster level must be
@@ -83,17 +96,17 @@ impl RestorePlan {
     /// When storage fails.
     pub fn steps<'a>(
         &'a self,
-        past: &View<'_>,
+        restore_point: &View<'_>,
         last: &'a View<'a>,
         restored: &'a RestoreInfo,
     ) -> Result<Vec<RestoreStep<'a>>, AbortError> {
         let mut steps: Vec<RestoreStep<'a>> = vec![Box::new(|tx| begin_incarnation(tx, restored))];
-        for realm in realm::list(past)? {
+        for realm in realm::list(restore_point)? {
             steps.push(Box::new(move |tx| record_in_realm(tx, &realm.key, restored)));
         }
         for action in LIFECYCLES.iter().flat_map(|table| table.on_restore()) {
             if let RestoreAction::KeepLatest(planner) = action {
-                steps.extend(planner(past, last)?);
+                steps.extend(planner(restore_point, last)?);
             }
         }
         for hold in &self.hold_steps {
@@ -101,10 +114,10 @@ impl RestorePlan {
         }
         // Revocations come last, so that they override any record that was copied or held.
         for revocation in self.revocations.iter() {
-            let copies_credentials = !self.revocations.distrusted.contains(revocation);
+            let copies_credentials = !self.revocations.distrusted_credentials.contains(revocation);
             steps.push(Box::new(move |tx| repeat_revocation_with(tx, last, revocation, copies_credentials).map(drop)));
         }
-        steps.extend(restriction::store_steps(restored.incarnation, &self.reverted));
+        steps.extend(restriction::store_steps(restored.incarnation, &self.reverted_restrictions));
         Ok(steps)
     }
 }

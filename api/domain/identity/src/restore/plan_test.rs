@@ -39,9 +39,9 @@ fn setup_with_anna() -> TestRealm {
     fixture
 }
 
-fn listed_restrictions(past: &TestRealm, last: &TestRealm) -> Vec<String> {
-    plan_restore(past, last, find_revocations(past, last))
-        .reverted
+fn listed_restrictions(restore_point: &TestRealm, last: &TestRealm) -> Vec<String> {
+    plan_restore(restore_point, last, find_revocations(restore_point, last))
+        .reverted_restrictions
         .into_iter()
         .map(|restriction| restriction.change)
         .collect()
@@ -52,25 +52,25 @@ fn listed_restrictions(past: &TestRealm, last: &TestRealm) -> Vec<String> {
 fn restrictions_for_change<T: Table>(key: &T::Key, before: &T::Row, after: Option<&T::Row>) -> Vec<String> {
     let last = setup_with_anna();
     put::<T>(&last, key, before);
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     match after {
         Some(after) => put::<T>(&last, key, after),
         None => last.commit(|tx| assert!(tx.delete::<T>(key).unwrap())),
     }
-    listed_restrictions(&past, &last)
+    listed_restrictions(&restore_point, &last)
 }
 
 #[test]
 fn keys_that_partners_hold_come_from_the_last_state() {
     let last = setup();
-    let past = fork_restore_point(&last);
-    let later = RealmId::parse("later").unwrap();
+    let restore_point = fork_restore_point(&last);
+    let later_realm = RealmId::parse("later").unwrap();
     let store_keys = |tx: &mut Tx<'_>, realm: &RealmId| {
         let _ = saml_idp::store_key_if_absent(tx, realm, "key").unwrap();
         let _ = openid_federation::store_key_if_absent(tx, realm, b"key").unwrap();
     };
-    last.commit(|tx| [vo(), later.clone()].iter().for_each(|realm| store_keys(tx, realm)));
-    let new = restore(&past, &last, find_revocations(&past, &last));
+    last.commit(|tx| [vo(), later_realm.clone()].iter().for_each(|realm| store_keys(tx, realm)));
+    let new = restore(&restore_point, &last, find_revocations(&restore_point, &last));
     let read_keys = |fixture: &TestRealm, realm| {
         (get::<saml_idp::SamlKeys>(fixture, realm), get::<openid_federation::FederationKeys>(fixture, realm))
     };
@@ -80,7 +80,7 @@ fn keys_that_partners_hold_come_from_the_last_state() {
             && read_keys(&new, &realm).0.is_some()
             && read_keys(&new, &realm).1.is_some()
     );
-    assert!(read_keys(&new, &later) == (None, None), "the realm does not exist at the restore point");
+    assert!(read_keys(&new, &later_realm) == (None, None), "the realm does not exist at the restore point");
 }
 
 #[test]
@@ -88,38 +88,39 @@ fn a_self_registered_client_that_was_used_since_is_not_removed_as_unused() {
     let last = setup();
     let key = (vo(), id("robot"));
     put::<Registrations>(&last, &key, &ClientRegistration { registered_by: Vec::new(), expires_at_ms: START.0 + 1000 });
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     let realm = last.realm();
     last.commit(|tx| assert!(registration::record_use(tx, &realm, &key.1).unwrap()));
-    let new = restore(&past, &last, find_revocations(&past, &last));
+    let new = restore(&restore_point, &last, find_revocations(&restore_point, &last));
     new.advance_seconds(2);
     assert_eq!(new.store.with_view(registration::list_expired).unwrap(), []);
 }
 
 #[test]
-fn an_account_that_expired_since_is_listed_because_its_end_date_is_held() {
+fn an_account_that_expired_since_is_listed_because_its_end_time_is_held() {
     let last = setup_with_anna();
     set_account_end(&last, ANNA, Some(START.0 + 1000), &root());
-    let past = fork_restore_point(&last);
-    assert_eq!(listed_restrictions(&past, &last), [""; 0]);
+    let restore_point = fork_restore_point(&last);
+    assert_eq!(listed_restrictions(&restore_point, &last), [""; 0]);
     last.advance_seconds(2);
-    assert_eq!(listed_restrictions(&past, &last), ["the account expired; its tokens stay revoked"]);
+    assert_eq!(listed_restrictions(&restore_point, &last), ["the account expired; its tokens stay revoked"]);
 }
 
 /// Returns whether the restore revokes Anna's tokens from before the restore point.
-fn revokes_tokens(past: &TestRealm, last: &TestRealm, revocations: Revocations) -> bool {
-    let new = restore(past, last, revocations);
-    new.store.with_view(|view| view.marker::<user::UserNotBefore>(&(vo(), ANNA))).unwrap() > Some(past.revision())
+fn revokes_tokens(restore_point: &TestRealm, last: &TestRealm, revocations: Revocations) -> bool {
+    let new = restore(restore_point, last, revocations);
+    new.store.with_view(|view| view.marker::<user::UserNotBefore>(&(vo(), ANNA))).unwrap()
+        > Some(restore_point.revision())
 }
 
 #[test]
-fn holding_the_end_date_of_an_expired_account_does_not_revive_its_tokens() {
+fn holding_the_end_time_of_an_expired_account_does_not_revive_its_tokens() {
     let last = setup_with_anna();
     set_account_end(&last, ANNA, Some(START.0 + 1000), &root());
-    let past = fork_restore_point(&last);
-    assert!(!revokes_tokens(&past, &last, find_revocations(&past, &last)));
+    let restore_point = fork_restore_point(&last);
+    assert!(!revokes_tokens(&restore_point, &last, find_revocations(&restore_point, &last)));
     last.advance_seconds(2);
-    assert!(revokes_tokens(&past, &last, find_revocations(&past, &last)));
+    assert!(revokes_tokens(&restore_point, &last, find_revocations(&restore_point, &last)));
 }
 
 #[test]
@@ -129,9 +130,9 @@ fn a_user_in_a_grace_period_keeps_their_tokens() {
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     last.transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
     set_account_end(&last, ANNA, Some(START.0 + 1000), &root());
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     last.advance_seconds(2);
-    assert!(!revokes_tokens(&past, &last, find_revocations(&past, &last)));
+    assert!(!revokes_tokens(&restore_point, &last, find_revocations(&restore_point, &last)));
 }
 
 #[test]
@@ -147,16 +148,16 @@ fn tokens_are_revived_only_if_the_author_of_the_expiry_is_excluded() {
     ] {
         let last = setup_with_anna();
         set_account_end(&last, ANNA, restored_end, &root());
-        let past = fork_restore_point(&last);
+        let restore_point = fork_restore_point(&last);
         if let Some(author) = &expires {
             set_account_end(&last, ANNA, Some(START.0 + 2000), author);
         }
         last.advance_seconds(3);
         set_account_end(&last, ANNA, None, &extends);
-        let mut revocations = find_revocations(&past, &last);
-        assert!(revokes_tokens(&past, &last, revocations.clone()));
+        let mut revocations = find_revocations(&restore_point, &last);
+        assert!(revokes_tokens(&restore_point, &last, revocations.clone()));
         revocations.without_author("sync").unwrap();
-        assert_eq!(revokes_tokens(&past, &last, revocations), stay_revoked, "{restored_end:?} {expires:?}");
+        assert_eq!(revokes_tokens(&restore_point, &last, revocations), stay_revoked, "{restored_end:?} {expires:?}");
     }
 }
 
@@ -165,10 +166,10 @@ fn tokens_stay_revoked_if_the_account_expired_before_it_was_extended() {
     for (seconds, has_expired) in [(0, false), (2, true)] {
         let last = setup_with_anna();
         set_account_end(&last, ANNA, Some(START.0 + 1000), &root());
-        let past = fork_restore_point(&last);
+        let restore_point = fork_restore_point(&last);
         last.advance_seconds(seconds);
         set_account_end(&last, ANNA, Some(START.0 + 9000), &root());
-        assert_eq!(revokes_tokens(&past, &last, find_revocations(&past, &last)), has_expired);
+        assert_eq!(revokes_tokens(&restore_point, &last, find_revocations(&restore_point, &last)), has_expired);
     }
 }
 
@@ -178,14 +179,14 @@ fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_excluded()
     for (seconds, has_expired) in [(2, false), (6, true)] {
         let last = setup_with_anna();
         set_account_end(&last, ANNA, Some(START.0 + 1000), &root());
-        let past = fork_restore_point(&last);
+        let restore_point = fork_restore_point(&last);
         set_account_end(&last, ANNA, Some(START.0 + 5000), &root());
         last.advance_seconds(seconds);
         set_account_end(&last, ANNA, None, &root());
         last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();
-        let mut revocations = find_revocations(&past, &last);
+        let mut revocations = find_revocations(&restore_point, &last);
         revocations.without_author("sync").unwrap();
-        assert_eq!(revokes_tokens(&past, &last, revocations), has_expired);
+        assert_eq!(revokes_tokens(&restore_point, &last, revocations), has_expired);
     }
 }
 
@@ -204,9 +205,9 @@ fn tokens_stay_revoked_whatever_revoked_them() {
         [(revoke_by_later_role as fn(&TestRealm), "operator Sync"), (revoke_without_event, "unknown")]
     {
         let last = setup_with_anna();
-        let past = fork_restore_point(&last);
+        let restore_point = fork_restore_point(&last);
         revoke(&last);
-        let revocations = find_revocations(&past, &last);
+        let revocations = find_revocations(&restore_point, &last);
         let repeated: Vec<_> = revocations.iter().map(|restriction| (restriction.kind, &*restriction.author)).collect();
         assert_eq!(repeated, [(RevocationKind::UserTokens, author)]);
     }
@@ -223,12 +224,15 @@ fn an_extension_that_is_lost_because_an_author_is_excluded_is_listed() {
         set_account_end(&last, ANNA, Some(end_ms), &root());
     };
     extend_to(START.0 + 1000);
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     extend_to(START.0 + 9000);
-    let mut revocations = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&restore_point, &last);
     revocations.without_author("sync").unwrap();
-    let mut listed: Vec<_> =
-        plan_restore(&past, &last, revocations).reverted.into_iter().map(|restriction| restriction.change).collect();
+    let mut listed: Vec<_> = plan_restore(&restore_point, &last, revocations)
+        .reverted_restrictions
+        .into_iter()
+        .map(|restriction| restriction.change)
+        .collect();
     listed.sort();
     assert_eq!(
         listed,
@@ -239,12 +243,12 @@ fn an_extension_that_is_lost_because_an_author_is_excluded_is_listed() {
 #[test]
 fn a_revocation_whose_author_is_excluded_is_listed_once() {
     let last = setup_with_anna();
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();
-    assert_eq!(listed_restrictions(&past, &last), [""; 0]);
-    let mut revocations = find_revocations(&past, &last);
+    assert_eq!(listed_restrictions(&restore_point, &last), [""; 0]);
+    let mut revocations = find_revocations(&restore_point, &last);
     revocations.without_author("sync").unwrap();
-    let reverted = plan_restore(&past, &last, revocations).reverted;
+    let reverted = plan_restore(&restore_point, &last, revocations).reverted_restrictions;
     assert_eq!(reverted.len(), 1, "{reverted:?}");
     assert_eq!(
         (&*reverted[0].change, &reverted[0].user),
@@ -263,16 +267,19 @@ fn a_removed_owner_and_the_link_of_a_used_or_resent_invitation_do_not_return() {
         put::<Invitations>(&last, key, &invitation(token));
     }
     put::<ClientOwners>(&last, &owner, &ClientOwner::default());
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     last.transact(|tx| registration::remove_owner(tx, &vo(), &owner.1, ANNA, &root())).unwrap();
     last.commit(|tx| assert!(tx.delete::<Invitations>(&used).unwrap()));
     put::<Invitations>(&last, &resent, &invitation(4));
 
-    let new = restore(&past, &last, find_revocations(&past, &last));
+    let new = restore(&restore_point, &last, find_revocations(&restore_point, &last));
     assert!(get::<ClientOwners>(&new, &owner).is_none());
     assert_eq!([used, resent, open].map(|key| get::<Invitations>(&new, &key).is_some()), [false, false, true]);
-    let again = restore(&past, &new, find_revocations(&past, &new));
-    assert!(get::<ClientOwners>(&again, &owner).is_none(), "a later restore of the same state also removes the owner");
+    let second_restore = restore(&restore_point, &new, find_revocations(&restore_point, &new));
+    assert!(
+        get::<ClientOwners>(&second_restore, &owner).is_none(),
+        "a later restore of the same state also removes the owner"
+    );
 }
 
 #[test]
@@ -384,9 +391,9 @@ fn reverted_backup_target_is_listed() {
         .unwrap();
     };
     set_backup_target("/srv/old");
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     set_backup_target("/srv/new");
-    assert_eq!(listed_restrictions(&past, &last), ["backup.to was changed"]);
+    assert_eq!(listed_restrictions(&restore_point, &last), ["backup.to was changed"]);
 }
 
 #[test]
@@ -411,7 +418,7 @@ fn record_encodings_are_stable() {
         ("held end of a role", HeldRoleEnd { end_ms: 1, held_ms: 2, extended_ms: 3 }.encode_to_vec()),
         (
             "fields of a held end date",
-            HeldEndDate { extended_ms: 3, inherited_ms: 4, ..Default::default() }.encode_to_vec(),
+            HeldEndTime { extended_ms: 3, inherited_ms: 4, ..Default::default() }.encode_to_vec(),
         ),
         ("administrative role in its key", roles[0].to_bytes()),
         ("application role in its key", roles[1].to_bytes()),

@@ -14,10 +14,10 @@ pub const fn incarnation_of(revision: Revision) -> u64 {
 }
 
 /// Returns the first and the last revision that the restore did not retain between a past incarnation and the next.
-pub(crate) fn lost_revision_range(incarnation: u64, past: &PastIncarnation) -> [u64; 2] {
+pub(crate) fn lost_revision_range(incarnation: u64, past_incarnation: &PastIncarnation) -> [u64; 2] {
     [
-        (past.last_revision + 1).max(incarnation << INCARNATION_SHIFT),
-        ((incarnation + 1) << INCARNATION_SHIFT).max(past.next_revision) - 1,
+        (past_incarnation.last_revision + 1).max(incarnation << INCARNATION_SHIFT),
+        ((incarnation + 1) << INCARNATION_SHIFT).max(past_incarnation.next_revision) - 1,
     ]
 }
 
@@ -72,8 +72,8 @@ fn find_past_incarnation(read: &impl Read, issued: Revision) -> Result<Option<Pa
 
 /// Returns when the current incarnation began, if a restore began it. Usage before that time is unknown.
 pub(crate) fn restored_at(read: &impl Read) -> Result<Option<Timestamp>, AbortError> {
-    let Some(past) = incarnation_of(read.revision()).checked_sub(1) else { return Ok(None) };
-    Ok(read.get::<PastIncarnations>(&past)?.map(|stored| Timestamp(stored.row.restored_ms)))
+    let Some(previous_incarnation) = incarnation_of(read.revision()).checked_sub(1) else { return Ok(None) };
+    Ok(read.get::<PastIncarnations>(&previous_incarnation)?.map(|stored| Timestamp(stored.row.restored_ms)))
 }
 
 /// Returns whether the current incarnation retains the revision `issued`: the state from which a token or similar was

@@ -24,10 +24,10 @@ pub struct UsedFamilyScanner<'a, L> {
 }
 
 impl<'a, L: Read> UsedFamilyScanner<'a, L> {
-    /// Creates a scanner. `past` is the state at the restore point, and `last` is the last known state.
+    /// Creates a scanner. `restore_point_view` is the state at the restore point, and `last` is the last known state.
     #[must_use]
-    pub const fn new(past: &'a View<'a>, last: &'a L) -> Self {
-        Self { restore_point: past, last_state: last, scanner: PagedScan::new(), pending: Vec::new() }
+    pub const fn new(restore_point_view: &'a View<'a>, last: &'a L) -> Self {
+        Self { restore_point: restore_point_view, last_state: last, scanner: PagedScan::new(), pending: Vec::new() }
     }
 
     /// Returns the families for the next [`copy_refresh_families`] transaction, or `None` if there are no more.

@@ -32,13 +32,13 @@ fn leaving_out_the_sync_lets_all_users_sign_in_and_keeps_the_token_revoked() {
         create_user(&last, user_id(number), &format!("p{number}"), None);
     }
     let token = last.issue_token("robot");
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     for number in 1..=USERS {
         last.transact(|tx| user::set_status(tx, &vo(), user_id(number), false, &sync_operator())).unwrap();
     }
     last.revoke("robot", &token);
 
-    let mut revocations = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&restore_point, &last);
     assert_eq!(count_by_kind(&revocations), [(RevocationKind::AccessToken, 1), (RevocationKind::Suspension, 512)]);
     let text = summarise_revocations(&revocations).to_string();
     assert_eq!(
@@ -46,12 +46,12 @@ fn leaving_out_the_sync_lets_all_users_sign_in_and_keeps_the_token_revoked() {
         "       1  access tokens revoked: operator root (1)\n     512  users suspended: operator Sync (512)\n"
     );
     assert_eq!(revocations.without_author("  operator  SYNC "), Ok(512));
-    let new = begin_restore(&past, 1);
+    let new = begin_restore(&restore_point, 1);
     assert_eq!(repeat_all(&new, &last, &revocations), 1);
     assert!((1..=USERS).all(|number| is_active(&new, user_id(number))) && !new.is_active(&token));
 
-    let with_all = begin_restore(&past, 1);
-    assert_eq!(repeat_all(&with_all, &last, &find_revocations(&past, &last)), 513);
+    let with_all = begin_restore(&restore_point, 1);
+    assert_eq!(repeat_all(&with_all, &last, &find_revocations(&restore_point, &last)), 513);
     assert!(!(1..=USERS).any(|number| is_active(&with_all, user_id(number))));
 }
 
@@ -183,7 +183,7 @@ impl Fixture {
 
 #[test]
 fn each_revocation_is_found_and_repeated() {
-    for (action, kind, holds) in CASES {
+    for (action, kind, is_in_effect) in CASES {
         let last = FlowFixture::new();
         let fixture = &last.fixture;
         fixture.transact(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, true, &root())).unwrap();
@@ -199,19 +199,19 @@ fn each_revocation_is_found_and_repeated() {
         }
         let issued_token = last.issue_refresh_token("web");
         let last = Fixture { flow: last, refresh_token: issued_token.clone() };
-        let past = fork_restore_point(&last.flow.fixture);
+        let restore_point = fork_restore_point(&last.flow.fixture);
         action(&last);
-        let revocations = find_revocations(&past, &last.flow.fixture);
+        let revocations = find_revocations(&restore_point, &last.flow.fixture);
         assert_eq!(count_by_kind(&revocations), [(*kind, 1)]);
         let mut new = Fixture { flow: FlowFixture::new(), refresh_token: issued_token };
-        new.flow.fixture = begin_restore(&past, 1);
-        assert!(!holds(&new), "{kind:?}: the revocation is not in effect before it is repeated");
+        new.flow.fixture = begin_restore(&restore_point, 1);
+        assert!(!is_in_effect(&new), "{kind:?}: the revocation is not in effect before it is repeated");
         assert_eq!(repeat_all(&new.flow.fixture, &last.flow.fixture, &revocations), 1, "{kind:?}");
-        assert!(holds(&new), "{kind:?}");
+        assert!(is_in_effect(&new), "{kind:?}");
         // A restore of the old state, with the new incarnation as the last known state, finds the revocation again.
-        let again = find_revocations(&past, &new.flow.fixture);
+        let repeated_revocations = find_revocations(&restore_point, &new.flow.fixture);
         assert_eq!(
-            (count_by_kind(&again), &again[0].author),
+            (count_by_kind(&repeated_revocations), &repeated_revocations[0].author),
             (count_by_kind(&revocations), &revocations[0].author),
             "{kind:?}"
         );
@@ -222,10 +222,10 @@ fn each_revocation_is_found_and_repeated() {
 fn undone_revocation_is_repeated_only_if_the_undo_is_excluded() {
     let last = setup();
     create_user(&last, ANNA, "anna", None);
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     set_active(&last, ANNA, false);
     last.transact(|tx| user::set_status(tx, &vo(), ANNA, true, &sync_operator())).unwrap();
-    let mut revocations = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&restore_point, &last);
     assert_eq!(
         count_by_kind(&revocations),
         [(RevocationKind::UserTokens, 1)],
@@ -246,19 +246,19 @@ fn tokens_stay_revoked_when_the_change_that_revoked_them_was_undone() {
             fixture.transact(|tx| admin_role::grant(tx, &vo(), Role::Auditor, anna, None, &root())).unwrap();
         },
     ];
-    for (case, action) in undone.into_iter().enumerate() {
+    for (case_index, action) in undone.into_iter().enumerate() {
         let flow = FlowFixture::new();
         flow.fixture
             .transact(|tx| admin_role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), None, &root()))
             .unwrap();
         let issued_token = flow.issue_refresh_token("web");
-        let past = fork_restore_point(&flow.fixture);
+        let restore_point = fork_restore_point(&flow.fixture);
         action(&flow.fixture);
         let mut new = Fixture { flow: FlowFixture::new(), refresh_token: issued_token };
-        new.flow.fixture = begin_restore(&past, 1);
-        assert!(!new.client_lost_access(), "{case}");
-        repeat_all(&new.flow.fixture, &flow.fixture, &find_revocations(&past, &flow.fixture));
-        assert!(new.client_lost_access() && is_active(&new.flow.fixture, ANNA), "{case}");
+        new.flow.fixture = begin_restore(&restore_point, 1);
+        assert!(!new.client_lost_access(), "{case_index}");
+        repeat_all(&new.flow.fixture, &flow.fixture, &find_revocations(&restore_point, &flow.fixture));
+        assert!(new.client_lost_access() && is_active(&new.flow.fixture, ANNA), "{case_index}");
     }
 }
 
@@ -266,13 +266,13 @@ fn tokens_stay_revoked_when_the_change_that_revoked_them_was_undone() {
 fn the_tokens_of_a_client_that_was_suspended_and_resumed_stay_revoked() {
     let last = setup();
     let token = last.issue_token("robot");
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     for active in [false, true] {
         last.transact(|tx| client::set_active(tx, &vo(), &id("robot"), active, &root())).unwrap();
     }
-    let new = begin_restore(&past, 1);
+    let new = begin_restore(&restore_point, 1);
     assert!(new.is_active(&token) && !last.is_active(&token));
-    repeat_all(&new, &last, &find_revocations(&past, &last));
+    repeat_all(&new, &last, &find_revocations(&restore_point, &last));
     assert!(!new.is_active(&token) && new.login("robot").is_ok());
 }
 
@@ -289,12 +289,12 @@ fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
         tx.put::<Memberships>((vo(), ANNA, cms), Membership::default()).unwrap().unwrap();
     });
     last.transact(|tx| admin_role::grant(tx, &vo(), Role::Auditor, RoleHolder::Group(cms), None, &root())).unwrap();
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     last.transact(|tx| admin_role::revoke(tx, &vo(), Role::Auditor, RoleHolder::Group(cms), &root())).unwrap();
     last.transact(|tx| group::remove_member(tx, &vo(), ANNA, cms, &root())).unwrap();
-    let new = begin_restore(&past, 1);
+    let new = begin_restore(&restore_point, 1);
     assert!(is_member(&new));
-    repeat_all(&new, &last, &find_revocations(&past, &last));
+    repeat_all(&new, &last, &find_revocations(&restore_point, &last));
     assert!(!is_member(&new));
 }
 
@@ -310,14 +310,14 @@ fn a_role_keeps_its_extension_unless_an_author_is_excluded() {
         .unwrap();
     };
     grant(Some(end.0));
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     grant(None);
     for (leaves_out, expected) in [(false, 0), (true, end.0)] {
-        let mut revocations = find_revocations(&past, &last);
+        let mut revocations = find_revocations(&restore_point, &last);
         if leaves_out {
             revocations.without_author("sync").unwrap();
         }
-        let new = super::testing::restore(&past, &last, revocations);
+        let new = super::testing::restore(&restore_point, &last, revocations);
         let role_grant = new
             .store
             .with_view(|view| view.get::<admin_role::RoleGrants>(&(vo(), RoleHolder::User(ANNA), Role::Auditor)));
@@ -328,17 +328,17 @@ fn a_role_keeps_its_extension_unless_an_author_is_excluded() {
 #[test]
 fn users_and_clients_created_after_the_restore_point_are_not_recreated() {
     let last = setup();
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     create_user(&last, ANNA, "anna", None);
     set_active(&last, ANNA, false);
     last.add_client("later", "openid", ClientPatch::default());
     last.disable_client("later");
-    assert!(find_revocations(&past, &last).is_empty());
+    assert!(find_revocations(&restore_point, &last).is_empty());
     let since = fork_restore_point(&last);
     set_active(&last, ANNA, true);
     set_active(&last, ANNA, false);
     let unknown = find_revocations(&since, &last);
-    assert_eq!(repeat_all(&begin_restore(&past, 1), &last, &unknown), 0);
+    assert_eq!(repeat_all(&begin_restore(&restore_point, 1), &last, &unknown), 0);
 }
 
 #[test]
@@ -346,13 +346,13 @@ fn author_names_are_matched_leniently() {
     let last = setup();
     create_user(&last, ANNA, "anna", None);
     create_user(&last, BEN, "ben", None);
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     for (name, user) in [("Ops", ANNA), ("ops", BEN)] {
         let caller = Caller::operator(name, None, "r");
         last.transact(|tx| user::set_status(tx, &vo(), user, false, &caller)).unwrap();
     }
     last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("new"), &sync_operator())).unwrap();
-    let mut revocations = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&restore_point, &last);
     for (name, error) in [
         (
             " unknown",
@@ -375,19 +375,19 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
     create_user(&last, ANNA, "anna", None);
     create_user(&last, BEN, "ben", None);
     let token = last.issue_token("robot");
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     let count_events = || last.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
     let first = count_events() + 1;
     last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();
     last.revoke("robot", &token);
     last.transact(|tx| password::set(tx, &vo(), BEN, &hash_password("new"), &sync_operator())).unwrap();
-    assert_eq!(find_revocations(&past, &last).len(), 3);
+    assert_eq!(find_revocations(&restore_point, &last).len(), 3);
     let chain = AuditChain::Realm("vo".to_owned());
     for number in first..first + 2 {
         last.store.run(|tx| audit::erase_event(tx, &chain, number, &root())).unwrap();
     }
 
-    let mut revocations = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&restore_point, &last);
     assert_eq!(
         count_by_kind(&revocations),
         [
@@ -398,7 +398,7 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
         ]
     );
     assert_eq!(revocations.without_author("sync"), Ok(1), "Ben's password; the author of Anna's suspension is unknown");
-    let new = begin_restore(&past, 1);
+    let new = begin_restore(&restore_point, 1);
     assert_eq!(repeat_all(&new, &last, &revocations), 3);
     assert!(!is_active(&new, ANNA) && is_active(&new, BEN) && !new.is_active(&token));
 }

@@ -12,9 +12,9 @@ use crate::events::audit::{self, Retentions};
 /// When storage fails.
 pub fn keep_longer_retention(tx: &mut Tx<'_>, last: &impl Read, chain: &AuditChain) -> Result<bool, AbortError> {
     let name = chain.name().to_owned();
-    let Some(past) = tx.get::<Retentions>(&name)? else { return Ok(false) };
+    let Some(restored_retention) = tx.get::<Retentions>(&name)? else { return Ok(false) };
     let days = last.get::<Retentions>(&name)?.map(|last| last.row.keep_days);
-    if days.is_some_and(|days| days <= past.row.keep_days) {
+    if days.is_some_and(|days| days <= restored_retention.row.keep_days) {
         return Ok(false);
     }
     audit::set_retention(tx, chain, days, &Caller::system())?;

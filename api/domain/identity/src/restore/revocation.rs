@@ -96,8 +96,8 @@ impl RevocationTarget {
             }
             RevocationKind::Member => {
                 let parse_group = |id: &Value| GroupId::parse(id.as_str()?).ok();
-                let left = changes.get("left")?.as_array()?.iter().map(parse_group).collect::<Option<_>>()?;
-                Self::Member(Box::new((parse_changed_user()?, left)))
+                let left_groups = changes.get("left")?.as_array()?.iter().map(parse_group).collect::<Option<_>>()?;
+                Self::Member(Box::new((parse_changed_user()?, left_groups)))
             }
             RevocationKind::Manager => Self::Manager(Box::new((GroupId::parse(object).ok()?, parse_changed_user()?))),
             RevocationKind::AppRoleDeletion | RevocationKind::AppRoleIncludes => {
@@ -200,7 +200,7 @@ pub struct Revocations {
     excluded: Vec<Revocation>,
     /// The authors that were excluded.
     pub(super) excluded_authors: BTreeSet<Arc<str>>,
-    pub(super) distrusted: DistrustedCredentials,
+    pub(super) distrusted_credentials: DistrustedCredentials,
     pub(super) password_resets: Vec<PasswordReset>,
     pub(super) histories: ChangeHistories,
 }
@@ -217,20 +217,20 @@ impl Deref for Revocations {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AuthorLookupError {
     /// No author has this name.
-    #[error("no author named {name:?} changed anything after the restore point; the authors are: {}", format_authors(.known))]
+    #[error("no author named {name:?} changed anything after the restore point; the authors are: {}", format_authors(.known_authors))]
     Unknown {
         /// The requested name.
         name: String,
         /// All authors, sorted by name.
-        known: Vec<Arc<str>>,
+        known_authors: Vec<Arc<str>>,
     },
     /// Several authors match this name.
-    #[error("{name:?} matches several authors; specify one of these in full: {}", format_authors(.known))]
+    #[error("{name:?} matches several authors; specify one of these in full: {}", format_authors(.matching_authors))]
     Ambiguous {
         /// The requested name.
         name: String,
         /// The matching authors.
-        known: Vec<Arc<str>>,
+        matching_authors: Vec<Arc<str>>,
     },
 }
 
@@ -273,8 +273,8 @@ impl Revocations {
     pub(super) fn from_events(mut revocations: Vec<Revocation>) -> Self {
         revocations.retain(|revocation| !revocation.implied);
         Self::mark_in_effect(&mut revocations);
-        let is_repeated = |same: &[Revocation]| {
-            same.iter().any(|revocation| revocation.in_effect && revocation.token_revocation().is_some())
+        let is_repeated = |related_revocations: &[Revocation]| {
+            related_revocations.iter().any(|revocation| revocation.in_effect && revocation.token_revocation().is_some())
         };
         let undone = revocations
             .chunk_by(|revocation, other| revocation.grouping_key() == other.grouping_key())
@@ -312,7 +312,7 @@ impl Revocations {
         let mut excluded = std::mem::take(&mut self.excluded);
         excluded.extend(self.iter().filter(|revocation| revocation.author == author).cloned());
         let mut revocations = std::mem::take(&mut self.all);
-        self.distrusted.add_author(&author, &revocations, &self.password_resets);
+        self.distrusted_credentials.add_author(&author, &revocations, &self.password_resets);
         revocations.retain(|revocation| revocation.author != author);
         let remaining = Self::from_events(revocations);
         self.all = remaining.all;
@@ -343,9 +343,10 @@ fn find_author(authors: &BTreeSet<&Arc<str>>, name: &str) -> Result<Arc<str>, Au
     let name = name.trim().to_owned();
     match candidates.as_slice() {
         [author] => Ok(Arc::clone(author)),
-        [] => {
-            Err(AuthorLookupError::Unknown { name, known: authors.iter().map(|author| Arc::clone(author)).collect() })
-        }
-        _ => Err(AuthorLookupError::Ambiguous { name, known: candidates }),
+        [] => Err(AuthorLookupError::Unknown {
+            name,
+            known_authors: authors.iter().map(|author| Arc::clone(author)).collect(),
+        }),
+        _ => Err(AuthorLookupError::Ambiguous { name, matching_authors: candidates }),
     }
 }

@@ -71,12 +71,15 @@ pub fn summarise_scrub(view: &View<'_>) -> Result<ScrubSummary, AbortError> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn scrub_steps<'a>(past: &View<'_>, last: &'a View<'a>) -> Result<(Vec<RestoreStep<'a>>, ScrubCounts), AbortError> {
-    let mut steps = keep_latest::plan_erasures(past, last)?;
+pub fn scrub_steps<'a>(
+    restore_point: &View<'_>,
+    last: &'a View<'a>,
+) -> Result<(Vec<RestoreStep<'a>>, ScrubCounts), AbortError> {
+    let mut steps = keep_latest::plan_erasures(restore_point, last)?;
     let mut counts = ScrubCounts::default();
-    steps.extend(release_user_names(past)?);
+    steps.extend(release_user_names(restore_point)?);
     for table in LIFECYCLES {
-        let (table_steps, count) = table.scrub_steps(past)?;
+        let (table_steps, count) = table.scrub_steps(restore_point)?;
         steps.extend(table_steps);
         match table.id() {
             tables::USERS => counts.users = count,
@@ -149,8 +152,8 @@ fn rewrite_matching_steps<T: Table>(
             }
             number = if record_realm == realm { number + 1 } else { 1 };
             realm = record_realm;
-            mutations = mutations + cost;
-            count = count + 1;
+            mutations += cost;
+            count += 1;
             records.push((record.key, number));
         }
     }

@@ -27,25 +27,25 @@ pub struct GeneratedRealmSecrets {
     client_secret_key: [u8; CLIENT_SECRET_KEY_LEN],
 }
 
-/// Generates keys and a secret for each realm. `fill` supplies random bytes. Takes about a second per realm.
+/// Generates keys and a secret for each realm. `fill_random` supplies random bytes. Takes about a second per realm.
 ///
 /// # Errors
 /// The inner result is an error when key generation fails, the outer one when storage fails.
 pub fn generate_realm_secrets(
     view: &View<'_>,
-    fill: &dyn Fn(&mut [u8]),
+    fill_random: &dyn Fn(&mut [u8]),
 ) -> Result<Result<Vec<GeneratedRealmSecrets>, KeyError>, AbortError> {
     let generate_secrets = |realm: StoredRecord<Realms>| {
         let eddsa = realm.row.id_token_algs.contains(&IdTokenAlg::EdDsa.stored()).then_some(SigningAlg::EdDsa);
         let generate_key = |alg: SigningAlg| {
             let mut random = [0; 8];
-            fill(&mut random);
+            fill_random(&mut random);
             let kid = format!("{}-{:016x}", alg.name().to_lowercase(), u64::from_be_bytes(random));
             generate(alg, Kid::parse(&kid).map_err(|_| KeyError)?)
         };
         let keys = SigningAlg::REQUIRED.into_iter().chain(eddsa).map(generate_key).collect::<Result<_, _>>()?;
         let mut client_secret_key = [0; CLIENT_SECRET_KEY_LEN];
-        fill(&mut client_secret_key);
+        fill_random(&mut client_secret_key);
         Ok(GeneratedRealmSecrets { realm: realm.key, keys, client_secret_key })
     };
     Ok(realm::list(view)?.into_iter().map(generate_secrets).collect())

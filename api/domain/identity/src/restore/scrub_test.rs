@@ -253,11 +253,12 @@ fn copied_records_contain_no_personal_data() {
 
     let dump = fixture.store.kv().dump();
     let mut filter = ScrubFilter::default();
-    let left: Vec<_> =
+    let copied_records: Vec<_> =
         dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
     let contains_bytes = |bytes: &[u8], needle: &[u8]| bytes.windows(needle.len()).any(|window| window == needle);
     let count_rows = |table: TableId| {
-        left.iter()
+        copied_records
+            .iter()
             .filter(|(_, key, _)| {
                 KeyKind::from_key(key) == Some(KeyKind::Row) && layout::parse_id(key) == Some(table.0)
             })
@@ -269,10 +270,11 @@ fn copied_records_contain_no_personal_data() {
         "the VO is kept, but not its signers"
     );
     for needle in [SECRET_MARKER.as_bytes(), address.as_ref(), b"argon2"] {
-        let telling = left.iter().find(|(_, key, value)| contains_bytes(key, needle) || contains_bytes(value, needle));
-        assert!(telling.is_none(), "{telling:?}");
+        let leaking_record =
+            copied_records.iter().find(|(_, key, value)| contains_bytes(key, needle) || contains_bytes(value, needle));
+        assert!(leaking_record.is_none(), "{leaking_record:?}");
     }
-    assert!(left.iter().any(|(_, _, value)| contains_bytes(value, b"physics")));
+    assert!(copied_records.iter().any(|(_, _, value)| contains_bytes(value, b"physics")));
 }
 
 #[test]
@@ -312,7 +314,7 @@ fn copy_gets_its_own_keys_and_an_optional_password() {
         }
         audit_scrub(tx, "backup-1", counts).unwrap();
     });
-    assert!(fixture.store.with_view(super::build_inventory).unwrap().faults.is_empty());
+    assert!(fixture.store.with_view(super::build_inventory).unwrap().inconsistencies.is_empty());
 
     let hash = password::hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [5; 16], "for tests alone").unwrap();
     let steps = fixture.store.with_view(list_password_batches).unwrap();

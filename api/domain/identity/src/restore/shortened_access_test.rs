@@ -16,10 +16,10 @@ use crate::users::group::{self, NewGroup};
 use crate::users::user::Provenance;
 
 #[test]
-fn only_an_earlier_account_end_date_is_repeated() {
+fn only_an_earlier_account_end_time_is_repeated() {
     const DAY: u64 = 24 * 3_600_000;
     let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY;
-    for (at_restore_point, later, expected) in [
+    for (at_restore_point, later_end_days, expected) in [
         (Some(30), &[Some(10)][..], Some(10)),
         (Some(30), &[Some(40)], Some(30)),
         (Some(30), &[None], Some(30)),
@@ -30,13 +30,17 @@ fn only_an_earlier_account_end_date_is_repeated() {
         let last = setup();
         create_user(&last, ANNA, "anna", None);
         set_account_end(&last, ANNA, at_restore_point.map(day_to_ms), &root());
-        let past = fork_restore_point(&last);
-        for days in later {
+        let restore_point = fork_restore_point(&last);
+        for days in later_end_days {
             set_account_end(&last, ANNA, days.map(day_to_ms), &root());
         }
-        let new = begin_restore(&past, 1);
-        repeat_all(&new, &last, &find_revocations(&past, &last));
-        assert_eq!(load_user(&new, ANNA).end_time_ms, expected.map_or(0, day_to_ms), "{at_restore_point:?} {later:?}");
+        let new = begin_restore(&restore_point, 1);
+        repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+        assert_eq!(
+            load_user(&new, ANNA).end_time_ms,
+            expected.map_or(0, day_to_ms),
+            "{at_restore_point:?} {later_end_days:?}"
+        );
     }
 }
 
@@ -66,7 +70,7 @@ fn shortened_role_stays_shortened() {
         grants.iter().map(|grant| grant.ends_ms).collect()
     };
     let count_events = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
-    for (at_restore_point, later, expected) in [
+    for (at_restore_point, later_terms, expected) in [
         (Permanent, &[Until(10)][..], Until(10)),
         (Until(30), &[Until(10)], Until(10)),
         (Until(30), &[Until(40)], Until(30)),
@@ -77,9 +81,9 @@ fn shortened_role_stays_shortened() {
         let last = setup();
         create_user(&last, ANNA, "anna", None);
         set_role_term(&last, at_restore_point);
-        let past = fork_restore_point(&last);
+        let restore_point = fork_restore_point(&last);
         let before = count_events(&last);
-        for term in later {
+        for term in later_terms {
             set_role_term(&last, *term);
         }
         let expected = match expected {
@@ -87,19 +91,19 @@ fn shortened_role_stays_shortened() {
             Until(days) => vec![day_to_ms(days)],
             Permanent => vec![0],
         };
-        let new = begin_restore(&past, 1);
-        repeat_all(&new, &last, &find_revocations(&past, &last));
-        assert_eq!(role_expiries(&new), expected, "{at_restore_point:?} {later:?}");
+        let new = begin_restore(&restore_point, 1);
+        repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+        assert_eq!(role_expiries(&new), expected, "{at_restore_point:?} {later_terms:?}");
         // A later restore of the same state also finds the revocations that this one repeated.
-        let second = begin_restore(&past, 2);
-        repeat_all(&second, &new, &find_revocations(&past, &new));
-        assert_eq!(role_expiries(&second), expected, "{at_restore_point:?} {later:?}, restored twice");
+        let second = begin_restore(&restore_point, 2);
+        repeat_all(&second, &new, &find_revocations(&restore_point, &new));
+        assert_eq!(role_expiries(&second), expected, "{at_restore_point:?} {later_terms:?}, restored twice");
         for number in before + 1..=count_events(&last) {
             last.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
         }
-        let compared = begin_restore(&past, 1);
-        repeat_all(&compared, &last, &find_revocations(&past, &last));
-        assert_eq!(role_expiries(&compared), expected, "{at_restore_point:?} {later:?}, by comparison");
+        let compared = begin_restore(&restore_point, 1);
+        repeat_all(&compared, &last, &find_revocations(&restore_point, &last));
+        assert_eq!(role_expiries(&compared), expected, "{at_restore_point:?} {later_terms:?}, by comparison");
     }
 }
 
@@ -108,15 +112,17 @@ fn revoked_application_role_stays_revoked() {
     use raft_store_core::Read as _;
 
     use crate::users::app_role::{RoleAssignment, RoleAssignments, RoleName};
-    let at = (vo(), RoleHolder::User(ANNA), RoleName::from_stored("", "staff"));
-    let has_assignment =
-        |fixture: &TestRealm| fixture.store.with_view(|view| view.get::<RoleAssignments>(&at)).unwrap().is_some();
+    let assignment_key = (vo(), RoleHolder::User(ANNA), RoleName::from_stored("", "staff"));
+    let has_assignment = |fixture: &TestRealm| {
+        fixture.store.with_view(|view| view.get::<RoleAssignments>(&assignment_key)).unwrap().is_some()
+    };
     let last = setup();
     create_user(&last, ANNA, "anna", None);
-    let result =
-        last.store.run(|tx| Ok(TxDecision::Commit(tx.put::<RoleAssignments>(at.clone(), RoleAssignment::default())?)));
+    let result = last.store.run(|tx| {
+        Ok(TxDecision::Commit(tx.put::<RoleAssignments>(assignment_key.clone(), RoleAssignment::default())?))
+    });
     result.unwrap().unwrap();
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     let revoked = last.store.run(|tx| {
         let changes = serde_json::json!({ "role": "staff" });
         crate::unchecked::record_event(
@@ -126,12 +132,12 @@ fn revoked_application_role_stays_revoked() {
             &ANNA.to_string(),
             changes,
         )?;
-        tx.delete::<RoleAssignments>(&at).map(TxDecision::Commit)
+        tx.delete::<RoleAssignments>(&assignment_key).map(TxDecision::Commit)
     });
     assert!(revoked.unwrap());
-    let new = begin_restore(&past, 1);
+    let new = begin_restore(&restore_point, 1);
     assert!(has_assignment(&new));
-    repeat_all(&new, &last, &find_revocations(&past, &last));
+    repeat_all(&new, &last, &find_revocations(&restore_point, &last));
     assert!(!has_assignment(&new));
 }
 
@@ -148,8 +154,8 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
         let new = NewGroup { id: DESK, name: "desk".to_owned(), ..NewGroup::default() };
         last.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
         let join = || {
-            let by = Provenance::Administrator;
-            last.transact(|tx| group::add_member(tx, &vo(), ANNA, DESK, None, by, &root())).unwrap();
+            let provenance = Provenance::Administrator;
+            last.transact(|tx| group::add_member(tx, &vo(), ANNA, DESK, None, provenance, &root())).unwrap();
             last.transact(|tx| group::add_manager(tx, &vo(), DESK, ANNA, &root())).unwrap();
         };
         join();
@@ -157,7 +163,7 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
             let desk = RoleHolder::Group(DESK);
             last.transact(|tx| admin_role::grant(tx, &vo(), Role::UserAdministrator, desk, None, &root())).unwrap();
         }
-        let past = fork_restore_point(&last);
+        let restore_point = fork_restore_point(&last);
         let before = count_events(&last);
         last.transact(|tx| group::remove_member(tx, &vo(), ANNA, DESK, &root())).unwrap();
         last.transact(|tx| group::remove_manager(tx, &vo(), DESK, ANNA, &root())).unwrap();
@@ -167,9 +173,9 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
 
         let expected = [(RevocationKind::Member, has_role && !returns), (RevocationKind::Manager, !returns)];
         let expected: Vec<_> = expected.into_iter().filter_map(|(kind, is)| is.then_some((kind, 1))).collect();
-        let revocations = find_revocations(&past, &last);
+        let revocations = find_revocations(&restore_point, &last);
         assert_eq!(count_by_kind(&revocations), expected);
-        let new = begin_restore(&past, 1);
+        let new = begin_restore(&restore_point, 1);
         assert_eq!(repeat_all(&new, &last, &revocations), expected.len());
         let access = new.store.with_view(|view| {
             let is_in = !group::list_memberships(view, &vo(), ANNA)?.is_empty();
@@ -177,33 +183,37 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
         });
         assert_eq!(access.unwrap(), (returns || !has_role, returns));
         assert_eq!(
-            count_by_kind(&find_revocations(&past, &new)),
+            count_by_kind(&find_revocations(&restore_point, &new)),
             expected,
             "a later restore finds the same revocations"
         );
         for number in before + 1..=count_events(&last) {
             last.store.run(|tx| audit::erase_event(tx, &audit_chain(), number, &root())).unwrap();
         }
-        assert_eq!(count_by_kind(&find_revocations(&past, &last)), expected, "a comparison finds the same revocations");
+        assert_eq!(
+            count_by_kind(&find_revocations(&restore_point, &last)),
+            expected,
+            "a comparison finds the same revocations"
+        );
     }
 }
 
 /// An earlier end date applies even if the one from the restore point is held for an operator.
 #[test]
-fn repeated_end_date_applies_whether_dates_are_held_before_or_after() {
+fn repeated_end_time_applies_whether_dates_are_held_before_or_after() {
     const DAY: u64 = 24 * 3_600;
     let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY * 1000;
     let last = setup();
     create_user(&last, ANNA, "anna", None);
     set_account_end(&last, ANNA, Some(day_to_ms(30)), &root());
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     set_account_end(&last, ANNA, Some(day_to_ms(10)), &root());
-    let step = past.store.with_view(|past| EndDateScanner::new(past).next_step()).unwrap().unwrap();
+    let step = restore_point.store.with_view(|past| EndTimeScanner::new(past).next_step()).unwrap().unwrap();
     for holds_first in [true, false] {
-        let new = begin_restore(&past, 1);
-        let hold_dates = || new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
+        let new = begin_restore(&restore_point, 1);
+        let hold_dates = || new.store.run(|tx| hold_end_times(tx, &step).map(TxDecision::Commit)).unwrap();
         let held_count = if holds_first { hold_dates() } else { 0 };
-        assert_eq!(repeat_all(&new, &last, &find_revocations(&past, &last)), 1);
+        assert_eq!(repeat_all(&new, &last, &find_revocations(&restore_point, &last)), 1);
         let held_count = if holds_first { held_count } else { hold_dates() };
         assert_eq!((held_count, load_user(&new, ANNA).end_time_ms), (usize::from(holds_first), day_to_ms(10)));
     }

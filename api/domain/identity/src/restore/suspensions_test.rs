@@ -46,15 +46,16 @@ fn build_states(before: &[StatusChange], after: &[StatusChange]) -> (TestRealm, 
         .unwrap();
     });
     apply(&last, before);
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     apply(&last, after);
-    (past, last)
+    (restore_point, last)
 }
 
-fn find_revocations_without_events(past: &TestRealm, last: &TestRealm) -> Revocations {
+fn find_revocations_without_events(restore_point: &TestRealm, last: &TestRealm) -> Revocations {
     let pruned_event =
         |view: &View<'_>| RawAuditEvent { chain: "vo", body: &[], revision: view.revision(), timestamp: view.now() };
-    past.store
+    restore_point
+        .store
         .with_view(|past| {
             Ok(last.store.with_view(|last| collect_revocations(past, last, [pruned_event(last)])).unwrap())
         })
@@ -64,9 +65,11 @@ fn find_revocations_without_events(past: &TestRealm, last: &TestRealm) -> Revoca
 #[test]
 fn the_identity_source_cannot_lift_a_later_suspension_by_an_administrator() {
     for after in [&[AdminSuspends][..], &[SourceResumes, AdminSuspends]] {
-        let (past, last) = build_states(&[SourceSuspends], after);
-        for revocations in [find_revocations(&past, &last), find_revocations_without_events(&past, &last)] {
-            let restored = restore(&past, &last, revocations);
+        let (restore_point, last) = build_states(&[SourceSuspends], after);
+        for revocations in
+            [find_revocations(&restore_point, &last), find_revocations_without_events(&restore_point, &last)]
+        {
+            let restored = restore(&restore_point, &last, revocations);
             apply(&restored, &[SourceResumes]);
             assert!(!is_active(&restored, ANNA), "{after:?}");
             apply(&restored, &[AdminResumes]);
@@ -78,8 +81,8 @@ fn the_identity_source_cannot_lift_a_later_suspension_by_an_administrator() {
 #[test]
 fn the_identity_source_can_lift_its_suspension_if_no_other_remains() {
     for after in [&[][..], &[AdminSuspends, SourceResumes, AdminResumes]] {
-        let (past, last) = build_states(&[SourceSuspends], after);
-        let restored = restore(&past, &last, find_revocations(&past, &last));
+        let (restore_point, last) = build_states(&[SourceSuspends], after);
+        let restored = restore(&restore_point, &last, find_revocations(&restore_point, &last));
         apply(&restored, &[SourceResumes]);
         assert!(is_active(&restored, ANNA), "{after:?}");
     }
@@ -87,9 +90,9 @@ fn the_identity_source_can_lift_its_suspension_if_no_other_remains() {
 
 #[test]
 fn a_later_suspension_by_the_identity_source_of_a_suspended_user_is_listed() {
-    let (past, last) = build_states(&[AdminSuspends], &[SourceSuspends]);
-    let listed: Vec<_> = plan_restore(&past, &last, find_revocations(&past, &last))
-        .reverted
+    let (restore_point, last) = build_states(&[AdminSuspends], &[SourceSuspends]);
+    let listed: Vec<_> = plan_restore(&restore_point, &last, find_revocations(&restore_point, &last))
+        .reverted_restrictions
         .into_iter()
         .map(|restriction| restriction.change)
         .collect();

@@ -51,7 +51,7 @@ pub(crate) fn begin_restore_with(point: &TestRealm, restored: &RestoreInfo) -> T
 }
 
 /// Returns the revocations after the restore point that are still in effect.
-pub(crate) fn find_revocations(past: &TestRealm, last: &TestRealm) -> Revocations {
+pub(crate) fn find_revocations(restore_point: &TestRealm, last: &TestRealm) -> Revocations {
     let chains = [("", AuditChain::Cluster), ("vo", AuditChain::Realm("vo".to_owned()))].map(|(name, chain)| {
         let events = last.store.with_view(|view| {
             let mut events = view.audit_events(name, 1, usize::MAX)?;
@@ -68,32 +68,34 @@ pub(crate) fn find_revocations(past: &TestRealm, last: &TestRealm) -> Revocation
             timestamp: event.timestamp,
         })
     });
-    past.store
+    restore_point
+        .store
         .with_view(|past| Ok(last.store.with_view(|last| collect_revocations(past, last, shipped)).unwrap()))
         .unwrap()
 }
 
-/// Returns the plan for restoring the state `past`.
-pub(crate) fn plan_restore(past: &TestRealm, last: &TestRealm, revocations: Revocations) -> RestorePlan {
-    past.store
+/// Returns the plan for restoring the state `restore_point`.
+pub(crate) fn plan_restore(restore_point: &TestRealm, last: &TestRealm, revocations: Revocations) -> RestorePlan {
+    restore_point
+        .store
         .with_view(|past| Ok(last.store.with_view(|last| RestorePlan::new(past, last, revocations))))
         .unwrap()
         .unwrap()
 }
 
-/// Restores the state `past` with all steps of its plan.
-pub(crate) fn restore(past: &TestRealm, last: &TestRealm, revocations: Revocations) -> TestRealm {
-    let plan = plan_restore(past, last, revocations);
+/// Restores the state `restore_point` with all steps of its plan.
+pub(crate) fn restore(restore_point: &TestRealm, last: &TestRealm, revocations: Revocations) -> TestRealm {
+    let plan = plan_restore(restore_point, last, revocations);
     let incarnation = super::incarnation_of(last.revision()) + 1;
-    let restored = restore_params(past, incarnation);
-    let new = TestRealm { store: past.store.fork(Revision(incarnation << 44)), keys: KeyCache::new() };
-    let run = |past: &View<'_>, last: &View<'_>| {
-        for step in plan.steps(past, last, &restored)? {
+    let restored = restore_params(restore_point, incarnation);
+    let new = TestRealm { store: restore_point.store.fork(Revision(incarnation << 44)), keys: KeyCache::new() };
+    let run = |restore_point: &View<'_>, last: &View<'_>| {
+        for step in plan.steps(restore_point, last, &restored)? {
             new.commit(|tx| step(tx).unwrap());
         }
         Ok(())
     };
-    past.store.with_view(|past| Ok(last.store.with_view(|last| run(past, last)))).unwrap().unwrap();
+    restore_point.store.with_view(|past| Ok(last.store.with_view(|last| run(past, last)))).unwrap().unwrap();
     new
 }
 

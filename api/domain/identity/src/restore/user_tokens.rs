@@ -17,23 +17,23 @@ const EXPIRY_AUTHOR: &str = "expiry";
 pub(super) struct SideEffectCollector<'a> {
     restore_point: &'a View<'a>,
     last_state: &'a View<'a>,
-    end_dates: BTreeMap<(RealmId, UserId), EndDateHistory>,
+    end_times: BTreeMap<(RealmId, UserId), EndTimeHistory>,
 }
 
 /// The end dates that an account has had since the restore point, in ms. `u64::MAX` stands for none.
-struct EndDateHistory {
-    current: u64,
+struct EndTimeHistory {
+    current_end_ms: u64,
     earliest_by_author: BTreeMap<Arc<str>, u64>,
 }
 
-impl EndDateHistory {
+impl EndTimeHistory {
     fn new(restored: &User) -> Self {
-        let current = if restored.end_time_ms == 0 { u64::MAX } else { restored.end_time_ms };
-        Self { current, earliest_by_author: [(EXPIRY_AUTHOR.into(), current)].into() }
+        let current_end_ms = if restored.end_time_ms == 0 { u64::MAX } else { restored.end_time_ms };
+        Self { current_end_ms, earliest_by_author: [(EXPIRY_AUTHOR.into(), current_end_ms)].into() }
     }
 
     fn add(&mut self, event: &Revocation) {
-        self.current = event.end_ms;
+        self.current_end_ms = event.end_ms;
         let earliest = self.earliest_by_author.entry(Arc::clone(&event.author)).or_insert(u64::MAX);
         *earliest = event.end_ms.min(*earliest);
     }
@@ -48,8 +48,8 @@ impl EndDateHistory {
 }
 
 impl<'a> SideEffectCollector<'a> {
-    pub(super) const fn new(past: &'a View<'a>, last: &'a View<'a>) -> Self {
-        Self { restore_point: past, last_state: last, end_dates: BTreeMap::new() }
+    pub(super) const fn new(restore_point_view: &'a View<'a>, last: &'a View<'a>) -> Self {
+        Self { restore_point: restore_point_view, last_state: last, end_times: BTreeMap::new() }
     }
 
     /// Returns the token revocation that accompanied the event at `revision`, once for each author who caused it.
@@ -95,10 +95,10 @@ impl<'a> SideEffectCollector<'a> {
         let Some(restored) = user::get(self.restore_point, &account.0, account.1)? else { return Ok(Vec::new()) };
         let last_revocation = self.last_state.marker::<UserNotBefore>(&account)?;
         let now_ms = event.timestamp.0;
-        let history = self.end_dates.entry(account).or_insert_with(|| EndDateHistory::new(&restored.row));
+        let history = self.end_times.entry(account).or_insert_with(|| EndTimeHistory::new(&restored.row));
         // A later revocation overwrites the marker, and its author may be excluded. In that case the dates decide.
         let had_expired =
-            last_revocation == Some(revision) || (last_revocation > Some(revision) && history.current <= now_ms);
+            last_revocation == Some(revision) || (last_revocation > Some(revision) && history.current_end_ms <= now_ms);
         let authors = if had_expired && event.end_ms > now_ms { history.expiry_authors(now_ms) } else { Vec::new() };
         history.add(event);
         Ok(authors)
@@ -117,7 +117,7 @@ fn revoked_user(revocation: &Revocation) -> Option<UserId> {
 /// Returns the users whose tokens were revoked after the restore point by anything other than the revocations in
 /// `revocations`.
 pub(super) fn find_unexplained_revocations(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
     revocations: &[Revocation],
@@ -127,8 +127,8 @@ pub(super) fn find_unexplained_revocations(
     let mut users = Vec::new();
     for key @ (_, user) in &last.list_markers::<UserNotBefore>(realm, usize::MAX)? {
         if !explained.contains(user)
-            && last.marker::<UserNotBefore>(key)? > Some(past.revision())
-            && user::get(past, realm, *user)?.is_some()
+            && last.marker::<UserNotBefore>(key)? > Some(restore_point.revision())
+            && user::get(restore_point, realm, *user)?.is_some()
             && user::get(last, realm, *user)?.is_some()
         {
             users.push(*user);

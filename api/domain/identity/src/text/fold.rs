@@ -72,9 +72,9 @@ mod tests {
     fn folding_is_idempotent_for_every_assigned_character() {
         let names = ('\0'..=char::MAX).map(String::from).filter(|text| is_assigned(text));
         for c in names {
-            let once = fold(&c);
-            assert_eq!(fold(&once), once, "{c:?}");
-            assert_eq!(fold(&c.to_lowercase()), once, "{c:?}");
+            let folded = fold(&c);
+            assert_eq!(fold(&folded), folded, "{c:?}");
+            assert_eq!(fold(&c.to_lowercase()), folded, "{c:?}");
         }
     }
 

@@ -71,9 +71,10 @@ mod tests {
 
     #[test]
     fn whitespace_and_invisible_characters_around_a_name_are_trimmed() {
-        for typed in ["mira ", " mira", "\tmira\u{a0}", "\u{200b}mira\u{feff}", "\u{202a}mira\u{202c}", "\u{3000}mira"]
+        for entered_text in
+            ["mira ", " mira", "\tmira\u{a0}", "\u{200b}mira\u{feff}", "\u{202a}mira\u{202c}", "\u{3000}mira"]
         {
-            assert_eq!(trim(typed), "mira", "{typed:?}");
+            assert_eq!(trim(entered_text), "mira", "{entered_text:?}");
         }
         assert_eq!(trim("mira miller"), "mira miller");
         assert_eq!(trim(" \u{200b} "), "");

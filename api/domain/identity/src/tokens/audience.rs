@@ -135,8 +135,9 @@ mod tests {
 
     #[test]
     fn size_is_bounded() {
-        let many = vec!["a"; 40].iter().enumerate().map(|(i, a)| format!("{a}{i}")).collect::<Vec<_>>().join(" ");
-        assert_eq!(parse_audience(&[], &[&many], &[]), Err(AudienceError::TooLarge));
+        let many_audiences =
+            vec!["a"; 40].iter().enumerate().map(|(i, a)| format!("{a}{i}")).collect::<Vec<_>>().join(" ");
+        assert_eq!(parse_audience(&[], &[&many_audiences], &[]), Err(AudienceError::TooLarge));
         assert_eq!(parse_audience(&[], &[], &[&"a".repeat(MAX_AUDIENCE_LEN + 1)]), Err(AudienceError::TooLarge));
         assert_eq!(parse_audience(&[], &["a\nb"], &[]), Err(AudienceError::Malformed));
     }

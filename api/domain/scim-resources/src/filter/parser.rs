@@ -40,9 +40,9 @@ pub fn parse_value_path(text: &str) -> Result<(String, Option<FilterExpr>, Optio
 struct FilterParser {
     tokens: Vec<(usize, Token)>,
     position: usize,
-    length: usize,
+    input_length: usize,
     depth: usize,
-    terms: usize,
+    term_count: usize,
 }
 
 impl FilterParser {
@@ -50,7 +50,7 @@ impl FilterParser {
         if text.len() > MAX_FILTER_BYTES {
             return Err(FilterError::TooLong);
         }
-        Ok(Self { tokens: tokenize(text)?, position: 0, length: text.len(), depth: 0, terms: 0 })
+        Ok(Self { tokens: tokenize(text)?, position: 0, input_length: text.len(), depth: 0, term_count: 0 })
     }
 
     fn peek(&self) -> Option<&Token> {
@@ -76,7 +76,7 @@ impl FilterParser {
     }
 
     fn syntax_error(&self) -> FilterError {
-        FilterError::Syntax(self.tokens.get(self.position).map_or(self.length, |(offset, _)| *offset))
+        FilterError::Syntax(self.tokens.get(self.position).map_or(self.input_length, |(offset, _)| *offset))
     }
 
     fn parse_or(&mut self) -> Result<FilterExpr, FilterError> {
@@ -137,10 +137,10 @@ impl FilterParser {
     }
 
     fn parse_comparison(&mut self, path: String) -> Result<FilterExpr, FilterError> {
-        if self.terms == MAX_FILTER_TERMS {
+        if self.term_count == MAX_FILTER_TERMS {
             return Err(FilterError::TooManyTerms);
         }
-        self.terms += 1;
+        self.term_count += 1;
         if self.consume_keyword("pr") {
             return Ok(FilterExpr::Present(path));
         }

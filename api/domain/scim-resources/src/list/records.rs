@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::ReadAccess;
 use woad_identity::users::group::Groups;
 use woad_identity::users::user::Users;
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 
 use crate::filter::IndexLookup;
 use crate::limits::MAX_SCANNED;
@@ -25,8 +25,8 @@ impl ResourceRecord {
     /// Returns the record's ID.
     pub(super) const fn id(&self) -> [u8; 16] {
         match self {
-            Self::User(stored) => stored.key.1.0,
-            Self::Group(stored) => stored.key.1.0,
+            Self::User(stored) => stored.id().0,
+            Self::Group(stored) => stored.id().0,
         }
     }
 
@@ -88,7 +88,7 @@ impl RecordReader<'_> {
         let Ok(group) = GroupId::parse(group) else { return Ok(Vec::new()) };
         let mut out = Vec::new();
         for member in self.access.members(group, after.map(UserId), limit)? {
-            out.extend(self.get(member.key.1.0)?);
+            out.extend(self.get(member.user_id().0)?);
         }
         Ok(out)
     }
@@ -119,7 +119,7 @@ impl RecordReader<'_> {
                     let members = self.access.members(id, None, MAX_SCANNED + 1)?;
                     let mut users = Vec::with_capacity(members.len());
                     for member in members {
-                        users.extend(self.access.user(member.key.1)?);
+                        users.extend(self.access.user(member.user_id())?);
                     }
                     users
                 }
@@ -141,7 +141,7 @@ impl RecordReader<'_> {
                 Ok(id) => {
                     let mut groups = Vec::new();
                     for membership in self.access.user_memberships(id)? {
-                        groups.extend(self.access.group(membership.key.2)?);
+                        groups.extend(self.access.group(membership.group_id())?);
                     }
                     groups
                 }

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, StoredRecord};
 use serde_json::{Map, Value, json};
 use woad_identity::users::group::{Group, Groups};
 use woad_identity::users::user::{Label, User};
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 
 use super::related::MemberSelection;
 use super::{RenderedResource, Renderer, TooManyMembersError, insert_list, insert_string};
@@ -20,7 +20,7 @@ impl Renderer<'_> {
         stored: &StoredRecord<Groups>,
     ) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
         let row = &stored.row;
-        let id = stored.key.1;
+        let id = stored.id();
         let mut revision = stored.revision;
         let mut fields = render_fields(row);
         let mut extension = match fields.remove(INDIGO_GROUP.id) {
@@ -61,7 +61,7 @@ impl Renderer<'_> {
             MemberSelection::Only(users) => {
                 let mut selected_members = Vec::new();
                 for user in users {
-                    selected_members.extend(self.access.membership(*user, id)?.map(|member| member.key.1));
+                    selected_members.extend(self.access.membership(*user, id)?.map(|member| member.user_id()));
                 }
                 selected_members
             }
@@ -72,7 +72,7 @@ impl Renderer<'_> {
                     let is_optional = self.related_data.members == MemberSelection::IfFew;
                     return Ok(if is_optional { Ok(Vec::new()) } else { Err(TooManyMembersError::InResource) });
                 }
-                members.iter().map(|member| member.key.1).collect()
+                members.iter().map(|member| member.user_id()).collect()
             }
         };
         if let Err(error) = self.spend_budget(users.len()) {

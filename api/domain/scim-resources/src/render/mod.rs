@@ -56,21 +56,27 @@ pub struct Renderer<'a> {
 impl<'a> Renderer<'a> {
     /// Creates a renderer for a single resource, which may read any number of members or groups.
     #[must_use]
-    pub const fn new(access: ReadAccess<'a, View<'a>>, base: &'a str, needs: RelatedData) -> Self {
-        Self { access, base_url: base, related_data: needs, selected_attributes: None, budget: Cell::new(usize::MAX) }
+    pub const fn new(access: ReadAccess<'a, View<'a>>, base: &'a str, required_data: RelatedData) -> Self {
+        Self {
+            access,
+            base_url: base,
+            related_data: required_data,
+            selected_attributes: None,
+            budget: Cell::new(usize::MAX),
+        }
     }
 
     /// Creates a renderer for a page of a list.
-    pub(crate) fn for_page(access: ReadAccess<'a, View<'a>>, base: &'a str, needs: RelatedData) -> Self {
-        Self { budget: Cell::new(MAX_MEMBERS), ..Self::new(access, base, needs) }
+    pub(crate) fn for_page(access: ReadAccess<'a, View<'a>>, base: &'a str, required_data: RelatedData) -> Self {
+        Self { budget: Cell::new(MAX_MEMBERS), ..Self::new(access, base, required_data) }
     }
 
     /// Creates a renderer for a filter or sort order that reads these attributes of many resources.
     pub(crate) fn for_scan(access: ReadAccess<'a, View<'a>>, base: &'a str, slots: &[AttributeSlot]) -> Self {
         let top_level_name = |slot: &AttributeSlot| slot.extension.unwrap_or(slot.attribute.name);
-        let only = Some(slots.iter().map(top_level_name).collect());
+        let attribute_names = Some(slots.iter().map(top_level_name).collect());
         let budget = Cell::new(MAX_MEMBERSHIPS_SCANNED);
-        Self { selected_attributes: only, budget, ..Self::new(access, base, RelatedData::from_slots(slots)) }
+        Self { selected_attributes: attribute_names, budget, ..Self::new(access, base, RelatedData::from_slots(slots)) }
     }
 
     /// Reads only these users among a group's members, because the filter refers to no others.

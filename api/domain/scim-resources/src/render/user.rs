@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, StoredRecord};
 use serde_json::{Map, Value, json};
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::lifecycle::aup;
 use woad_identity::users::group::EffectiveGroup;
@@ -26,7 +27,7 @@ impl Renderer<'_> {
         stored: &StoredRecord<Users>,
     ) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
         let row = &stored.row;
-        let id = stored.key.1.to_string();
+        let id = stored.id().to_string();
         let mut revision = stored.revision;
         let mut fields = render_selected_fields(row, |name| self.includes(name))?;
         let extensions = [ENTERPRISE_USER.id, INDIGO_USER.id].map(|id| (id, fields.remove(id)));
@@ -35,7 +36,7 @@ impl Renderer<'_> {
         body.insert("id".into(), id.as_str().into());
         body.append(&mut fields);
         if self.related_data.groups {
-            let groups = self.access.user_groups(stored.key.1)?;
+            let groups = self.access.user_groups(stored.id())?;
             if let Err(error) = self.spend_budget(groups.len()) {
                 return Ok(Err(error));
             }

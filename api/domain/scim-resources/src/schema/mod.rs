@@ -64,8 +64,8 @@ mod tests {
                 let secret = attribute.mutability == Mutability::WriteOnly;
                 assert_eq!(secret, attribute.returned == Returned::Never, "{label}");
                 assert!(!(attribute.required && secret), "{label}");
-                let plain = attribute.kind == AttributeType::String;
-                assert!(plain || attribute.canonical_values.is_empty(), "{label}");
+                let is_string = attribute.kind == AttributeType::String;
+                assert!(is_string || attribute.canonical_values.is_empty(), "{label}");
             }
         }
     }

@@ -38,8 +38,8 @@ pub(super) struct DryRunPoliciesRequest {
     change: PolicyChange,
     /// The authorization requests to evaluate for every user. If empty, they are taken from the test cases and from
     /// what the changed policies refer to.
-    #[serde(default)]
-    questions: Vec<EvaluationRequest>,
+    #[serde(rename = "questions", default)]
+    evaluations: Vec<EvaluationRequest>,
 }
 
 /// Handles `GET /v1/realms/{realm}/clients/{client}/policies`.
@@ -90,7 +90,7 @@ pub(super) async fn dry_run(call: AdminCall<DryRunPoliciesRequest, ClientPath>) 
     let checked = validate_change(&call, &call.path, &call.body.change).await?;
     call.read_in_realm(|view, realm| checked.validate_entities(view, realm, &call.path.client)).await?;
     let simulation =
-        run_blocking(|| PolicySimulation::new(checked, &call.body.questions)).map_err(DomainError::from)?;
+        run_blocking(|| PolicySimulation::new(checked, &call.body.evaluations)).map_err(DomainError::from)?;
     build_page(&call, simulation.start(&call.realm_id()?, &call.path.client, call.query_param("after"), &call.caller))
         .await
 }

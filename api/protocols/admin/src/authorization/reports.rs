@@ -43,17 +43,18 @@ pub(super) async fn show(call: AdminCall<EmptyBody, ReportPath>) -> Result<Json<
 pub(super) async fn dry_run_scope_policy(
     call: AdminCall<SimulateScopePolicyRequest>,
 ) -> Result<Json<ReportTable>, Problem> {
-    let SimulateScopePolicyRequest { without, with } = &call.body;
-    if without.is_none() && with.is_none() {
+    let SimulateScopePolicyRequest { removed_policy_id, added_policy } = &call.body;
+    if removed_policy_id.is_none() && added_policy.is_none() {
         return Err(bad_request("Specify a policy in `with`, a policy ID in `without`, or both"));
     }
     let started = call.read(|view| {
         let realm = call.load_realm(view)?.key;
-        let new = with.as_ref().map(|policy| parse_fields(policy, call.authorize_read(view, &realm)?)).transpose()?;
+        let new =
+            added_policy.as_ref().map(|policy| parse_fields(policy, call.authorize_read(view, &realm)?)).transpose()?;
         Ok(report::simulate_scope_policy(
             view,
             &realm,
-            without.map(PolicyId),
+            removed_policy_id.map(PolicyId),
             new.as_ref(),
             call.query_param("after"),
             &call.caller,

@@ -24,7 +24,8 @@ struct BinaryStatus {
     /// Whether the installed binary differs from the one that was started.
     replaced: bool,
     /// The reason why the installed binary cannot be started.
-    fault: Option<String>,
+    #[serde(rename = "fault")]
+    error: Option<String>,
     /// Whether the node is ready, as reported by `/readyz`.
     ready: bool,
     /// The node's start time, by its own clock.
@@ -37,7 +38,8 @@ struct BinaryStatus {
 struct NodeBinaryView {
     node: u64,
     /// Null if the node did not respond or its version does not support the query.
-    program: Option<BinaryStatus>,
+    #[serde(rename = "program")]
+    binary: Option<BinaryStatus>,
 }
 
 /// The binary status of every node.
@@ -51,7 +53,7 @@ pub(crate) struct ListNodeBinariesResponse {
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ListNodeBinariesResponse>, Problem> {
     let responses = query_all_members(&*call.node.control, NodeQuery::Binary).await.into_iter();
     Ok(Json(ListNodeBinariesResponse {
-        nodes: responses.map(|(node, program)| NodeBinaryView { node, program }).collect(),
+        nodes: responses.map(|(node, binary)| NodeBinaryView { node, binary }).collect(),
     }))
 }
 

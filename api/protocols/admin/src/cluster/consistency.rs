@@ -16,11 +16,13 @@ use crate::call::AdminCall;
 struct ReplicaDigestView {
     node: u64,
     voter: bool,
-    standing: &'static str,
+    #[serde(rename = "standing")]
+    status: &'static str,
     digest: Option<String>,
     error: Option<String>,
     /// The time that the replica spent reading its state.
-    milliseconds: u64,
+    #[serde(rename = "milliseconds")]
+    duration_ms: u64,
 }
 
 /// One comparison of the replicas.
@@ -30,7 +32,8 @@ struct ConsistencyCheckView {
     index: u64,
     began_ms: u64,
     reason: String,
-    agreement: &'static str,
+    #[serde(rename = "agreement")]
+    outcome: &'static str,
     nodes: Vec<ReplicaDigestView>,
 }
 
@@ -38,11 +41,13 @@ struct ConsistencyCheckView {
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "AgreementView")]
 pub(crate) struct ConsistencyStatusView {
-    round: Option<ConsistencyCheckView>,
+    #[serde(rename = "round")]
+    last_check: Option<ConsistencyCheckView>,
     verified_index: u64,
     verified_ms: Option<u64>,
     /// The reason why this node was taken out of service.
-    quarantined: Option<String>,
+    #[serde(rename = "quarantined")]
+    quarantine_reason: Option<String>,
 }
 
 fn to_digest_view(node: &RoundParticipant, replicas: &[RoundParticipant]) -> ReplicaDigestView {
@@ -51,8 +56,15 @@ fn to_digest_view(node: &RoundParticipant, replicas: &[RoundParticipant]) -> Rep
         Some(StateHash::Unreadable(reason)) => (None, Some(reason.clone())),
         None => (None, None),
     };
-    let standing = evaluate_replica(node, replicas).name();
-    ReplicaDigestView { node: node.node.0, voter: node.voter, standing, digest, error, milliseconds: node.took_ms }
+    let replica_state = evaluate_replica(node, replicas).name();
+    ReplicaDigestView {
+        node: node.node.0,
+        voter: node.voter,
+        status: replica_state,
+        digest,
+        error,
+        duration_ms: node.took_ms,
+    }
 }
 
 impl From<AgreementRound> for ConsistencyCheckView {
@@ -61,7 +73,7 @@ impl From<AgreementRound> for ConsistencyCheckView {
             index: round.index,
             began_ms: round.started_at.0,
             nodes: round.participants.iter().map(|node| to_digest_view(node, &round.participants)).collect(),
-            agreement: round.outcome.name(),
+            outcome: round.outcome.name(),
             reason: round.reason,
         }
     }
@@ -69,12 +81,12 @@ impl From<AgreementRound> for ConsistencyCheckView {
 
 impl From<AgreementStatus> for ConsistencyStatusView {
     fn from(status: AgreementStatus) -> Self {
-        let (verified_index, at) = status.last_verified;
+        let (verified_index, verified_at) = status.last_verified;
         Self {
-            round: status.round.map(ConsistencyCheckView::from),
+            last_check: status.round.map(ConsistencyCheckView::from),
             verified_index,
-            verified_ms: (verified_index > 0).then_some(at.0),
-            quarantined: status.quarantine_reason,
+            verified_ms: (verified_index > 0).then_some(verified_at.0),
+            quarantine_reason: status.quarantine_reason,
         }
     }
 }

@@ -117,7 +117,7 @@ pub(crate) async fn create_join_token(
     let new_node =
         JoinOptions { read_replica: call.body.reader.unwrap_or_default(), replaces: call.body.replaces.map(NodeId) };
     let created = call.node.control.create_join_token(&call.request, lifetime, new_node).await.map_err(to_problem)?;
-    let body = JoinTokenView { token: created.token, expires_ms: created.expires.0 };
+    let body = JoinTokenView { token: created.token, expires_ms: created.expires_at.0 };
     Ok(CreatedResponse { location: None, replayed: false, body })
 }
 
@@ -165,7 +165,8 @@ pub(crate) async fn rotate_ca(call: AdminCall) -> Result<RecoveryBundleResponse<
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "LeftBehind")]
 pub(crate) struct FinishRotationResponse {
-    left_behind: Vec<u64>,
+    #[serde(rename = "left_behind")]
+    skipped_nodes: Vec<u64>,
 }
 
 /// Handles `POST /v1/cluster/finish-rotation`.
@@ -173,7 +174,7 @@ pub(crate) async fn finish_rotation(call: AdminCall) -> Result<Json<FinishRotati
     let skipped = call.node.control.finish_rotation(&call.request).await.map_err(to_problem)?;
     let left_behind: Vec<u64> = skipped.into_iter().map(|node| node.0).collect();
     tracing::warn!(?left_behind, by = call.caller.name(), "rotations no longer wait for unresponsive nodes");
-    Ok(Json(FinishRotationResponse { left_behind }))
+    Ok(Json(FinishRotationResponse { skipped_nodes: left_behind }))
 }
 
 /// The current leader.
@@ -198,7 +199,8 @@ pub(crate) async fn transfer_leadership(
 #[schemars(rename = "LevelView")]
 struct ClusterLevelView {
     level: u32,
-    brings: &'static str,
+    #[serde(rename = "brings")]
+    feature_summary: &'static str,
 }
 
 /// The plan for raising the cluster level.
@@ -207,24 +209,27 @@ struct ClusterLevelView {
 pub(crate) struct UpgradePlanView {
     level: u32,
     /// The highest level to which the cluster can be raised now.
-    possible: u32,
-    newest: u32,
+    #[serde(rename = "possible")]
+    highest_possible_level: u32,
+    #[serde(rename = "newest")]
+    newest_level: u32,
     /// The levels above the current one.
     next: Vec<ClusterLevelView>,
-    hindrances: Vec<String>,
+    #[serde(rename = "hindrances")]
+    blockers: Vec<String>,
 }
 
 /// Handles `GET /v1/cluster/upgrade`.
 pub(crate) async fn plan_upgrade(call: AdminCall) -> Result<Json<UpgradePlanView>, Problem> {
     let plan = call.node.control.upgrade_plan();
-    let next = (plan.level + 1..=plan.newest)
-        .map(|level| ClusterLevelView { level, brings: ClusterLevel(level).feature_summary() });
+    let next = (plan.level + 1..=plan.supported_level)
+        .map(|level| ClusterLevelView { level, feature_summary: ClusterLevel(level).feature_summary() });
     Ok(Json(UpgradePlanView {
         level: plan.level,
-        possible: plan.possible,
-        newest: plan.newest,
+        highest_possible_level: plan.reachable_level,
+        newest_level: plan.supported_level,
         next: next.collect(),
-        hindrances: plan.blockers,
+        blockers: plan.blockers,
     }))
 }
 

@@ -18,7 +18,8 @@ struct NodeStatsView {
     node: u64,
     /// The metric values. Each key consists of the metric name, the values of its distinguishing labels and, for a
     /// histogram, the bucket bound, separated by spaces. Null if the node did not respond.
-    figures: Option<BTreeMap<String, f64>>,
+    #[serde(rename = "figures")]
+    stats: Option<BTreeMap<String, f64>>,
 }
 
 /// Selected metrics of every node.
@@ -31,7 +32,5 @@ pub(crate) struct ClusterStatsView {
 /// Handles `GET /v1/cluster/figures`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatsView>, Problem> {
     let responses = query_all_members(&*call.node.control, NodeQuery::Stats).await.into_iter();
-    Ok(Json(ClusterStatsView {
-        nodes: responses.map(|(node, stats)| NodeStatsView { node, figures: stats }).collect(),
-    }))
+    Ok(Json(ClusterStatsView { nodes: responses.map(|(node, stats)| NodeStatsView { node, stats }).collect() }))
 }

@@ -39,15 +39,18 @@ struct ClusterMemberView {
     missed_calls: u32,
     disk: Option<&'static str>,
     /// The highest cluster level that the member supports.
-    supports: Option<u32>,
+    #[serde(rename = "supports")]
+    supported_level: Option<u32>,
     version: Option<String>,
-    behind: bool,
+    #[serde(rename = "behind")]
+    lost_data: bool,
 }
 
 /// A key rotation in progress.
 #[derive(Serialize, JsonSchema)]
 struct RotationView {
-    what: String,
+    #[serde(rename = "what")]
+    subject: String,
     stage: String,
     since_ms: u64,
     waiting_for: Vec<u64>,
@@ -61,7 +64,8 @@ struct HealthFindingView {
     code: &'static str,
     /// The affected member.
     node: Option<u64>,
-    what: String,
+    #[serde(rename = "what")]
+    message: String,
     /// The recommended action.
     remedy: String,
     /// How long the problem has lasted, if known.
@@ -81,8 +85,8 @@ struct ClusterHealthView {
 impl From<ClusterHealth> for ClusterHealthView {
     fn from(health: ClusterHealth) -> Self {
         let findings = health.findings.into_iter().map(|finding| {
-            let HealthFinding { code, node, message: what, remedy, seconds } = finding;
-            HealthFindingView { code, node, what, remedy, seconds }
+            let HealthFinding { code, node, message: message, remedy, seconds } = finding;
+            HealthFindingView { code, node, message, remedy, seconds }
         });
         Self { condition: health.condition.name(), summary: health.summary, findings: findings.collect() }
     }
@@ -120,19 +124,23 @@ pub(crate) struct ClusterStatusView {
     incarnation: u64,
     rotations: Vec<RotationView>,
     version: String,
-    agreement: ConsistencyStatusView,
+    #[serde(rename = "agreement")]
+    consistency: ConsistencyStatusView,
     disk: &'static str,
     disk_free: u64,
-    fault: Option<String>,
+    #[serde(rename = "fault")]
+    fatal_error: Option<String>,
     members: Vec<ClusterMemberView>,
     health: ClusterHealthView,
     /// The number of end dates of accounts, memberships and roles that are on hold since a restore, counted up to 1000.
-    held_end_dates: usize,
+    #[serde(rename = "held_end_dates")]
+    held_end_times: usize,
     /// The number of access restrictions that a restore has reverted and no operator has acknowledged, counted up to
     /// 1000.
     reverted_restrictions: usize,
     /// The realms that browsers cannot reach at the port where this node requests a client certificate.
-    without_certificates: Vec<UnreachableCertificateLoginView>,
+    #[serde(rename = "without_certificates")]
+    unreachable_certificate_logins: Vec<UnreachableCertificateLoginView>,
     /// The status of scheduled backups; null if there is no schedule or its status is not known yet.
     backups: Option<BackupStatus>,
 }
@@ -158,8 +166,8 @@ fn find_unreachable_certificate_logins(
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Problem> {
     let status = call.node.control.status();
     // A node that cannot read its state still reports the rest of the status.
-    let held_count = call.read_at(Freshness::Local, |view| Ok(restore::count_held_end_dates(view, MAX_COUNTED)?)).await;
-    let held_end_dates = held_count.unwrap_or_default();
+    let held_count = call.read_at(Freshness::Local, |view| Ok(restore::count_held_end_times(view, MAX_COUNTED)?)).await;
+    let held_end_times = held_count.unwrap_or_default();
     let reverted = call.read_at(Freshness::Local, |view| Ok(restore::count_reverted(view, MAX_COUNTED)?)).await;
     let without_certificates =
         call.read_at(Freshness::Local, |view| Ok(find_unreachable_certificate_logins(&call, view)?)).await;
@@ -170,18 +178,18 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
         reader: member.read_replica,
         replaces: member.replaces.map(|node| node.0),
         leader: member.leader,
-        matched: member.matched,
+        matched: member.matched_index,
         last_ack_ms: member.last_ack_ms,
         missed_calls: member.missed_calls,
         disk: member.disk.map(DiskSpace::name),
-        supports: member.supports,
+        supported_level: member.supported_level,
         version: member.version,
-        behind: member.lost_data,
+        lost_data: member.lost_data,
     });
     let rotations = status.trust.rotations.into_iter().map(|rotation| RotationView {
-        what: rotation.subject,
+        subject: rotation.subject,
         stage: rotation.stage,
-        since_ms: rotation.since.0,
+        since_ms: rotation.started_at.0,
         waiting_for: rotation.waiting_for.into_iter().map(|node| node.0).collect(),
     });
     Ok(Json(ClusterStatusView {
@@ -190,27 +198,27 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
         state: status.state,
         term: status.term,
         leader: status.leader.map(|leader| leader.0),
-        last_log: status.last_log,
-        applied: status.applied,
-        purged: status.purged,
-        snapshot: status.snapshot,
+        last_log: status.last_log_index,
+        applied: status.applied_index,
+        purged: status.purged_index,
+        snapshot: status.snapshot_index,
         level: status.level,
         clock_ms: status.clock.0,
         sealed: status.sealed,
         custody_confirmed: status.custody_confirmed,
-        peer_certificate_expires_ms: status.trust.certificate_expires.0,
+        peer_certificate_expires_ms: status.trust.certificate_expires_at.0,
         incarnation: status.trust.incarnation,
         rotations: rotations.collect(),
         version: status.version,
-        agreement: call.node.control.agreement().into(),
+        consistency: call.node.control.agreement().into(),
         disk: status.disk.name(),
         disk_free: status.disk_free,
-        fault: status.fatal_error,
+        fatal_error: status.fatal_error,
         members: members.collect(),
         health: status.health.with_findings(call.node.findings.clone()).into(),
-        held_end_dates,
+        held_end_times,
         reverted_restrictions: reverted.unwrap_or_default(),
-        without_certificates: without_certificates.unwrap_or_default(),
+        unreachable_certificate_logins: without_certificates.unwrap_or_default(),
         backups: call.node.backups.as_ref().and_then(|backups| backups.status()),
     }))
 }

@@ -42,7 +42,8 @@ pub struct NodeSupportReport {
     /// The node's version.
     pub version: String,
     /// The node's host.
-    pub machine: HostInfo,
+    #[serde(rename = "machine")]
+    pub host: HostInfo,
     /// The node's configuration in TOML, including defaults. Secrets are redacted.
     pub configuration: String,
     /// The most recent failed requests, newest first, with the reasons from the log.

@@ -51,8 +51,11 @@ fn write_item(
     if !has_changes {
         return Ok(WriteOutcome::Unchanged(old));
     }
-    if desired.seen != Some(compute_fingerprint(old.as_ref())) {
-        return Ok(WriteOutcome::Rejected(PlanRejection { detail: OUTDATED_PLAN_MESSAGE.to_owned(), may_pass: false }));
+    if desired.fingerprint != Some(compute_fingerprint(old.as_ref())) {
+        return Ok(WriteOutcome::Rejected(PlanRejection {
+            detail: OUTDATED_PLAN_MESSAGE.to_owned(),
+            retryable: false,
+        }));
     }
     record_applied(tx, context, desired, new.as_ref())?;
     Ok(WriteOutcome::Changed)
@@ -98,7 +101,7 @@ pub(super) async fn apply(context: &ConfigContext, items: &ConfigItemsRequest) -
         let mut is_unchanged = Vec::new();
         for desired in &items.items {
             // An item that has a plan step may differ only after an earlier step has renamed a group.
-            let item = if desired.seen.is_some() { None } else { find_unchanged(tx, context, desired)? };
+            let item = if desired.fingerprint.is_some() { None } else { find_unchanged(tx, context, desired)? };
             is_unchanged
                 .push(item.map(|item| record_applied(tx, context, desired, Some(&item))).transpose()?.is_some());
         }
@@ -108,5 +111,5 @@ pub(super) async fn apply(context: &ConfigContext, items: &ConfigItemsRequest) -
     for (desired, is_unchanged) in items.items.iter().zip(recorded.await?.value) {
         rejections.push(if is_unchanged { None } else { apply_item(context, desired).await? });
     }
-    Ok(ApplyConfigResponse { refusals: rejections })
+    Ok(ApplyConfigResponse { rejections })
 }

@@ -41,7 +41,7 @@ impl AuthorLookup {
     }
 
     fn is_changed_by(&self, body: &AuditEventBody<'_>) -> bool {
-        let Some((kind, verb)) = body.what.split_once('.') else { return false };
+        let Some((kind, verb)) = body.event_name.split_once('.') else { return false };
         let section_kind = match self.section {
             ConfigSection::Roles if matches!(verb, "grant_app_role" | "withdraw_app_role") => {
                 return kind == "group" && body.changes.get("role").is_some_and(|role| *role == self.audit_object);
@@ -67,7 +67,8 @@ impl AuthorLookup {
 
 /// Returns the current name of the group that an event renamed or moved.
 fn find_renamed_group(access: ReadAccess<'_, impl Read>, event: &AuditEventBody<'_>) -> ConfigResult<Option<String>> {
-    let is_rename = event.what == "group.move" || (event.what == "group.update" && event.changes.get("name").is_some());
+    let is_rename =
+        event.event_name == "group.move" || (event.event_name == "group.update" && event.changes.get("name").is_some());
     Ok(GroupId::parse(&event.object).ok().filter(|_| is_rename).map_or(Ok(None), |id| access.full_name(id))?)
 }
 
@@ -100,7 +101,7 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
             }
         }
         before = page.next;
-        scanned = scanned + EVENTS_PER_STEP as u64;
+        scanned += EVENTS_PER_STEP as u64;
         is_complete =
             before.is_none_or(|next| next <= since + 1) || lookups.iter().all(|lookup| lookup.last_change.is_some());
         Ok(!is_complete && scanned < MAX_EVENTS)

@@ -5,6 +5,7 @@ use serde_json::Value;
 use woad_admin_api::configuration::{ConfigSection, FieldDifference, PlanAction, PlanStep};
 use woad_authorization::role;
 use woad_identity::GroupId;
+use woad_identity::RecordKey as _;
 use woad_identity::lifecycle::aup;
 use woad_identity::references::{OnDelete, ReferenceTarget, ReferrerKind, Referrers};
 use woad_identity::users::group::GroupList;
@@ -25,10 +26,8 @@ fn split_entries(value: &Value) -> Vec<&str> {
 
 fn describe_members(view: &View<'_>, context: &ConfigContext, group: &str) -> ConfigResult<String> {
     let access = context.authorize_read(view)?;
-    let members = access
-        .group_by_full_name(group)?
-        .map(|group| access.members(group.key.1, None, MAX_COUNTED + 1))
-        .transpose()?;
+    let members =
+        access.group_by_full_name(group)?.map(|group| access.members(group.id(), None, MAX_COUNTED + 1)).transpose()?;
     Ok(match members.map_or(0, |members| members.len()) {
         count @ 0..=MAX_COUNTED => format!("the members of {group} ({count})"),
         _ => format!("the members of {group} (over {MAX_COUNTED})"),
@@ -56,8 +55,11 @@ fn describe_deletion(
         ConfigSection::Roles => {
             let role = role::parse_name(&step.name)?;
             let (count, names) = role::list_direct_holders(view, &context.realm, &role, MAX_NAMED, &context.caller)?;
-            let more = if count > names.len() { format!(" and {} more", count - names.len()) } else { String::new() };
-            effects.extend((count != 0).then(|| format!("these users lose the role: {}{more}", names.join(", "))));
+            let overflow_suffix =
+                if count > names.len() { format!(" and {} more", count - names.len()) } else { String::new() };
+            effects.extend(
+                (count != 0).then(|| format!("these users lose the role: {}{overflow_suffix}", names.join(", "))),
+            );
             Some(ReferenceTarget::Role(role))
         }
         _ => None,
@@ -128,13 +130,13 @@ fn describe_change(
         (ConfigSection::Groups, GROUP_NAME) => {
             let [old_name, name] = [from, to].map(|name| name.as_str().unwrap_or_default());
             let [old_parent, parent] = [old_name, name].map(|name| name.rsplit_once('/').map(|(parent, _)| parent));
-            let joins = parent
+            let new_parent_clause = parent
                 .filter(|_| parent != old_parent)
                 .map(|parent| format!(", and join {parent} with its roles and denials"));
             format!(
                 "{} get the new name in their tokens{}",
                 describe_members(view, context, old_name)?,
-                joins.unwrap_or_default()
+                new_parent_clause.unwrap_or_default()
             )
         }
         (ConfigSection::IdentitySources, "group_parent") => {

@@ -51,7 +51,7 @@ pub(super) fn to_rejection(desired: &DesiredItem, problem: &Problem) -> PlanReje
             | ConfigSection::ApplicationPolicies
     ) || problem.detail().contains("certificate_host");
     let is_retryable = problem.status() == StatusCode::NOT_FOUND || desired.fields.is_none() || has_references;
-    PlanRejection { detail: problem.detail().to_owned(), may_pass: is_retryable }
+    PlanRejection { detail: problem.detail().to_owned(), retryable: is_retryable }
 }
 
 fn list_entries(fields: Option<&ItemFields>) -> &[Value] {
@@ -128,7 +128,7 @@ pub(super) fn simulate_step(
             matches!(section, ConfigSection::Realm | ConfigSection::Settings) && difference.to.is_null()
         };
         changes.retain(|difference| {
-            rejection.may_pass && *section != ConfigSection::IdentitySources && !is_kept(difference)
+            rejection.retryable && *section != ConfigSection::IdentitySources && !is_kept(difference)
         });
     }
     for change in
@@ -153,17 +153,18 @@ pub(super) fn simulate_step(
         changes,
         secrets: written.changed_secrets,
         effects: Vec::new(),
-        compared: written.operator_only_changes,
-        by_hand: false,
+        operator_only_changes: written.operator_only_changes,
+        reverts_manual_change: false,
         applied: applied.is_some(),
-        author: None,
-        refusal: rejection,
-        seen: compute_fingerprint(old.as_ref()),
+        last_manual_change: None,
+        rejection,
+        fingerprint: compute_fingerprint(old.as_ref()),
     };
-    if step.refusal.is_none() {
+    if step.rejection.is_none() {
         step.effects = effects::describe(tx, context, &step, old.as_ref())?;
     }
-    step.by_hand = applied.as_ref().is_some_and(|applied| reverts_manual_change(&step, old.as_ref(), applied));
+    step.reverts_manual_change =
+        applied.as_ref().is_some_and(|applied| reverts_manual_change(&step, old.as_ref(), applied));
     Ok(Some((
         step,
         old.map(|old| old.audit_object).or(applied.map(|applied| applied.audit_object)).unwrap_or_else(|| name.clone()),
@@ -178,7 +179,7 @@ pub(super) async fn attribute_authors(
     exported_at: Option<u64>,
 ) -> Result<(), Problem> {
     let needs_author = |step: &PlanStep| {
-        step.by_hand || (!step.applied && (exported_at.is_some() || step.action == PlanAction::Delete))
+        step.reverts_manual_change || (!step.applied && (exported_at.is_some() || step.action == PlanAction::Delete))
     };
     let mut steps: Vec<_> =
         steps.iter_mut().filter(|(step, _)| needs_author(step) && step.action != PlanAction::Compare).collect();
@@ -191,16 +192,17 @@ pub(super) async fn attribute_authors(
             last_change: None,
         })
         .collect();
-    let since = exported_at.filter(|_| steps.iter().all(|(step, _)| !step.by_hand)).unwrap_or_default();
+    let since = exported_at.filter(|_| steps.iter().all(|(step, _)| !step.reverts_manual_change)).unwrap_or_default();
     let is_complete = author::find(context, &mut lookups, since).await?;
     for ((step, _), AuthorLookup { last_change: found, .. }) in
         steps.iter_mut().map(|difference| &mut **difference).zip(lookups)
     {
         let is_unknown = !is_complete && step.action != PlanAction::Create;
-        step.by_hand |= !step.applied
+        step.reverts_manual_change |= !step.applied
             && exported_at.is_some_and(|at| found.as_ref().map_or(is_unknown, |(number, ..)| *number > at));
-        step.author =
-            found.filter(|_| step.by_hand || step.action == PlanAction::Delete).map(|(_, actor, at_ms)| (actor, at_ms));
+        step.last_manual_change = found
+            .filter(|_| step.reverts_manual_change || step.action == PlanAction::Delete)
+            .map(|(_, actor, at_ms)| (actor, at_ms));
     }
     Ok(())
 }

@@ -32,7 +32,7 @@ struct SimulatedItem<'a> {
 
 impl SimulatedItem<'_> {
     fn rejection(&self) -> Option<&PlanRejection> {
-        self.step.as_ref()?.0.refusal.as_ref()
+        self.step.as_ref()?.0.rejection.as_ref()
     }
 
     fn read(&self, view: &View<'_>, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
@@ -48,17 +48,17 @@ impl SimulatedItem<'_> {
             action: PlanAction::Update,
             changes: Vec::new(),
             secrets: Vec::new(),
-            compared: Vec::new(),
+            operator_only_changes: Vec::new(),
             deletions: 0,
             effects: Vec::new(),
-            by_hand: false,
+            reverts_manual_change: false,
             applied: true,
-            author: None,
-            refusal: None,
-            seen: compute_fingerprint(self.item_after_step.as_ref()),
+            last_manual_change: None,
+            rejection: None,
+            fingerprint: compute_fingerprint(self.item_after_step.as_ref()),
         };
-        self.step.get_or_insert_with(|| (unchanged_step(), name.clone())).0.refusal =
-            Some(PlanRejection { detail, may_pass: false });
+        self.step.get_or_insert_with(|| (unchanged_step(), name.clone())).0.rejection =
+            Some(PlanRejection { detail, retryable: false });
     }
 
     fn apply(&mut self, sandbox: &mut Sandbox<'_>, context: &ConfigContext) -> ConfigResult<()> {
@@ -70,7 +70,7 @@ impl SimulatedItem<'_> {
         let planned = sandbox.transact(|tx| {
             let planned =
                 transaction_step::split_abort(simulate_step(tx, context, self.desired, self.prepared.as_ref()))?;
-            let succeeds = matches!(&planned, Ok(Some((step, _))) if step.refusal.is_none());
+            let succeeds = matches!(&planned, Ok(Some((step, _))) if step.rejection.is_none());
             Ok(if succeeds && tx.has_written() { TxDecision::Commit(planned) } else { TxDecision::NoWrite(planned) })
         });
         match planned {
@@ -154,7 +154,7 @@ fn run(
                 check_deadline(deadline)?;
                 item.apply(&mut sandbox, context)?;
             }
-            pending.retain(|item| item.rejection().is_some_and(|rejection| rejection.may_pass));
+            pending.retain(|item| item.rejection().is_some_and(|rejection| rejection.retryable));
             if pending.len() == count {
                 break;
             }
@@ -176,9 +176,10 @@ fn run(
         let section = item.desired.section.name();
         let name = item.desired.name.as_str();
         let stored = item.read(view, context)?;
-        if let Some((step, _)) = item.step.as_mut().filter(|(step, _)| step.by_hand) {
+        if let Some((step, _)) = item.step.as_mut().filter(|(step, _)| step.reverts_manual_change) {
             let applied = applied_config::get(view, &context.realm, section, name, &context.caller)?;
-            step.by_hand = applied.is_some_and(|applied| reverts_manual_change(step, stored.as_ref(), &applied));
+            step.reverts_manual_change =
+                applied.is_some_and(|applied| reverts_manual_change(step, stored.as_ref(), &applied));
         }
     }
     Ok(entries.into_iter().filter_map(|item| item.step).collect())
@@ -224,7 +225,7 @@ mod tests {
         let prepared = [section::prepare(&context, &items[0]).await];
         let run_until = |deadline| {
             realm
-                .memory
+                .memory_store
                 .with_view(|view| transaction_step::split_abort(run(view, &context, &items, &prepared, deadline)))
                 .unwrap()
         };

@@ -11,7 +11,7 @@ use woad_identity::access::ReadAccess;
 use woad_identity::transaction_step::TransactionStep;
 use woad_identity::users::group::{self, MembershipPeriod, Memberships};
 use woad_identity::users::user::{Provenance, User};
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 
 use super::{change_group, read_group};
 use crate::call::{AdminCall, bad_request};
@@ -42,7 +42,7 @@ impl GroupMemberView {
     fn new(stored: &StoredRecord<Memberships>, user: Option<&User>) -> Self {
         let non_zero = |ms: u64| (ms != 0).then_some(ms);
         Self {
-            user: stored.key.1.to_string(),
+            user: stored.user_id().to_string(),
             user_name: user.map(|user| user.user_name.clone()).unwrap_or_default(),
             name: user.map(format_display_name).unwrap_or_default(),
             created_ms: stored.row.created_ms,
@@ -76,11 +76,11 @@ pub(crate) async fn list_members(call: AdminCall<EmptyBody, GroupPath>) -> Resul
     let after =
         call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be a user ID"))?;
     let page = read_group(&call, &call.path, |access, group| {
-        let memberships = access.members(group.key.1, after, count)?;
-        let next = memberships.last().filter(|_| memberships.len() == count).map(|last| last.key.1.to_string());
+        let memberships = access.members(group.id(), after, count)?;
+        let next = memberships.last().filter(|_| memberships.len() == count).map(|last| last.user_id().to_string());
         let mut members = Vec::with_capacity(memberships.len());
         for member in &memberships {
-            let user = access.user(member.key.1)?;
+            let user = access.user(member.user_id())?;
             members.push(GroupMemberView::new(member, user.as_ref().map(|user| &user.row)));
         }
         Ok(GroupMemberPage { members, next })
@@ -112,11 +112,11 @@ pub(crate) async fn add_member(
     let added = change_group(&call, &call.path.group, |tx, realm, group| {
         let access = call.authorize_read(tx, realm)?;
         let user = user_ref.load(access)?;
-        let added = access.membership(user.key.1, group)?.is_none();
+        let added = access.membership(user.id(), group)?.is_none();
         let group_name = access.full_name(group)?.unwrap_or_default();
         let provenance = Provenance::Administrator;
         let membership =
-            group::add_member(tx, realm, user.key.1, group, validity, provenance, &call.caller).into_result()?;
+            group::add_member(tx, realm, user.id(), group, validity, provenance, &call.caller).into_result()?;
         Ok((GroupMemberView::new(&membership, Some(&user.row)), group_name, added))
     });
     let (group, (member, group_name, added)) = added.await?.value;
@@ -155,8 +155,8 @@ pub(crate) struct GroupManagersResponse {
 fn load_managers(access: ReadAccess<'_, impl Read>, group: GroupId) -> Result<Vec<GroupManagerView>, AbortError> {
     let mut managers = Vec::new();
     for manager in access.managers(group)? {
-        if let Some(user) = access.user(manager.key.2)? {
-            managers.push(GroupManagerView { user: user.key.1.to_string(), user_name: user.row.user_name });
+        if let Some(user) = access.user(manager.user_id())? {
+            managers.push(GroupManagerView { user: user.id().to_string(), user_name: user.row.user_name });
         }
     }
     Ok(managers)
@@ -166,7 +166,7 @@ fn load_managers(access: ReadAccess<'_, impl Read>, group: GroupId) -> Result<Ve
 pub(crate) async fn list_managers(
     call: AdminCall<EmptyBody, GroupPath>,
 ) -> Result<Json<GroupManagersResponse>, Problem> {
-    let managers = read_group(&call, &call.path, |access, group| load_managers(access, group.key.1));
+    let managers = read_group(&call, &call.path, |access, group| load_managers(access, group.id()));
     Ok(Json(GroupManagersResponse { managers: managers.await?, added: None }))
 }
 
@@ -178,7 +178,7 @@ pub(crate) async fn add_manager(
     let result = change_group(&call, &call.path.group, |tx, realm, group| {
         let access = call.authorize_read(tx, realm)?;
         let user = user_ref.load(access)?.key.1;
-        let added = access.managers(group)?.iter().all(|manager| manager.key.2 != user);
+        let added = access.managers(group)?.iter().all(|manager| manager.user_id() != user);
         group::add_manager(tx, realm, group, user, &call.caller).into_result()?;
         Ok(added)
     });

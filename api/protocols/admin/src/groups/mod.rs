@@ -14,7 +14,7 @@ use woad_identity::access::ReadAccess;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::users::group::{self, CreateGroupError, GroupPatch, Groups, NewGroup};
 use woad_identity::users::user::Label;
-use woad_identity::{DomainError, GroupId, RealmId, UserId};
+use woad_identity::{DomainError, GroupId, RealmId, RecordKey as _, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::GroupPath;
@@ -103,7 +103,7 @@ pub(crate) struct GroupView {
 
 impl GroupView {
     fn from_stored(access: ReadAccess<'_, impl Read>, stored: &StoredRecord<Groups>) -> Result<Self, AbortError> {
-        let id = stored.key.1;
+        let id = stored.id();
         let row = &stored.row;
         Ok(Self {
             id: id.to_string(),
@@ -140,7 +140,7 @@ pub(crate) struct GroupDetailsView {
 
 impl GroupDetailsView {
     fn load(access: ReadAccess<'_, View<'_>>, stored: &StoredRecord<Groups>) -> Result<Self, AbortError> {
-        let id = stored.key.1;
+        let id = stored.id();
         let mut subgroups: Vec<String> = access.subgroups(Some(id))?.into_iter().map(|group| group.row.name).collect();
         subgroups.sort();
         let memberships = access.members(id, None, MAX_COUNTED_MEMBERS)?;
@@ -151,8 +151,8 @@ impl GroupDetailsView {
             }
             Ok(names)
         };
-        let managers: Vec<UserId> = access.managers(id)?.iter().map(|manager| manager.key.2).collect();
-        let sample: Vec<UserId> = memberships.iter().take(MAX_NAMED_MEMBERS).map(|member| member.key.1).collect();
+        let managers: Vec<UserId> = access.managers(id)?.iter().map(|manager| manager.user_id()).collect();
+        let sample: Vec<UserId> = memberships.iter().take(MAX_NAMED_MEMBERS).map(|member| member.user_id()).collect();
         Ok(Self {
             group: GroupView::from_stored(access, stored)?,
             subgroups,
@@ -226,7 +226,7 @@ pub(crate) async fn create(call: AdminCall<CreateGroupRequest>) -> Result<Create
         None => GroupId::from_random(call.random_bytes()?),
     };
     let name = strip_leading_slash(&body.full_name);
-    let (above, leaf) = name.rsplit_once('/').map_or((None, name), |(above, leaf)| (Some(above), leaf));
+    let (parent_name, leaf) = name.rsplit_once('/').map_or((None, name), |(above, leaf)| (Some(above), leaf));
     let new = NewGroup {
         id,
         name: leaf.to_owned(),
@@ -245,9 +245,9 @@ pub(crate) async fn create(call: AdminCall<CreateGroupRequest>) -> Result<Create
             |()| id.to_string(),
             |tx| {
                 call.load_realm(tx)?;
-                let parent = match above {
+                let parent = match parent_name {
                     Some(above) => match call.authorize_read(tx, &realm)?.group_by_full_name(above)? {
-                        Some(group) => Some(group.key.1),
+                        Some(group) => Some(group.id()),
                         None => return Err(parent_not_found(above).into()),
                     },
                     None => None,
@@ -285,7 +285,7 @@ fn to_create_problem(
     body: &CreateGroupRequest,
 ) -> Result<Problem, AbortError> {
     let rejection = DomainError::from(error.clone());
-    let is_same = |existing: StoredRecord<Groups>| existing.key.1 == id;
+    let is_same = |existing: StoredRecord<Groups>| existing.id() == id;
     Ok(match error {
         CreateGroupError::NameTaken if body.id.is_none() => rejection.with_code("exists"),
         CreateGroupError::IdInUse
@@ -323,7 +323,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<GroupPage>, Problem> {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
         let records = access.groups(after, count)?;
-        let next = records.last().filter(|_| records.len() == count).map(|last| last.key.1.to_string());
+        let next = records.last().filter(|_| records.len() == count).map(|last| last.id().to_string());
         Ok(GroupPage {
             groups: records.iter().map(|group| GroupView::from_stored(access, group)).collect::<Result<_, _>>()?,
             next,
@@ -350,10 +350,10 @@ pub(crate) struct GroupTreeView {
 
 fn build_tree(
     access: ReadAccess<'_, impl Read>,
-    above: Option<GroupId>,
+    parent_id: Option<GroupId>,
     remaining: &mut usize,
 ) -> Result<Vec<GroupTreeNode>, HandlerError<Problem>> {
-    let mut subgroups = access.subgroups(above)?;
+    let mut subgroups = access.subgroups(parent_id)?;
     subgroups.sort_by(|left, right| left.row.name.cmp(&right.row.name));
     *remaining = remaining.checked_sub(subgroups.len()).ok_or_else(|| {
         Problem::new(
@@ -363,7 +363,7 @@ fn build_tree(
         .with_kind("too-many-groups")
     })?;
     let to_node = |group: StoredRecord<Groups>| {
-        let id = group.key.1;
+        let id = group.id();
         Ok(GroupTreeNode { id: id.to_string(), leaf: group.row.name, groups: build_tree(access, Some(id), remaining)? })
     };
     subgroups.into_iter().map(to_node).collect()
@@ -371,12 +371,12 @@ fn build_tree(
 
 /// Handles `GET /v1/realms/{realm}/group-tree`.
 pub(crate) async fn show_tree(call: AdminCall) -> Result<Json<GroupTreeView>, Problem> {
-    let below = call.query_param("below").map(GroupRef::parse_lenient);
+    let root_ref = call.query_param("below").map(GroupRef::parse_lenient);
     let tree = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
-        let above = below.as_ref().map(|below| below.load(access)).transpose()?.map(|group| group.key.1);
-        Ok(GroupTreeView { groups: build_tree(access, above, &mut { MAX_TREE })? })
+        let parent_id = root_ref.as_ref().map(|below| below.load(access)).transpose()?.map(|group| group.id());
+        Ok(GroupTreeView { groups: build_tree(access, parent_id, &mut { MAX_TREE })? })
     });
     tree.await.map(Json)
 }
@@ -416,10 +416,11 @@ pub(crate) async fn delete(call: AdminCall<EmptyBody, GroupPath>) -> Result<(), 
 
 /// Handles `PUT /v1/realms/{realm}/groups/{group}/parent`.
 pub(crate) async fn set_parent(call: AdminCall<MoveGroupRequest, GroupPath>) -> Result<Json<GroupView>, Problem> {
-    let above = GroupRef::parse_lenient(&call.body.parent);
+    let parent_ref = GroupRef::parse_lenient(&call.body.parent);
     let moved = change_and_show(&call, &call.path, |tx, realm, id| {
-        let above = above.find(call.authorize_read(tx, realm)?)?.ok_or_else(|| parent_not_found(&call.body.parent))?;
-        Ok(group::set_parent(tx, realm, id, Some(above.key.1), &call.caller).into_result()?)
+        let parent_group =
+            parent_ref.find(call.authorize_read(tx, realm)?)?.ok_or_else(|| parent_not_found(&call.body.parent))?;
+        Ok(group::set_parent(tx, realm, id, Some(parent_group.id()), &call.caller).into_result()?)
     });
     moved.await
 }

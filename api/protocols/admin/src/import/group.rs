@@ -2,6 +2,7 @@
 
 use woad_admin_api::import::ImportedGroup;
 use woad_identity::GroupId;
+use woad_identity::RecordKey as _;
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::users::user::Provenance;
@@ -19,13 +20,13 @@ impl Importer<'_, '_, '_> {
             .filter(|_| !imported.name.contains('/'));
         let id = imported.id.as_deref().map(GroupId::parse).transpose();
         let id = id.map_err(|_| reject("the ID is not a UUID, and is not replaced"))?;
-        if let Some(existing) = existing.filter(|existing| id.is_none_or(|id| id == existing.key.1)) {
+        if let Some(existing) = existing.filter(|existing| id.is_none_or(|id| id == existing.id())) {
             // Labels define what a group is, for example a VOMS role.
             let has_label = |name: &String| existing.row.labels.iter().any(|label| label.name == *name);
             if let Some(missing) = imported.labels.iter().find(|label| !has_label(&label.0.name)) {
                 return Err(reject(format!("the existing group with this name lacks the label {}", missing.0.name)));
             }
-            return Ok(ImportedRecord { already_existed: true, id: existing.key.1.0, ..ImportedRecord::default() });
+            return Ok(ImportedRecord { already_existed: true, id: existing.id().0, ..ImportedRecord::default() });
         }
         let new = NewGroup {
             id: id.unwrap_or_else(|| GroupId::from_random(self.random_id_bytes(false))),

@@ -182,37 +182,37 @@ impl Importer<'_, '_, '_> {
             }
             ImportRecordKind::Group(imported) => self.import_group(imported),
             ImportRecordKind::User(imported) => self.import_user(imported, password),
-            ImportRecordKind::Certificate { person: user, certificate } => self.import_certificate(user, certificate),
-            ImportRecordKind::SshKey { person: user, ssh_key } => self.import_ssh_key(user, ssh_key),
-            ImportRecordKind::LinkedAccount { person: user, account } => self.import_linked_account(user, account),
-            ImportRecordKind::Membership { person: user, group, starts_ms, ends_ms } => {
+            ImportRecordKind::Certificate { user: user, certificate } => self.import_certificate(user, certificate),
+            ImportRecordKind::SshKey { user: user, ssh_key } => self.import_ssh_key(user, ssh_key),
+            ImportRecordKind::LinkedAccount { user: user, account } => self.import_linked_account(user, account),
+            ImportRecordKind::Membership { user: user, group, starts_ms, ends_ms } => {
                 self.import_membership(user, group, *starts_ms, *ends_ms)
             }
-            ImportRecordKind::Manager { person: user, group } => self.import_manager(user, group),
-            ImportRecordKind::Administrator { person: user } => {
+            ImportRecordKind::Manager { user: user, group } => self.import_manager(user, group),
+            ImportRecordKind::Administrator { user: user } => {
                 self.import_authority(user, woad_identity::users::user::Authority::Administrator)
             }
-            ImportRecordKind::Reader { person: user } => {
+            ImportRecordKind::Reader { user: user } => {
                 self.import_authority(user, woad_identity::users::user::Authority::Reader)
             }
             ImportRecordKind::Client(imported) => self.import_client(imported),
-            ImportRecordKind::Owner { person: user, client } => self.import_owner(user, client),
+            ImportRecordKind::Owner { user: user, client } => self.import_owner(user, client),
             ImportRecordKind::AppRole { role, description, includes } => {
                 self.import_app_role(role, description, includes)
             }
-            ImportRecordKind::AppRoleHolder { role, person: user, group } => {
+            ImportRecordKind::AppRoleHolder { role, user: user, group } => {
                 self.import_app_role_holder(role, (user.as_deref(), group.as_deref()))
             }
             ImportRecordKind::NoPermitAll => self.remove_permit_all_policy(),
             ImportRecordKind::ScopePolicy(policy) => self.import_scope_policy(policy),
             ImportRecordKind::ExchangePolicy(policy) => self.import_exchange_policy(policy),
-            ImportRecordKind::PairwiseSubject { person: user, sector, subject } => {
+            ImportRecordKind::PairwiseSubject { user: user, sector, subject } => {
                 self.import_pairwise_subject(user, sector, subject)
             }
             ImportRecordKind::Approval(grant) => self.import_consent(grant),
             ImportRecordKind::RefreshToken(grant) => self.import_refresh_token(grant),
             ImportRecordKind::Application(application) => self.import_registration_request(application),
-            ImportRecordKind::GroupRequest { person: user, group, notes } => {
+            ImportRecordKind::GroupRequest { user: user, group, notes } => {
                 self.import_group_request(user, group, notes)
             }
         }
@@ -226,7 +226,7 @@ impl Importer<'_, '_, '_> {
         entry: LedgerEntry,
         password: &user::PreparedPassword,
     ) -> ComparisonResult {
-        match &record.thing {
+        match &record.content {
             ImportRecordKind::User(imported) => self.compare_user(imported, password, &record.key, entry),
             ImportRecordKind::Client(imported) => self.compare_client(imported, &record.key, entry),
             ImportRecordKind::RefreshToken(grant) => self.compare_token(grant),
@@ -234,7 +234,7 @@ impl Importer<'_, '_, '_> {
             ImportRecordKind::AppRole { role, .. } => {
                 Ok(note_if_missing(self.has_app_role(role, (None, None))?, "was deleted here"))
             }
-            ImportRecordKind::AppRoleHolder { role, person: user, group } => {
+            ImportRecordKind::AppRoleHolder { role, user: user, group } => {
                 Ok(note_if_missing(self.has_app_role(role, (user.as_deref(), group.as_deref()))?, "was removed here"))
             }
             other => Ok(note_if_missing(self.is_still_present(other)?, "was removed here")),
@@ -256,7 +256,7 @@ impl Importer<'_, '_, '_> {
                 notes,
             });
         }
-        let ImportedRecord { already_existed, id, suspended, notes } = self.create_record(&record.thing, password)?;
+        let ImportedRecord { already_existed, id, suspended, notes } = self.create_record(&record.content, password)?;
         let entry = LedgerEntry { imported_at_ms: self.tx.now().0, id, suspended };
         self.ledger.record(self.tx, &record.key, entry)?;
         Ok(ImportOutcome { state: if already_existed { ImportStatus::There } else { ImportStatus::Carried }, notes })
@@ -274,7 +274,8 @@ pub(crate) async fn import_records(
     let (_, realm) = read_realm(&call).await?;
     let mut prepared = Vec::with_capacity(records.len());
     for record in records {
-        prepared.push((user::PreparedPassword::prepare(&call, &realm.row, &record.thing).await?, call.random_bytes()?));
+        prepared
+            .push((user::PreparedPassword::prepare(&call, &realm.row, &record.content).await?, call.random_bytes()?));
     }
     let import_all = |tx: &mut Tx<'_>| -> Result<Vec<ImportOutcome>, HandlerError<Problem>> {
         let realm = call.load_realm(tx)?;

@@ -13,7 +13,7 @@ use woad_identity::tokens::realm_scope::{self, NewRealmScope};
 use woad_identity::tokens::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
 use woad_identity::tokens::scope_policy::{self, PolicyFields};
 use woad_identity::transaction_step::TransactionStep as _;
-use woad_identity::{SourceId, text};
+use woad_identity::{RecordKey as _, SourceId, text};
 use zeroize::Zeroizing;
 
 use super::{ImportError, ImportedRecord, Importer, decode_base64, reject};
@@ -22,9 +22,9 @@ use super::{ImportError, ImportedRecord, Importer, decode_base64, reject};
 const MAX_DESCRIPTION_CHARS: usize = 256;
 
 impl Importer<'_, '_, '_> {
-    fn import_keys(&mut self, generated: &[GeneratedKey], signs: bool) -> Result<ImportedRecord, ImportError> {
-        let signs = generated.first().map(|key| key.kid.clone()).filter(|_| signs);
-        match keys::import(self.tx, &self.realm.key, generated, signs.as_ref(), self.caller)?.into_inner() {
+    fn import_keys(&mut self, generated: &[GeneratedKey], should_sign: bool) -> Result<ImportedRecord, ImportError> {
+        let signing_kid = generated.first().map(|key| key.kid.clone()).filter(|_| should_sign);
+        match keys::import(self.tx, &self.realm.key, generated, signing_kid.as_ref(), self.caller)?.into_inner() {
             Err(keys::AddKeyError::AlreadyExists(_)) => {
                 Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() })
             }
@@ -32,19 +32,23 @@ impl Importer<'_, '_, '_> {
         }
     }
 
-    pub(super) fn import_keystore(&mut self, keystore: &Secret, signs: bool) -> Result<ImportedRecord, ImportError> {
-        self.import_keys(&keys::read_keystore(&keystore.0).map_err(reject)?, signs)
+    pub(super) fn import_keystore(
+        &mut self,
+        keystore: &Secret,
+        should_sign: bool,
+    ) -> Result<ImportedRecord, ImportError> {
+        self.import_keys(&keys::read_keystore(&keystore.0).map_err(reject)?, should_sign)
     }
 
     pub(super) fn import_private_key(
         &mut self,
         kid: &str,
         der: &Secret,
-        signs: bool,
+        should_sign: bool,
     ) -> Result<ImportedRecord, ImportError> {
         self.import_keys(
             &[keys::read_private_key(kid, &Zeroizing::new(decode_base64(&der.0)?)).map_err(reject)?],
-            signs,
+            should_sign,
         )
     }
 
@@ -107,7 +111,7 @@ impl Importer<'_, '_, '_> {
             let fields =
                 PolicyFields { description: PolicyFields::permit_all().description, ..stored.row.to_fields()? };
             if fields == PolicyFields::permit_all() {
-                scope_policy::delete(self.tx, &self.realm.key, stored.key.1, None, self.caller).into_result()?;
+                scope_policy::delete(self.tx, &self.realm.key, stored.id(), None, self.caller).into_result()?;
                 break;
             }
         }

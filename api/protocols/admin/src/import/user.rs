@@ -12,7 +12,7 @@ use woad_identity::lifecycle::import::{self, ImportedFactors, LedgerEntry};
 use woad_identity::realms::realm::Realm;
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::user::{self, Authority, Provenance, UserPatch};
-use woad_identity::{SourceId, UserId};
+use woad_identity::{RecordKey as _, SourceId, UserId};
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_base64, describe_differences, reject};
 use crate::call::ClusterCall;
@@ -49,7 +49,7 @@ impl PreparedPassword {
             (None, None) => return Ok(Self::default()),
         };
         if let Some(default_password) = &imported.known_password {
-            let verified = call.node.services.passwords.verify(hash.clone(), default_password.0.clone()).await;
+            let verified = call.node.services.password_pool.verify(hash.clone(), default_password.0.clone()).await;
             if verified.map_err(UnavailableError::from)?.matches {
                 return without_password(&"the user still has the publicly known default password");
             }
@@ -127,8 +127,8 @@ fn parse_factors(imported: &ImportedUser) -> Result<ImportedFactors, ImportError
         })
     });
     Ok(ImportedFactors {
-        required: imported.second_factor,
-        app: imported
+        mfa_required: imported.second_factor,
+        totp_secret: imported
             .totp_seed
             .as_ref()
             .map(|seed| decode_base64(&seed.0).map(TotpSecret::from_imported))
@@ -176,7 +176,7 @@ impl Importer<'_, '_, '_> {
         {
             matches.extend(access.user_by_identity(certificate.identity.normalised().identity_key())?);
         }
-        if matches.iter().map(|item| item.key.1).collect::<BTreeSet<_>>().len() > 1 {
+        if matches.iter().map(|item| item.id()).collect::<BTreeSet<_>>().len() > 1 {
             let names: BTreeSet<_> = matches.iter().map(|item| item.row.user_name.as_str()).collect();
             return Err(reject(format!(
                 "several existing accounts have this user's certificates: {}",
@@ -286,7 +286,7 @@ impl Importer<'_, '_, '_> {
             .call
             .authorize_read(self.tx, &self.realm.key)?
             .user_by_identity(identity)?
-            .is_some_and(|holder| holder.key.1 == id))
+            .is_some_and(|holder| holder.id() == id))
     }
 
     /// Returns whether a user still has an item that was imported for them. Other kinds of record are not looked up.
@@ -296,27 +296,27 @@ impl Importer<'_, '_, '_> {
             Ok::<_, ImportError>(access.user(self.resolve_user(user)?)?.map(|stored| stored.row).unwrap_or_default())
         };
         Ok(match kind {
-            ImportRecordKind::Certificate { person: user, certificate } => self.has_identity(
+            ImportRecordKind::Certificate { user: user, certificate } => self.has_identity(
                 self.resolve_user(user)?,
                 parse_certificate(certificate)?.identity.normalised().identity_key(),
             )?,
-            ImportRecordKind::SshKey { person: user, ssh_key } => {
+            ImportRecordKind::SshKey { user: user, ssh_key } => {
                 let key = linked_identities::parse_ssh_key(ssh_key)?.key;
                 load_user(user)?.ssh_keys.iter().any(|item| item.fingerprint == key.fingerprint())
             }
-            ImportRecordKind::LinkedAccount { person: user, account } => self.has_identity(
+            ImportRecordKind::LinkedAccount { user: user, account } => self.has_identity(
                 self.resolve_user(user)?,
                 linked_identities::to_linked_identity(account).identity_key(),
             )?,
-            ImportRecordKind::Membership { person: user, group, .. } => {
+            ImportRecordKind::Membership { user: user, group, .. } => {
                 access.membership(self.resolve_user(user)?, self.resolve_group(group)?)?.is_some()
             }
-            ImportRecordKind::Manager { person: user, group } => {
+            ImportRecordKind::Manager { user: user, group } => {
                 access.managed_groups(self.resolve_user(user)?)?.contains(&self.resolve_group(group)?)
             }
-            ImportRecordKind::Administrator { person: user } => load_user(user)?.administrator,
-            ImportRecordKind::Reader { person: user } => load_user(user)?.reader,
-            ImportRecordKind::Owner { person: user, client } => {
+            ImportRecordKind::Administrator { user: user } => load_user(user)?.administrator,
+            ImportRecordKind::Reader { user: user } => load_user(user)?.reader,
+            ImportRecordKind::Owner { user: user, client } => {
                 access.owners(&self.resolve_client(client)?)?.contains(&self.resolve_user(user)?)
             }
             _ => true,

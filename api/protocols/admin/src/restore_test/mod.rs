@@ -167,25 +167,25 @@ impl TestNode {
     /// Restores this state, with or without the audit events that lead to the `last` one.
     async fn restore(&self, last: &Self, has_events: bool) -> Self {
         let new = self.fork(Some(Revision(1 << 44))).await;
-        let run = |past: &View<'_>, last: &View<'_>| {
+        let run = |restore_point_view: &View<'_>, last: &View<'_>| {
             let pruned = RawAuditEvent { chain: "vo", body: b"", revision: last.revision(), timestamp: last.now() };
             let revocations = if has_events {
-                restore::revocations_since(past, last)?
+                restore::revocations_since(restore_point_view, last)?
             } else {
-                restore::collect_revocations(past, last, [pruned])?
+                restore::collect_revocations(restore_point_view, last, [pruned])?
             };
             let restored = RestoreInfo {
                 incarnation: 1,
                 tag: woad_identity::restore::IncarnationTag::generate(|bytes| bytes.fill(1)),
-                restored_revision: past.revision(),
-                restore_point_time: past.now(),
+                restored_revision: restore_point_view.revision(),
+                restore_point_time: restore_point_view.now(),
                 backup: "backup-1".into(),
                 keeps_sessions: false,
                 excluded_authors: Vec::new(),
                 operator: Caller::system(),
             };
-            let plan = RestorePlan::new(past, last, revocations)?;
-            for step in plan.steps(past, last, &restored)? {
+            let plan = RestorePlan::new(restore_point_view, last, revocations)?;
+            for step in plan.steps(restore_point_view, last, &restored)? {
                 new.store.run(|tx| step(tx).map(TxDecision::Commit)).unwrap();
             }
             Ok(())
@@ -222,16 +222,16 @@ fn every_event_that_can_narrow_access_is_tested() {
 
 #[tokio::test]
 async fn each_change_that_narrows_access_is_repeated_or_listed() {
-    let past = setup_restore_point().await;
+    let restore_point = setup_restore_point().await;
     for change in parse_cases() {
-        let last = past.fork(None).await;
+        let last = restore_point.fork(None).await;
         assert!(last.has_access(&change).await, "expected access before {change:?}");
         last.run(change.request).await;
         assert!(!last.has_access(&change).await, "expected no access after {change:?}");
         let events = last.request("GET /audit/search?count=3").await.text;
         assert!(events.contains(&format!("\"{}\"", change.event)), "{change:?}: {events}");
 
-        let new = past.restore(&last, true).await;
+        let new = restore_point.restore(&last, true).await;
         new.assert_repeated_or_listed(&change, "alone").await;
         let reverted = new.list_reverted().await;
         assert_eq!(reverted.is_empty(), change.expected_reverted_text.is_empty(), "{change:?}: {reverted:?}");
@@ -240,20 +240,20 @@ async fn each_change_that_narrows_access_is_repeated_or_listed() {
 
 #[tokio::test]
 async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
-    let past = setup_restore_point().await;
+    let restore_point = setup_restore_point().await;
     let cases = parse_cases();
     // No stride divides the number of changes, so each visits all changes in a different order. Some changes then fail,
     // which is a valid sequence too.
     for (stride, length, has_events) in
         [(1, 100, true), (7, 100, false), (11, 30, true), (13, 30, false), (97, 100, true)]
     {
-        let last = past.fork(None).await;
+        let last = restore_point.fork(None).await;
         let sequence: Vec<&RestrictionCase> =
             (0..cases.len().min(length)).map(|index| &cases[index * stride % cases.len()]).collect();
         for change in &sequence {
             last.request(change.request).await;
         }
-        let new = past.restore(&last, has_events).await;
+        let new = restore_point.restore(&last, has_events).await;
         for change in sequence {
             if !last.has_access(change).await {
                 new.assert_repeated_or_listed(change, &format!("stride {stride}")).await;
@@ -265,15 +265,15 @@ async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
 #[tokio::test]
 async fn reverted_restrictions_are_listed_in_pages_and_counted_until_they_are_acknowledged() {
     const LIST: &str = "/v1/cluster/reverted-restrictions";
-    let past = TestNode::with_realm().await;
-    past.run(
+    let restore_point = TestNode::with_realm().await;
+    restore_point.run(
         "POST /users {\"user_name\":\"ann\"}\nPOST /groups {\"full_name\":\"a\"}\nPOST /groups {\"full_name\":\"b\"}",
     )
     .await;
-    past.run("PUT /groups/name:a/members/name:ann").await;
-    let last = past.fork(None).await;
+    restore_point.run("PUT /groups/name:a/members/name:ann").await;
+    let last = restore_point.fork(None).await;
     last.run("DELETE /groups/name:a/members/name:ann\nDELETE /groups/name:b").await;
-    let new = past.restore(&last, true).await;
+    let new = restore_point.restore(&last, true).await;
 
     let count_reverted = async || new.get("/v1/cluster").await.json()["reverted_restrictions"].clone();
     assert_eq!(count_reverted().await, 2);
@@ -299,18 +299,18 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
              POST /application-roles/assignments {{\"role\":\"staff\",\"group\":\"a\",\"ends_ms\":{end}}}"
         )
     };
-    let past = TestNode::with_realm().await;
-    past.run(
+    let restore_point = TestNode::with_realm().await;
+    restore_point.run(
         "POST /users {\"user_name\":\"ann\"}\nPOST /groups {\"full_name\":\"a\"}\nPUT /application-roles?role=staff {}",
     )
     .await;
-    past.run(&format!("PUT /groups/name:a/members/name:ann\n{}", grant_requests(END))).await;
-    past.run(&format!("POST /roles {{\"role\":\"reader\",\"user\":\"ann\",\"ends_ms\":{END}}}")).await;
-    let last = past.fork(None).await;
+    restore_point.run(&format!("PUT /groups/name:a/members/name:ann\n{}", grant_requests(END))).await;
+    restore_point.run(&format!("POST /roles {{\"role\":\"reader\",\"user\":\"ann\",\"ends_ms\":{END}}}")).await;
+    let last = restore_point.fork(None).await;
     last.run(&grant_requests(END + 9_000)).await;
 
     for (decision, keeps_roles) in [("apply", false), ("drop", true)] {
-        let new = past.restore(&last, true).await;
+        let new = restore_point.restore(&last, true).await;
         new.store.set_now(raft_store_core::Timestamp(END + 1));
         let held_roles = async || {
             let text = new.request("GET /reports/access?user=ann").await.text;
@@ -345,15 +345,17 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
              PUT /users/name:{user}/end-time {{\"end_time_ms\":{end}}}"
         )
     };
-    let past = TestNode::with_realm().await;
-    past.run("POST /groups {\"full_name\":\"desk\"}\nPOST /roles {\"role\":\"auditor\",\"group\":\"desk\"}").await;
+    let restore_point = TestNode::with_realm().await;
+    restore_point
+        .run("POST /groups {\"full_name\":\"desk\"}\nPOST /roles {\"role\":\"auditor\",\"group\":\"desk\"}")
+        .await;
     for user in ["ann", "bob"] {
-        past.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", expiry_requests(user, END))).await;
+        restore_point.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", expiry_requests(user, END))).await;
     }
-    let last = past.fork(None).await;
+    let last = restore_point.fork(None).await;
     last.run(&expiry_requests("bob", LATER)).await;
 
-    let new = past.restore(&last, true).await;
+    let new = restore_point.restore(&last, true).await;
     let role_and_end_time = async |user: &str| {
         let roles = new.request(&format!("GET /reports/access?user={user}")).await.text;
         let account = new.request(&format!("GET /users/name:{user}")).await.json();
@@ -378,30 +380,32 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
 
 #[tokio::test]
 async fn a_repeated_removal_of_a_deleted_user_is_not_listed_as_reverted() {
-    let past = TestNode::with_realm().await;
-    past.run(r#"POST /users {"user_name":"ann"}"#).await;
+    let restore_point = TestNode::with_realm().await;
+    restore_point.run(r#"POST /users {"user_name":"ann"}"#).await;
     for group in ["desk", "choir"] {
-        past.run(&format!("POST /groups {{\"full_name\":\"{group}\"}}\nPUT /groups/name:{group}/members/name:ann"))
+        restore_point
+            .run(&format!("POST /groups {{\"full_name\":\"{group}\"}}\nPUT /groups/name:{group}/members/name:ann"))
             .await;
     }
-    past.run(r#"POST /roles {"role":"auditor","group":"desk"}"#).await;
-    let last = past.fork(None).await;
+    restore_point.run(r#"POST /roles {"role":"auditor","group":"desk"}"#).await;
+    let last = restore_point.fork(None).await;
     last.run("DELETE /groups/name:desk/members/name:ann\nDELETE /groups/name:choir/members/name:ann").await;
     last.run("DELETE /users/name:ann").await;
-    let reverted = json!(past.restore(&last, true).await.list_reverted().await).to_string();
+    let reverted = json!(restore_point.restore(&last, true).await.list_reverted().await).to_string();
     assert!(reverted.contains("removed from choir") && !reverted.contains("desk"), "{reverted}");
 }
 
 #[tokio::test]
 async fn a_denial_that_was_brought_forward_is_listed() {
-    let past = setup_restore_point().await;
-    past.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1900000000000}").await;
-    past.run(r#"POST /application-roles/assignments {"role":"wiki/muted","user":"ann","starts_ms":1900000000000}"#)
+    let restore_point = setup_restore_point().await;
+    restore_point.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1900000000000}").await;
+    restore_point
+        .run(r#"POST /application-roles/assignments {"role":"wiki/muted","user":"ann","starts_ms":1900000000000}"#)
         .await;
-    let last = past.fork(None).await;
+    let last = restore_point.fork(None).await;
     last.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1850000000000}").await;
     last.run(r#"POST /application-roles/assignments {"role":"wiki/muted","user":"ann"}"#).await;
-    let reverted = json!(past.restore(&last, true).await.list_reverted().await).to_string();
+    let reverted = json!(restore_point.restore(&last, true).await.list_reverted().await).to_string();
     for change in ["a longer membership in banned", "granted wiki/muted for longer"] {
         assert!(reverted.contains(change), "{change}: {reverted}");
     }
@@ -409,9 +413,9 @@ async fn a_denial_that_was_brought_forward_is_listed() {
 
 #[tokio::test]
 async fn restrictions_are_listed_even_if_the_user_client_or_group_was_deleted_afterwards() {
-    let past = setup_restore_point().await;
-    past.run("PUT /groups/name:gone/members/name:bob\nPUT /groups/name:staff/members/name:dan").await;
-    let last = past.fork(None).await;
+    let restore_point = setup_restore_point().await;
+    restore_point.run("PUT /groups/name:gone/members/name:bob\nPUT /groups/name:staff/members/name:dan").await;
+    let last = restore_point.fork(None).await;
     last.run(
         r#"
 DELETE /groups/name:staff/members/name:dan
@@ -429,7 +433,7 @@ DELETE /groups/name:gone
 "#,
     )
     .await;
-    let reverted = past.restore(&last, true).await.list_reverted().await;
+    let reverted = restore_point.restore(&last, true).await.list_reverted().await;
     let is_listed = |user: Option<&str>, parts: &[&str]| {
         let mut changes = reverted.iter().filter(|item| item["user_name"].as_str() == user);
         changes.any(|item| parts.iter().all(|part| item["change"].as_str().unwrap().contains(part)))
@@ -454,24 +458,24 @@ async fn restriction_undone_by_an_excluded_author_is_listed() {
         ("app_role.define", "PUT /application-roles?role=wiki/reader", "role wiki/reader changed"),
         ("organisation.set", "PUT /organisations?group=cern", "organisation"),
     ];
-    let past = setup_restore_point().await;
+    let restore_point = setup_restore_point().await;
     for (event, undo, listed) in cases {
-        let mut last = past.fork(None).await;
+        let mut last = restore_point.fork(None).await;
         last.run(parse_cases().iter().find(|change| change.event == event).unwrap().request).await;
         last.uid = 7;
         last.run(SETUP.lines().find(|line| line.starts_with(undo)).unwrap()).await;
         for (author, is_listed) in [("local:7", true), ("local:0", false)] {
-            let build_plan = |past: &View<'_>, last: &View<'_>| {
-                let mut revocations = restore::revocations_since(past, last)?;
+            let build_plan = |restore_point_view: &View<'_>, last: &View<'_>| {
+                let mut revocations = restore::revocations_since(restore_point_view, last)?;
                 revocations.without_author(author).unwrap();
-                RestorePlan::new(past, last, revocations)
+                RestorePlan::new(restore_point_view, last, revocations)
             };
-            let reverted = past
+            let reverted = restore_point
                 .store
                 .with_view(|past| Ok(last.store.with_view(|last| build_plan(past, last))))
                 .unwrap()
                 .unwrap()
-                .reverted;
+                .reverted_restrictions;
             let line = format!("a left-out author may have undone: {listed}");
             assert_eq!(reverted.iter().any(|one| one.change.contains(&line)), is_listed, "{event}: {reverted:?}");
         }

@@ -19,16 +19,16 @@ fn set_dates(user: &str, end: u64) -> String {
 
 #[tokio::test]
 async fn the_list_marks_the_dates_that_apply_drops() {
-    let past = TestNode::with_realm().await;
-    past.run("POST /groups {\"full_name\":\"desk\"}").await;
+    let restore_point = TestNode::with_realm().await;
+    restore_point.run("POST /groups {\"full_name\":\"desk\"}").await;
     for user in ["ann", "bob"] {
-        past.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", set_dates(user, END))).await;
+        restore_point.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", set_dates(user, END))).await;
     }
-    let last = past.fork(None).await;
+    let last = restore_point.fork(None).await;
     for user in ["ann", "bob"] {
         last.run(&set_dates(user, EXTENDED)).await;
     }
-    let restored = past.restore(&last, true).await;
+    let restored = restore_point.restore(&last, true).await;
     restored.run(&set_dates("bob", RENEWED)).await;
 
     let held_dates =

@@ -7,6 +7,7 @@ use serde::Serialize;
 use woad_admin_api::EmptyBody;
 use woad_admin_api::aup::RecordSignatureRequest;
 use woad_http::Problem;
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::lifecycle::aup::{self, AupTerms};
 use woad_identity::transaction_step::TransactionStep as _;
@@ -36,22 +37,23 @@ pub(crate) struct AupSignatureView {
     #[serde(skip_serializing_if = "Option::is_none")]
     stop_ms: Option<u64>,
     /// Whether the user is blocked now.
-    stopped: bool,
+    #[serde(rename = "stopped")]
+    blocked: bool,
 }
 
 impl AupSignatureView {
     fn from_user(user: &StoredRecord<Users>, terms: &AupTerms, now: Timestamp) -> Self {
         let signed_ms = aup::signed_ms(&user.row);
-        let stopped = terms.is_blocked(&user.row, now);
+        let blocked = terms.is_blocked(&user.row, now);
         Self {
-            user: user.key.1.to_string(),
+            user: user.id().to_string(),
             user_name: user.row.user_name.clone(),
             signed_ms,
             is_present: signed_ms.is_some_and(|at| terms.is_current_version(at)),
             stop_ms: terms
                 .blocked_from_ms(&user.row)
-                .map(|at| if stopped { at.max(terms.effective_at_ms) } else { at }),
-            stopped,
+                .map(|at| if blocked { at.max(terms.effective_at_ms) } else { at }),
+            blocked,
         }
     }
 }
@@ -87,13 +89,13 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<AupSignaturePage>, Prob
             let batch = access.users(last, count)?;
             let is_last = batch.len() < count;
             for user in &batch {
-                last = Some(user.key.1);
+                last = Some(user.id());
                 scanned += 1;
                 if user.row.service_account || !user::is_active(&user.row, view.now()) {
                     continue;
                 }
                 let signature = AupSignatureView::from_user(user, &terms, view.now());
-                if include_signed || signature.stopped || !signature.is_present {
+                if include_signed || signature.blocked || !signature.is_present {
                     signatures.push(signature);
                 }
                 if signatures.len() == count {

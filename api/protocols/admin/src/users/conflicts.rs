@@ -5,7 +5,7 @@ use woad_http::Problem;
 use woad_identity::access::ReadAccess;
 use woad_identity::transaction_step::{HandlerError, OperationError};
 use woad_identity::users::user::UserPatch;
-use woad_identity::{DomainError, ErrorClass, UserId};
+use woad_identity::{DomainError, ErrorClass, RecordKey as _, UserId};
 
 /// A value that a request assigns to a user and that only one user may have.
 pub(super) enum UniqueValue<'a> {
@@ -29,7 +29,7 @@ impl UniqueValue<'_> {
                 }
             }
         }
-        Ok(holders.into_iter().find(|other| other.key.1 != id).map(|other| other.row.user_name))
+        Ok(holders.into_iter().find(|other| other.id() != id).map(|other| other.row.user_name))
     }
 
     /// Converts an error to a problem. If the value is taken, the problem names the user who has it.

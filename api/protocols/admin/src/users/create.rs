@@ -16,7 +16,7 @@ use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::users::user::{
     self, Authority, CreateUserError, Email, NameParts, NewUser, Provenance, User, UserPatch,
 };
-use woad_identity::{DomainError, UserId};
+use woad_identity::{DomainError, RecordKey as _, UserId};
 
 use super::conflicts::UniqueValue;
 use super::linked_identities::NewIdentities;
@@ -189,7 +189,7 @@ impl UserCreationPlan {
         let name = self.new_user.fields.user_name.as_deref().unwrap_or_default();
         Ok(match error {
             CreateUserError::IdInUse => {
-                access.user_by_name(name)?.is_some_and(|existing| existing.key.1 == self.new_user.id)
+                access.user_by_name(name)?.is_some_and(|existing| existing.id() == self.new_user.id)
             }
             CreateUserError::NameTaken => !id_given && access.user_by_name(name)?.is_some(),
             CreateUserError::BeingRemoved

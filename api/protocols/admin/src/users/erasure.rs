@@ -24,7 +24,8 @@ const MAX_PAGE: usize = 500;
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "RemovedView")]
 struct RemovedRecordsView {
-    what: String,
+    #[serde(rename = "what")]
+    kind: String,
     count: u64,
 }
 
@@ -43,7 +44,7 @@ pub(crate) struct ErasureView {
 
 impl From<StoredRecord<ErasedUsers>> for ErasureView {
     fn from(StoredRecord { key: (_, id), row, .. }: StoredRecord<ErasedUsers>) -> Self {
-        let non_zero = |at: u64| Some(at).filter(|at| *at != 0);
+        let non_zero = |timestamp_ms: u64| Some(timestamp_ms).filter(|at| *at != 0);
         Self {
             id: id.to_string(),
             erased_ms: row.erased_ms,
@@ -52,7 +53,7 @@ impl From<StoredRecord<ErasedUsers>> for ErasureView {
             removed: row
                 .removed
                 .into_iter()
-                .map(|entry| RemovedRecordsView { what: entry.kind, count: entry.count })
+                .map(|entry| RemovedRecordsView { kind: entry.kind, count: entry.count })
                 .collect(),
         }
     }

@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::EmptyBody;
 use woad_http::Problem;
+use woad_identity::RecordKey as _;
 use woad_identity::authentication::factor;
 use woad_identity::transaction_step::TransactionStep;
 
@@ -21,7 +22,8 @@ struct FactorView {
     #[serde(skip_serializing_if = "String::is_empty")]
     name: String,
     /// Whether the factor can sign the user in without a password.
-    signs_in_alone: bool,
+    #[serde(rename = "signs_in_alone")]
+    passwordless: bool,
     /// Whether this is an authenticator app that is locked after too many wrong codes.
     blocked: bool,
     created_ms: u64,
@@ -41,11 +43,11 @@ pub(crate) struct ListFactorsResponse {
 
 /// Handles `GET /v1/realms/{realm}/users/{user}/factors`.
 pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<ListFactorsResponse>, Problem> {
-    let user_factors = read_user(&call, &call.path, |access, user| access.factors(user.key.1)).await?;
+    let user_factors = read_user(&call, &call.path, |access, user| access.factors(user.id())).await?;
     let app = user_factors.app.iter().map(|app| FactorView {
         kind: "app",
         name: String::new(),
-        signs_in_alone: false,
+        passwordless: false,
         blocked: app.failures >= factor::MAX_FAILURES,
         created_ms: app.created_ms,
         used_ms: Some(app.used_ms),
@@ -53,7 +55,7 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
     let passkeys = user_factors.passkeys.iter().map(|passkey| FactorView {
         kind: "passkey",
         name: passkey.label.clone(),
-        signs_in_alone: passkey.signs_in_alone,
+        passwordless: passkey.signs_in_alone,
         blocked: false,
         created_ms: passkey.created_ms,
         used_ms: Some(passkey.used_ms).filter(|at| *at != 0),

@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::JsonObject;
 use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, UserFields};
+use woad_identity::RecordKey as _;
 use woad_identity::access::ReadAccess;
 use woad_identity::users::user::{self, User, UserPatch, UserStatus, Users};
 
@@ -96,7 +97,7 @@ fn to_user_fields(user: &StoredRecord<Users>) -> Result<UserFields, AbortError> 
         website: Some(row.website),
         gender: Some(row.gender),
         birthdate: Some(row.birthdate),
-        id: Some(user.key.1.to_string()),
+        id: Some(user.id().to_string()),
         password: None,
         provenance: None,
         end_time_ms: Some(row.end_time_ms).filter(|end| *end != 0),
@@ -155,8 +156,8 @@ pub(crate) struct UserView {
     fields: UserFields,
     ssh_keys: Vec<SshKeyView>,
     /// The user's identity source; absent for local users.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    identity_manager: Option<String>,
+    #[serde(rename = "identity_manager", skip_serializing_if = "Option::is_none")]
+    identity_source: Option<String>,
     /// The fields that the identity source manages, by their SCIM names.
     #[serde(skip_serializing_if = "Option::is_none")]
     managed_fields: Option<Vec<String>>,
@@ -194,7 +195,7 @@ impl UserView {
             },
             fields: to_user_fields(user)?,
             ssh_keys: ssh_keys.collect(),
-            identity_manager: row.managed.as_ref().map(|managed| managed.manager.clone()),
+            identity_source: row.managed.as_ref().map(|managed| managed.manager.clone()),
             managed_fields: row.managed.as_ref().map(|managed| managed.fields.clone()),
             missing_at_source: row.managed.as_ref().and_then(|managed| managed.missing.then_some(true)),
             certificate_ends_ms: None,
@@ -210,7 +211,7 @@ impl UserView {
         access: ReadAccess<'_, impl Read>,
         user: &StoredRecord<Users>,
     ) -> Result<Self, AbortError> {
-        let groups = access.user_groups(user.key.1)?.into_iter().map(|group| UserGroupView {
+        let groups = access.user_groups(user.id())?.into_iter().map(|group| UserGroupView {
             id: group.id.to_string(),
             full_name: group.full_name,
             optional: group.optional,

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::user_list::{UserAuthority, UserOrder, UserStatus};
 use woad_http::{PermissionCheck, Problem, UnavailableError};
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::ListField;
@@ -54,7 +55,7 @@ async fn list_by_id(call: &ClusterCall, name: Option<&str>, email: Option<&str>)
             (_, Some(email)) => (access.users_by_email(email)?, true),
             (None, None) => (access.users(after, count)?, false),
         };
-        let next = records.last().filter(|_| !is_complete && records.len() == count).map(|last| last.key.1.to_string());
+        let next = records.last().filter(|_| !is_complete && records.len() == count).map(|last| last.id().to_string());
         Ok(UserPage { users: records.iter().map(UserView::from_stored).collect::<Result<_, _>>()?, next, total: None })
     })
     .await

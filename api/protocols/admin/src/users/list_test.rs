@@ -15,8 +15,9 @@ async fn setup() -> TestNode {
         ("alice", "Alice", "Young", "a@example.org"),
         ("carol", "Carol", "", "carol@example.org"),
     ];
-    for (name, given, family, email) in users {
-        let body = json!({"user_name": name, "name": {"given": given, "family": family}, "emails": [{"value": email}]});
+    for (name, given_name, family, email) in users {
+        let body =
+            json!({"user_name": name, "name": {"given": given_name, "family": family}, "emails": [{"value": email}]});
         let created = node.post("/v1/realms/vo/users", &body.to_string()).await;
         assert_eq!(created.status, 201, "{}", created.text);
     }
@@ -69,9 +70,9 @@ async fn users_are_sorted_searched_and_paginated() {
     // order.
     for order in ["created", "modified", "family-name"] {
         let mut users = collect_all_pages(&node, &format!("sort={order}")).await;
-        let turned: Vec<String> =
+        let reversed_users: Vec<String> =
             collect_all_pages(&node, &format!("sort={order}&reverse=true")).await.into_iter().rev().collect();
-        assert_eq!(users, turned, "{order}");
+        assert_eq!(users, reversed_users, "{order}");
         users.sort();
         assert_eq!(users, ["Zoe", "alice", "bob", "carol"], "{order}");
     }

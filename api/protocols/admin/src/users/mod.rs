@@ -7,9 +7,9 @@ pub(crate) mod create;
 pub(crate) mod erasure;
 pub(crate) mod factors;
 pub(crate) mod fields;
-pub(crate) mod held_end_dates;
+pub(crate) mod held_end_times;
 #[cfg(test)]
-mod held_end_dates_test;
+mod held_end_times_test;
 pub(crate) mod linked_identities;
 mod list;
 #[cfg(test)]

@@ -22,16 +22,16 @@ use crate::responses::CreatedResponse;
 
 /// Hashes a password on the password pool. The caller has checked it against the realm's policy.
 pub(crate) async fn hash_password(call: &ClusterCall, Secret(password): &Secret) -> Result<PasswordHash, Problem> {
-    let hashed = call.node.services.passwords.hash(password.clone(), call.random_bytes()?).await;
+    let hashed = call.node.services.password_pool.hash(password.clone(), call.random_bytes()?).await;
     let hashed = hashed.map_err(|error| Problem::from(UnavailableError::from(error)))?;
     Ok(hashed.map_err(DomainError::from)?)
 }
 
 /// Handles `PUT /v1/realms/{realm}/users/{user}/password`.
 pub(crate) async fn set(call: AdminCall<SetPasswordRequest, UserPath>) -> Result<(), Problem> {
-    let Secret(plain) = &call.body.password;
+    let Secret(plaintext) = &call.body.password;
     let (_, realm) = read_realm(&call).await?;
-    read_user(&call, &call.path, |_, user| Ok(check_policy(&realm.row, &user.row, plain)))
+    read_user(&call, &call.path, |_, user| Ok(check_policy(&realm.row, &user.row, plaintext)))
         .await?
         .map_err(DomainError::from)?;
     let hash = hash_password(&call, &call.body.password).await?;
@@ -70,7 +70,7 @@ impl PasswordLinkView {
     ) -> Result<Self, HandlerError<Problem>> {
         let created = one_time_link::create(tx, &realm.key, id, kind, token.hash(), lifetime, caller).into_result()?;
         let base = woad_identity::tokens::discovery::endpoint_url(&realm.row.issuer, "");
-        Ok(Self { url: format!("{base}/link/{}", token.reveal()), expires_ms: created.expires.0 })
+        Ok(Self { url: format!("{base}/link/{}", token.reveal()), expires_ms: created.expires_at.0 })
     }
 }
 

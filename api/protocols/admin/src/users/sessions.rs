@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::EmptyBody;
 use woad_http::{Problem, user_agent};
+use woad_identity::RecordKey as _;
 use woad_identity::authentication::session::{self, SessionId};
 use woad_identity::transaction_step::TransactionStep;
 
@@ -21,7 +22,8 @@ struct SessionView {
     last_seen_ms: u64,
     /// The time at which the session expires unless it is used.
     ends_ms: u64,
-    address: String,
+    #[serde(rename = "address")]
+    ip: String,
     user_agent: String,
     /// A summary of the user agent, such as "Firefox, Linux"; absent if the browser sent none.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -38,12 +40,12 @@ pub(crate) struct ListSessionsResponse {
 /// Handles `GET /v1/realms/{realm}/users/{user}/sessions`.
 pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<ListSessionsResponse>, Problem> {
     let sessions = read_user(&call, &call.path, |access, user| {
-        let views = access.sessions(user.key.1)?.into_iter().map(|session| SessionView {
+        let views = access.sessions(user.id())?.into_iter().map(|session| SessionView {
             id: SessionId::from_hash(&session.key.1).to_string(),
             created_ms: session.row.created_ms,
             last_seen_ms: session.row.last_seen_ms,
             ends_ms: session.row.idle_expires_ms.min(session.row.absolute_expires_ms),
-            address: session.row.ip,
+            ip: session.row.ip,
             device: user_agent::display_name(&session.row.user_agent),
             user_agent: session.row.user_agent,
         });
@@ -56,7 +58,8 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Ended")]
 pub(crate) struct TerminateSessionsResponse {
-    ended: usize,
+    #[serde(rename = "ended")]
+    terminated: usize,
 }
 
 /// Handles `DELETE /v1/realms/{realm}/users/{user}/sessions`.
@@ -66,7 +69,7 @@ pub(crate) async fn terminate_all(
     let terminated = change_user(&call, &call.path.user, |tx, realm, id| {
         Ok(session::revoke_all_access(tx, &realm.key, id, &call.caller)?.into_inner())
     });
-    Ok(Json(TerminateSessionsResponse { ended: terminated.await?.value.1 }))
+    Ok(Json(TerminateSessionsResponse { terminated: terminated.await?.value.1 }))
 }
 
 /// Handles `DELETE /v1/realms/{realm}/users/{user}/sessions/{session}`.
@@ -79,5 +82,5 @@ pub(crate) async fn terminate(
         Ok(session::terminate(tx, &realm.key, id, session, &call.caller).into_result()?)
     })
     .await?;
-    Ok(Json(TerminateSessionsResponse { ended: 1 }))
+    Ok(Json(TerminateSessionsResponse { terminated: 1 }))
 }

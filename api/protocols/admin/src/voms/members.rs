@@ -7,6 +7,7 @@ use serde::Serialize;
 use woad_admin_api::EmptyBody;
 use woad_admin_api::voms::MoveIssuerRequest;
 use woad_http::Problem;
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::protocols::voms::{self, Fqan, FqanKind, FqanRequest, GroupExplanation};
 use woad_identity::transaction_step::{OperationError, TransactionStep};
@@ -76,7 +77,8 @@ struct FqanView {
     #[serde(skip_serializing_if = "Option::is_none")]
     fqan: Option<String>,
     /// The condition under which an attribute certificate includes the FQAN, or the reason why the group has none.
-    told: String,
+    #[serde(rename = "told")]
+    explanation: String,
     /// The scope that requests the group in a WLCG token.
     scope: String,
 }
@@ -89,8 +91,8 @@ struct VoAttributesView {
     /// `issued` or `refused`.
     verdict: &'static str,
     /// The reason why no attribute certificate would be issued.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    why: Option<String>,
+    #[serde(rename = "why", skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
     /// The FQANs of an attribute certificate for a default request, in the certificate's order.
     fqans: Vec<String>,
     /// The user's groups in the VO.
@@ -118,7 +120,7 @@ fn to_fqan_view(explained: GroupExplanation) -> FqanView {
     FqanView {
         group: explained.group,
         fqan: fqan.map(|fqan| fqan.to_string()),
-        told: attributes,
+        explanation: attributes,
         scope: explained.scope,
     }
 }
@@ -144,13 +146,13 @@ pub(crate) async fn explain(
                 Some(Err(error)) => ("refused", Some(error.to_string()), Vec::new()),
                 Some(Ok(attributes)) => ("issued", None, attributes.fqans),
             };
-            let groups = access.user_fqans(&vo, user.key.1)?.into_iter().map(to_fqan_view).collect();
-            Ok::<_, AbortError>(VoAttributesView { vo: vo.key.1.to_string(), verdict, why: reason, fqans, groups })
+            let groups = access.user_fqans(&vo, user.id())?.into_iter().map(to_fqan_view).collect();
+            Ok::<_, AbortError>(VoAttributesView { vo: vo.key.1.to_string(), verdict, reason, fqans, groups })
         };
         let vos =
             voms::list(view)?.into_iter().filter(|vo| vo.key.0 == realm).map(explain_vo).collect::<Result<_, _>>()?;
         Ok(ExplainVomsAttributesResponse {
-            user: user.key.1.to_string(),
+            user: user.id().to_string(),
             user_name: user.row.user_name.clone(),
             subjects: user.row.certificates.iter().map(|item| item.subject.clone()).collect(),
             vos,
@@ -165,7 +167,8 @@ pub(crate) async fn explain(
 struct UnmovedCertificateView {
     user: String,
     user_name: String,
-    why: String,
+    #[serde(rename = "why")]
+    reason: String,
 }
 
 /// The result of moving linked certificates to a new issuer, for one page of users.
@@ -194,7 +197,7 @@ pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Js
     let users = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let users = call.authorize_read(view, &realm)?.users(after, count)?;
-        let next = users.last().filter(|_| users.len() == count).map(|last| last.key.1.to_string());
+        let next = users.last().filter(|_| users.len() == count).map(|last| last.id().to_string());
         let counted = users.into_iter().map(|item| (user::count_certificates_by_issuer(&from, &item.row), item));
         Ok((counted.filter(|(certificates, _)| *certificates > 0).collect::<Vec<_>>(), next))
     });
@@ -210,11 +213,9 @@ pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Js
             });
         match result.await?.value {
             None => out.moved += certificates,
-            Some(reason) => out.kept.push(UnmovedCertificateView {
-                user: id.to_string(),
-                user_name: user.row.user_name,
-                why: reason,
-            }),
+            Some(reason) => {
+                out.kept.push(UnmovedCertificateView { user: id.to_string(), user_name: user.row.user_name, reason })
+            }
         }
     }
     Ok(Json(out))

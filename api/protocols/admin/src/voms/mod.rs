@@ -57,7 +57,7 @@ fn apply_settings(settings: &mut VoSettings, new: &woad_admin_api::voms::VoSetti
     set_if_present(&mut settings.short_fqans, new.short_fqans.as_ref());
     set_if_present(&mut settings.role_label, new.role_label.as_ref());
     set_if_present(&mut settings.optional_label, new.optional_label.as_ref());
-    set_if_present(&mut settings.member_list, new.member_list.as_ref());
+    set_if_present(&mut settings.public_member_list, new.member_list.as_ref());
     set_if_present(&mut settings.extendable_proxies, new.extendable_proxies.as_ref());
 }
 

@@ -41,8 +41,8 @@ pub(crate) struct VoView {
     #[serde(skip_serializing_if = "Option::is_none")]
     signer: Option<VoSignerView>,
     /// The standby signer, to which the VO can be switched.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    other_signer: Option<VoSignerView>,
+    #[serde(rename = "other_signer", skip_serializing_if = "Option::is_none")]
+    standby_signer: Option<VoSignerView>,
     /// The time since which a key has been waiting for its certificate; absent if no key is waiting.
     #[serde(skip_serializing_if = "Option::is_none")]
     requested_ms: Option<u64>,
@@ -119,7 +119,7 @@ impl VoView {
             }))
         };
         let current = describe_signer(SignerSlot::Current)?;
-        let other_signer = describe_signer(SignerSlot::Next)?;
+        let standby_signer = describe_signer(SignerSlot::Next)?;
         if current.is_none() {
             warnings.push("no certificate has been imported yet, so the VO issues nothing".to_owned());
         }
@@ -133,14 +133,14 @@ impl VoView {
                 short_fqans: Some(settings.short_fqans),
                 role_label: Some(settings.role_label),
                 optional_label: Some(settings.optional_label),
-                member_list: Some(settings.member_list),
+                member_list: Some(settings.public_member_list),
                 extendable_proxies: Some(settings.extendable_proxies),
             },
             created_ms: vo.row.created_ms,
             modified_ms: vo.row.modified_ms,
             revision: vo.revision.0,
             signer: current,
-            other_signer,
+            standby_signer,
             requested_ms: voms::get_signer(read, vo, SignerSlot::Requested)?.map(|stored| stored.row.created_ms),
             vomses,
             certificate_request: None,

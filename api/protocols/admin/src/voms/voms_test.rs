@@ -94,8 +94,8 @@ async fn imported_certificate_of_a_previous_server_keeps_signing() {
 async fn invalid_requests_are_rejected_with_a_reason() {
     let node = setup_migrated_vo().await;
     let vo_body = |name: &str, port: u16| json!({"name": name, "host": HOST, "port": port});
-    let merge_fields = |mut vo: Value, more: Value| {
-        vo.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    let merge_fields = |mut vo: Value, extra_fields: Value| {
+        vo.as_object_mut().unwrap().extend(extra_fields.as_object().unwrap().clone());
         vo
     };
     for (body, status, kind, message) in [
@@ -132,8 +132,9 @@ async fn invalid_requests_are_rejected_with_a_reason() {
     let foreign = post(&node, &format!("{VOS}/test.vo/certificate"), json!({"certificate": CA_CERTIFICATE})).await;
     assert_eq!(foreign.problem(), (400, "unusable-signer".to_owned()));
     assert_eq!(node.post(&format!("{VOS}/test.vo/switch"), "").await.problem(), (409, "no-signer".to_owned()));
-    let same = post(&node, &format!("{VOS}/test.vo/certificate"), json!({"certificate": CERTIFICATE})).await;
-    assert_eq!(same.status, 200, "{}", same.text);
+    let same_certificate_response =
+        post(&node, &format!("{VOS}/test.vo/certificate"), json!({"certificate": CERTIFICATE})).await;
+    assert_eq!(same_certificate_response.status, 200, "{}", same_certificate_response.text);
 }
 
 #[tokio::test]

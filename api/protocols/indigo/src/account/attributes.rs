@@ -33,8 +33,8 @@ async fn set(call: IamCall<SetAttributeRequest, IdPath>) -> Result<EmptyResponse
     let result = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let realm = call.load_realm(tx)?;
-        let by = Provenance::Administrator;
-        user::set_attribute(tx, &realm, id, &attribute.clone()?, by, &call.caller).into_result()?;
+        let provenance = Provenance::Administrator;
+        user::set_attribute(tx, &realm, id, &attribute.clone()?, provenance, &call.caller).into_result()?;
         Ok(())
     });
     result.await.map(|_| EmptyResponse)

@@ -7,7 +7,7 @@ use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::{RealmLists, SearchResults};
 use woad_identity::transaction_step::HandlerError;
 use woad_identity::users::user::{Authority, DistinguishedName, Users};
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 
 use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{
@@ -114,7 +114,7 @@ async fn find_by_authority(call: IamCall) -> UserListResult {
         ("reader", _) => Ok(lists.users_with_authority(Authority::Reader, page.range())),
         ("user", _) => Ok(lists.search_users_excluding(&[], "", page.range())),
         (_, Some(Ok(group))) => {
-            let managers: Vec<_> = access.managers(*group)?.into_iter().map(|manager| manager.key.2.0).collect();
+            let managers: Vec<_> = access.managers(*group)?.into_iter().map(|manager| manager.user_id().0).collect();
             Ok(lists.search_users_among(&managers, "", page.range()))
         }
         _ => Err(IamError::bad_request(format!(
@@ -134,7 +134,7 @@ fn load_member_ids(
     let group_not_found = || IamError::bad_request(format!("Group does not exist: {text}"));
     let group = GroupId::parse(text).map_err(|_| group_not_found())?;
     access.group(group)?.ok_or_else(group_not_found)?;
-    Ok(access.members(group, None, usize::MAX)?.into_iter().map(|member| member.key.1.0).collect())
+    Ok(access.members(group, None, usize::MAX)?.into_iter().map(|member| member.user_id().0).collect())
 }
 
 async fn find_by_group(call: IamCall<(), GroupPath>) -> UserListResult {

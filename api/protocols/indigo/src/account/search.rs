@@ -18,7 +18,7 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
 async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, IamError> {
     let page = PageRange::parse_for_search(&call)?;
     let lowercase_param = |name: &str| call.param(name).unwrap_or_default().to_ascii_lowercase();
-    let by = match lowercase_param("sortBy").as_str() {
+    let search_order = match lowercase_param("sortBy").as_str() {
         "email" => SearchOrder::Email,
         "creation" => SearchOrder::Created,
         _ => SearchOrder::Name,
@@ -30,7 +30,7 @@ async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, I
         page,
         |access, lists| {
             Ok(lists.search_users(
-                &UserSearch { text, sort_by: by, descending, summary_only: access.is_summary_only() },
+                &UserSearch { text, sort_by: search_order, descending, summary_only: access.is_summary_only() },
                 page.range(),
             ))
         },

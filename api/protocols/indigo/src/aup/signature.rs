@@ -32,7 +32,7 @@ pub(super) struct SignatureView {
     aup: AupView,
     account: SignerView,
     #[serde(rename = "signatureTime")]
-    signed: String,
+    signature_time: String,
 }
 
 /// The time at which a user signed the AUP.
@@ -66,7 +66,7 @@ fn load_signature(
         signed_ms.ok_or_else(|| IamError::not_found(format!("AUP signature not found for user '{username}'")))?;
     let name = ObjectRenderer::new(access, &realm.row).user_reference(&user).display;
     let account = SignerView { uuid: id.to_string(), username, name };
-    Ok(SignatureView { aup, account, signed: format_timestamp(signed_ms) })
+    Ok(SignatureView { aup, account, signature_time: format_timestamp(signed_ms) })
 }
 
 pub(super) async fn show_own(call: IamCall) -> Result<Json<SignatureView>, IamError> {
@@ -94,19 +94,22 @@ pub(super) async fn sign(call: IamCall) -> Result<EmptyResponse<201>, IamError> 
 pub(super) async fn sign_on_behalf(
     call: IamCall<RecordSignatureRequest, IdPath>,
 ) -> Result<CreatedResponse<SignatureView>, IamError> {
-    let at = if call.has_body() { call.body(Permission::Administer).await? } else { RecordSignatureRequest::default() };
+    let signature_request =
+        if call.has_body() { call.body(Permission::Administer).await? } else { RecordSignatureRequest::default() };
     let id = parse_account_id(&call.path);
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
-        let at = at.signature_time.0;
+        let signature_time = signature_request.signature_time.0;
         match load_signature(&call, tx, Permission::Administer, id) {
             // Nothing to change: INDIGO IAM's importer sends the same signature every night.
-            Ok(existing) if at.is_some_and(|at| format_timestamp(at) == existing.signed) => return Ok(existing),
+            Ok(existing) if signature_time.is_some_and(|at| format_timestamp(at) == existing.signature_time) => {
+                return Ok(existing);
+            }
             Err(abort @ HandlerError::Abort(_)) => return Err(abort),
             Ok(_) | Err(HandlerError::Response(_)) => {}
         }
-        aup::sign_on_behalf(tx, call.realm_id(), id, at, &call.caller)?
+        aup::sign_on_behalf(tx, call.realm_id(), id, signature_time, &call.caller)?
             .into_inner()
             .map_err(|error| map_signature_error(error, id))?;
         load_signature(&call, tx, Permission::Administer, id)

@@ -13,8 +13,8 @@ fn new_aup() -> Value {
     json!({ "url": "https://example.org/aup", "signatureValidityInDays": 365, "aupRemindersInDays": "30, 15,1" })
 }
 
-async fn get_json(fixture: &Fixture, by: TestCaller, path: &str) -> (u16, Value) {
-    let response = fixture.send(by, "GET", path, &[], "").await;
+async fn get_json(fixture: &Fixture, caller: TestCaller, path: &str) -> (u16, Value) {
+    let response = fixture.send(caller, "GET", path, &[], "").await;
     (response.status, serde_json::from_str(&response.text).unwrap_or_default())
 }
 
@@ -28,8 +28,8 @@ async fn aup_is_created_updated_touched_and_deleted() {
         assert_eq!(fixture.send_change(method, path, body).await, undefined, "{method} {path}");
     }
     assert_eq!(fixture.send_change("POST", AUP, new_aup()).await.0, 201);
-    let again = json!({ "error": "AUP already exists" });
-    assert_eq!(fixture.send_change("POST", AUP, json!({})).await, (409, again));
+    let already_exists_error = json!({ "error": "AUP already exists" });
+    assert_eq!(fixture.send_change("POST", AUP, json!({})).await, (409, already_exists_error));
     let (status, fetched) = get_json(&fixture, TestCaller::Anonymous, AUP).await;
     assert_eq!(status, 200);
     assert_eq!(
@@ -58,7 +58,7 @@ async fn aup_on_builtin_page_keeps_no_external_url() {
     let (_, fetched) = get_json(&fixture, TestCaller::Anonymous, AUP).await;
     assert_eq!((&fetched["url"], &fetched["text"]), (&json!("https://iam.example.org/rules"), &json!("Be kind.")));
     assert_eq!(fixture.send_change("PATCH", AUP, fetched.clone()).await, (200, fetched));
-    let stored = fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap().unwrap();
+    let stored = fixture.memory_store.with_view(|view| aup::get(view, &vo())).unwrap().unwrap();
     assert_eq!(stored.document.url, "");
 }
 
@@ -96,8 +96,8 @@ async fn users_sign_and_administrators_sign_on_their_behalf() {
     assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), Value::Null).await.0, 404, "the realm has no AUP");
     fixture.send_change("POST", AUP, new_aup()).await;
     let own_path = "/iam/aup/signature";
-    let none = json!({ "error": "AUP signature not found for user 'mira'" });
-    assert_eq!(get_json(&fixture, TestCaller::Session(MIRA), own_path).await, (404, none));
+    let not_found_error = json!({ "error": "AUP signature not found for user 'mira'" });
+    assert_eq!(get_json(&fixture, TestCaller::Session(MIRA), own_path).await, (404, not_found_error));
     // The dashboard sends a time, which is ignored.
     let body = r#"{"signatureTime":"2020-01-01T00:00:00Z"}"#;
     assert_eq!(
@@ -112,14 +112,14 @@ async fn users_sign_and_administrators_sign_on_their_behalf() {
     );
     assert_eq!(signature["signatureTime"], signature["aup"]["lastUpdateTime"]);
 
-    let past = json!({ "signatureTime": "2026-08-24T11:42:22.463+02:00" });
-    let (status, signed) = fixture.send_change("PATCH", &signature_path(MIRA), past.clone()).await;
+    let past_signature = json!({ "signatureTime": "2026-08-24T11:42:22.463+02:00" });
+    let (status, signed) = fixture.send_change("PATCH", &signature_path(MIRA), past_signature.clone()).await;
     assert_eq!((status, &signed["signatureTime"]), (201, &json!("2026-08-24T09:42:22.463Z")));
     let revision = fixture.revision();
-    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), past).await, (201, signed));
+    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), past_signature).await, (201, signed));
     assert_eq!(fixture.revision(), revision, "recording the same signature again writes nothing");
-    let later = json!({ "signatureTime": "2030-01-01T00:00:00Z" });
-    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), later).await.0, 400);
+    let future_signature = json!({ "signatureTime": "2030-01-01T00:00:00Z" });
+    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), future_signature).await.0, 400);
     let unknown_user = UserId([9; 16]);
     let unknown = json!({ "error": format!("Account not found for id: {unknown_user}") });
     for (method, body) in [("GET", Value::Null), ("PATCH", Value::Null), ("DELETE", Value::Null)] {
@@ -139,7 +139,7 @@ async fn only_administrators_change_the_aup_and_others_signatures() {
     fixture.send_change("POST", AUP, new_aup()).await;
     fixture.send_change("PATCH", &format!("/iam/aup/signature/{MIRA}"), Value::Null).await;
     let signature = format!("/iam/aup/signature/{MIRA}");
-    for by in [
+    for caller in [
         TestCaller::Session(USER),
         TestCaller::Session(MANAGER),
         TestCaller::UserToken(ADMIN, "openid"),
@@ -154,16 +154,16 @@ async fn only_administrators_change_the_aup_and_others_signatures() {
             ("DELETE", signature.as_str()),
         ] {
             let body = if path == AUP && method != "DELETE" { "{}" } else { "" };
-            assert_eq!(fixture.send(by, method, path, &[], body).await.status, 403, "{by:?} {method} {path}");
+            assert_eq!(fixture.send(caller, method, path, &[], body).await.status, 403, "{caller:?} {method} {path}");
         }
     }
-    for (by, status) in [
+    for (caller, status) in [
         (TestCaller::Session(MANAGER), 200),
         (TestCaller::Session(MIRA), 200),
         (TestCaller::ClientToken("iam:admin.read"), 200),
         (TestCaller::Session(USER), 403),
         (TestCaller::Anonymous, 401),
     ] {
-        assert_eq!(fixture.send(by, "GET", &signature, &[], "").await.status, status, "{by:?}");
+        assert_eq!(fixture.send(caller, "GET", &signature, &[], "").await.status, status, "{caller:?}");
     }
 }

@@ -3,6 +3,7 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::ClientId;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::clients::client::{self, ClientSecret, CreateClientError, MIN_SECRET_CHARS, NewClient, to_object};
 
@@ -28,7 +29,7 @@ async fn list(call: IamCall) -> Result<Json<ListResponse<ClientView>>, IamError>
 }
 
 async fn list_legacy(call: IamCall) -> Result<Json<Vec<LegacyClientView>>, IamError> {
-    scan_clients(&call, |_, client| Ok(Some(to_object(&client.key.1, &client.row)?.into()))).await.map(Json)
+    scan_clients(&call, |_, client| Ok(Some(to_object(client.client_id(), &client.row)?.into()))).await.map(Json)
 }
 
 async fn create(call: IamCall<SaveClientRequest>) -> Result<CreatedResponse<ClientView>, IamError> {

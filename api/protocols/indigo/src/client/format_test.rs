@@ -14,7 +14,7 @@ impl Fixture {
             client_id: client,
             proof: ClientProof::Secret(secret, AuthMethod::ClientSecretBasic),
         };
-        self.memory.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok()
+        self.memory_store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok()
     }
 
     async fn create_client_via_api(&self, body: Value) -> Value {
@@ -85,20 +85,20 @@ async fn client_is_created_read_and_deleted() {
     assert_eq!(old["scope"], json!(["openid", "profile", "email", "offline_access"]));
 
     assert_eq!(fixture.send_change("DELETE", &path, json!(null)).await.0, 204);
-    let gone = (404, json!({ "error": format!("Client not found for clientId: {id}") }));
-    assert_eq!(fixture.send_change("DELETE", &path, json!(null)).await, gone);
-    assert_eq!(fixture.send_change("PATCH", &format!("{path}/enable"), json!(null)).await, gone);
+    let not_found_error = (404, json!({ "error": format!("Client not found for clientId: {id}") }));
+    assert_eq!(fixture.send_change("DELETE", &path, json!(null)).await, not_found_error);
+    assert_eq!(fixture.send_change("PATCH", &format!("{path}/enable"), json!(null)).await, not_found_error);
 }
 
 /// A saved form sends back everything that it read, so an old secret could otherwise replace the new one.
 #[tokio::test]
 async fn saving_an_unchanged_client_changes_nothing_including_the_secret() {
     let fixture = Fixture::new();
-    let plain = dashboard_client();
+    let plain_client = dashboard_client();
     let keys = json!({ "jwk": KEYS, "token_endpoint_auth_method": "private_key_jwt" });
-    let mut with_keys = plain.clone();
+    let mut with_keys = plain_client.clone();
     with_keys.as_object_mut().unwrap().extend(keys.as_object().unwrap().clone());
-    for body in [plain, with_keys] {
+    for body in [plain_client, with_keys] {
         let created = fixture.create_client_via_api(body).await;
         let path = format!("/iam/api/clients/{}", as_text(&created["client_id"]));
         let read = fixture.get(&path).await;
@@ -157,8 +157,8 @@ async fn new_client_may_specify_its_id_and_secret() {
     let secret = "a secret of 128 random bits";
     assert_eq!(fixture.create_client_via_api(client_body("old", secret)).await["client_secret"], secret);
     assert!(fixture.is_valid_secret("old", secret));
-    let taken = fixture.send_change("POST", "/iam/api/clients", client_body("old", secret)).await;
-    assert_eq!(taken, (400, json!({ "error": "Client id not available" })));
+    let conflict = fixture.send_change("POST", "/iam/api/clients", client_body("old", secret)).await;
+    assert_eq!(conflict, (400, json!({ "error": "Client id not available" })));
     assert_eq!(fixture.send_change("POST", "/iam/api/clients", client_body("new", "secret")).await.0, 400);
     let broken = fixture.send(TestCaller::ClientToken("openid"), "POST", "/iam/api/clients", &[], "{").await;
     assert_eq!(broken.status, 403, "permissions are checked before the body is parsed");
@@ -192,9 +192,9 @@ async fn client_tokens_and_secrets_are_revoked() {
     // Revoking access tokens keeps users' refresh tokens, but revoking refresh tokens also revokes access tokens.
     let agent = fixture.register_public_client("oidc-agent:laptop");
     fixture.approve_device(ADMIN, &agent);
-    for (end, left) in [("revoke-access-tokens", 1), ("revoke-refresh-tokens", 0)] {
+    for (end, remaining_count) in [("revoke-access-tokens", 1), ("revoke-refresh-tokens", 0)] {
         assert_eq!(fixture.send_change("PATCH", &format!("/iam/api/clients/{agent}/{end}"), json!(null)).await.0, 200);
-        assert_eq!(fixture.get("/iam/api/refresh-tokens").await["totalResults"], left, "{end}");
+        assert_eq!(fixture.get("/iam/api/refresh-tokens").await["totalResults"], remaining_count, "{end}");
     }
     let response = fixture.send(as_admin, "POST", "/iam/api/clients/robot/rat", &[], "").await.json();
     assert!(response["registration_access_token"].is_string() && response.get("client_secret").is_none());

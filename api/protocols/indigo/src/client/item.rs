@@ -2,6 +2,7 @@
 
 use axum::Json;
 use woad_http::IamError;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::clients::client;
 use woad_identity::transaction_step::TransactionStep;
@@ -22,7 +23,7 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
 async fn show(call: IamCall<(), ClientPath>) -> Result<Json<ClientView>, IamError> {
     let client = call.read(|view| {
         let client = load_client(&call, &call.path.client, view, Permission::ReadClients)?;
-        Ok(ClientView::from_client(&call.realm.row, &client.key.1, &client.row)?)
+        Ok(ClientView::from_client(&call.realm.row, client.client_id(), &client.row)?)
     });
     client.await.map(Json)
 }
@@ -33,8 +34,8 @@ async fn replace(call: IamCall<SaveClientRequest, ClientPath>) -> Result<Json<Cl
         let old = load_client(&call, &call.path.client, tx, Permission::ManageClients)?;
         let realm = call.load_realm(tx)?;
         let fields = body.clone().into_replace_patch(&old.row, &realm.row);
-        let new = client::update(tx, &realm, &old.key.1, &fields, &call.caller).into_result()?;
-        Ok(ClientView::from_client(&realm.row, &old.key.1, &new)?)
+        let new = client::update(tx, &realm, old.client_id(), &fields, &call.caller).into_result()?;
+        Ok(ClientView::from_client(&realm.row, old.client_id(), &new)?)
     });
     result.await.map(|result| Json(result.value))
 }

@@ -58,14 +58,14 @@ async fn client_administrators_see_only_the_identity_of_owners() {
     let fixture = Fixture::with_roles();
     fixture.create_other_client("other");
     let path = "/iam/api/clients/other/owners";
-    let by = TestCaller::Session(CLIENT_ADMIN);
-    assert_eq!(fixture.send(by, "POST", &format!("{path}/{MIRA}"), &[], "").await.status, 201);
+    let caller = TestCaller::Session(CLIENT_ADMIN);
+    assert_eq!(fixture.send(caller, "POST", &format!("{path}/{MIRA}"), &[], "").await.status, 201);
     let owner_names = |owners: &Value| {
         let mut names: Vec<&str> = owners["Resources"][0].as_object().unwrap().keys().map(String::as_str).collect();
         names.sort_unstable();
         names.join(" ")
     };
-    let owners = fixture.send(by, "GET", path, &[], "").await.json();
+    let owners = fixture.send(caller, "GET", path, &[], "").await.json();
     assert_eq!(owner_names(&owners), "active displayName emails id meta name userName");
     assert_eq!(owners["Resources"][0]["emails"][0]["value"], format!("{MIRA}@no-address.invalid"));
     assert!(owner_names(&fixture.get(path).await).contains("groups"), "administrators see the full user record");

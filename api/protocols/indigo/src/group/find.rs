@@ -6,7 +6,7 @@ use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::{RealmLists, SearchResults};
 use woad_identity::transaction_step::HandlerError;
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 
 use crate::objects::{GroupObject, ObjectRenderer};
 use crate::operation::{AuthenticatedCall, IamCall, ListResponse, Operation, OperationTable, PageRange, ScimResponse};
@@ -65,7 +65,7 @@ async fn find_unsubscribed(call: IamCall<(), AccountPath>) -> GroupListResult {
     let text = call.param("filter").unwrap_or_default();
     find_page(&call, page, |access, lists| {
         let joined = user.map(|user| access.user_memberships(user)).transpose()?.unwrap_or_default();
-        let joined: Vec<[u8; 16]> = joined.into_iter().map(|membership| membership.key.2.0).collect();
+        let joined: Vec<[u8; 16]> = joined.into_iter().map(|membership| membership.group_id().0).collect();
         let others =
             lists.search_groups(text, 0..usize::MAX).ids.into_iter().filter(|id| !joined.contains(id)).collect();
         let (total, ids) = page.slice(others);

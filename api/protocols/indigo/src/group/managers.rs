@@ -3,6 +3,7 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::GroupId;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 
 use crate::objects::{ObjectRenderer, UserObject};
@@ -24,7 +25,7 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<UserObject>>, IamErr
         access.group(id)?.ok_or_else(group_not_found)?;
         let renderer = ObjectRenderer::new(access, &call.realm.row);
         let load = |manager| access.user(manager)?.map(|user| renderer.render_user(&user)).transpose();
-        Ok(load_each(access.managers(id)?.into_iter().map(|manager| manager.key.2).collect(), load)?)
+        Ok(load_each(access.managers(id)?.into_iter().map(|manager| manager.user_id()).collect(), load)?)
     });
     managers.await.map(Json)
 }

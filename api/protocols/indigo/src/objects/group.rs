@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_identity::RecordKey as _;
 use woad_identity::users::group::Groups;
 
 use super::reference::{LabelObject, ResourceMeta, ResourceReference};
@@ -47,7 +48,7 @@ impl<R: Read> ObjectRenderer<'_, R> {
     /// When storage fails.
     pub(crate) fn render_group(&self, group: &StoredRecord<Groups>) -> Result<GroupObject, AbortError> {
         let row = &group.row;
-        let id = group.key.1.to_string();
+        let id = group.id().to_string();
         let parent = row.parent().map(|parent| self.find_group_reference(parent)).transpose()?.flatten();
         let prefix = parent.as_ref().map(|parent| format!("{}/", parent.display)).unwrap_or_default();
         let labels: Vec<LabelObject> = row.labels.iter().map(LabelObject::from).collect();

@@ -14,6 +14,7 @@ pub(crate) use timestamp::{TimestampInput, format_timestamp};
 pub(crate) use user::{UserObject, is_placeholder_email};
 
 use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_identity::RecordKey as _;
 use woad_identity::access::ReadAccess;
 use woad_identity::realms::realm::{Realm, ScimInclude};
 use woad_identity::tokens::discovery::endpoint_url;
@@ -40,15 +41,15 @@ impl<'a, R: Read> ObjectRenderer<'a, R> {
     }
 
     fn group_reference(&self, id: &str, full_name: String) -> ResourceReference {
-        ResourceReference { display: full_name, value: id.to_owned(), at: format!("{}/Groups/{id}", self.base_url) }
+        ResourceReference { display: full_name, value: id.to_owned(), url: format!("{}/Groups/{id}", self.base_url) }
     }
 
     /// Returns a reference to a user, for member lists and elsewhere.
     #[must_use]
     pub(crate) fn user_reference(&self, user: &StoredRecord<woad_identity::users::user::Users>) -> ResourceReference {
-        let id = user.key.1.to_string();
-        let at = format!("{}/Users/{id}", self.base_url);
-        ResourceReference { display: user::format_full_name(&user.row), value: id, at }
+        let id = user.id().to_string();
+        let user_url = format!("{}/Users/{id}", self.base_url);
+        ResourceReference { display: user::format_full_name(&user.row), value: id, url: user_url }
     }
 
     /// Returns a reference to a group, or `None` if the group does not exist.

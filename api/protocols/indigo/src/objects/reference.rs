@@ -46,7 +46,7 @@ pub(crate) struct ResourceReference {
     pub(crate) value: String,
     /// The URL of the user or group under `/scim`.
     #[serde(rename = "$ref")]
-    pub(crate) at: String,
+    pub(crate) url: String,
 }
 
 /// A label. Unset fields are null.

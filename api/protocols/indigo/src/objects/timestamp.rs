@@ -15,9 +15,9 @@ const OUTPUT_FORMAT: &[BorrowedFormatItem<'_>] =
 /// Formats a cluster time given in ms.
 #[must_use]
 pub(crate) fn format_timestamp(ms: u64) -> String {
-    let at = OffsetDateTime::from_unix_timestamp_nanos(i128::from(ms) * 1_000_000);
+    let date_time = OffsetDateTime::from_unix_timestamp_nanos(i128::from(ms) * 1_000_000);
     // Only times after the year 9999 cannot be formatted. Cluster time is bounded, so they do not occur.
-    at.unwrap_or(OffsetDateTime::UNIX_EPOCH).format(OUTPUT_FORMAT).unwrap_or_default()
+    date_time.unwrap_or(OffsetDateTime::UNIX_EPOCH).format(OUTPUT_FORMAT).unwrap_or_default()
 }
 
 /// A timestamp from a request, in ms. It is sent as ISO 8601 text (UTC if it has no zone) or as a number of ms. Null
@@ -39,11 +39,11 @@ impl TimestampInput {
             || Some(PrimitiveDateTime::new(Date::parse(&normalized, &Iso8601::PARSING).ok()?, Time::MIDNIGHT));
         let zoned = OffsetDateTime::parse(&normalized, &Rfc3339)
             .or_else(|_| OffsetDateTime::parse(&normalized, &Iso8601::PARSING));
-        let at = zoned.ok().or_else(|| {
+        let date_time = zoned.ok().or_else(|| {
             let local = PrimitiveDateTime::parse(&normalized, &Iso8601::PARSING).ok().or_else(parse_date)?;
             Some(local.assume_utc())
         })?;
-        let ms = u64::try_from(at.unix_timestamp_nanos() / 1_000_000).ok()?;
+        let ms = u64::try_from(date_time.unix_timestamp_nanos() / 1_000_000).ok()?;
         Some(Self(Some(ms)))
     }
 }

@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::lifecycle::aup;
 use woad_identity::users::user::{Certificate, LinkedIdentity, PostalAddress, SshKey, User, UserStatus, Users};
@@ -322,11 +323,7 @@ impl<R: Read> ObjectRenderer<'_, R> {
                 .filter(|entry| self.include.includes_attribute(entry))
                 .map(Into::into)
                 .collect(),
-            managed_groups: if self.include.managed_groups {
-                self.list_managed_groups(user.key.1)?
-            } else {
-                Vec::new()
-            },
+            managed_groups: if self.include.managed_groups { self.list_managed_groups(user.id())? } else { Vec::new() },
         };
         let summary = self.render_user_summary(user)?;
         Ok(UserObject {
@@ -347,11 +344,11 @@ impl<R: Read> ObjectRenderer<'_, R> {
     /// When storage fails.
     pub(crate) fn render_user_summary(&self, user: &StoredRecord<Users>) -> Result<UserObject, AbortError> {
         let row = &user.row;
-        let id = user.key.1.to_string();
+        let id = user.id().to_string();
         let name = row.name.clone().unwrap_or_default();
         let email =
             row.primary_email().map_or_else(|| format!("{id}{PLACEHOLDER_EMAIL_SUFFIX}"), |email| email.value.clone());
-        let groups = self.access.user_groups(user.key.1)?;
+        let groups = self.access.user_groups(user.id())?;
         let location = format!("{}/Users/{id}", self.base_url);
         Ok(UserObject {
             meta: ResourceMeta::new("User", location, row.created_ms, row.modified_ms),

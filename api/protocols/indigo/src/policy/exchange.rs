@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::ClientId;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::protocols::oauth::exchange::policy::{
     self, ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
@@ -112,7 +113,7 @@ impl ExchangePolicyView {
         // A policy never changes after it is created.
         let created = format_timestamp(stored.row.created_ms);
         Ok(Self {
-            id: stored.key.1.0,
+            id: stored.id().0,
             description: Some(fields.description).filter(|text| !text.is_empty()),
             creation_time: created.clone(),
             last_update_time: created,

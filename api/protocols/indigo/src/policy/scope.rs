@@ -11,7 +11,7 @@ use woad_identity::tokens::scope_policy::{
     UserSelector,
 };
 use woad_identity::transaction_step::HandlerError;
-use woad_identity::{DomainError, GroupId, UserId};
+use woad_identity::{DomainError, GroupId, RecordKey as _, UserId};
 
 use crate::objects::{ObjectRenderer, format_timestamp};
 use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
@@ -109,7 +109,7 @@ fn render_policy<R: Read>(
         UserSelector::Account(id) => access.user(id)?.map(|user| PolicyAccount {
             uuid: id.to_string(),
             username: user.row.user_name.clone(),
-            location: renderer.user_reference(&user).at,
+            location: renderer.user_reference(&user).url,
         }),
         _ => None,
     };
@@ -118,14 +118,14 @@ fn render_policy<R: Read>(
         _ => None,
     };
     Ok(ScopePolicyView {
-        id: stored.key.1.0,
+        id: stored.id().0,
         description: Some(fields.description).filter(|text| !text.is_empty()),
         creation_time: format_timestamp(stored.row.created_ms),
         last_update_time: format_timestamp(stored.row.modified_ms),
         rule: fields.rule.name(),
         matching_policy: fields.matching.name(),
         account,
-        group: group.map(|group| PolicyGroup { uuid: group.value, name: group.display, location: group.at }),
+        group: group.map(|group| PolicyGroup { uuid: group.value, name: group.display, location: group.url }),
         attribute: fields.attribute.map(|(name, value)| format!("{name}={value}")),
         scopes: fields.scopes,
     })

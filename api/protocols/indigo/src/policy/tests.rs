@@ -35,8 +35,8 @@ async fn scope_policies_are_created_replaced_and_deleted() {
     assert_eq!(for_opa["policies"][1], json!({ "actor": actor, "matchingPolicy": "EQ", "rule": "PERMIT" }));
 
     assert_eq!(fixture.send_change("DELETE", "/iam/scope_policies/2", Value::Null).await.0, 204);
-    let gone = json!({ "error": "No scope policy found for id: 2" });
-    assert_eq!(fixture.send_change("DELETE", "/iam/scope_policies/2", Value::Null).await, (404, gone));
+    let not_found_error = json!({ "error": "No scope policy found for id: 2" });
+    assert_eq!(fixture.send_change("DELETE", "/iam/scope_policies/2", Value::Null).await, (404, not_found_error));
 }
 
 #[tokio::test]
@@ -90,8 +90,8 @@ async fn exchange_policies_are_created_and_deleted() {
     }
     let item_path = format!("{EXCHANGE_PATH}/{}", created["id"]);
     assert_eq!(fixture.send_change("DELETE", &item_path, Value::Null).await.0, 204);
-    let gone = json!({ "error": format!("Exchange policy not found for id: {}", created["id"]) });
-    assert_eq!(fixture.send_change("DELETE", &item_path, Value::Null).await, (404, gone));
+    let not_found_error = json!({ "error": format!("Exchange policy not found for id: {}", created["id"]) });
+    assert_eq!(fixture.send_change("DELETE", &item_path, Value::Null).await, (404, not_found_error));
     let response = fixture.send_change("POST", EXCHANGE_PATH, json!({ "rule": "PERMIT" })).await;
     assert_eq!(response.1["error"], "Invalid token exchange policy: null origin client matching policy");
 }

@@ -42,8 +42,8 @@ struct FieldConfig {
 }
 
 impl From<FieldRequirement> for FieldConfig {
-    fn from(need: FieldRequirement) -> Self {
-        let field_behaviour = match need {
+    fn from(requirement: FieldRequirement) -> Self {
+        let field_behaviour = match requirement {
             FieldRequirement::Mandatory => "MANDATORY",
             FieldRequirement::Optional => "OPTIONAL",
             FieldRequirement::Hidden => "HIDDEN",

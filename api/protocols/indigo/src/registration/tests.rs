@@ -30,15 +30,15 @@ fn lena_request() -> Value {
     })
 }
 
-async fn send_json(fixture: &Fixture, by: TestCaller, path: &str, body: &Value) -> (u16, Value) {
+async fn send_json(fixture: &Fixture, caller: TestCaller, path: &str, body: &Value) -> (u16, Value) {
     let (method, body) = if body.is_null() { ("GET", String::new()) } else { ("POST", body.to_string()) };
-    let response = fixture.send(by, method, path, &[], &body).await;
+    let response = fixture.send(caller, method, path, &[], &body).await;
     (response.status, serde_json::from_str(&response.text).unwrap_or_default())
 }
 
 /// Returns the token in the newest email.
 fn emailed_token(fixture: &Fixture) -> String {
-    let read = fixture.memory.with_view(|view| {
+    let read = fixture.memory_store.with_view(|view| {
         let entries = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 1, &Caller::system())?;
         outbox::load_entry(view, &entries[0].key, &Caller::system())
     });
@@ -64,20 +64,20 @@ async fn a_registration_goes_from_new_to_approved() {
     let form = [("content-type", FORM_CONTENT_TYPE)];
     let body = format!("token={token}");
     assert_eq!(fixture.send(TestCaller::Anonymous, "POST", "/registration/verify", &form, &body).await.status, 303);
-    let by = TestCaller::ClientToken(APPROVER_SCOPES);
-    let (_, pending) = send_json(&fixture, by, "/registration/list/pending", &Value::Null).await;
+    let caller = TestCaller::ClientToken(APPROVER_SCOPES);
+    let (_, pending) = send_json(&fixture, caller, "/registration/list/pending", &Value::Null).await;
     assert_eq!((&pending[0]["status"], pending.as_array().unwrap().len()), (&json!("CONFIRMED"), 1));
 
     let (approve, reject) =
         ["approve", "reject"].map(|name| format!("/registration/{name}/{}", created["uuid"].as_str().unwrap())).into();
-    let (status, approved) = send_json(&fixture, by, &approve, &json!({})).await;
+    let (status, approved) = send_json(&fixture, caller, &approve, &json!({})).await;
     assert_eq!((status, &approved["status"]), (200, &json!("APPROVED")));
-    let (status, error_body) = send_json(&fixture, by, &reject, &json!({ "motivation": "late" })).await;
+    let (status, error_body) = send_json(&fixture, caller, &reject, &json!({ "motivation": "late" })).await;
     assert_eq!((status, error_body), (400, json!({ "error": "Bad status transition from [APPROVED] to [REJECTED]" })));
-    assert_eq!(send_json(&fixture, by, "/registration/list/pending", &Value::Null).await.1, json!([]));
-    let (_, approved) = send_json(&fixture, by, "/registration/list?status=APPROVED", &Value::Null).await;
+    assert_eq!(send_json(&fixture, caller, "/registration/list/pending", &Value::Null).await.1, json!([]));
+    let (_, approved) = send_json(&fixture, caller, "/registration/list?status=APPROVED", &Value::Null).await;
     assert_eq!(approved.as_array().unwrap().len(), 1);
-    assert_eq!(send_json(&fixture, by, "/registration/list?status=maybe", &Value::Null).await.0, 400);
+    assert_eq!(send_json(&fixture, caller, "/registration/list?status=maybe", &Value::Null).await.0, 400);
 }
 
 #[tokio::test]
@@ -94,9 +94,9 @@ async fn only_permitted_callers_read_and_decide_registrations() {
         (TestCaller::ClientToken("iam:admin.read"), 200, 403),
         (TestCaller::ClientToken("iam:admin.write"), 200, 200),
     ];
-    for (number, (by, sees, decides)) in callers.into_iter().enumerate() {
+    for (number, (caller, sees, decides)) in callers.into_iter().enumerate() {
         for list in ["/registration/list", "/registration/list/pending"] {
-            assert_eq!(send_json(&fixture, by, list, &Value::Null).await.0, sees, "{list} by {by:?}");
+            assert_eq!(send_json(&fixture, caller, list, &Value::Null).await.0, sees, "{list} by {caller:?}");
         }
         for decision in ["approve", "reject"] {
             let mut new = lena_request();
@@ -104,7 +104,7 @@ async fn only_permitted_callers_read_and_decide_registrations() {
             new["email"] = json!(format!("{decision}{number}@lab.example"));
             let (_, created) = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &new).await;
             let path = format!("/registration/{decision}/{}", created["uuid"].as_str().unwrap());
-            assert_eq!(send_json(&fixture, by, &path, &json!({})).await.0, decides, "{decision} by {by:?}");
+            assert_eq!(send_json(&fixture, caller, &path, &json!({})).await.0, decides, "{decision} by {caller:?}");
         }
     }
 }
@@ -121,7 +121,7 @@ async fn rejection_reason_is_accepted_as_form_or_json() {
         let path = format!("/registration/reject/{}", created["uuid"].as_str().unwrap());
         let response = fixture.send(TestCaller::ClientToken(APPROVER_SCOPES), "POST", &path, &headers, body).await;
         assert_eq!((response.status, &response.json()["status"]), (200, &json!("REJECTED")));
-        let reasons = fixture.memory.with_view(|view| {
+        let reasons = fixture.memory_store.with_view(|view| {
             let error = woad_identity::lifecycle::registration::RequestStatus::Rejected;
             woad_identity::lifecycle::registration::list(view, &vo(), error)
         });
@@ -151,9 +151,9 @@ async fn registration_does_not_reveal_existing_accounts() {
     let fixture = new_fixture();
     let mut mira = lena_request();
     mira["email"] = json!("mira@example.org");
-    let known = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &mira).await;
+    let known_user_response = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &mira).await;
     let unknown = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &lena_request()).await;
-    assert_eq!((known.0, &known.1["status"]), (unknown.0, &unknown.1["status"]));
+    assert_eq!((known_user_response.0, &known_user_response.1["status"]), (unknown.0, &unknown.1["status"]));
     for path in ["username-available/mira", "username-available/unused", "email-available/mira@example.org"] {
         let path = format!("/registration/{path}");
         assert_eq!(send_json(&fixture, TestCaller::Anonymous, &path, &Value::Null).await, (200, json!(true)));

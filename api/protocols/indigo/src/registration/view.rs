@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_identity::RecordKey as _;
 use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus};
 
 use crate::labels_and_attributes::LabelView;
@@ -47,7 +48,7 @@ pub(super) const fn status_name(state: RequestStatus) -> &'static str {
 
 impl RegistrationView {
     pub(super) fn from_stored(request: StoredRecord<RegistrationRequests>) -> Result<Self, AbortError> {
-        let id = request.key.1;
+        let id = request.id();
         let row = request.row;
         let field_value =
             |name: &str| row.values.iter().find(|entry| entry.field == name).map(|entry| entry.value.clone());

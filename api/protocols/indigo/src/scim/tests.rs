@@ -187,10 +187,10 @@ async fn user_is_updated_by_partial_patches() {
     assert_eq!(extra["samlIds"], json!([{ "idpId": "https://idp", "userId": "m", "attributeId": "urn:oid:1" }]));
 
     // Adding another user's credential is rejected, and removing one that the user does not have succeeds silently.
-    let taken = fixture.patch(&other, "add", extension(json!({ "certificates": [certificate] }))).await;
-    assert_eq!(taken.0, 409);
+    let conflict = fixture.patch(&other, "add", extension(json!({ "certificates": [certificate] }))).await;
+    assert_eq!(conflict.0, 409);
     assert_eq!(
-        taken.1["detail"],
+        conflict.1["detail"],
         "X509 certificate with subject 'CN=Mira,O=Lab,C=IT' is already bound to another user"
     );
     assert_eq!(fixture.patch(&other, "remove", extension(json!({ "certificates": [certificate] }))).await.0, 204);
@@ -249,11 +249,11 @@ async fn user_without_email_gets_a_placeholder() {
     assert!(address.ends_with("@no-address.invalid"), "{address}");
     // Sending the placeholder back does not store it.
     let path = format!("/scim/Users/{}", bare["id"].as_str().unwrap());
-    let mut whole = user_body("bare");
-    whole["emails"][0]["value"] = address.into();
-    assert_eq!(fixture.call("PUT", &path, whole).await.0, 200);
-    let real = fixture.realm.read_as_system(|item| item.user(ANNA)).unwrap();
-    assert_eq!(real.row.emails, []);
+    let mut replacement = user_body("bare");
+    replacement["emails"][0]["value"] = address.into();
+    assert_eq!(fixture.call("PUT", &path, replacement).await.0, 200);
+    let stored_user = fixture.realm.read_as_system(|item| item.user(ANNA)).unwrap();
+    assert_eq!(stored_user.row.emails, []);
 }
 
 #[tokio::test]
@@ -298,8 +298,8 @@ async fn paging_terminates_and_returns_each_user_once() {
     ] {
         assert_eq!(fixture.get(&format!("/scim/Users?{filter}")).await["totalResults"], total, "{filter}");
     }
-    let few = fixture.get("/scim/Users?count=1&attributes=userName,name.givenName").await;
-    let names: Vec<&String> = few["Resources"][0].as_object().unwrap().keys().collect();
+    let partial_list = fixture.get("/scim/Users?count=1&attributes=userName,name.givenName").await;
+    let names: Vec<&String> = partial_list["Resources"][0].as_object().unwrap().keys().collect();
     assert_eq!(names, ["id", "schemas", "userName", "name"]);
 }
 
@@ -337,8 +337,8 @@ async fn groups_are_created_renamed_and_given_members() {
     let expected =
         json!({ "display": "Mira Nowak", "value": mira, "$ref": format!("https://iam.example.org/scim/Users/{mira}") });
     assert_eq!((&listed["totalResults"], &listed["Resources"]), (&json!(1), &json!([expected])));
-    let below = fixture.get(&format!("{}/subgroups", group_path(&a))).await;
-    assert_eq!(below["Resources"][0]["display"], "a/x");
+    let subgroups = fixture.get(&format!("{}/subgroups", group_path(&a))).await;
+    assert_eq!(subgroups["Resources"][0]["display"], "a/x");
     let groups = &fixture.get(&format!("/scim/Users/{mira}")).await["groups"];
     assert_eq!(groups.as_array().unwrap().iter().map(|one| &one["display"]).collect::<Vec<_>>(), ["a", "a/x"]);
     assert_eq!(fixture.call("DELETE", &group_path(&a), Value::Null).await.1["detail"], "Group is not empty");
@@ -371,9 +371,9 @@ async fn bulk_request_creates_several_users() {
     assert_eq!(statuses, ["201", "200", "409", "400"]);
     assert_eq!(bulk_response["operations"][2]["errorResponse"]["detail"], "A user with username 'mira' already exists");
     assert_eq!(fixture.get("/scim/Users?filters=active%20eq%20false").await["totalResults"], 1);
-    let many: Vec<Value> =
+    let too_many_operations: Vec<Value> =
         (0..501).map(|n| json!({ "method": "POST", "path": "/Users", "bulkId": n.to_string() })).collect();
-    assert_eq!(fixture.call("POST", "/scim/Users/Bulk", json!({ "operations": many })).await.0, 413);
+    assert_eq!(fixture.call("POST", "/scim/Users/Bulk", json!({ "operations": too_many_operations })).await.0, 413);
 }
 
 #[tokio::test]
@@ -423,8 +423,8 @@ async fn users_change_only_their_own_editable_fields() {
         assert_eq!(fixture.send("PATCH", "/scim/Me", &headers, &change).await.status, status, "{origin:?}");
         assert_eq!(fixture.send("GET", "/scim/Me", &headers, &Value::Null).await.status, 200, "{origin:?}");
     }
-    let none = fixture.send("GET", "/scim/Users", &[], &Value::Null).await;
-    assert_eq!((none.status, none.json()["error"].as_str()), (401, Some("unauthorized")));
+    let unauthenticated = fixture.send("GET", "/scim/Users", &[], &Value::Null).await;
+    assert_eq!((unauthenticated.status, unauthenticated.json()["error"].as_str()), (401, Some("unauthorized")));
     let user_bearer = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid", &[]));
     assert_eq!(fixture.send("GET", "/scim/Me", &[("authorization", &user_bearer)], &Value::Null).await.status, 200);
     assert_eq!(fixture.send("GET", "/scim/Users", &[("authorization", &user_bearer)], &Value::Null).await.status, 403);
@@ -434,7 +434,8 @@ async fn users_change_only_their_own_editable_fields() {
 async fn realm_controls_which_fields_users_may_edit() {
     let fixture = Fixture::new();
     fixture.realm.insert_user(ANNA, "anna", "", Some(&cheap_password_hash()));
-    let own = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid iam:self.write", &[]));
+    let own_authorization =
+        format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid iam:self.write", &[]));
     for (editable, statuses) in [("", [204, 204]), ("picture", [403, 204]), ("none", [403, 403])] {
         let settings =
             realm::SettingsPatch { editable_fields: Some(editable.into()), ..realm::SettingsPatch::default() };
@@ -445,7 +446,7 @@ async fn realm_controls_which_fields_users_may_edit() {
         let name = json!({ "givenName": "Anna", "familyName": format!("Kim {editable}") });
         let sent = [json!({ "name": name }), json!({ "photos": picture })].map(|value| patch_body("replace", value));
         for (body, status) in sent.iter().zip(statuses) {
-            let response = fixture.send("PATCH", "/scim/Me", &[("authorization", &own)], body).await;
+            let response = fixture.send("PATCH", "/scim/Me", &[("authorization", &own_authorization)], body).await;
             assert_eq!(response.status, status, "{editable}: {}", response.text);
         }
     }
@@ -528,7 +529,8 @@ async fn user_administrator_cannot_change_more_privileged_users() {
     let administrator = format!("/scim/Users/{ada}");
     let email_patch = || patch_body("replace", json!({ "emails": [{ "value": "x@lab.example" }] }));
     let ssh_key_patch = || patch_body("add", json!({ INDIGO_USER: { "sshKeys": [{ "value": SSH_KEY }] } }));
-    let joins = json!({ "operations": [{ "op": "add", "path": "members", "value": [{ "value": pia.to_string() }] }] });
+    let add_member_patch =
+        json!({ "operations": [{ "op": "add", "path": "members", "value": [{ "value": pia.to_string() }] }] });
     let token = format!("Bearer {}", fixture.realm.issue_robot_token(Some(pia), "openid scim:read scim:write", &[]));
     for (method, path, body, status) in [
         ("PATCH", &ben, email_patch(), 204),
@@ -539,7 +541,7 @@ async fn user_administrator_cannot_change_more_privileged_users() {
         ("PATCH", &administrator, patch_body("replace", json!({ "password": "correct horse battery" })), 403),
         ("PUT", &administrator, user_body("ada"), 403),
         ("DELETE", &administrator, Value::Null, 403),
-        ("PATCH", &format!("/scim/Groups/{staff}"), joins, 403),
+        ("PATCH", &format!("/scim/Groups/{staff}"), add_member_patch, 403),
         ("DELETE", &format!("/scim/Groups/{staff}"), Value::Null, 403),
         ("DELETE", &ben, Value::Null, 204),
     ] {

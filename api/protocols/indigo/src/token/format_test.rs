@@ -18,13 +18,13 @@ async fn refresh_tokens_are_listed_without_their_values() {
     assert_eq!((&page["totalResults"], &page["itemsPerPage"], &page["startIndex"]), (&json!(2), &json!(1), &json!(1)));
     let token = &page["Resources"][0];
     let client = json!({ "id": agent.as_str(), "clientId": agent.as_str(), "clientName": "oidc-agent:laptop" });
-    let at = format!("https://iam.example.org/scim/Users/{MIRA}");
+    let user_url = format!("https://iam.example.org/scim/Users/{MIRA}");
     assert_eq!(
         *token,
         json!({
             "id": token["id"], "scopes": ["openid", "offline_access"], "expiration": token["expiration"],
             "clientId": agent.as_str(), "userId": "mira", "client": client,
-            "user": { "id": MIRA.to_string(), "userName": "mira", "username": "mira", "$ref": at },
+            "user": { "id": MIRA.to_string(), "userName": "mira", "username": "mira", "$ref": user_url },
         })
     );
     for (query, total) in [
@@ -43,9 +43,9 @@ async fn refresh_tokens_are_listed_without_their_values() {
     let item_path = format!("{LIST_PATH}/{}", token["id"].as_str().unwrap());
     assert_eq!(fixture.get(&item_path).await, *token);
 
-    let by = TestCaller::Session(MIRA);
-    let own = fixture.send(by, "GET", "/api/tokens/refresh", &[], "").await.json();
-    assert_eq!(own.as_array().map(Vec::len), Some(2));
+    let caller = TestCaller::Session(MIRA);
+    let own_tokens = fixture.send(caller, "GET", "/api/tokens/refresh", &[], "").await.json();
+    assert_eq!(own_tokens.as_array().map(Vec::len), Some(2));
     assert_eq!(fixture.send_change("DELETE", &item_path, Value::Null).await.0, 204);
     let not_found = format!("The requested token with id {} could not be found.", token["id"].as_str().unwrap());
     for method in ["GET", "DELETE"] {
@@ -65,8 +65,8 @@ async fn users_revoke_only_their_own_tokens() {
     let fixture = Fixture::new();
     let agent = fixture.register_public_client("oidc-agent:laptop");
     fixture.approve_device(MIRA, &agent);
-    let own = fixture.send(TestCaller::Session(MIRA), "GET", "/api/tokens/refresh", &[], "").await.json();
-    let path = format!("/api/tokens/refresh/{}", own[0]["id"].as_str().unwrap());
+    let own_tokens = fixture.send(TestCaller::Session(MIRA), "GET", "/api/tokens/refresh", &[], "").await.json();
+    let path = format!("/api/tokens/refresh/{}", own_tokens[0]["id"].as_str().unwrap());
     for (user, status) in [(USER, 404), (ADMIN, 404), (MIRA, 204), (MIRA, 404)] {
         assert_eq!(fixture.send(TestCaller::Session(user), "DELETE", &path, &[], "").await.status, status);
     }
@@ -85,10 +85,10 @@ async fn an_access_token_is_revoked_by_its_id() {
     let headers = [("authorization", bearer.as_str())];
     let read = || fixture.send(TestCaller::Anonymous, "GET", "/iam/api/clients", &headers, "");
     assert_eq!(read().await.status, 200);
-    let by = TestCaller::Session(ADMIN);
+    let caller = TestCaller::Session(ADMIN);
     for _ in 0..2 {
-        assert_eq!(fixture.send(by, "DELETE", &path, &[], "").await.status, 204);
+        assert_eq!(fixture.send(caller, "DELETE", &path, &[], "").await.status, 204);
     }
     assert_eq!(read().await.status, 401);
-    assert_eq!(fixture.send(by, "DELETE", "/iam/api/access-tokens/7", &[], "").await.status, 404);
+    assert_eq!(fixture.send(caller, "DELETE", "/iam/api/access-tokens/7", &[], "").await.status, 404);
 }

@@ -2,6 +2,7 @@
 
 use axum::Json;
 use woad_http::IamError;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::protocols::oauth::refresh;
 use woad_identity::tokens::grant::GrantSubject;
@@ -72,5 +73,5 @@ async fn revoke(call: IamCall<(), IdPath>) -> Result<(), IamError> {
 }
 
 fn belongs_to(subject: &GrantSubject, user: woad_identity::UserId) -> bool {
-    matches!(subject, GrantSubject::User(user_id) if user_id.key.1 == user)
+    matches!(subject, GrantSubject::User(user_id) if user_id.id() == user)
 }

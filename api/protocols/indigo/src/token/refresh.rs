@@ -3,6 +3,7 @@
 use axum::Json;
 use raft_store_core::{AbortError, View};
 use woad_http::IamError;
+use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::protocols::oauth::refresh::{self, MAX_PAGE, RefreshFamilies};
 use woad_identity::tokens::token::{self, GrantId};
@@ -41,9 +42,9 @@ async fn find_grant_ids(call: &AuthenticatedCall) -> Result<Vec<GrantId>, IamErr
         let user_tokens = call.read(|view| {
             let reader = call.authorize_read(view, Permission::ReadRealm)?;
             let Some(account) = reader.user_by_name(name)? else { return Ok(Vec::new()) };
-            let user_tokens = reader.user_refresh_tokens(account.key.1)?.into_iter();
-            let user_tokens = user_tokens.filter(|token| matches_client(token.client.key.1.as_str()));
-            Ok(user_tokens.map(|token| token.family.key.1).collect())
+            let user_tokens = reader.user_refresh_tokens(account.id())?.into_iter();
+            let user_tokens = user_tokens.filter(|token| matches_client(token.client.client_id().as_str()));
+            Ok(user_tokens.map(|token| token.family.id()).collect())
         });
         return user_tokens.await;
     }
@@ -54,7 +55,7 @@ async fn find_grant_ids(call: &AuthenticatedCall) -> Result<Vec<GrantId>, IamErr
         if !matches_client(&family.row.grant()?.client_id) {
             return Ok(None);
         }
-        Ok(reader.active_refresh_token(family)?.map(|token| token.family.key.1))
+        Ok(reader.active_refresh_token(family)?.map(|token| token.family.id()))
     })
     .await
 }

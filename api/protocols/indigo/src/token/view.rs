@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_identity::RecordKey as _;
 use woad_identity::clients::client::Clients;
 use woad_identity::protocols::oauth::refresh::ActiveRefreshToken;
 use woad_identity::realms::realm::Realm;
@@ -42,7 +43,7 @@ struct TokenClientView {
     contacts: Vec<String>,
     /// The client's home page.
     #[serde(rename = "$ref", skip_serializing_if = "String::is_empty")]
-    at: String,
+    url: String,
 }
 
 /// The user for whom a token was issued. The user name appears twice because INDIGO IAM releases spell the field
@@ -55,28 +56,28 @@ struct TokenUserView {
     user_name: String,
     username: String,
     #[serde(rename = "$ref")]
-    at: String,
+    url: String,
 }
 
 impl From<&StoredRecord<Clients>> for TokenClientView {
     fn from(client: &StoredRecord<Clients>) -> Self {
-        let id = client.key.1.to_string();
+        let id = client.client_id().to_string();
         Self {
             id: id.clone(),
             client_id: id,
             client_name: client.row.client_name.clone(),
             contacts: client.row.contacts.clone(),
-            at: client.row.client_uri.clone(),
+            url: client.row.client_uri.clone(),
         }
     }
 }
 
 impl TokenUserView {
     fn new(realm: &Realm, account: &StoredRecord<Users>) -> Self {
-        let id = account.key.1.to_string();
+        let id = account.id().to_string();
         let name = account.row.user_name.clone();
         Self {
-            at: endpoint_url(&realm.issuer, &format!("/scim/Users/{id}")),
+            url: endpoint_url(&realm.issuer, &format!("/scim/Users/{id}")),
             id,
             user_name: name.clone(),
             username: name,
@@ -92,7 +93,7 @@ impl RefreshTokenView {
             GrantSubject::Service(_) => None,
         };
         Ok(Self {
-            id: token.family.key.1.to_string(),
+            id: token.family.id().to_string(),
             scopes: grant.scopes()?.iter().map(|scope| scope.as_str().to_owned()).collect(),
             expiration: token.family.row.expires_ms,
             client_id: grant.client_id.clone(),

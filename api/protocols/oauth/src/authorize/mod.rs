@@ -256,10 +256,10 @@ fn reject(services: &Services, call: &RawParametersCall, error: authorize::Autho
 
 fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep, InternalError>) -> Response {
     match next {
-        Ok(NextStep::RedirectWithCode(url)) => redirect_to_client(services.pages.as_ref(), &call.page, &url),
+        Ok(NextStep::RedirectWithCode(url)) => redirect_to_client(services.page_renderer.as_ref(), &call.page, &url),
         Ok(NextStep::RedirectWithError(url, error)) => {
             tracing::info!(reason = %error, error = error.code(), "authorization request rejected");
-            redirect_to_client(services.pages.as_ref(), &call.page, &url)
+            redirect_to_client(services.page_renderer.as_ref(), &call.page, &url)
         }
         Ok(NextStep::ContinueAt(path, text)) => {
             let hint = call
@@ -280,7 +280,7 @@ fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep,
         Err(InternalError::Random(_)) => render_error(services, call, PageErrorKind::Unavailable),
         Err(InternalError::Store(error)) => {
             let page = call.page.error_page(PageErrorKind::Unavailable).with_store_error(error);
-            render_error_page(services.pages.as_ref(), &page)
+            render_error_page(services.page_renderer.as_ref(), &page)
         }
     }
 }
@@ -307,7 +307,7 @@ fn log_unregistered_redirect_uri(parameters: &[(String, String)]) {
 }
 
 fn render_error(services: &Services, call: &RawParametersCall, error: PageErrorKind) -> Response {
-    render_error_page(services.pages.as_ref(), &call.page.error_page(error))
+    render_error_page(services.page_renderer.as_ref(), &call.page.error_page(error))
 }
 
 /// Returns a 303 redirect, which the browser follows with `GET` without resending the posted form (RFC 9700 §4.12).

@@ -11,8 +11,9 @@ use crate::user_testing::{APP, WEB, WEB_SCOPES};
 
 /// Returns a request like `WEB` with this redirect URI, which is given unencoded.
 fn query_with_redirect_uri(redirect_uri: &str) -> String {
-    let all = [("response_type", "code"), ("client_id", "web"), ("redirect_uri", redirect_uri), ("scope", "openid")];
-    Serializer::new(String::new()).extend_pairs(all).finish()
+    let parameters =
+        [("response_type", "code"), ("client_id", "web"), ("redirect_uri", redirect_uri), ("scope", "openid")];
+    Serializer::new(String::new()).extend_pairs(parameters).finish()
 }
 
 /// Any other redirect URI gets a 400 error page and no redirect.
@@ -80,8 +81,9 @@ async fn redirects_only_to_registered_uris() {
         assert!(!response.headers.contains_key("location"), "{uri:?}");
         assert!(!response.text.contains("evil"), "the response must not echo the input: {uri:?}");
     }
-    let twice = format!("{}&redirect_uri=https://rp.example/cb", query_with_redirect_uri("https://rp.example/cb"));
-    assert_eq!(fixture.authorize(&twice, Some(&cookie)).await.status, 400);
+    let duplicate_uri_query =
+        format!("{}&redirect_uri=https://rp.example/cb", query_with_redirect_uri("https://rp.example/cb"));
+    assert_eq!(fixture.authorize(&duplicate_uri_query, Some(&cookie)).await.status, 400);
 }
 
 #[tokio::test]
@@ -206,9 +208,9 @@ async fn foreign_or_tampered_continuation_is_rejected() {
     let fixture = Fixture::with_user();
     fixture.insert_realm("two", "two.example.org");
     let text = fixture.authorize(WEB, None).await.redirect_parameter("continue").unwrap();
-    let elsewhere =
+    let other_host_response =
         fixture.call("GET", &format!("/authorize?continue={text}"), &[("host", "two.example.org")], "").await;
-    assert_eq!(elsewhere.status, 400);
+    assert_eq!(other_host_response.status, 400);
     let changed = text.replacen(&text[4..5], if &text[4..5] == "A" { "B" } else { "A" }, 1);
     assert_eq!(fixture.authorize(&format!("continue={changed}"), None).await.status, 400);
 }
@@ -296,8 +298,10 @@ async fn markup_is_never_reflected() {
             ["client_id", "redirect_uri", "state", "scope", "nonce", "login_hint", "ui_locales", "prompt", "continue"]
         {
             let mut query = Serializer::new(String::new());
-            for (known, value) in url::form_urlencoded::parse(WEB.as_bytes()).filter(|(known, _)| known != name) {
-                query.append_pair(&known, &value);
+            for (parameter_name, value) in
+                url::form_urlencoded::parse(WEB.as_bytes()).filter(|(known, _)| known != name)
+            {
+                query.append_pair(&parameter_name, &value);
             }
             let response = fixture.authorize(&query.append_pair(name, payload).finish(), None).await;
             assert!(!response.text.contains(payload), "{name}: {payload}");

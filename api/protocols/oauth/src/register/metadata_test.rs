@@ -35,13 +35,13 @@ async fn fields_of_wrong_type_are_rejected_by_name() {
         "sector_identifier_uri",
         "software_statement",
     ];
-    let lists = ["redirect_uris", "post_logout_redirect_uris", "contacts", "grant_types", "response_types"];
+    let list_fields = ["redirect_uris", "post_logout_redirect_uris", "contacts", "grant_types", "response_types"];
     let flags = ["require_auth_time", "reuse_refresh_token", "clear_access_tokens_on_refresh"];
     let wrong =
         [json!("x"), json!(1), json!(-1), json!(1.5), json!(true), json!({}), json!(["x"]), json!([1]), json!([null])];
     let cases = texts.iter().flat_map(|name| wrong[1..].iter().map(move |value| (name, value)));
     let cases = cases.chain(
-        lists
+        list_fields
             .iter()
             .flat_map(|name| wrong.iter().filter(|value| **value != json!(["x"])).map(move |value| (name, value))),
     );
@@ -54,7 +54,7 @@ async fn fields_of_wrong_type_are_rejected_by_name() {
         assert_eq!(error.error(), (400, "invalid_client_metadata".to_owned()), "{name} {value}");
         assert!(error.json()["error_description"].as_str().unwrap().contains(name), "{name} {value} {}", error.text);
     }
-    for name in texts.iter().chain(&lists).chain(&flags).filter(|name| **name != "redirect_uris") {
+    for name in texts.iter().chain(&list_fields).chain(&flags).filter(|name| **name != "redirect_uris") {
         let accepted = fixture.register(&metadata_with(name, Value::Null)).await;
         assert_eq!(accepted.status, 201, "null is as if {name} were left out: {}", accepted.text);
     }
@@ -67,11 +67,11 @@ async fn invalid_values_are_rejected_with_a_reason() {
     let redirect = "invalid_redirect_uri";
     let private = json!({"keys": [{"kty": "RSA", "n": "AQ", "e": "AQ", "d": "AQ"}]});
     let keys = json!({"keys": [{"kty": "RSA", "n": "AQ", "e": "AQ"}]});
-    let mut both = metadata_with("jwks", keys.clone());
-    both["jwks_uri"] = json!("https://app.example/keys");
+    let mut both_key_sources = metadata_with("jwks", keys.clone());
+    both_key_sources["jwks_uri"] = json!("https://app.example/keys");
     let mut two_sets = metadata_with("jwks", keys.clone());
     two_sets["jwk"] = json!(keys.to_string().replace("AQ", "Aw"));
-    let mut table = vec![(both, metadata), (two_sets, metadata)];
+    let mut table = vec![(both_key_sources, metadata), (two_sets, metadata)];
     for (name, value, code) in [
         ("redirect_uris", json!([]), redirect),
         ("redirect_uris", json!(null), redirect),
@@ -166,8 +166,8 @@ async fn unknown_fields_are_ignored_and_non_object_body_is_rejected() {
         let error = fixture.call("POST", PATH, &[("content-type", "application/json")], body).await;
         assert_eq!(error.error(), (400, "invalid_client_metadata".to_owned()), "{body:.60}");
     }
-    let typed = fixture.call("POST", PATH, &[("content-type", "text/plain")], "{}").await;
-    assert_eq!(typed.status, 415);
+    let wrong_type_response = fixture.call("POST", PATH, &[("content-type", "text/plain")], "{}").await;
+    assert_eq!(wrong_type_response.status, 415);
     let long = json!({"x": "x".repeat(super::MAX_METADATA_BYTES)}).to_string();
     assert_eq!(fixture.call("POST", PATH, &[("content-type", "application/json")], &long).await.status, 413);
 }

@@ -41,8 +41,8 @@ impl Fixture {
     /// Runs the leader's job that expires dynamically registered clients.
     fn expire_clients(&self) {
         loop {
-            let due = self.memory.with_view(registration::list_expired).unwrap();
-            if self.memory.run(|tx| registration::expire(tx, &due, &Caller::system())).unwrap() == 0 {
+            let expired_clients = self.memory_store.with_view(registration::list_expired).unwrap();
+            if self.memory_store.run(|tx| registration::expire(tx, &expired_clients, &Caller::system())).unwrap() == 0 {
                 return;
             }
         }
@@ -151,8 +151,8 @@ async fn desktop_clients_may_use_any_port_and_custom_schemes() {
         fixture.authorize(&authorization_query(id, "http://localhost:4002/cb", "openid"), None).await.status,
         400
     );
-    let unproved = authorization_query(id, "cursor://app/cb", "openid").replace("code_challenge", "x");
-    let response = fixture.authorize(&unproved, None).await;
+    let query_without_pkce = authorization_query(id, "cursor://app/cb", "openid").replace("code_challenge", "x");
+    let response = fixture.authorize(&query_without_pkce, None).await;
     assert_eq!(response.redirect_parameter("error").as_deref(), Some("invalid_request"), "{}", response.location());
 }
 
@@ -307,8 +307,8 @@ async fn session_is_accepted_only_for_same_origin_requests() {
     let cookie = fixture.sign_in();
     let body = json!({"redirect_uris": ["https://rp.example/cb"]}).to_string();
     let post = async |headers: &[(&str, &str)]| {
-        let all: Vec<_> = headers.iter().copied().chain([JSON, (COOKIE.as_str(), cookie.as_str())]).collect();
-        fixture.call("POST", PATH, &all, &body).await
+        let all_headers: Vec<_> = headers.iter().copied().chain([JSON, (COOKIE.as_str(), cookie.as_str())]).collect();
+        fixture.call("POST", PATH, &all_headers, &body).await
     };
     assert_eq!(post(&[("origin", "https://iam.example.org"), ("sec-fetch-site", "same-origin")]).await.status, 201);
     for foreign in [
@@ -328,8 +328,8 @@ async fn user_token_may_register_clients_if_it_may_update_the_account() {
     let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Users);
     let body = json!({"redirect_uris": ["https://rp.example/cb"]}).to_string();
     let tokens = fixture.obtain_user_tokens().await;
-    let plain = format!("Bearer {}", tokens["access_token"].as_str().unwrap());
-    let rejected = fixture.call("POST", PATH, &[JSON, ("authorization", &plain)], &body).await;
+    let user_authorization = format!("Bearer {}", tokens["access_token"].as_str().unwrap());
+    let rejected = fixture.call("POST", PATH, &[JSON, ("authorization", &user_authorization)], &body).await;
     assert_eq!(rejected.error(), (403, "insufficient_scope".to_owned()));
     assert_eq!(rejected.json()["scope"], "iam:self.write");
 

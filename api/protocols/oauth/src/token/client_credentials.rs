@@ -53,8 +53,10 @@ fn evaluate(
         Ok(signer) => signer,
         Err(no_key) => return Ok(Err(no_key.into())),
     };
-    let due = should_record_use(client.record(), read.now());
-    Ok(issue(&permit, &signer, random, None).map(|prepared| (prepared, signer, due)).map_err(TokenError::from))
+    let is_use_record_due = should_record_use(client.record(), read.now());
+    Ok(issue(&permit, &signer, random, None)
+        .map(|prepared| (prepared, signer, is_use_record_due))
+        .map_err(TokenError::from))
 }
 
 /// Issues a token at the cost of one view and one signature. It writes only once a day, unless the client has
@@ -94,8 +96,8 @@ pub(super) async fn grant(
             outcome
         }
     };
-    let (prepared, signer, due) = outcome.value?;
-    if due && outcome.age.is_zero() {
+    let (prepared, signer, is_use_record_due) = outcome.value?;
+    if is_use_record_due && outcome.age.is_zero() {
         Box::pin(record_last_use(services, call)).await;
     }
     let token = prepared.sign(&signer)?;

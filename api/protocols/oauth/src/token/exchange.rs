@@ -67,7 +67,7 @@ pub(super) async fn grant(
         grant_type: GrantType::TokenExchange,
         permit: &exchanged.permit,
         subject: LoggedSubject { sub: exchanged.subject.to_string(), name: exchanged.user_name.as_deref() },
-        refresh_token: exchanged.refresh.as_ref(),
+        refresh_token: exchanged.refresh_token.as_ref(),
         nonce: None,
         include_auth_time: false,
         issued_token_type: Some(JWT),

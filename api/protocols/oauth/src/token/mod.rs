@@ -3,7 +3,7 @@
 mod authorization_code;
 mod certificate;
 mod client_credentials;
-mod device;
+mod device_code;
 mod error;
 mod exchange;
 mod password;
@@ -55,7 +55,7 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
         SupportedGrant::AuthorizationCode => Box::pin(authorization_code::grant(services, call, &request)).await,
         SupportedGrant::RefreshToken => Box::pin(refresh::grant(services, call, &request)).await,
         SupportedGrant::TokenExchange => Box::pin(exchange::grant(services, call, &request)).await,
-        SupportedGrant::DeviceCode => Box::pin(device::grant(services, call, &request)).await,
+        SupportedGrant::DeviceCode => Box::pin(device_code::grant(services, call, &request)).await,
         SupportedGrant::Password => Box::pin(password::grant(services, call, &request)).await,
     }
 }

@@ -42,7 +42,7 @@ pub(super) async fn grant(
     };
     let randoms = [services.random()?, services.random()?];
 
-    let hash_slot = services.passwords.acquire_sign_in_permit().await?;
+    let hash_slot = services.password_pool.acquire_sign_in_permit().await?;
     let started = transact_as_client(services, call, |tx, (realm, client)| {
         let caller = Caller::client(client.id(), call.context.client_ip(), call.context.id.as_ref());
         let started = begin_password_attempt(tx, realm, client, login, &caller)?;

@@ -16,7 +16,7 @@ use woad_identity::tokens::grant::GrantSubject;
 use woad_identity::tokens::keys::{IdTokenSigner, Signer};
 use woad_identity::tokens::token::{IdTokenRequest, TokenPermit, issue, issue_id_token};
 use woad_identity::users::user::Users;
-use woad_identity::{Caller, TxResult};
+use woad_identity::{Caller, RecordKey as _, TxResult};
 
 use super::error::TokenError;
 use super::response::IssuedTokens;
@@ -81,8 +81,8 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
     let caller = Caller::client(client.id(), call.context.client_ip(), call.context.id.as_ref());
     let redeemed = redeem(tx, realm, client, &caller)?;
     let is_granted = matches!(redeemed, TxDecision::Commit(Ok(_)) | TxDecision::NoWrite(Ok(_)));
-    let due = is_granted && registration::should_record_use(client.record(), tx.now());
-    let use_recorded = due && registration::record_use(tx, realm, client.id())?;
+    let is_use_record_due = is_granted && registration::should_record_use(client.record(), tx.now());
+    let use_recorded = is_use_record_due && registration::record_use(tx, realm, client.id())?;
     Ok(match redeemed {
         TxDecision::Commit(Ok(redeemed)) => {
             match check_issuable(services, call, permit(&redeemed), &signers.access_token) {
@@ -130,7 +130,7 @@ pub(super) struct LoggedSubject<'a> {
 
 impl<'a> LoggedSubject<'a> {
     pub(super) fn from_user(user: &'a StoredRecord<Users>) -> Self {
-        Self { sub: user.key.1.to_string(), name: Some(&user.row.user_name) }
+        Self { sub: user.id().to_string(), name: Some(&user.row.user_name) }
     }
 
     pub(super) fn from_grant_subject(subject: &'a GrantSubject) -> Self {
@@ -166,7 +166,7 @@ impl<'a> TokenIssuance<'a> {
             grant_type: grant,
             permit: &redeemed.permit,
             subject: LoggedSubject::from_user(&redeemed.user),
-            refresh_token: redeemed.refresh.as_ref(),
+            refresh_token: redeemed.refresh_token.as_ref(),
             nonce: redeemed.nonce.as_deref(),
             include_auth_time: redeemed.auth_time_requested,
             issued_token_type: None,

@@ -71,13 +71,13 @@ pub(super) fn parse_limited_ids(values: &[Value]) -> Result<Vec<UserId>, ScimApi
 impl MemberChange {
     /// Converts a PATCH operation on `members`.
     pub(super) fn from_operation(operation: PatchOperation) -> Result<Self, ScimApiError> {
-        let PatchOperation { op: change, target: PatchTarget { slot: place, filter, sub_attribute: sub }, value } =
+        let PatchOperation { op: change, target: PatchTarget { slot: target_slot, filter, sub_attribute: sub }, value } =
             operation;
         if sub.is_some() {
             // The sub-attributes of a membership are immutable.
-            return Err(PatchError::Mutability(place.attribute.name).into());
+            return Err(PatchError::Mutability(target_slot.attribute.name).into());
         }
-        let parse_members = |value: Value| input::parse_values(place.attribute, value).map_err(PatchError::from);
+        let parse_members = |value: Value| input::parse_values(target_slot.attribute, value).map_err(PatchError::from);
         match (change, filter) {
             (PatchOpKind::Add, None) => Ok(Self::Add(parse_limited_ids(&parse_members(value)?)?)),
             (PatchOpKind::Replace, None) => Ok(Self::Replace(parse_ids(&parse_members(value)?)?)),
@@ -86,7 +86,7 @@ impl MemberChange {
             (PatchOpKind::Remove, None) => Ok(Self::Remove(parse_limited_ids(&parse_members(value)?)?)),
             (PatchOpKind::Remove, Some(filter)) => Ok(Self::RemoveMatching(filter)),
             (PatchOpKind::Add | PatchOpKind::Replace, Some(_)) => {
-                Err(PatchError::Mutability(place.attribute.name).into())
+                Err(PatchError::Mutability(target_slot.attribute.name).into())
             }
         }
     }

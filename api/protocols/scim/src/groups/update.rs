@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, StoredRecord, Tx};
 use woad_identity::access::{Permission, WriteAccess};
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::users::group::{self, CreateGroupError, Groups};
-use woad_identity::{Caller, DomainError, GroupId};
+use woad_identity::{Caller, DomainError, GroupId, RecordKey as _};
 
 use super::fields::GroupFields;
 use super::members::{MemberChange, MembershipWriter};
@@ -40,8 +40,8 @@ pub(super) fn write_group(
     fields: &GroupFields,
     changes: &[MemberChange],
 ) -> Result<(), HandlerError<ScimApiError>> {
-    let realm = &stored.key.0;
-    let id = stored.key.1;
+    let realm = stored.realm_id();
+    let id = stored.id();
     let source = call.scim_source(tx)?;
     let caller = effective_caller(tx, call, id)?;
     if stored.row.parent() != fields.parent {

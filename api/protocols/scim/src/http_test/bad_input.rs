@@ -10,14 +10,14 @@ async fn invalid_users_are_rejected() {
     let user_with_email = |value: &str| json!({ "schemas": [USER], "userName": "a", "emails": [{ "value": value }] });
     let user_with_name = |value: &str| json!({ "schemas": [USER], "userName": value });
     let long = "x".repeat(129);
-    let many = vec![json!({ "value": "a@x.example" }); 20_000];
+    let many_emails = vec![json!({ "value": "a@x.example" }); 20_000];
     let mut cases = vec![
         (json!({ "schemas": [USER] }), "invalidValue"),
         (json!({ "userName": "a" }), "invalidSyntax"),
         (json!({ "schemas": [USER, USER], "userName": "a" }), "invalidSyntax"),
         (json!({ "schemas": ["urn:x"], "userName": "a" }), "invalidSyntax"),
         (json!({ "schemas": [USER], "userName": 7 }), "invalidValue"),
-        (json!({ "schemas": [USER], "userName": "a", "emails": many }), "invalidValue"),
+        (json!({ "schemas": [USER], "userName": "a", "emails": many_emails }), "invalidValue"),
         (
             json!({ "schemas": [USER], "userName": "a", "emails": [
             { "value": "a@x.example", "primary": true }, { "value": "b@x.example", "primary": true },

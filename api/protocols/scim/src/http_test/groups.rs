@@ -40,8 +40,8 @@ async fn group_is_created_as_subgroup_and_moved() {
     assert_eq!(fixture.call("DELETE", &format!("/Groups/{other}"), &Value::Null).await.error().0, 409);
     let root = fixture.patch(&path, json!({ "op": "remove", "path": index })).await;
     assert_eq!(root.json()[INDIGO_GROUP], Value::Null);
-    let taken = fixture.create_group("other", json!({})).await;
-    assert_eq!(taken.error(), (409, "uniqueness".into()));
+    let conflict = fixture.create_group("other", json!({})).await;
+    assert_eq!(conflict.error(), (409, "uniqueness".into()));
     // Deleting the group removes its memberships.
     assert_eq!(fixture.call("DELETE", &path, &Value::Null).await.status, 204);
     assert_eq!(fixture.get(&path).await.status, 404);
@@ -124,8 +124,8 @@ async fn replacement_counts_only_changed_members_towards_the_limit() {
     }
     let top = fixture.create_group("top", json!({})).await.id();
     let path = format!("/Groups/{}", fixture.create_group("g", with_parent(&top)).await.id());
-    for some in members.chunks(75) {
-        let joined = fixture.patch(&path, json!({ "op": "add", "path": "members", "value": some })).await;
+    for chunk in members.chunks(75) {
+        let joined = fixture.patch(&path, json!({ "op": "add", "path": "members", "value": chunk })).await;
         assert_eq!(joined.status, 200, "{}", joined.text);
     }
     // More members than a request may change, but only one of them is added or removed.

@@ -13,8 +13,8 @@ fn resource_names(response: &TestResponse) -> Vec<String> {
 
 async fn fixture_with_users() -> Fixture {
     let fixture = Fixture::new();
-    for (name, given) in [("bob", "Zoe"), ("Carol", "Yan"), ("dave", "Xia")] {
-        let extra = json!({ "externalId": format!("X-{name}"), "name": { "givenName": given }, "emails": [{ "value": format!("{name}@x.example") }] });
+    for (name, given_name) in [("bob", "Zoe"), ("Carol", "Yan"), ("dave", "Xia")] {
+        let extra = json!({ "externalId": format!("X-{name}"), "name": { "givenName": given_name }, "emails": [{ "value": format!("{name}@x.example") }] });
         assert_eq!(fixture.create_user(name, extra).await.status, 201);
     }
     fixture.create_group("staff", json!({})).await;
@@ -85,9 +85,9 @@ async fn cursors_page_forwards_and_backwards() {
         assert_eq!(second["Resources"].as_array().unwrap().len(), 1, "{query}");
         assert_eq!(second["nextCursor"], Value::Null);
         if let Some(previous) = second["previousCursor"].as_str() {
-            let back = fixture.get(&format!("/Users?{query}&cursor={previous}")).await.json();
-            assert_eq!(back["Resources"], first["Resources"], "{query}");
-            assert_eq!(back["totalResults"], 4);
+            let previous_page = fixture.get(&format!("/Users?{query}&cursor={previous}")).await.json();
+            assert_eq!(previous_page["Resources"], first["Resources"], "{query}");
+            assert_eq!(previous_page["totalResults"], 4);
         } else {
             assert_eq!(query, "count=3");
         }
@@ -116,12 +116,12 @@ async fn post_search_lists_one_resource_type_or_all() {
     let response = fixture.call("POST", "/Users/.search", &by_name).await.json();
     let found = &response["Resources"][0];
     assert_eq!(found.as_object().unwrap().keys().collect::<Vec<_>>(), ["schemas", "id", "userName"]);
-    let both = search_body(json!({ "filter": "userName eq \"bob\" or displayName eq \"staff\"" }));
-    assert_eq!(resource_names(&fixture.call("POST", "/.search", &both).await), ["bob", "staff"]);
+    let cross_type_search = search_body(json!({ "filter": "userName eq \"bob\" or displayName eq \"staff\"" }));
+    assert_eq!(resource_names(&fixture.call("POST", "/.search", &cross_type_search).await), ["bob", "staff"]);
     let groups = search_body(json!({ "filter": "meta.resourceType eq \"Group\"" }));
     assert_eq!(resource_names(&fixture.call("POST", "/.search", &groups).await), ["staff"]);
-    let all = search_body(json!({ "cursor": "", "count": 2 }));
-    let first = fixture.call("POST", "/.search", &all).await.json();
+    let unfiltered_search = search_body(json!({ "cursor": "", "count": 2 }));
+    let first = fixture.call("POST", "/.search", &unfiltered_search).await.json();
     let mut result_count = first["Resources"].as_array().unwrap().len();
     let mut next = first["nextCursor"].clone();
     while let Some(cursor) = next.as_str() {

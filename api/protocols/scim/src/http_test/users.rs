@@ -132,8 +132,8 @@ async fn user_names_and_emails_are_unique_when_folded() {
         assert_eq!(fixture.create_user(name, extra).await.error(), (409, "uniqueness".into()), "{name}");
     }
     let id = fixture.create_user("b", json!({})).await.id();
-    let taken = json!({ "op": "replace", "path": "userName", "value": "Strasse" });
-    assert_eq!(fixture.patch(&format!("/Users/{id}"), taken).await.error(), (409, "uniqueness".into()));
+    let conflicting_rename = json!({ "op": "replace", "path": "userName", "value": "Strasse" });
+    assert_eq!(fixture.patch(&format!("/Users/{id}"), conflicting_rename).await.error(), (409, "uniqueness".into()));
 }
 
 /// If two clients change the same version, only one succeeds.

@@ -70,9 +70,9 @@ fn unambiguous_non_standard_input_is_accepted() {
             json!({ ENTERPRISE: manager() }),
         ),
     ] {
-        let mut whole = json!({ "userName": "a" });
-        whole.as_object_mut().unwrap().extend(expected.as_object().unwrap().clone());
-        assert_eq!(parse_user(&user_with(name, &sent)), Ok((whole, Vec::new())), "{name}: {sent}");
+        let mut expected_user = json!({ "userName": "a" });
+        expected_user.as_object_mut().unwrap().extend(expected.as_object().unwrap().clone());
+        assert_eq!(parse_user(&user_with(name, &sent)), Ok((expected_user, Vec::new())), "{name}: {sent}");
     }
 }
 

@@ -84,8 +84,8 @@ mod tests {
         let mut references = Vec::new();
         collect_references(&document, &mut references);
         assert!(!references.is_empty());
-        for at in references {
-            assert!(document.pointer(at.trim_start_matches('#')).is_some(), "{at}");
+        for reference in references {
+            assert!(document.pointer(reference.trim_start_matches('#')).is_some(), "{reference}");
         }
     }
 }

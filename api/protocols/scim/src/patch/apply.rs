@@ -83,8 +83,8 @@ fn merge_sub_attributes(
     attribute: &'static Attribute,
     value: Value,
 ) -> Result<(), PatchError> {
-    if let Value::Object(given) = &value {
-        for name in given.iter().filter(|(_, value)| value.is_null()).map(|(name, _)| name) {
+    if let Value::Object(sub_attributes) = &value {
+        for name in sub_attributes.iter().filter(|(_, value)| value.is_null()).map(|(name, _)| name) {
             let name = attribute.sub_attribute(name).map_or(name.as_str(), |sub| sub.name);
             fields.remove(name);
         }

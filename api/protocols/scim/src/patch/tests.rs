@@ -197,14 +197,14 @@ fn values_are_removed_by_partial_match() {
     ] {
         assert_eq!(remove_emails(to_remove.clone()), Ok(json!({ "emails": remaining })), "{to_remove}");
     }
-    for none in [
+    for unmatched_values in [
         json!([{ "value": "b@home.example" }]),
         json!([{ "value": "a@home.example", "type": "work" }]),
         json!([{ "value": "a@home.example", "display": "x" }]),
         json!([{}]),
         json!([]),
     ] {
-        assert_eq!(remove_emails(none.clone()), Err(PatchError::NoTarget("emails")), "{none}");
+        assert_eq!(remove_emails(unmatched_values.clone()), Err(PatchError::NoTarget("emails")), "{unmatched_values}");
     }
 }
 
@@ -217,13 +217,13 @@ fn undeclared_attributes_are_dropped_and_reported() {
         { "op": "replace", "path": "emails[type eq \"work\"].notify", "value": true },
         { "op": "replace", "value": { "ims": [], "title": "Dr", "name": { "initials": "A" } } },
     ]);
-    let mut whole = patch_body(&operations);
-    whole["id"] = json!("x");
-    whole["shoeSize"] = json!(45);
+    let mut body = patch_body(&operations);
+    body["id"] = json!("x");
+    body["shoeSize"] = json!(45);
     let mut ignored = IgnoredAttributes::default();
-    let Value::Object(whole) = whole else { panic!("expected a JSON object") };
+    let Value::Object(body_fields) = body else { panic!("expected a JSON object") };
     let Value::Object(mut resource) = sample_user() else { panic!("expected a JSON object") };
-    apply(parse(&USERS, whole, &mut ignored).unwrap(), &mut resource).unwrap();
+    apply(parse(&USERS, body_fields, &mut ignored).unwrap(), &mut resource).unwrap();
     let mut expected = sample_user();
     expected["title"] = json!("Dr");
     assert_eq!(Value::Object(resource), expected);

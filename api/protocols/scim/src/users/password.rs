@@ -8,7 +8,7 @@ use woad_identity::authentication::password::{self, PasswordHash, RemovePassword
 use woad_identity::realms::realm::Realms;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::users::user::Users;
-use woad_identity::{Caller, DomainError};
+use woad_identity::{Caller, DomainError, RecordKey as _};
 use zeroize::Zeroizing;
 
 use crate::call::ScimCall;
@@ -39,7 +39,7 @@ impl PasswordChange {
         permission: Permission,
         value: Option<Value>,
     ) -> Result<Self, ScimApiError> {
-        let plain = match value {
+        let plaintext = match value {
             None => return Ok(Self::Keep),
             Some(_) if call.source().is_some_and(|source| !source.sets_passwords) => return Ok(Self::Keep),
             Some(Value::Null) => return Ok(Self::Remove),
@@ -49,9 +49,9 @@ impl PasswordChange {
             Some(_) => return Err(InputError::WrongType("password".into(), "text").into()),
         };
         call.view(services, Freshness::Local, |view| call.authorize(view, permission).map(drop)).await?;
-        let hashed = services.passwords.hash(plain.clone(), services.random()?).await?;
+        let hashed = services.password_pool.hash(plaintext.clone(), services.random()?).await?;
         let hash = hashed.map_err(|error| ScimApiError::bad_request(ScimType::InvalidValue, error.to_string()))?;
-        Ok(Self::Set { plain, hash })
+        Ok(Self::Set { plain: plaintext, hash })
     }
 
     /// Returns the hash to store with a new user.
@@ -81,8 +81,8 @@ impl PasswordChange {
         user: &StoredRecord<Users>,
         caller: &Caller,
     ) -> Result<(), HandlerError<ScimApiError>> {
-        let realm = &user.key.0;
-        let id = user.key.1;
+        let realm = user.realm_id();
+        let id = user.id();
         match self {
             Self::Keep => Ok(()),
             Self::Set { hash, .. } => Ok(password::set(tx, realm, id, hash, caller).into_result()?),

@@ -40,14 +40,14 @@ fn parse_dn_parameter(query: &Form, field: &str) -> Result<Option<DistinguishedN
     query.get(field).map(|text| DistinguishedName::parse_lenient(text).map_err(invalid)).transpose()
 }
 
-fn to_view(explanation: GroupExplanation, short: bool) -> Option<FqanView> {
+fn to_view(explanation: GroupExplanation, is_short_form: bool) -> Option<FqanView> {
     let (fqan, kind) = explanation.fqan.ok()?;
     let kind = match kind {
         FqanKind::Compulsory => "group",
         FqanKind::Optional => "optional_group",
         FqanKind::Role => "role",
     };
-    Some(FqanView { fqan: fqan.format(short), kind, group: explanation.group, scope: explanation.scope })
+    Some(FqanView { fqan: fqan.format(is_short_form), kind, group: explanation.group, scope: explanation.scope })
 }
 
 /// Returns the FQANs of the user whose certificate has the given `subject` and, optionally, `issuer`.

@@ -72,8 +72,8 @@ async fn certificate_holder_is_found_by_each_dn_spelling() {
         }
     }
     fixture.update_vo(|settings| settings.short_fqans = true);
-    let short = fixture.query_vo("fqans", &[("subject", ALICE_SUBJECT)]).await.json();
-    assert_eq!(short["fqans"][2]["fqan"], "/test.vo/Role=pilot");
+    let short_form = fixture.query_vo("fqans", &[("subject", ALICE_SUBJECT)]).await.json();
+    assert_eq!(short_form["fqans"][2]["fqan"], "/test.vo/Role=pilot");
 }
 
 #[tokio::test]

@@ -162,7 +162,7 @@ fn parameters_are_parsed_in_every_spelling() {
 
 #[test]
 fn invalid_requests_are_rejected_with_the_cause() {
-    let many = "/a,".repeat(10_000);
+    let many_fqans = "/a,".repeat(10_000);
     let hundred = "/a,".repeat(101);
     let long = format!("/generate-ac?targets={}", "a".repeat(5000));
     let fqans_request = |fqans: &str| http_get(&format!("/generate-ac?fqans={fqans}"));
@@ -176,7 +176,7 @@ fn invalid_requests_are_rejected_with_the_cause() {
         (fqans_request("/lab/Role=a/Capability=x"), "is not an FQAN"),
         (fqans_request(&format!("/{}", "a".repeat(255))), "is not an FQAN"),
         (fqans_request(&hundred), "more than 100 groups"),
-        (fqans_request(&many), "more than 16384 bytes"),
+        (fqans_request(&many_fqans), "more than 16384 bytes"),
         (fqans_request(&"/a,".repeat(1400)), "fqans has 4200 bytes"),
         (http_get(&long), "targets has 5000 bytes"),
         (http_get("/generate-ac?targets=https://se.lab.example"), "is not a valid host name"),
@@ -202,7 +202,7 @@ fn invalid_requests_are_rejected_with_the_cause() {
 #[test]
 fn invalid_xml_is_rejected_in_the_legacy_protocol() {
     let xml_request =
-        |inside: &str| format!("<voms>{inside}<base64>1</base64><version>4</version></voms>").into_bytes();
+        |content: &str| format!("<voms>{content}<base64>1</base64><version>4</version></voms>").into_bytes();
     let utf16: Vec<u8> = "<voms>".encode_utf16().flat_map(u16::to_le_bytes).collect();
     for (bytes, reason) in [
         (xml_request(""), "no <voms> with a <command>"),

@@ -27,7 +27,7 @@ fn unix_now() -> u64 {
 }
 
 fn has_expired(metadata: &ProviderMetadata) -> bool {
-    metadata.ends.is_some_and(|expires_at| expires_at <= unix_now())
+    metadata.trust_chain_expires_at.is_some_and(|expires_at| expires_at <= unix_now())
 }
 
 #[derive(Clone, Default)]
@@ -88,7 +88,7 @@ impl SourceConnector {
             .map_err(ConnectorError::BadResponse)?;
         let mut metadata = ProviderMetadata::parse(source, Value::from(fetched.metadata).to_string().as_bytes())
             .map_err(ConnectorError::BadResponse)?;
-        metadata.ends = Some(fetched.expires_at);
+        metadata.trust_chain_expires_at = Some(fetched.expires_at);
         Ok(metadata)
     }
 

@@ -119,7 +119,7 @@ impl MetadataLoader<'_> {
                 Ok(idp) => format!("{}: appears twice; the first entry is used", idp.entity_id),
                 Err(unusable) => unusable.to_string(),
             };
-            self.report.left_out += 1;
+            self.report.skipped += 1;
             sync_runs::add_note(&mut self.report, &reason);
         }
         self.write_batch(url, &batch).await.map(|()| seen)
@@ -162,9 +162,9 @@ impl MetadataLoader<'_> {
         let valid_until_ms = valid_until.unwrap_or_default() * 1000;
         Ok(MetadataFeed {
             url: feed.url.clone(),
-            institutes: imported_ids.len() as u64,
+            idp_count: imported_ids.len() as u64,
             valid_until_ms,
-            fault: String::new(),
+            last_error: String::new(),
         })
     }
 }
@@ -197,15 +197,17 @@ pub async fn load_metadata(
                 connector.record_failure("metadata", &error);
                 MetadataFeed {
                     url: feed.url,
-                    fault: to_single_line(&error.to_string(), 300),
+                    last_error: to_single_line(&error.to_string(), 300),
                     ..MetadataFeed::default()
                 }
             }
         });
     }
-    let errors =
-        outcomes.iter().filter(|feed| !feed.fault.is_empty()).map(|feed| format!("{}: {}", feed.url, feed.fault));
-    let report = SyncReport { fault: errors.collect::<Vec<_>>().join("; "), ..loader.report };
+    let errors = outcomes
+        .iter()
+        .filter(|feed| !feed.last_error.is_empty())
+        .map(|feed| format!("{}: {}", feed.url, feed.last_error));
+    let report = SyncReport { error: errors.collect::<Vec<_>>().join("; "), ..loader.report };
     let certificate_expiry_ms = loader.certificate_expiry_ms;
     context
         .transact(source, WriteMode::Commit, |tx, _| {

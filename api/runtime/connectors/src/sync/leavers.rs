@@ -1,6 +1,7 @@
 //! Suspends users who were removed from a directory or disabled there, once a search has completed successfully.
 
 use raft_store_core::{Freshness, StoredRecord, Tx};
+use woad_identity::RecordKey as _;
 use woad_identity::realms::realm::Realms;
 use woad_identity_sources::AccountChange;
 use woad_identity_sources::sync_runs::{self, SyncPlan};
@@ -24,7 +25,7 @@ async fn collect_leavers(writer: &mut SyncWriter<'_>) -> Result<u64, ConnectorEr
         let page =
             writer.context.view(Freshness::Linearizable, |view| source.list_users(view, after, PAGE_SIZE)).await?;
         let Some(last) = page.last() else { return Ok(total) };
-        after = Some(last.key.1);
+        after = Some(last.id());
         for StoredRecord { key: (_, id), row, .. } in page {
             let Some(managed) = row.managed.filter(|managed| !managed.suspended) else { continue };
             total += 1;
@@ -45,7 +46,7 @@ pub(super) async fn suspend(writer: &mut SyncWriter<'_>, plan: &SyncPlan) -> Res
     let total = collect_leavers(writer).await?;
     let leaving = std::mem::take(&mut writer.users_to_suspend);
     if !plan.can_suspend(leaving.len() as u64, total) {
-        writer.report.waiting = leaving.len() as u64;
+        writer.report.pending_suspensions = leaving.len() as u64;
         return Ok(());
     }
     let context = writer.context;

@@ -67,7 +67,7 @@ pub async fn run(
         Err(error) if error.is_internal() || matches!(error, ConnectorError::SettingsChanged) => return Err(error),
         Err(error) => {
             connector.record_failure("sync", &error);
-            writer.report.fault = error.to_string();
+            writer.report.error = error.to_string();
             ReadSummary::default()
         }
     };

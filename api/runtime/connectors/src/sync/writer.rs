@@ -91,7 +91,7 @@ impl<'a> SyncWriter<'a> {
             sync_runs::add_note(&mut self.report, note);
         }
         self.report.read += unusable;
-        self.report.left_out += unusable;
+        self.report.skipped += unusable;
         groups.extend(users.iter().filter(|user| user.active).flat_map(|user| user.groups.iter().flatten().cloned()));
         let new: Vec<GroupPath> = groups.into_iter().filter(|path| !self.resolved_groups.contains_key(path)).collect();
         for (resolved, path) in self.context.resolve_groups(self.source, self.mode(), &new).await?.into_iter().zip(new)
@@ -181,7 +181,7 @@ impl<'a> SyncWriter<'a> {
             AccountChange::Suspended => report.suspended += 1,
             AccountChange::SuspensionDue => self.users_to_suspend.extend(upserted.user),
             AccountChange::Skipped(reason) => {
-                report.left_out += 1;
+                report.skipped += 1;
                 skip_note = (reason != NoAccountReason::Inactive).then(|| reason.to_string());
             }
         }

@@ -89,7 +89,7 @@ mod tests {
     #[test]
     fn each_invalid_presentation_has_its_own_error() {
         use BearerError::{Malformed, Missing, MultipleTokens, TooLong};
-        let long = format!("Bearer {}", "a".repeat(MAX_BEARER_BYTES + 1));
+        let oversized_header = format!("Bearer {}", "a".repeat(MAX_BEARER_BYTES + 1));
         let long_form = format!("access_token={}", "a".repeat(MAX_BEARER_BYTES + 1));
         for (lines, form, error) in [
             (&[][..], None, Missing),
@@ -105,7 +105,7 @@ mod tests {
             (&[], Some("access_token=a+b"), Malformed),
             (&["Bearer a", "Bearer a"], None, MultipleTokens),
             (&["Bearer a"], Some("access_token=a"), MultipleTokens),
-            (&[long.as_str()], None, TooLong),
+            (&[oversized_header.as_str()], None, TooLong),
             (&[], Some(long_form.as_str()), TooLong),
         ] {
             assert_eq!(extract(lines, form), Err(error), "{lines:.40?} {form:.40?}");

@@ -59,16 +59,16 @@ async fn token_is_accepted_only_in_header_or_form() {
     let response = call(&router, "POST", "/who", &[("content-type", FORM_CONTENT_TYPE)], &form).await;
     assert_eq!((response.status, response.text.as_str()), (200, "robot  1"));
 
-    let both = [("content-type", FORM_CONTENT_TYPE), ("authorization", bearer.as_str())];
-    let twice = [("authorization", bearer.as_str()), ("authorization", bearer.as_str())];
+    let form_and_bearer_headers = [("content-type", FORM_CONTENT_TYPE), ("authorization", bearer.as_str())];
+    let duplicate_headers = [("authorization", bearer.as_str()), ("authorization", bearer.as_str())];
     let json = [("content-type", "application/json")];
     let query = format!("/who?access_token={token}");
     for (method, uri, headers, body, status, error) in [
         ("GET", "/who", &[][..], "", 401, ""),
         ("GET", "/who", &[("authorization", "Basic YTpi")], "", 401, ""),
         ("GET", query.as_str(), &[], "", 400, ""),
-        ("POST", "/who", &both, form.as_str(), 400, "invalid_request"),
-        ("GET", "/who", &twice, "", 400, ""),
+        ("POST", "/who", &form_and_bearer_headers, form.as_str(), 400, "invalid_request"),
+        ("GET", "/who", &duplicate_headers, "", 400, ""),
         ("POST", "/who", &json, "{}", 401, ""),
         ("GET", "/who", &[("authorization", "Bearer")], "", 400, "invalid_request"),
         ("GET", "/who", &[("authorization", "Bearer a b")], "", 400, "invalid_request"),
@@ -144,9 +144,12 @@ async fn scim_call_uses_scim_errors_and_keeps_its_body() {
     let fixture = Fixture::new();
     let router = router(&fixture);
     let scim = [("content-type", "application/scim+json")];
-    let none = call(&router, "PUT", "/scim", &scim, "{}").await;
-    assert_eq!((none.status, challenge(&none)), (401, "Bearer realm=\"woad\""));
-    assert!(none.text.contains("urn:ietf:params:scim:api:messages:2.0:Error") && none.text.contains("\"401\""));
+    let unauthenticated = call(&router, "PUT", "/scim", &scim, "{}").await;
+    assert_eq!((unauthenticated.status, challenge(&unauthenticated)), (401, "Bearer realm=\"woad\""));
+    assert!(
+        unauthenticated.text.contains("urn:ietf:params:scim:api:messages:2.0:Error")
+            && unauthenticated.text.contains("\"401\"")
+    );
     let poor = format!("Bearer {}", fixture.issue_robot_token(None, "storage.read:/", &[]));
     let error = call(&router, "PUT", "/scim", &[scim[0], ("authorization", &poor)], "{}").await;
     assert_eq!(error.status, 403);

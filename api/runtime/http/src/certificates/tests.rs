@@ -35,9 +35,11 @@ fn percent_encode(text: &str) -> String {
 #[test]
 fn forwarded_certificate_is_parsed_only_in_supported_encodings() {
     let body = BASE64_STANDARD.encode(DER);
-    let (one, two) = body.split_at(32);
+    let (first_line, second_line) = body.split_at(32);
     let build_pem = |between: &str| {
-        format!("-----BEGIN CERTIFICATE-----{between}{one}{between}{two}{between}-----END CERTIFICATE-----")
+        format!(
+            "-----BEGIN CERTIFICATE-----{between}{first_line}{between}{second_line}{between}-----END CERTIFICATE-----"
+        )
     };
     for good in [
         percent_encode(&format!("{}\n", build_pem("\n"))),
@@ -48,22 +50,22 @@ fn forwarded_certificate_is_parsed_only_in_supported_encodings() {
     ] {
         assert_eq!(parse_forwarded(&[&good]), Ok(vec![DER.to_vec()]), "{good}");
     }
-    for none in [&[][..], &[""], &[" "]] {
-        assert_eq!(parse_forwarded(none), Ok(vec![]), "{none:?}");
+    for empty_headers in [&[][..], &[""], &[" "]] {
+        assert_eq!(parse_forwarded(empty_headers), Ok(vec![]), "{empty_headers:?}");
     }
-    let once = percent_encode(&build_pem("\n"));
-    let two = format!("{}{}", build_pem(" "), build_pem(" "));
+    let encoded_pem = percent_encode(&build_pem("\n"));
+    let two_certificates = format!("{}{}", build_pem(" "), build_pem(" "));
     for bad in [
-        &[once.as_str(), once.as_str()][..],
-        &[once.as_str(), ""],
-        &["", once.as_str()],
+        &[encoded_pem.as_str(), encoded_pem.as_str()][..],
+        &[encoded_pem.as_str(), ""],
+        &["", encoded_pem.as_str()],
         &["SUCCESS"],
         &["%"],
         &["%4"],
         &["%zz"],
         &["%ff"],
-        &[&once[..once.len() - 3]],
-        &[&two],
+        &[&encoded_pem[..encoded_pem.len() - 3]],
+        &[&two_certificates],
         &[&body[1..]],
         &[&"A".repeat(70_000)],
         &["-----BEGIN CERTIFICATE----------END CERTIFICATE-----"],

@@ -39,7 +39,7 @@ impl ClientCertError {
 /// The validator of client certificates, for all protocols.
 #[derive(Clone)]
 pub struct ClientCertValidator {
-    trust: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>,
+    trust_store: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>,
     on_rejection: Arc<dyn Fn(&'static str) + Send + Sync>,
 }
 
@@ -50,14 +50,14 @@ impl fmt::Debug for ClientCertValidator {
 }
 
 impl ClientCertValidator {
-    /// Creates a validator. `trust` returns the installed CAs, if there are any, and `rejection` counts rejections by
+    /// Creates a validator. `trust_store` returns the installed CAs, if there are any, and `rejection` counts rejections by
     /// reason.
     #[must_use]
     pub fn new(
-        trust: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>,
+        trust_store: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>,
         rejection: Arc<dyn Fn(&'static str) + Send + Sync>,
     ) -> Self {
-        Self { trust, on_rejection: rejection }
+        Self { trust_store, on_rejection: rejection }
     }
 
     /// Validates a client certificate, or a proxy certificate derived from one.
@@ -81,7 +81,7 @@ impl ClientCertValidator {
         chain: &[CertificateDer<'_>],
         validate: impl FnOnce(&CaTrustStore) -> Result<ValidatedChain, CertificateValidationError>,
     ) -> Result<ValidatedChain, ClientCertError> {
-        let result = match (chain, (self.trust)()) {
+        let result = match (chain, (self.trust_store)()) {
             ([], _) => Err(ClientCertError::Missing),
             (_, None) => Err(ClientCertError::NoTrustedCas),
             (_, Some(trust)) => validate(&trust).map_err(ClientCertError::from),

@@ -45,7 +45,7 @@ impl PageCall {
     async fn from_incoming(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let realm = resolve_realm_and_check_path(services, &mut incoming).await?;
         let reject_with =
-            |kind, incoming: &IncomingRequest| reject(services.pages.as_ref(), kind, incoming, Some(&realm));
+            |kind, incoming: &IncomingRequest| reject(services.page_renderer.as_ref(), kind, incoming, Some(&realm));
         let Ok(query) = incoming.query() else { return Err(reject_with(PageErrorKind::BadRequest, &incoming)) };
         let form = if incoming.parts.method == Method::POST {
             incoming.read_form().await.map_err(|error| reject_with(to_error_kind(&error), &incoming))?
@@ -65,7 +65,7 @@ impl PageCall {
         match services.confirm_session(&self.context, &self.realm.key, self.presented_session).await {
             Ok(session) => Ok(Self { session, ..self }),
             Err(error) => Err(render_error_page(
-                services.pages.as_ref(),
+                services.page_renderer.as_ref(),
                 &self.error_page(PageErrorKind::Unavailable).with_store_error(error),
             )
             .into()),
@@ -170,7 +170,7 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for UploadCall {
         let services = state.as_ref();
         let realm = resolve_realm_and_check_path(services, &mut incoming).await?;
         let reject_with =
-            |kind, incoming: &IncomingRequest| reject(services.pages.as_ref(), kind, incoming, Some(&realm));
+            |kind, incoming: &IncomingRequest| reject(services.page_renderer.as_ref(), kind, incoming, Some(&realm));
         let Ok(query) = incoming.query() else { return Err(reject_with(PageErrorKind::BadRequest, &incoming)) };
         let (form, files) =
             incoming.read_upload().await.map_err(|error| reject_with(to_error_kind(&error), &incoming))?;
@@ -192,11 +192,12 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for CsrfCheckedCall {
         match verified {
             Ok(verified) if verified.value => call.confirm_session(services).await.map(Self),
             Ok(_) => {
-                Err(render_error_page(services.pages.as_ref(), &call.error_page(PageErrorKind::CsrfFailure)).into())
+                Err(render_error_page(services.page_renderer.as_ref(), &call.error_page(PageErrorKind::CsrfFailure))
+                    .into())
             }
             Err(error) => {
                 let page = call.error_page(PageErrorKind::Unavailable).with_store_error(error);
-                Err(render_error_page(services.pages.as_ref(), &page).into())
+                Err(render_error_page(services.page_renderer.as_ref(), &page).into())
             }
         }
     }
@@ -218,7 +219,7 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for RawParametersCall {
         let services = state.as_ref();
         let realm = resolve_realm_and_check_path(services, &mut incoming).await?;
         let reject_with = |error: &BodyError, incoming: &IncomingRequest| {
-            reject(services.pages.as_ref(), to_error_kind(error), incoming, Some(&realm))
+            reject(services.page_renderer.as_ref(), to_error_kind(error), incoming, Some(&realm))
         };
         let query = form::parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes());
         let mut parameters = query.map_err(|error| reject_with(&error.into(), &incoming))?;
@@ -239,7 +240,7 @@ async fn resolve_realm_and_check_path(
     services: &Services,
     incoming: &mut IncomingRequest,
 ) -> Result<StoredRecord<Realms>, Rejection> {
-    let pages = services.pages.as_ref();
+    let pages = services.page_renderer.as_ref();
     let realm = match host::resolve_realm(services, &incoming.context, &incoming.parts).await {
         Ok(realm) => realm,
         Err(error) => return Err(reject_unknown_realm(pages, incoming, error)),

@@ -234,8 +234,8 @@ pub struct PlainTextRenderer;
 impl PageRenderer for PlainTextRenderer {
     fn render_error(&self, page: &ErrorPage) -> Response {
         let text = format!("Error: {}. Reference: {}\n", page.kind.name(), page.reference);
-        let plain = (CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));
-        (page.kind.status(), [plain], text).into_response()
+        let content_type = (CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));
+        (page.kind.status(), [content_type], text).into_response()
     }
 
     fn render_form_post(&self, _: &PageCall, posted: &FormPostResponse) -> Response {

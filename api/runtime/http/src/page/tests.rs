@@ -38,8 +38,8 @@ async fn submit(_: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> String {
 }
 
 async fn echo_parameters(_: Services, call: RawParametersCall) -> String {
-    let all: Vec<String> = call.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect();
-    all.join(";")
+    let pairs: Vec<String> = call.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect();
+    pairs.join(";")
 }
 
 fn router(fixture: &Fixture) -> Router {
@@ -95,35 +95,35 @@ async fn form_without_valid_csrf_proof_is_rejected() {
     let router = router(&fixture);
     let session = fixture.sign_in_anna();
     let other = OpaqueToken::from_random(&[9; 32]);
-    let mine = format_cookie("__Host-woad", &session);
+    let own_cookie = format_cookie("__Host-woad", &session);
     let before = format_cookie("__Host-woad-csrf", &other);
     let proof = fixture.csrf_proof(&session.hash());
     let other_proof = fixture.csrf_proof(&other.hash());
     let post = async |headers: &[(&str, &str)], proof: &str| -> TestResponse {
-        let all = [&[("content-type", FORM_CONTENT_TYPE)], headers].concat();
-        call(&router, "POST", "/act", &all, &format!("x=1&csrf={proof}")).await
+        let all_headers = [&[("content-type", FORM_CONTENT_TYPE)], headers].concat();
+        call(&router, "POST", "/act", &all_headers, &format!("x=1&csrf={proof}")).await
     };
     let own_origin = format!("https://{HOST_NAME}");
     for (headers, proof) in [
-        (&[("cookie", mine.as_str())][..], &proof),
-        (&[("cookie", mine.as_str()), ("origin", &own_origin), ("sec-fetch-site", "same-origin")], &proof),
-        (&[("cookie", mine.as_str()), ("origin", "null"), ("sec-fetch-site", "same-origin")], &proof),
+        (&[("cookie", own_cookie.as_str())][..], &proof),
+        (&[("cookie", own_cookie.as_str()), ("origin", &own_origin), ("sec-fetch-site", "same-origin")], &proof),
+        (&[("cookie", own_cookie.as_str()), ("origin", "null"), ("sec-fetch-site", "same-origin")], &proof),
         (&[("cookie", before.as_str())], &other_proof),
     ] {
         let response = post(headers, proof).await;
         assert_eq!((response.status, response.text.as_str()), (200, "done 1"), "{headers:?}");
     }
     let empty = String::new();
-    let both = format!("{mine}; {before}");
+    let both_cookies = format!("{own_cookie}; {before}");
     for (headers, proof) in [
-        (&[("cookie", mine.as_str())][..], &empty),
-        (&[("cookie", mine.as_str())], &other_proof),
+        (&[("cookie", own_cookie.as_str())][..], &empty),
+        (&[("cookie", own_cookie.as_str())], &other_proof),
         (&[("cookie", before.as_str())], &proof),
-        (&[("cookie", both.as_str())], &other_proof),
+        (&[("cookie", both_cookies.as_str())], &other_proof),
         (&[], &proof),
-        (&[("cookie", mine.as_str()), ("origin", "https://evil.example")], &proof),
-        (&[("cookie", mine.as_str()), ("sec-fetch-site", "cross-site")], &proof),
-        (&[("cookie", mine.as_str()), ("sec-fetch-site", "same-site")], &proof),
+        (&[("cookie", own_cookie.as_str()), ("origin", "https://evil.example")], &proof),
+        (&[("cookie", own_cookie.as_str()), ("sec-fetch-site", "cross-site")], &proof),
+        (&[("cookie", own_cookie.as_str()), ("sec-fetch-site", "same-site")], &proof),
     ] {
         let response = post(headers, proof).await;
         assert_eq!(response.status, 403, "{headers:?}");

@@ -51,7 +51,7 @@ pub(super) struct Connection {
     pub(super) peer: Peer,
     /// The sender according to the PROXY protocol, or `None` if the peer itself is the client.
     pub(super) client_ip: Option<IpAddr>,
-    pub(super) load: Option<Arc<LoadShedder>>,
+    pub(super) load_shedder: Option<Arc<LoadShedder>>,
     pub(super) proxies: Option<Arc<TrustedProxies>>,
     pub(super) router: Router,
     /// Closed when the node stops.
@@ -71,7 +71,7 @@ impl Connection {
     }
 
     async fn negotiate(self, accepted: AcceptedStream, tls: Option<TlsProvider>) {
-        let none = ClientCertChain::default;
+        let empty_chain = ClientCertChain::default;
         match (accepted, tls) {
             (AcceptedStream::Tcp(stream, _), Some(tls)) => {
                 let handshake = TlsAcceptor::from(tls()).accept(StallTimeoutStream::new(stream, MIN_THROUGHPUT));
@@ -102,10 +102,12 @@ impl Connection {
                 }
             }
             (AcceptedStream::Tcp(stream, _), None) => {
-                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await;
+                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, empty_chain())
+                    .await;
             }
             (AcceptedStream::Unix(stream, _), _) => {
-                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await;
+                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, empty_chain())
+                    .await;
             }
         }
     }
@@ -114,7 +116,7 @@ impl Connection {
     where
         I: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let Self { slot, metrics, peer, client_ip, load, proxies, router, stopping, .. } = self;
+        let Self { slot, metrics, peer, client_ip, load_shedder, proxies, router, stopping, .. } = self;
         let origin = RequestOrigin { peer, client_ip };
         let request_slot = Arc::clone(&slot);
         let service = service_fn(move |request| {
@@ -122,7 +124,7 @@ impl Connection {
                 router.clone(),
                 origin,
                 chain.clone(),
-                load.clone(),
+                load_shedder.clone(),
                 proxies.clone(),
                 request_slot.begin_request(),
                 request,

@@ -64,7 +64,7 @@ pub(super) struct FrameLimiter<I> {
     metrics: ConnectionMetrics,
     credit: FrameCredit,
     /// Number of bytes until the next frame header.
-    skip: usize,
+    bytes_to_skip: usize,
     header: [u8; FRAME_HEADER_LEN],
     header_filled: usize,
 }
@@ -72,29 +72,29 @@ pub(super) struct FrameLimiter<I> {
 impl<I> FrameLimiter<I> {
     pub(super) fn new(io: I, metrics: ConnectionMetrics) -> Self {
         let credit = FrameCredit { remaining: FRAME_CREDIT, last_refill: Instant::now() };
-        Self { io, metrics, credit, skip: PREFACE_LEN, header: [0; FRAME_HEADER_LEN], header_filled: 0 }
+        Self { io, metrics, credit, bytes_to_skip: PREFACE_LEN, header: [0; FRAME_HEADER_LEN], header_filled: 0 }
     }
 
     /// Inspects received bytes, and returns false if they are a flood.
     fn inspect(&mut self, mut bytes: &[u8]) -> bool {
         while !bytes.is_empty() {
-            let skipped = self.skip.min(bytes.len());
+            let skipped = self.bytes_to_skip.min(bytes.len());
             bytes = bytes.split_at(skipped).1;
-            self.skip -= skipped;
+            self.bytes_to_skip -= skipped;
             let Some(rest) = self.header.get_mut(self.header_filled..) else { return false };
-            let taken = rest.len().min(bytes.len());
-            if self.skip > 0 || taken == 0 {
+            let copy_len = rest.len().min(bytes.len());
+            if self.bytes_to_skip > 0 || copy_len == 0 {
                 continue;
             }
-            let (head, after) = bytes.split_at(taken);
+            let (head, after) = bytes.split_at(copy_len);
             for (target, byte) in rest.iter_mut().zip(head) {
                 *target = *byte;
             }
-            self.header_filled += taken;
+            self.header_filled += copy_len;
             bytes = after;
             if self.header_filled == FRAME_HEADER_LEN {
                 let [a, b, c, kind, ..] = self.header;
-                self.skip = usize::from(a) << 16 | usize::from(b) << 8 | usize::from(c);
+                self.bytes_to_skip = usize::from(a) << 16 | usize::from(b) << 8 | usize::from(c);
                 self.header_filled = 0;
                 if !self.credit.charge(kind) {
                     return false;
@@ -106,13 +106,13 @@ impl<I> FrameLimiter<I> {
 }
 
 impl<I: AsyncRead + AsyncWrite + Unpin> AsyncRead for FrameLimiter<I> {
-    fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        let before = into.filled().len();
-        let polled = Pin::new(&mut self.io).poll_read(cx, into);
+    fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+        let before = buffer.filled().len();
+        let polled = Pin::new(&mut self.io).poll_read(cx, buffer);
         if !matches!(polled, Poll::Ready(Ok(()))) {
             return polled;
         }
-        let arrived = into.filled().get(before..).unwrap_or_default();
+        let arrived = buffer.filled().get(before..).unwrap_or_default();
         if self.inspect(arrived) {
             return polled;
         }
@@ -163,8 +163,9 @@ mod tests {
     /// Returns how many bytes are admitted when they are fed in chunks of this size.
     fn count_admitted_bytes(bytes: &[u8], chunk_size: usize) -> usize {
         let mut frames = FrameLimiter::new((), ConnectionMetrics::new("test").unwrap());
-        let all = [&[b'P'; PREFACE_LEN], bytes].concat();
-        all.chunks(chunk_size)
+        let stream_bytes = [&[b'P'; PREFACE_LEN], bytes].concat();
+        stream_bytes
+            .chunks(chunk_size)
             .take_while(|chunk| frames.inspect(chunk))
             .map(<[u8]>::len)
             .sum::<usize>()

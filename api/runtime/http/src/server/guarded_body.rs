@@ -90,11 +90,11 @@ mod tests {
     #[tokio::test]
     async fn progress_is_reported_for_each_chunk() {
         let chunks = stream::iter(["one", "two"].map(Ok::<_, io::Error>));
-        let count = |taken: &AtomicUsize| _ = taken.fetch_add(1, Ordering::Relaxed);
+        let count = |counter: &AtomicUsize| _ = taken.fetch_add(1, Ordering::Relaxed);
         let mut guarded = GuardedBody::new(Body::from_stream(chunks), AtomicUsize::new(0), count);
-        for taken in [1, 2, 2] {
+        for expected_count in [1, 2, 2] {
             guarded.frame().await;
-            assert_eq!(guarded.guard.load(Ordering::Relaxed), taken);
+            assert_eq!(guarded.guard.load(Ordering::Relaxed), expected_count);
         }
     }
 }

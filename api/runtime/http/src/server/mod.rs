@@ -52,7 +52,7 @@ pub struct ListenerConfig {
     /// How long requests in flight may continue after shutdown is requested.
     pub drain_timeout: Duration,
     /// Counts requests in flight and rejects the excess. With `None`, no request is shed.
-    pub load: Option<Arc<LoadShedder>>,
+    pub load_shedder: Option<Arc<LoadShedder>>,
     /// The proxies that are trusted to report the client's IP address.
     pub proxies: Option<Arc<TrustedProxies>>,
     /// The proxies whose connections begin with a PROXY protocol header.
@@ -121,7 +121,8 @@ impl Server {
     /// Serves a connection in its own task.
     fn spawn_connection(&mut self, mut accepted: AcceptedStream) {
         let peer = accepted.peer();
-        let ListenerConfig { connection_limiter: limiter, load, proxies, proxy_protocol, .. } = self.config.clone();
+        let ListenerConfig { connection_limiter: limiter, load_shedder, proxies, proxy_protocol, .. } =
+            self.config.clone();
         let slot = match limiter.acquire(peer.ip()) {
             Ok(slot) => slot,
             Err(reason) => {
@@ -142,7 +143,8 @@ impl Server {
             let Some((slot, client_ip)) = admitted else { return };
             let slot = Arc::new(slot);
             let metrics = limiter.metrics().clone();
-            let connection = Connection { slot, metrics, peer, client_ip, load, proxies, router, stopping, close_log };
+            let connection =
+                Connection { slot, metrics, peer, client_ip, load_shedder, proxies, router, stopping, close_log };
             connection.serve(accepted, tls).await;
         });
     }

@@ -99,8 +99,9 @@ async fn proxy_without_header_is_disconnected_and_counted() {
     let closed_count = || {
         let families =
             limits.connection_limiter.metrics().collectors().into_iter().flat_map(|collector| collector.collect());
-        let all: Vec<_> = families.filter(|family| family.name() == "woad_connections_closed_total").collect();
-        let metrics = all.iter().flat_map(MetricFamily::get_metric);
+        let closed_families: Vec<_> =
+            families.filter(|family| family.name() == "woad_connections_closed_total").collect();
+        let metrics = closed_families.iter().flat_map(MetricFamily::get_metric);
         let ours = metrics.filter(|metric| metric.get_label().iter().any(|label| label.value() == "proxy_protocol"));
         ours.map(|metric| metric.get_counter().get_value()).sum::<f64>()
     };
@@ -121,7 +122,7 @@ async fn proxy_without_header_is_disconnected_and_counted() {
     let mut silent = TcpStream::connect(server.address).await.unwrap();
     silent.write_all(b"PROXY ").await.unwrap();
     let _ = silent.read_to_end(&mut Vec::new()).await;
-    let took = start.elapsed();
-    assert!((2..6).contains(&took.as_secs()), "{took:?}");
+    let elapsed = start.elapsed();
+    assert!((2..6).contains(&elapsed.as_secs()), "{elapsed:?}");
     assert!((closed_count() - 4.0).abs() < 0.5);
 }

@@ -73,7 +73,7 @@ pub(super) fn limits() -> ListenerConfig {
     ListenerConfig {
         connection_limiter: ConnectionLimiter::new(caps, [], ConnectionMetrics::new("test").unwrap()),
         drain_timeout: Duration::from_secs(1),
-        load: None,
+        load_shedder: None,
         proxies: None,
         proxy_protocol: None,
     }
@@ -82,7 +82,7 @@ pub(super) fn limits() -> ListenerConfig {
 pub(super) struct RunningServer {
     pub(super) address: std::net::SocketAddr,
     pub(super) stop: oneshot::Sender<()>,
-    pub(super) done: tokio::task::JoinHandle<()>,
+    pub(super) task: tokio::task::JoinHandle<()>,
 }
 
 async fn start(tls: Option<TlsProvider>) -> RunningServer {
@@ -96,8 +96,8 @@ pub(super) async fn start_with(tls: Option<TlsProvider>, router: Router, limits:
     let shutdown = async move {
         let _ = stopped.await;
     };
-    let done = tokio::spawn(serve(ListenSocket::Tcp(listener), tls, router, shutdown, limits));
-    RunningServer { address, stop, done }
+    let task = tokio::spawn(serve(ListenSocket::Tcp(listener), tls, router, shutdown, limits));
+    RunningServer { address, stop, task }
 }
 
 /// Sends bytes and reads until the server closes the connection, or for at most a second.
@@ -146,13 +146,13 @@ async fn malformed_and_oversized_requests_get_their_status_and_lose_the_connecti
 async fn request_must_specify_exactly_one_host() {
     let server = start(None).await;
     let get = |line: &str, headers: &str| format!("{line}\r\n{headers}connection: close\r\n\r\n");
-    let here = "\r\n\r\niam.example";
+    let expected_ending = "\r\n\r\niam.example";
     for (request, status, end) in [
-        (get("GET /host HTTP/1.1", "host: iam.example\r\n"), "200", here),
-        (get("GET /host HTTP/1.1", "host: IAM.Example:443\r\n"), "200", here),
-        (get("GET /host HTTP/1.0", "host: iam.example\r\n"), "200", here),
-        (get("GET https://iam.example/host HTTP/1.1", "host: iam.example\r\n"), "200", here),
-        (get("GET /host HTTP/1.1", "host: iam.example\r\nx-forwarded-host: evil\r\n"), "200", here),
+        (get("GET /host HTTP/1.1", "host: iam.example\r\n"), "200", expected_ending),
+        (get("GET /host HTTP/1.1", "host: IAM.Example:443\r\n"), "200", expected_ending),
+        (get("GET /host HTTP/1.0", "host: iam.example\r\n"), "200", expected_ending),
+        (get("GET https://iam.example/host HTTP/1.1", "host: iam.example\r\n"), "200", expected_ending),
+        (get("GET /host HTTP/1.1", "host: iam.example\r\nx-forwarded-host: evil\r\n"), "200", expected_ending),
         (get("GET /host HTTP/1.0", ""), "400", "}"),
         (get("GET /host HTTP/1.1", ""), "400", "}"),
         (get("GET /host HTTP/1.1", "host:\r\n"), "421", "}"),
@@ -206,14 +206,14 @@ async fn shutdown_drains_requests_and_ignores_idle_connections() {
     let server = start(None).await;
     let mut idle = TcpStream::connect(server.address).await.unwrap();
     idle.write_all(b"GET /hello HTTP/1.1\r\nhost: a\r\n\r\n").await.unwrap();
-    let mut some = [0; 64];
-    assert!(idle.read(&mut some).await.unwrap() > 0);
+    let mut buffer = [0; 64];
+    assert!(idle.read(&mut buffer).await.unwrap() > 0);
     let address = server.address;
     let slow = tokio::spawn(async move { exchange(address, b"GET /slow HTTP/1.1\r\nhost: a\r\n\r\n").await });
     tokio::time::sleep(Duration::from_millis(50)).await;
     let start = Instant::now();
     server.stop.send(()).unwrap();
-    server.done.await.unwrap();
+    server.task.await.unwrap();
     assert!(start.elapsed() < Duration::from_millis(800), "{:?}", start.elapsed());
     let response = slow.await.unwrap();
     assert!(response.ends_with("slow"), "{response}");
@@ -232,7 +232,7 @@ async fn request_on_new_connection_is_served_during_shutdown() {
     let mut response = String::new();
     queued.read_to_string(&mut response).await.unwrap();
     assert!(response.ends_with("hello"), "{response}");
-    server.done.await.unwrap();
+    server.task.await.unwrap();
 }
 
 fn generate_certificate() -> (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>) {
@@ -301,8 +301,8 @@ async fn http1_and_http2_are_served_over_tls() {
         let response = sender.send_request(request.body(axum::body::Body::empty()).unwrap()).await.unwrap();
         assert_eq!(response.status().as_u16(), status, ":authority localhost, host {host:?}");
     }
-    let plain = exchange(server.address, b"GET /hello HTTP/1.1\r\nhost: a\r\n\r\n").await;
-    assert!(!plain.contains("200"));
+    let plain_http_response = exchange(server.address, b"GET /hello HTTP/1.1\r\nhost: a\r\n\r\n").await;
+    assert!(!plain_http_response.contains("200"));
 }
 
 /// Starts an HTTP/2 server and connects to it.

@@ -88,8 +88,8 @@ impl<I> StallTimeoutStream<I> {
 }
 
 impl<I: AsyncRead + Unpin> AsyncRead for StallTimeoutStream<I> {
-    fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        match Pin::new(&mut self.io).poll_read(cx, into) {
+    fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+        match Pin::new(&mut self.io).poll_read(cx, buffer) {
             Poll::Ready(result) => {
                 self.reset_idle_timer();
                 Poll::Ready(result)

@@ -133,15 +133,16 @@ async fn render(
     let build_row = |version: &PolicyVersionView| {
         let number = version.version.to_string();
         let now = stored.version.to_string();
-        let back = ActionButton::new(lang.text("app-policies-back"), "rollback", id)
+        let rollback_button = ActionButton::new(lang.text("app-policies-back"), "rollback", id)
             .with_target(&number, &[("to", &number), ("version", &now)]);
-        let buttons =
-            TableCell::buttons((can_manage && version.version != stored.version).then_some(back).into_iter().collect());
+        let buttons = TableCell::buttons(
+            (can_manage && version.version != stored.version).then_some(rollback_button).into_iter().collect(),
+        );
         vec![
             number.into(),
             time_format::format_date_time(lang, version.saved_ms).text.into(),
             version.policies.to_string().into(),
-            version.tests.to_string().into(),
+            version.test_count.to_string().into(),
             buttons,
         ]
     };
@@ -151,8 +152,8 @@ async fn render(
         &headers,
         versions.iter().map(build_row),
     )));
-    let back = Some((PATH, lang.text("app-policies-title")));
-    Panel { title: id.to_owned(), back, action: PATH.to_owned(), parts, errors, ..Panel::default() }
+    let back_link = Some((PATH, lang.text("app-policies-title")));
+    Panel { title: id.to_owned(), back_link, action: PATH.to_owned(), parts, errors, ..Panel::default() }
         .render(request, MenuSection::Access)
         .await
 }

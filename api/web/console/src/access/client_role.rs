@@ -71,9 +71,9 @@ async fn render(request: &AuthenticatedRequest, name: &str, errors: FormErrors) 
             PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", name)]),
         ]);
     }
-    let back = Some((LIST_PATH, lang.text("app-roles-title")));
+    let back_link = Some((LIST_PATH, lang.text("app-roles-title")));
     let notes = [role_view.fields.description].into_iter().filter(|text| !text.is_empty()).collect();
-    Panel { title: role_view.role, back, notes, action: PATH.to_owned(), parts, errors, ..Panel::default() }
+    Panel { title: role_view.role, back_link, notes, action: PATH.to_owned(), parts, errors, ..Panel::default() }
         .render(request, MenuSection::Access)
         .await
 }

@@ -30,19 +30,19 @@ pub(super) struct DetailView {
     /// Additional lines of HTML. Empty ones are omitted.
     pub(super) notes: Vec<String>,
     /// The URL of the parent list, and the message key for the link to it.
-    pub(super) back: (&'static str, &'static str),
+    pub(super) back_link: (&'static str, &'static str),
     /// The URL to which the form is submitted.
     pub(super) action: String,
-    pub(super) hidden: Vec<(&'static str, String)>,
+    pub(super) hidden_fields: Vec<(&'static str, String)>,
     /// The form's inputs; empty if the page is read-only.
     pub(super) inputs: Vec<FormInput>,
     /// The collapsed inputs. `more_now` summarises their current values.
-    pub(super) more: Vec<FormInput>,
-    pub(super) more_now: String,
+    pub(super) collapsed_inputs: Vec<FormInput>,
+    pub(super) collapsed_summary: String,
     /// The message key for the submit button.
     pub(super) submit: &'static str,
     /// The message key for the delete button, if there is one.
-    pub(super) delete: Option<&'static str>,
+    pub(super) delete_label: Option<&'static str>,
 }
 
 #[derive(Template)]
@@ -50,8 +50,8 @@ pub(super) struct DetailView {
 struct AccessDetailPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
-    sheet: DetailView,
+    signed_in_user_id: String,
+    detail: DetailView,
     heading: Safe<String>,
     notes: Vec<Safe<String>>,
     errors: FormErrors,
@@ -79,11 +79,11 @@ pub(super) async fn render(
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let template = AccessDetailPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         layout: PageLayout { failed: !errors.is_empty(), ..layout },
         heading: Safe(std::mem::take(&mut detail.heading)),
         notes: std::mem::take(&mut detail.notes).into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
-        sheet: detail,
+        detail,
         errors,
     };
     Ok(page::render_console(status, &template))

@@ -8,6 +8,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
+use woad_identity::RecordKey as _;
 use woad_identity::access::ReadAccess;
 use woad_identity::protocols::oauth::exchange::policy::{
     ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
@@ -28,10 +29,10 @@ const LIST_CONFIG: ListConfig = ListConfig {
     intro: "policy-exchange-intro",
     count: "policy-count",
     search: "policy-exchange-search",
-    none: "policy-exchange-none",
-    add: ("/access/exchange/new", "policy-add"),
+    empty_message: "policy-exchange-none",
+    add_link: ("/access/exchange/new", "policy-add"),
     file_name: "policy-file",
-    heads: &["rule", "from", "to", "says", "scopes", "note"],
+    csv_header: &["rule", "from", "to", "says", "scopes", "note"],
 };
 
 /// Returns the URL of a policy's page.
@@ -77,10 +78,10 @@ pub(super) fn describe_scopes(lang: Lang, fields: &ExchangePolicyFields) -> Vec<
         let scope_list = format_scopes(lang, rule, rules.iter().map(|item| (item.matching, item.scope.as_str())));
         (!rules.is_empty()).then(|| message_with_html(lang, key, &[("what", scope_list)]).0)
     };
-    let only = describe_rule(PolicyRule::Permit, "policy-exchange-only");
+    let permitted_scopes_text = describe_rule(PolicyRule::Permit, "policy-exchange-only");
     // A scope needs at least one rule that permits it.
     let describe_no_scopes = || vec![escape_text(&lang.text("policy-exchange-nothing"))];
-    match (fields.scopes.is_empty(), only) {
+    match (fields.scopes.is_empty(), permitted_scopes_text) {
         (true, _) => Vec::new(),
         (false, None) => describe_no_scopes(),
         (false, Some(only)) => {
@@ -115,13 +116,13 @@ fn build_row(
         fields.description.clone(),
     ];
     notes.push(user_text_html(&fields.description));
-    Ok(ListRow { text: description, href: Some(href(id)), notes, forbids: fields.rule == PolicyRule::Deny, cells })
+    Ok(ListRow { text: description, href: Some(href(id)), notes, is_denial: fields.rule == PolicyRule::Deny, cells })
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let load_entries = |_: &View<'_>, reader: ReadAccess<'_, View<'_>>| {
-        let parse_policy = |stored: StoredRecord<ExchangePolicies>| Ok((stored.key.1, stored.row.to_fields()?));
+        let parse_policy = |stored: StoredRecord<ExchangePolicies>| Ok((stored.id(), stored.row.to_fields()?));
         let mut policies =
             reader.exchange_policies()?.into_iter().map(parse_policy).collect::<Result<Vec<_>, AbortError>>()?;
         policies.sort_by_key(|(id, _)| Reverse(*id));

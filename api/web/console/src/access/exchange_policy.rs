@@ -6,6 +6,7 @@ use axum::response::Response;
 use raft_store_core::View;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services, WithPath};
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::protocols::oauth::exchange::policy::{
     self, ClientSelector, CreateExchangePolicyError, ExchangePolicyFields, ExchangePolicyId,
@@ -188,7 +189,7 @@ async fn render_new(
         Ok(Some(DetailView {
             title: lang.text("policy-exchange-new-title"),
             heading: escape_text(&lang.text("policy-exchange-new-title")),
-            back: LIST_LINK,
+            back_link: LIST_LINK,
             action: NEW_PATH.to_owned(),
             inputs: build_inputs(lang, &form, choices.clone()),
             submit: "policy-save",
@@ -204,7 +205,7 @@ type LoadedPolicy = (String, String, ExchangePolicyFields);
 async fn load_policy(request: &AuthenticatedRequest, id: ExchangePolicyId) -> Result<Option<LoadedPolicy>, PageError> {
     let read = request.read(|view| {
         let reader = request.authorize_read(view, Permission::ReadRealm)?;
-        let Some(stored) = reader.exchange_policies()?.into_iter().find(|policy| policy.key.1 == id) else {
+        let Some(stored) = reader.exchange_policies()?.into_iter().find(|policy| policy.id() == id) else {
             return Ok(None);
         };
         let fields = stored.row.to_fields()?;
@@ -272,9 +273,9 @@ pub(super) async fn show(
             title: strip_html(sentence),
             heading: sentence.clone(),
             notes: describe_scopes(lang, fields).into_iter().chain([user_text_html(&fields.description)]).collect(),
-            back: LIST_LINK,
+            back_link: LIST_LINK,
             action: href(id),
-            delete: can_edit.then_some("policy-delete"),
+            delete_label: can_edit.then_some("policy-delete"),
             ..DetailView::default()
         }))
     };
@@ -302,8 +303,8 @@ pub(super) async fn delete(
             text: vec![Safe(sentence), Safe(escape_text(&lang.text(effect)))],
             submit: lang.text("policy-delete"),
             action: href(id),
-            sure: confirmation,
-            back: href(id),
+            confirmation_value: confirmation,
+            back_url: href(id),
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::Access, prompt).await;

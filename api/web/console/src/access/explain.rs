@@ -8,6 +8,7 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::clients::client::{Client, Clients, GrantType};
 use woad_identity::realms::realm;
@@ -121,7 +122,7 @@ fn describe_verdict(
     explained: &ScopeExplanation,
 ) -> Result<Safe<String>, AbortError> {
     let scope = ("scope", code_html(explained.scope.as_str()));
-    let (key, by) = match &explained.verdict {
+    let (key, policy_decision) = match &explained.verdict {
         ScopeVerdict::Granted(ScopeGrantReason::Policy(by)) => ("policy-explain-yes-rule", Some(by)),
         ScopeVerdict::Dropped(ScopeDropReason::Policy(by)) => ("policy-explain-no-rule", Some(by)),
         ScopeVerdict::Granted(ScopeGrantReason::OpenId) => ("policy-explain-openid", None),
@@ -134,7 +135,7 @@ fn describe_verdict(
         ScopeVerdict::Rejected(ScopeRequestError::NotMember(_)) => ("policy-explain-not-member", None),
         ScopeVerdict::Rejected(ScopeRequestError::Malformed(_)) => ("policy-explain-malformed", None),
     };
-    let other = match by {
+    let other = match policy_decision {
         Some(by) => ("rule", policy_link(lang, reader, by.policy)?),
         None => ("name", isolate(name)),
     };
@@ -151,7 +152,7 @@ fn build_decision(
     let Some(realm) = realm::get(view, request.realm())? else { return Ok(None) };
     let ExplainQuery { user: user_id, client, scopes } = query;
     let grant = default_grant(&client.row, user_id.is_some());
-    let user = user_id.as_ref().map(|user_id| user_id.key.1);
+    let user = user_id.as_ref().map(|user_id| user_id.id());
     let preview = PreviewRequest { client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
     let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &preview)?;
     let name = user_id.as_ref().map_or_else(
@@ -241,7 +242,7 @@ fn build_inputs(request: &AuthenticatedRequest, [users, clients]: CandidateLists
     let scopes = text_input(SCOPES, "policy-explain-scopes", "policy-explain-scopes-hint", false);
     let user = with_candidates(lang, user, users);
     let client = with_candidates(lang, client, clients);
-    user.into_iter().chain(client).chain([FormInput { max: 4096, ..scopes }]).collect()
+    user.into_iter().chain(client).chain([FormInput { max_length: 4096, ..scopes }]).collect()
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -267,7 +268,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     // Show the resolved values: the URL may identify the user by ID, and a client may have been chosen after typing
     // only part of its name.
     if let Some(ExplainQuery { user, client, .. }) = query {
-        let resolved = [(USER, user.map(|user| user.row.user_name)), (CLIENT, Some(client.key.1.to_string()))];
+        let resolved = [(USER, user.map(|user| user.row.user_name)), (CLIENT, Some(client.client_id().to_string()))];
         for (id, value) in resolved {
             if let (Some(input), Some(value)) = (inputs.iter_mut().find(|input| input.id == id), value) {
                 input.value = value;

@@ -43,11 +43,11 @@ pub(super) fn format_scopes<'a>(
     rule: PolicyRule,
     scopes: impl ExactSizeIterator<Item = (MatchingPolicy, &'a str)>,
 ) -> String {
-    let more = scopes.len().saturating_sub(MAX_LISTED_SCOPES);
+    let hidden_count = scopes.len().saturating_sub(MAX_LISTED_SCOPES);
     let mut items: Vec<String> =
         scopes.take(MAX_LISTED_SCOPES).map(|(matching, text)| format_scope(lang, matching, text)).collect();
-    if more > 0 {
-        items.push(escape_text(&lang.with("policy-more-scopes", "number", lang.format_number(more))));
+    if hidden_count > 0 {
+        items.push(escape_text(&lang.with("policy-more-scopes", "number", lang.format_number(hidden_count))));
     }
     join_items(lang, rule, &items)
 }

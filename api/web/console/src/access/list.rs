@@ -62,7 +62,7 @@ pub(super) struct ListRow {
     /// Additional lines of HTML. Empty ones are omitted.
     pub(super) notes: Vec<String>,
     /// Whether the row is a policy that denies access.
-    pub(super) forbids: bool,
+    pub(super) is_denial: bool,
     /// The row as plain text, for the search and the CSV export.
     pub(super) cells: Vec<String>,
 }
@@ -77,13 +77,13 @@ pub(super) struct ListConfig {
     /// The message key for the search field's label.
     pub(super) search: &'static str,
     /// The message key for an empty list.
-    pub(super) none: &'static str,
+    pub(super) empty_message: &'static str,
     /// The URL for adding an entry, and the message key for its link.
-    pub(super) add: (&'static str, &'static str),
+    pub(super) add_link: (&'static str, &'static str),
     /// The message key for the CSV file's name.
     pub(super) file_name: &'static str,
     /// The header row of the CSV file.
-    pub(super) heads: &'static [&'static str],
+    pub(super) csv_header: &'static [&'static str],
 }
 
 #[derive(Template)]
@@ -93,12 +93,12 @@ struct AccessListPage {
     title: String,
     intro: String,
     tabs: Vec<TabLink>,
-    add: Option<(&'static str, String)>,
+    add_link: Option<(&'static str, String)>,
     /// The search form's action and the current search text; `None` if the list is short.
     search: Option<(String, String)>,
     search_label: String,
     count: String,
-    none: String,
+    empty_message: String,
     lines: Vec<ListRowView>,
     paging: Pagination,
 }
@@ -107,17 +107,17 @@ struct ListRowView {
     text: Safe<String>,
     href: Option<String>,
     notes: Vec<Safe<String>>,
-    forbids: bool,
+    is_denial: bool,
 }
 
 impl From<ListRow> for ListRowView {
     fn from(line: ListRow) -> Self {
-        let ListRow { text, href, notes, forbids, .. } = line;
+        let ListRow { text, href, notes, is_denial, .. } = line;
         Self {
             text: Safe(text),
             href,
             notes: notes.into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
-            forbids,
+            is_denial,
         }
     }
 }
@@ -171,7 +171,7 @@ pub(super) async fn show<T>(
     let (layout, can_edit, is_long, total, mut lines) = read.await?;
     if is_csv {
         let rows = lines.into_iter().map(|line| csv::format_row(line.cells));
-        let rows: String = std::iter::once(csv::format_header(config.heads)).chain(rows).collect();
+        let rows: String = std::iter::once(csv::format_header(config.csv_header)).chain(rows).collect();
         return Ok(csv::download(&lang.text(config.file_name), Body::from(rows)));
     }
     disambiguate_links(&mut lines);
@@ -184,11 +184,11 @@ pub(super) async fn show<T>(
         title: lang.text(config.title),
         intro: lang.text(config.intro),
         tabs: tabs(lang, config.tab),
-        add: can_edit.then(|| (config.add.0, lang.text(config.add.1))),
+        add_link: can_edit.then(|| (config.add_link.0, lang.text(config.add_link.1))),
         search: (is_long || !search.is_empty()).then(|| (call.parts.uri.path().to_owned(), search.to_owned())),
         search_label: lang.text(config.search),
         count: lang.format(config.count, &count),
-        none: lang.text(config.none),
+        empty_message: lang.text(config.empty_message),
         lines: lines.into_iter().map(ListRowView::from).collect(),
         paging: if total > 0 { paging.with_csv(call) } else { paging },
     };

@@ -9,7 +9,7 @@ use woad_identity::listing::{RealmLists, UserSearch};
 use woad_identity::text::{to_single_line, trim};
 use woad_identity::users::group::Groups;
 use woad_identity::users::user::Users;
-use woad_identity::{ClientId, GroupId, UserId};
+use woad_identity::{ClientId, GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::error::PageError;
@@ -84,7 +84,7 @@ pub(super) async fn resolve_client(
         }
     }
     let to_choice = |client: &StoredRecord<Clients>| {
-        let id = client.key.1.to_string();
+        let id = client.client_id().to_string();
         Ok(InputChoice::new(id.clone(), format!("{} ({id})", client_summary::display_name(client))))
     };
     let found = search_clients(request, text, ClientFilter::All, to_choice).await?.unwrap_or_default();
@@ -113,6 +113,6 @@ pub(super) fn with_submitted_name(input: FormInput, form: &Form) -> FormInput {
 pub(super) fn with_candidates(lang: Lang, input: FormInput, choices: Vec<InputChoice>) -> Vec<FormInput> {
     let prompt = unresolved_message(lang, &input.value, &choices, "policy-mean");
     let candidates = FormInput::single_line(&format!("{}{CANDIDATE_SUFFIX}", input.id), prompt, "off");
-    let candidates = (!choices.is_empty()).then_some(FormInput { typed: InputKind::Radio(choices), ..candidates });
+    let candidates = (!choices.is_empty()).then_some(FormInput { kind: InputKind::Radio(choices), ..candidates });
     std::iter::once(input).chain(candidates).collect()
 }

@@ -48,7 +48,7 @@ fn build_inputs(lang: Lang, item: Option<&OrganisationView>) -> Vec<FormInput> {
             lang,
             "manager",
             ["organisations-manager", "organisations-manager-hint"],
-            stored_value(|item| item.identity_manager.clone().unwrap_or_default()),
+            stored_value(|item| item.identity_source.clone().unwrap_or_default()),
         ),
     ]
 }
@@ -105,7 +105,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             ));
             parts.push(PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", id)]));
         }
-        Panel { title: item.name.clone(), back: Some((PATH, title)), parts, ..Panel::default() }
+        Panel { title: item.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
     };
     Panel { action: PATH.to_owned(), errors, ..panel }.render(request, MenuSection::Access).await
 }
@@ -161,7 +161,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let fields = SetOrganisationRequest {
                 name,
                 domains,
-                identity_manager: optional_value(&request, "manager"),
+                identity_source: optional_value(&request, "manager"),
                 logo: None,
             };
             match panel::transact(&request, |tx| {

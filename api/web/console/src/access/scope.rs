@@ -5,6 +5,7 @@ use axum::response::Response;
 use raft_store_core::{TxDecision, View};
 use woad_http::page::PageCall;
 use woad_http::{Form, Services, WithPath};
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::text::trim;
 use woad_identity::tokens::realm_scope::{self, InvalidRealmScopeError, NewRealmScope, RealmScopeError};
@@ -67,7 +68,7 @@ fn build_inputs(lang: Lang, form: &Form, entry: Option<&ScopeEntry>) -> (Vec<For
     let current = entry.map(ScopeEntry::fields).unwrap_or_default();
     let value = FormInput {
         hint: lang.text("policy-scope-value-hint"),
-        max: 128,
+        max_length: 128,
         ..FormInput::single_line(SCOPE, lang.text("policy-scope-value"), "off")
     };
     let description = FormInput {
@@ -75,7 +76,7 @@ fn build_inputs(lang: Lang, form: &Form, entry: Option<&ScopeEntry>) -> (Vec<For
         ..FormInput::from_stored(DESCRIPTION, lang.text("policy-scope-text"), &current.description)
     };
     let checkbox = |id: &str, key: &str, enabled: bool| FormInput {
-        typed: InputKind::Checkbox,
+        kind: InputKind::Checkbox,
         ..FormInput::from_stored(id, lang.text(key), checkbox_value(enabled))
     };
     let system = entry.and_then(|entry| entry.system);
@@ -119,15 +120,15 @@ async fn render_new(request: &AuthenticatedRequest, errors: FormErrors) -> Resul
     let form = submitted_form(request);
     let build_detail = |view: &View<'_>, _| {
         request.authorize_read(view, Permission::Administer)?;
-        let (inputs, more) = build_inputs(lang, &form, None);
+        let (inputs, advanced_inputs) = build_inputs(lang, &form, None);
         Ok(Some(DetailView {
             title: lang.text("policy-scope-new-title"),
             heading: escape_text(&lang.text("policy-scope-new-title")),
-            back: LIST_LINK,
+            back_link: LIST_LINK,
             action: NEW_PATH.to_owned(),
             inputs,
-            more,
-            more_now: summarise_flags(lang, &NewRealmScope::default()),
+            collapsed_inputs: advanced_inputs,
+            collapsed_summary: summarise_flags(lang, &NewRealmScope::default()),
             submit: "policy-scope-save",
             ..DetailView::default()
         }))
@@ -153,22 +154,22 @@ async fn render_existing(
         request.authorize_read(view, Permission::Administer)?;
         let is_requested = |entry: &ScopeEntry| entry.key() == path.scope && entry.can_change();
         let Some(entry) = list_scopes(view, request.realm())?.into_iter().find(is_requested) else { return Ok(None) };
-        let (mut inputs, more) = build_inputs(lang, &form, Some(&entry));
+        let (mut inputs, advanced_inputs) = build_inputs(lang, &form, Some(&entry));
         if let Some(description) = inputs.iter_mut().find(|input| input.id == DESCRIPTION && concurrent_value.is_some())
         {
-            description.was.clone_from(&concurrent_value);
+            description.original_value.clone_from(&concurrent_value);
         }
         let delete = if entry.system.is_some() { "policy-scope-usual" } else { "policy-scope-delete" };
         Ok(Some(DetailView {
             title: entry.scope.value.clone(),
             heading: code_html(&entry.scope.value),
-            back: LIST_LINK,
+            back_link: LIST_LINK,
             action: href(&entry),
             inputs,
-            more,
-            more_now: summarise_flags(lang, &entry.fields()),
+            collapsed_inputs: advanced_inputs,
+            collapsed_summary: summarise_flags(lang, &entry.fields()),
             submit: "policy-scope-save",
-            delete: entry.custom.is_some().then_some(delete),
+            delete_label: entry.custom.is_some().then_some(delete),
             ..DetailView::default()
         }))
     };
@@ -309,13 +310,13 @@ async fn delete(request: &AuthenticatedRequest, path: &ScopePath) -> Result<Resp
             submit: lang.text("policy-scope-delete"),
             action: href(&entry),
             fields: vec![("act".to_owned(), "delete".to_owned())],
-            sure: old.value,
-            back: href(&entry),
+            confirmation_value: old.value,
+            back_url: href(&entry),
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::Access, prompt).await;
     }
-    let deleted = request.transact(|tx| realm_scope::delete(tx, realm, custom.key.1, &request.caller));
+    let deleted = request.transact(|tx| realm_scope::delete(tx, realm, custom.id(), &request.caller));
     if deleted.await?.is_err() {
         return redirect_not_found(request).await;
     }

@@ -6,6 +6,7 @@ use axum::response::Response;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_identity::RecordKey as _;
 use woad_identity::access::ReadAccess;
 use woad_identity::tokens::scope_policy::{PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -22,10 +23,10 @@ const LIST_CONFIG: ListConfig = ListConfig {
     intro: "policy-intro",
     count: "policy-count",
     search: "policy-search",
-    none: "policy-none",
-    add: ("/access/rules/new", "policy-add"),
+    empty_message: "policy-none",
+    add_link: ("/access/rules/new", "policy-add"),
     file_name: "policy-file",
-    heads: &["rule", "for", "name", "matching", "scopes", "note"],
+    csv_header: &["rule", "for", "name", "matching", "scopes", "note"],
 };
 
 /// Returns the URL of a policy's page.
@@ -63,7 +64,7 @@ fn build_row(
         text: describe_with_name(lang, &name, &fields),
         href: Some(href(id)),
         notes: vec![user_text_html(&fields.description)],
-        forbids: fields.rule == PolicyRule::Deny,
+        is_denial: fields.rule == PolicyRule::Deny,
         cells: vec![
             fields.rule.name().to_owned(),
             selector_kind(fields.selector).to_owned(),
@@ -78,7 +79,7 @@ fn build_row(
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let load_entries = |_: &View<'_>, reader: ReadAccess<'_, View<'_>>| {
-        let parse_policy = |stored: StoredRecord<ScopePolicies>| Ok((stored.key.1, stored.row.to_fields()?));
+        let parse_policy = |stored: StoredRecord<ScopePolicies>| Ok((stored.id(), stored.row.to_fields()?));
         let mut policies = reader.policies()?.into_iter().map(parse_policy).collect::<Result<Vec<_>, AbortError>>()?;
         policies.sort_by_key(|(id, fields)| (rank(fields.selector), Reverse(*id)));
         Ok(policies)

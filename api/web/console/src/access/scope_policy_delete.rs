@@ -4,6 +4,7 @@ use askama::filters::Safe;
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
 use raft_store_core::{AbortError, StoredRecord, View};
+use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
 use woad_identity::tokens::scope_policy::{
@@ -59,7 +60,7 @@ fn describe_effect(
     fields: &PolicyFields,
 ) -> Result<String, AbortError> {
     let is_other_permit = |other: &StoredRecord<ScopePolicies>| -> Result<bool, AbortError> {
-        Ok(other.key.1 != id && other.row.to_fields()?.rule == PolicyRule::Permit)
+        Ok(other.id() != id && other.row.to_fields()?.rule == PolicyRule::Permit)
     };
     let others: Vec<bool> = reader.policies()?.iter().map(is_other_permit).collect::<Result<_, _>>()?;
     if fields.rule == PolicyRule::Permit && !others.contains(&true) {
@@ -94,8 +95,8 @@ pub(super) async fn delete(request: &AuthenticatedRequest, id: PolicyId) -> Resu
                 submit: lang.text("policy-delete"),
                 action: href(id),
                 fields: vec![("act".to_owned(), "delete".to_owned())],
-                sure: confirmation,
-                back: href(id),
+                confirmation_value: confirmation,
+                back_url: href(id),
                 ..ConfirmationPrompt::default()
             };
             return request.render_confirmation(MenuSection::Access, prompt).await;

@@ -70,7 +70,7 @@ async fn render_new(request: &AuthenticatedRequest, invalid: PolicyFormError) ->
         Ok(Some(DetailView {
             title: lang.text("policy-new-title"),
             heading: escape_text(&lang.text("policy-new-title")),
-            back: LIST_LINK,
+            back_link: LIST_LINK,
             action: NEW_PATH.to_owned(),
             inputs: scope_policy_form::build_inputs(lang, &form, None, &choices),
             submit: "policy-save",
@@ -101,7 +101,7 @@ async fn render_existing(
             title: strip_html(&sentence),
             heading: sentence,
             notes: vec![escape_text(&lang.with("policy-changed-on", "day", day))],
-            back: LIST_LINK,
+            back_link: LIST_LINK,
             action: href(id),
             submit: "policy-save",
             ..DetailView::default()
@@ -121,12 +121,12 @@ async fn render_existing(
             if FieldChange::from_form(&form, NOTE, description) == FieldChange::Unchanged {
                 note.value.clone_from(description);
             }
-            note.was = Some(description.clone());
+            note.original_value = Some(description.clone());
         }
         let revision =
             form.get(REVISION).filter(|_| !conflict).map_or_else(|| stored.revision.0.to_string(), str::to_owned);
-        detail.hidden = vec![(REVISION, revision)];
-        detail.delete = Some("policy-delete");
+        detail.hidden_fields = vec![(REVISION, revision)];
+        detail.delete_label = Some("policy-delete");
         Ok(Some(detail))
     };
     detail::render(request, errors, build_detail).await

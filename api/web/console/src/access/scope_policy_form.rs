@@ -1,6 +1,7 @@
 //! The form for a scope policy.
 
 use woad_http::Form;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::text::{to_single_line, trim};
 use woad_identity::tokens::scope::InvalidScopeError;
@@ -42,7 +43,7 @@ impl From<FormErrors> for PolicyFormError {
 
 /// Builds a group of radio buttons.
 fn radio_input(id: &str, label: String, value: &str, choices: Vec<InputChoice>) -> FormInput {
-    FormInput { typed: InputKind::Radio(choices), value: value.to_owned(), ..FormInput::single_line(id, label, "off") }
+    FormInput { kind: InputKind::Radio(choices), value: value.to_owned(), ..FormInput::single_line(id, label, "off") }
 }
 
 /// Builds the input that chooses between permit and deny.
@@ -67,11 +68,11 @@ pub(super) fn scope_inputs(lang: Lang, matching: MatchingPolicy, scopes: &[Strin
         choice(MatchingPolicy::Regexp, "policy-matching-pattern", "policy-matching-pattern-hint"),
     ];
     let lines = FormInput {
-        typed: InputKind::TextArea,
+        kind: InputKind::TextArea,
         value: scopes.join("\n"),
         hint: lang.text("policy-scopes-hint"),
         required: false,
-        max: 40_000,
+        max_length: 40_000,
         ..FormInput::single_line(SCOPES, lang.text("policy-scopes"), "off")
     };
     [lines, radio_input(MATCHING, lang.text("policy-matching"), matching.name(), choices)]
@@ -80,7 +81,7 @@ pub(super) fn scope_inputs(lang: Lang, matching: MatchingPolicy, scopes: &[Strin
 /// Builds the input for the administrators' note on a policy.
 pub(super) fn note_input(lang: Lang, value: &str) -> FormInput {
     let hint = lang.text("policy-note-hint");
-    FormInput { hint, max: MAX_DESCRIPTION, ..FormInput::from_stored(NOTE, lang.text("policy-note"), value) }
+    FormInput { hint, max_length: MAX_DESCRIPTION, ..FormInput::from_stored(NOTE, lang.text("policy-note"), value) }
 }
 
 /// Builds the form's inputs from the stored policy and the name of its group or user, then applies any submitted
@@ -104,7 +105,7 @@ pub(super) fn build_inputs(
         value: subject_name,
         hint: lang.text("policy-subject-hint"),
         required: false,
-        max: 512,
+        max_length: 512,
         ..FormInput::single_line(SUBJECT, lang.text("policy-subject"), "off")
     };
     let [scopes, matching] = scope_inputs(lang, fields.matching, fields.scopes.as_deref().unwrap_or_default());
@@ -113,11 +114,11 @@ pub(super) fn build_inputs(
         value: format_condition(fields),
         hint: lang.text("policy-attribute-hint"),
         required: false,
-        max: 400,
+        max_length: 400,
         ..FormInput::single_line(ATTRIBUTE, lang.text("policy-attribute"), "off")
     };
     let block_parents = FormInput {
-        typed: InputKind::Checkbox,
+        kind: InputKind::Checkbox,
         value: block_parents_value(fields),
         hint: lang.text("policy-block-parents-hint"),
         required: false,
@@ -174,12 +175,12 @@ async fn parse_selector(request: &AuthenticatedRequest) -> Result<Result<UserSel
     let name_match = request.read_listings(Permission::Administer, |reader, lists| {
         Ok(if is_group {
             match lookup::resolve_group(reader, lists, subject_name)? {
-                NameMatch::Unique(group) => Ok(UserSelector::Group(group.key.1)),
+                NameMatch::Unique(group) => Ok(UserSelector::Group(group.id())),
                 NameMatch::Candidates(choices) => Err(choices),
             }
         } else {
             match lookup::resolve_user(reader, lists, subject_name)? {
-                NameMatch::Unique(user) => Ok(UserSelector::Account(user.key.1)),
+                NameMatch::Unique(user) => Ok(UserSelector::Account(user.id())),
                 NameMatch::Candidates(choices) => Err(choices),
             }
         })

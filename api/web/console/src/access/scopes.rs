@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RealmId;
+use woad_identity::RecordKey as _;
 use woad_identity::access::ReadAccess;
 use woad_identity::tokens::realm_scope::{self, KnownScope, NewRealmScope, RealmScopes};
 use woad_identity::tokens::scope::system::{SYSTEM_SCOPES, ScopePrivilege, SystemScope};
@@ -23,10 +24,10 @@ const LIST_CONFIG: ListConfig = ListConfig {
     intro: "policy-scopes-intro",
     count: "policy-scopes-count",
     search: "policy-scopes-search",
-    none: "policy-scopes-intro",
-    add: ("/access/scopes/new", "policy-scopes-add"),
+    empty_message: "policy-scopes-intro",
+    add_link: ("/access/scopes/new", "policy-scopes-add"),
     file_name: "policy-scopes-file",
-    heads: &["scope", "words", "notes"],
+    csv_header: &["scope", "words", "notes"],
 };
 
 /// A built-in or realm-defined scope.
@@ -42,7 +43,7 @@ pub(super) struct ScopeEntry {
 impl ScopeEntry {
     /// Returns the scope's URL segment: its name if it is built in, otherwise its numeric ID in the realm.
     pub(super) fn key(&self) -> String {
-        let number = self.custom.as_ref().filter(|_| self.system.is_none()).map(|item| item.key.1.to_string());
+        let number = self.custom.as_ref().filter(|_| self.system.is_none()).map(|item| item.id().to_string());
         number.unwrap_or_else(|| self.scope.value.clone())
     }
 
@@ -105,7 +106,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             href: (can_edit && entry.can_change()).then(|| format!("/access/scopes/{}", entry.key())),
             cells: vec![entry.scope.value, strip_html(&description), flags.clone()],
             notes: vec![description, escape_text(&flags)],
-            forbids: false,
+            is_denial: false,
         })
     };
     list::show(&request, &LIST_CONFIG, load_entries, build_row).await

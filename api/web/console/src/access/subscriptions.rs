@@ -47,8 +47,8 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
         |kinds: &[SubscriptionKind]| subscription.is_none_or(|subscription| kinds.contains(&subscription.kind));
     let stored_value = |get: fn(&SubscriptionView) -> String| subscription.map(get).unwrap_or_default();
     let secret = FormInput {
-        complete: "new-password",
-        max: 4_096,
+        autocomplete: "new-password",
+        max_length: 4_096,
         ..optional_input(lang, "secret", ["subscriptions-secret", "subscriptions-secret-hint"], "")
     };
     let form_inputs = [
@@ -71,7 +71,7 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
                 lang,
                 "application",
                 ["panel-application", "subscriptions-application-hint"],
-                stored_value(|subscription| subscription.application.clone().unwrap_or_default()),
+                stored_value(|subscription| subscription.client_id.clone().unwrap_or_default()),
             )
         }),
         is_kind(&[SubscriptionKind::Scim]).then(|| {
@@ -97,7 +97,7 @@ fn list_panel(request: &AuthenticatedRequest, subscriptions: &[SubscriptionView]
             TableCell::link(&subscription.id, href(&subscription.id)),
             subscription.url.as_str().into(),
             state_label(lang, subscription).into(),
-            subscription.behind.to_string().into(),
+            subscription.pending_events.to_string().into(),
         ]
     };
     let mut parts = build_table(
@@ -108,7 +108,7 @@ fn list_panel(request: &AuthenticatedRequest, subscriptions: &[SubscriptionView]
     if can_manage {
         let choices = KINDS.map(|(kind, key)| InputChoice::new(kind.name(), lang.text(key))).into();
         let kind = FormInput {
-            typed: InputKind::Radio(choices),
+            kind: InputKind::Radio(choices),
             ..required_input(lang, "kind", ["column-kind", ""], SubscriptionKind::Webhook.name())
         };
         let form_inputs = [required_input(lang, "name", ["column-name", "subscriptions-name-hint"], ""), kind]
@@ -138,11 +138,11 @@ fn detail_panel(request: &AuthenticatedRequest, subscription: &SubscriptionView,
     let row = vec![
         state_label(lang, subscription).into(),
         subscription.position.to_string().into(),
-        subscription.behind.to_string().into(),
+        subscription.pending_events.to_string().into(),
         delivered.into(),
     ];
     let mut parts: Vec<PanelPart> = subscription
-        .answer
+        .last_error
         .iter()
         .map(|response| PanelPart::Warning(lang.with("subscriptions-answer", "answer", response.as_str())))
         .collect();
@@ -164,7 +164,7 @@ fn detail_panel(request: &AuthenticatedRequest, subscription: &SubscriptionView,
             .into_iter()
             .chain(reconcile)
             .collect();
-        let off = matches!(subscription.state, "on" | "failing")
+        let disable_button = matches!(subscription.state, "on" | "failing")
             .then(|| ActionButton::new(lang.text("subscriptions-disable"), "off", id));
         parts.extend([
             PanelPart::Form(PanelForm::post(request, "on", resume, "subscriptions-resume").with_hidden("name", id)),
@@ -175,14 +175,17 @@ fn detail_panel(request: &AuthenticatedRequest, subscription: &SubscriptionView,
                     .with_hidden("kind", subscription.kind.name()),
             ),
             PanelPart::Buttons(
-                off.into_iter().chain([ActionButton::new(lang.text("panel-delete"), "delete", id)]).collect(),
+                disable_button
+                    .into_iter()
+                    .chain([ActionButton::new(lang.text("panel-delete"), "delete", id)])
+                    .collect(),
             ),
         ]);
     }
     let notes = KINDS.iter().filter(|(kind, _)| *kind == subscription.kind).map(|(_, key)| lang.text(key)).collect();
     Panel {
         title: subscription.id.clone(),
-        back: Some((PATH, lang.text("subscriptions-title"))),
+        back_link: Some((PATH, lang.text("subscriptions-title"))),
         notes,
         parts,
         ..Panel::default()
@@ -204,8 +207,8 @@ async fn render(
         None if id.is_empty() => list_panel(request, &subscriptions, can_manage),
         None => return Err(request.page.fail(PageErrorKind::NotFound)),
     };
-    let once = key.map(|key| (request.lang().text("subscriptions-key-once"), key));
-    Panel { action: PATH.to_owned(), once, errors, ..panel }.render(request, MenuSection::Access).await
+    let one_time_secret = key.map(|key| (request.lang().text("subscriptions-key-once"), key));
+    Panel { action: PATH.to_owned(), one_time_secret, errors, ..panel }.render(request, MenuSection::Access).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -222,7 +225,7 @@ async fn save(request: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<
         kind: SubscriptionKind::from_name(field_value(request, "kind")).unwrap_or_default(),
         url: field_value(request, "url").to_owned(),
         events: panel::field_lines(request, "lines-events"),
-        application: optional_value(request, "application"),
+        client_id: optional_value(request, "application"),
         groups: panel::field_lines(request, "lines-groups"),
         secret: optional_value(request, "secret"),
         new_key: request.form().has("new-key"),

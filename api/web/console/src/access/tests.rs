@@ -22,8 +22,8 @@ fn setup() -> ConsoleFixture {
     let fixture = ConsoleFixture::new();
     let atlas = NewGroup { id: ATLAS, name: "atlas".into(), ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &atlas, &Caller::system()));
-    let by = Provenance::Administrator;
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), MIRA, ATLAS, None, by, &Caller::system()));
+    let provenance = Provenance::Administrator;
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), MIRA, ATLAS, None, provenance, &Caller::system()));
     for (id, name) in [("rucio", "Data mover"), ("portal", "Portal")] {
         let fields = ClientPatch {
             client_name: Some(name.into()),
@@ -43,7 +43,7 @@ fn setup() -> ConsoleFixture {
 /// Returns the scopes that the domain would put into the user's token for `rucio`.
 fn token_scopes(fixture: &ConsoleFixture, user: UserId, requested: &str) -> String {
     let scopes = ScopeList::parse(requested).unwrap();
-    let granted = fixture.memory.with_view(|view| {
+    let granted = fixture.memory_store.with_view(|view| {
         let realm = realm::get(view, &vo())?.unwrap();
         let caller = Caller::system();
         let client = access::authorize_read(view, &vo(), &caller, Permission::ReadClients)?
@@ -224,15 +224,15 @@ async fn deleting_policy_shows_number_of_affected_users() {
         [("rule", "PERMIT"), DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/atlas"), DENY_FORM[4]];
     ada.open_and_submit("/access/rules/new", &permit).await;
     let rule_path = |id: u8| format!("/access/rules/{id}");
-    let question = ada
+    let prompt = ada
         .post(&rule_path(2), &[("act", "delete"), ("csrf", &ada.get(&rule_path(2)).await.field_value("csrf"))])
         .await;
     assert!(
-        question.contains_text("1 person can't use that any more, unless another rule allows it."),
+        prompt.contains_text("1 person can't use that any more, unless another rule allows it."),
         "{}",
-        question.text
+        prompt.text
     );
-    let deleted = ada.submit_form_to(&rule_path(2), &question, "/access", &[]).await;
+    let deleted = ada.submit_form_to(&rule_path(2), &prompt, "/access", &[]).await;
     follow_redirect(&ada, deleted).await;
     let first = ada
         .post(&rule_path(1), &[("act", "delete"), ("csrf", &ada.get(&rule_path(1)).await.field_value("csrf"))])
@@ -253,7 +253,7 @@ async fn saving_concurrently_changed_policy_reports_conflict() {
     let ada = fixture.browser("ada");
     let other = fixture.browser("ada");
     ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
-    let mine = ada.get("/access/rules/2").await;
+    let own_page = ada.get("/access/rules/2").await;
     let path = "/access/rules/2";
     let concurrent_form = [
         DENY_FORM[0],
@@ -265,7 +265,7 @@ async fn saving_concurrently_changed_policy_reports_conflict() {
     ];
     assert_eq!(other.open_and_submit(path, &concurrent_form).await.status, 303);
     let own_form = [DENY_FORM[0], DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/own"), DENY_FORM[4]];
-    let clash = ada.submit_form_to(path, &mine, path, &own_form).await;
+    let clash = ada.submit_form_to(path, &own_page, path, &own_form).await;
     let rule = "Members of atlas may not use storage.read below /theirs.";
     let warning = "Access to a folder above opens the folder that this rule forbids.";
     assert!(clash.contains_text(&format!("It says now: “{rule} {warning}”")), "{}", clash.text);
@@ -317,8 +317,8 @@ async fn users_see_realm_defined_scope_descriptions() {
     );
     let changed = ada.open_and_submit("/access/scopes/1", &[("words", "stop the beam")]).await;
     assert!(page_text(&follow_redirect(&ada, changed).await).contains("It can stop the beam."));
-    let usual = ada.open_and_submit("/access/scopes/email", &[("words", "write to you")]).await;
-    let list = follow_redirect(&ada, usual).await;
+    let standard_scope_response = ada.open_and_submit("/access/scopes/email", &[("words", "write to you")]).await;
+    let list = follow_redirect(&ada, standard_scope_response).await;
     assert!(page_text(&list).contains("It can write to you."));
     let undone = ada.submit_form_to("/access/scopes", &list, "/access/scopes/email", &[]).await;
     assert!(page_text(&follow_redirect(&ada, undone).await).contains("It can see your e-mail address."));

@@ -26,8 +26,8 @@ fn csv_row(
     at_ms: u64,
     body: Option<&AuditEventBody<'_>>,
 ) -> Result<String, AbortError> {
-    let ip = body.and_then(|body| body.address).map(|ip| ip.to_string()).unwrap_or_default();
-    let (event, object) = body.map_or(("", ""), |body| (&body.what, &body.object));
+    let ip = body.and_then(|body| body.ip).map(|ip| ip.to_string()).unwrap_or_default();
+    let (event, object) = body.map_or(("", ""), |body| (&body.event_name, &body.object));
     Ok(csv::format_row([
         &*time_format::format_date_time(formatter.lang, at_ms).datetime,
         &formatter.describe_event(body)?.text(formatter.lang),

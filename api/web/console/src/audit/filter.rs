@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, DAY_MS, Timestamp, View};
 use woad_http::page::PageErrorKind;
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::events::audit::{AuditFilter, EventName};
@@ -39,10 +40,10 @@ fn resolve_user(reader: ReadAccess<'_, View<'_>>, text: &str) -> Result<Option<U
         return Ok(Some(id));
     }
     if let Some(user) = reader.user_by_name(text)? {
-        return Ok(Some(user.key.1));
+        return Ok(Some(user.id()));
     }
     Ok(match reader.users_by_email(text)?.as_slice() {
-        [user] => Some(user.key.1),
+        [user] => Some(user.id()),
         _ => None,
     })
 }

@@ -11,7 +11,7 @@ use serde_json::Value;
 use woad_enrolment::group_request::display_name;
 use woad_identity::access::ReadAccess;
 use woad_identity::events::audit::{AuditActor, AuditEventBody};
-use woad_identity::{ClientId, GroupId, UserId};
+use woad_identity::{ClientId, GroupId, RecordKey as _, UserId};
 use woad_ui::client_summary;
 use woad_ui::html::{escape_text, isolate, message_with_html};
 use woad_ui::i18n::Lang;
@@ -50,7 +50,7 @@ pub(super) struct LinkedName {
     /// The link target; empty if there is none.
     href: String,
     /// Text that only screen readers announce, to distinguish namesakes.
-    unseen: String,
+    screen_reader_text: String,
 }
 
 impl LinkedName {
@@ -59,7 +59,7 @@ impl LinkedName {
     }
 
     fn link(label: impl Into<String>, href: String) -> Self {
-        Self { text: label.into(), href, unseen: String::new() }
+        Self { text: label.into(), href, screen_reader_text: String::new() }
     }
 
     fn html(&self) -> String {
@@ -67,7 +67,7 @@ impl LinkedName {
         if self.href.is_empty() {
             return label;
         }
-        let hidden = Some(&self.unseen).filter(|hidden| !hidden.is_empty());
+        let hidden = Some(&self.screen_reader_text).filter(|hidden| !hidden.is_empty());
         let hidden = hidden.map(|hidden| format!("<span class=\"unseen\"> {}</span>", escape_text(hidden)));
         format!("<a href=\"{}\">{label}{}</a>", escape_text(&self.href), hidden.unwrap_or_default())
     }
@@ -115,8 +115,8 @@ impl EventFormatter<'_, '_> {
         let Some(body) = body else { return Ok(EventMessage::without_args("audit-erased")) };
         let kind = body.changes.get("kind").and_then(Value::as_str);
         let is_match = |event: &str| match event.split_once(' ') {
-            Some((name, only)) => name == body.what && Some(only) == kind,
-            None => event == body.what,
+            Some((name, only)) => name == body.event_name && Some(only) == kind,
+            None => event == body.event_name,
         };
         if let Some((_, message, args)) = EVENT_MESSAGES.iter().find(|(event, ..)| is_match(event)) {
             let names: Result<Option<Vec<_>>, AbortError> =
@@ -125,7 +125,7 @@ impl EventFormatter<'_, '_> {
                 return Ok(EventMessage { message, names });
             }
         }
-        let names = vec![("event", LinkedName::plain(&*body.what)), ("object", LinkedName::plain(&*body.object))];
+        let names = vec![("event", LinkedName::plain(&*body.event_name)), ("object", LinkedName::plain(&*body.object))];
         Ok(EventMessage { message: "audit-event", names })
     }
 
@@ -170,7 +170,7 @@ impl EventFormatter<'_, '_> {
         let found = UserId::parse(id).ok().map(|id| self.reader.user(id)).transpose()?.flatten();
         let Some(user) = found else { return Ok(LinkedName::plain(id)) };
         let link = LinkedName::link(display_name(&user.row), format!("/people/{id}"));
-        Ok(LinkedName { unseen: user.row.user_name, ..link })
+        Ok(LinkedName { screen_reader_text: user.row.user_name, ..link })
     }
 
     fn group_link(&self, id: &str) -> Result<LinkedName, AbortError> {
@@ -182,8 +182,8 @@ impl EventFormatter<'_, '_> {
         let found = ClientId::parse(id).ok().map(|id| self.reader.client(&id)).transpose()?.flatten();
         let Some(client) = found else { return Ok(LinkedName::plain(id)) };
         Ok(LinkedName {
-            unseen: id.to_owned(),
-            ..LinkedName::link(client_summary::display_name(&client), href(&client.key.1, ""))
+            screen_reader_text: id.to_owned(),
+            ..LinkedName::link(client_summary::display_name(&client), href(client.client_id(), ""))
         })
     }
 

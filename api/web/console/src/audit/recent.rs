@@ -17,13 +17,13 @@ const MAX_SCANNED: usize = 5_000;
 /// An audit event that changed something.
 pub(crate) struct RecentChange {
     /// The time of the event, formatted for display.
-    pub(crate) when: FormattedTime,
+    pub(crate) time: FormattedTime,
     /// The time of the event, as cluster time in ms.
     pub(crate) at_ms: u64,
     /// The description with links, such as "Mira Vogt joined atlas".
     pub(crate) description: Safe<String>,
     /// The actor, such as "Ada Falk" or "You".
-    pub(crate) by: Safe<String>,
+    pub(crate) actor: Safe<String>,
 }
 
 /// Returns at most `count` changes, newest first. Sign-ins and similar events do not count as changes. Returns nothing
@@ -48,12 +48,12 @@ pub(crate) fn recent_changes(
         let batch =
             formatter.reader.audit_events(&AuditFilter { before, limit: BATCH_SIZE, ..AuditFilter::default() })?;
         for event in &batch.events {
-            let Some(body) = parse_body(event).filter(|body| is_change(&body.what)) else { continue };
+            let Some(body) = parse_body(event).filter(|body| is_change(&body.event_name)) else { continue };
             changes.push(RecentChange {
-                when: time_format::format_date_time(lang, event.timestamp.0),
+                time: time_format::format_date_time(lang, event.timestamp.0),
                 at_ms: event.timestamp.0,
                 description: formatter.describe_event(Some(&body))?.html(lang),
-                by: formatter.describe_actor(Some(&body))?.html(lang),
+                actor: formatter.describe_actor(Some(&body))?.html(lang),
             });
             if changes.len() >= count {
                 return Ok(changes);

@@ -47,15 +47,15 @@ struct AuditLogPage {
     kind: String,
     rows: Vec<AuditEventRow>,
     /// The message to show if the search found nothing.
-    nothing: Option<String>,
+    empty_message: Option<String>,
     paging: Pagination,
 }
 
 /// A row of the audit log.
 struct AuditEventRow {
     description: Safe<String>,
-    by: Safe<String>,
-    when: FormattedTime,
+    actor: Safe<String>,
+    time: FormattedTime,
     /// The actor's IP address; empty if unknown.
     from: String,
 }
@@ -68,9 +68,9 @@ impl AuditEventRow {
     ) -> Result<Self, AbortError> {
         Ok(Self {
             description: formatter.describe_event(body)?.html(formatter.lang),
-            by: formatter.describe_actor(body)?.html(formatter.lang),
-            when: time_format::format_date_time(formatter.lang, at_ms),
-            from: body.and_then(|body| body.address).map(|ip| ip.to_string()).unwrap_or_default(),
+            actor: formatter.describe_actor(body)?.html(formatter.lang),
+            time: time_format::format_date_time(formatter.lang, at_ms),
+            from: body.and_then(|body| body.ip).map(|ip| ip.to_string()).unwrap_or_default(),
         })
     }
 }
@@ -101,7 +101,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     } else {
         next = None;
     }
-    let nothing = match next {
+    let empty_message = match next {
         _ if !rows.is_empty() || !filter.errors.is_empty() => None,
         Some(_) => Some(lang.text("audit-not-yet")),
         None => Some(lang.text("audit-nothing")),
@@ -117,7 +117,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         kind: kind.to_owned(),
         paging: if rows.is_empty() { paging } else { paging.with_sizes(call, rows.len()).with_csv(call) },
         errors: filter.errors,
-        nothing,
+        empty_message,
         rows,
     };
     Ok(page::render_console(StatusCode::OK, &template))

@@ -138,9 +138,9 @@ fn every_realm_event_has_a_message() {
         rows.filter(|(_, rest)| rest.contains("Event` |") || rest.contains("Registered` |") || rest.contains("Owner"));
     let expected = expected.filter(|(event, rest)| !is_cluster_event(rest) || in_realms.contains(event));
     let expected: BTreeSet<String> = expected.map(|(event, _)| event.replace("`, `", " ")).collect();
-    let known: BTreeSet<String> = EVENT_MESSAGES.iter().map(|(event, ..)| (*event).to_owned()).collect();
-    assert_eq!(known, expected);
-    for event in known {
+    let known_events: BTreeSet<String> = EVENT_MESSAGES.iter().map(|(event, ..)| (*event).to_owned()).collect();
+    assert_eq!(known_events, expected);
+    for event in known_events {
         assert!(EventName::parse(event.split(' ').next().unwrap()).is_ok(), "{event}");
     }
 }

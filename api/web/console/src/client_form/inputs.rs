@@ -39,9 +39,9 @@ const KINDS: [(&str, ClientTemplate, &str, &str); 4] = [
 /// The inputs for `templates/client_form.html`.
 pub(crate) struct ClientFormInputs {
     /// The inputs that are always shown.
-    pub(crate) first: Vec<FormInput>,
+    pub(crate) primary_inputs: Vec<FormInput>,
     /// The collapsed inputs, which have defaults.
-    pub(crate) more: Vec<FormInput>,
+    pub(crate) collapsed_inputs: Vec<FormInput>,
     /// The summary of the collapsed inputs.
     pub(crate) hint: String,
 }
@@ -55,26 +55,30 @@ impl ClientFormInputs {
             hint: lang.text(hint),
         };
         let kind = FormInput {
-            typed: InputKind::Radio(KINDS.into_iter().map(to_choice).collect()),
+            kind: InputKind::Radio(KINDS.into_iter().map(to_choice).collect()),
             value: "web".to_owned(),
             ..FormInput::single_line(KIND, lang.text("client-form-kind"), "off")
         };
-        let [name, addresses, more @ ..] = Self::build_all(lang, &Client::default());
-        let to_new_input = |input: FormInput| FormInput { was: None, ..input }.with_submitted(form);
+        let [name, addresses, advanced_inputs @ ..] = Self::build_all(lang, &Client::default());
+        let to_new_input = |input: FormInput| FormInput { original_value: None, ..input }.with_submitted(form);
         let hint = lang.text("client-form-more");
-        Self { first: [name, kind, addresses].map(to_new_input).into(), more: more.map(to_new_input).into(), hint }
+        Self {
+            primary_inputs: [name, kind, addresses].map(to_new_input).into(),
+            collapsed_inputs: advanced_inputs.map(to_new_input).into(),
+            hint,
+        }
     }
 
     /// Builds the inputs for an existing client, with any submitted values.
     pub(crate) fn for_client(lang: Lang, client: &Client, form: &Form) -> Self {
-        let [name, addresses, more @ ..] = Self::build_all(lang, client);
+        let [name, addresses, advanced_inputs @ ..] = Self::build_all(lang, client);
         // A service has no redirect URIs.
         let uses_code_flow = client.allows_grant(GrantType::AuthorizationCode);
         let addresses = uses_code_flow.then_some(FormInput { required: true, ..addresses });
         let first = std::iter::once(name).chain(addresses);
         Self {
-            first: first.map(|input| input.with_submitted(form)).collect(),
-            more: more.map(|input| input.with_submitted(form)).into(),
+            primary_inputs: first.map(|input| input.with_submitted(form)).collect(),
+            collapsed_inputs: advanced_inputs.map(|input| input.with_submitted(form)).into(),
             hint: lang.text("client-form-more-known"),
         }
     }
@@ -82,9 +86,9 @@ impl ClientFormInputs {
     fn build_all(lang: Lang, client: &Client) -> [FormInput; 5] {
         let multiline = |max| (InputKind::TextArea, max);
         let single_line = |mode, max| (InputKind::SingleLine(mode), max);
-        let build_input = |id: &str, label: &str, hint: &str, (typed, max), value: &str| FormInput {
-            typed,
-            max,
+        let build_input = |id: &str, label: &str, hint: &str, (kind, max_length), value: &str| FormInput {
+            kind,
+            max_length,
             hint: lang.text(hint),
             ..FormInput::from_stored(id, lang.text(label), value)
         };

@@ -4,8 +4,8 @@
 pub(crate) fn parse_urls(text: &str) -> Vec<String> {
     let delimiters = [',', ';', '<', '>', '"'];
     let text = text.replace(",http", " http");
-    let all = text.split_whitespace().map(|item| item.trim_matches(delimiters)).filter(|item| !item.is_empty());
-    all.map(normalize_url).collect()
+    let entries = text.split_whitespace().map(|item| item.trim_matches(delimiters)).filter(|item| !item.is_empty());
+    entries.map(normalize_url).collect()
 }
 
 fn normalize_url(text: &str) -> String {
@@ -35,8 +35,8 @@ mod tests {
 
     #[test]
     fn urls_are_parsed_leniently() {
-        let several = "https://a.example/1 https://b.example/2 https://c.example/";
-        for (typed, expected) in [
+        let three_urls = "https://a.example/1 https://b.example/2 https://c.example/";
+        for (entered_text, expected) in [
             ("  https://sky.example/cb ", "https://sky.example/cb"),
             ("sky.example/CB", "https://sky.example/CB"),
             ("HTTPS://Sky.Example/CB?x=1", "https://sky.example/CB?x=1"),
@@ -44,13 +44,13 @@ mod tests {
             ("localhost:4000/cb", "http://localhost:4000/cb"),
             ("org.example.sky:/cb", "org.example.sky:/cb"),
             ("cursor://app/CB", "cursor://app/CB"),
-            ("a.example/1, b.example/2\r\n\r\n<https://c.example/>", several),
-            ("https://a.example/1,https://b.example/2 c.example/", several),
+            ("a.example/1, b.example/2\r\n\r\n<https://c.example/>", three_urls),
+            ("https://a.example/1,https://b.example/2 c.example/", three_urls),
             ("callback", "callback"),
             ("http://sky.example/", "http://sky.example/"),
             (" \n ", ""),
         ] {
-            assert_eq!(parse_urls(typed).join(" "), expected, "{typed}");
+            assert_eq!(parse_urls(entered_text).join(" "), expected, "{entered_text}");
         }
     }
 }

@@ -41,13 +41,13 @@ const INITIAL_SETTINGS: [&str; 3] = [APPROVED, "scope-offline_access", "lines-po
 struct CreateClientPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     id: String,
-    first: Vec<FormInput>,
-    learns: Vec<FormInput>,
-    more: Vec<FormInput>,
+    primary_inputs: Vec<FormInput>,
+    scope_inputs: Vec<FormInput>,
+    collapsed_inputs: Vec<FormInput>,
     /// A summary of the collapsed settings' defaults.
-    defaults: String,
+    collapsed_summary: String,
     errors: FormErrors,
 }
 
@@ -88,18 +88,18 @@ fn build_page(
     let profile = realm.default_profile()?;
     let can_preapprove =
         view.level() >= ClusterLevel::RELEASE_0_3 && request.has_permission(view, Permission::Administer)?;
-    let (learns, more) = extra_settings(profile, can_preapprove);
+    let (disclosure_settings, advanced_settings) = extra_settings(profile, can_preapprove);
     let defaults = ClientTemplate::Web.default_fields();
     let build_input = |setting: ClientSetting| {
         let input = setting.input(lang, &setting.value(&defaults, profile));
-        FormInput { was: None, ..input }.with_submitted(form)
+        FormInput { original_value: None, ..input }.with_submitted(form)
     };
     let client_form_inputs = ClientFormInputs::new(lang, form);
-    let mut more: Vec<FormInput> = more.into_iter().map(build_input).collect();
-    more.extend(client_form_inputs.more.into_iter().filter(|input| input.id != SCOPE));
+    let mut advanced_inputs: Vec<FormInput> = advanced_settings.into_iter().map(build_input).collect();
+    advanced_inputs.extend(client_form_inputs.collapsed_inputs.into_iter().filter(|input| input.id != SCOPE));
     if form.parameters().is_empty() {
         let own_email = request.session.user().row.primary_email().map(|email| email.value.clone()).unwrap_or_default();
-        let contacts = more.iter_mut().find(|input| input.id == client_form::CONTACTS);
+        let contacts = advanced_inputs.iter_mut().find(|input| input.id == client_form::CONTACTS);
         if let Some(input) = contacts {
             input.value = own_email;
         }
@@ -109,12 +109,12 @@ fn build_page(
     Ok(CreateClientPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         id: id.to_string(),
-        first: client_form_inputs.first,
-        learns: learns.into_iter().map(build_input).collect(),
-        more,
-        defaults: lang.with("clients-defaults", "duration", lifetime),
+        primary_inputs: client_form_inputs.primary_inputs,
+        scope_inputs: disclosure_settings.into_iter().map(build_input).collect(),
+        collapsed_inputs: advanced_inputs,
+        collapsed_summary: lang.with("clients-defaults", "duration", lifetime),
         errors,
     })
 }
@@ -122,14 +122,14 @@ fn build_page(
 /// Parses the new client's fields from the form.
 fn parse_fields(form: &Form, profile: JwtProfile) -> ClientJson {
     let mut fields = client_form::parse_client_fields(form);
-    let (learns, more) = extra_settings(profile, true);
+    let (disclosure_settings, advanced_settings) = extra_settings(profile, true);
     let has_users = fields.contains_key("scope");
-    for setting in learns.into_iter().chain(more) {
-        let typed = form.get(&setting.id()).unwrap_or_default();
+    for setting in disclosure_settings.into_iter().chain(advanced_settings) {
+        let entered_text = form.get(&setting.id()).unwrap_or_default();
         // A service has no users whose information it could receive.
-        if has_users || setting.matches_field("scope") && !typed.is_empty() {
+        if has_users || setting.matches_field("scope") && !entered_text.is_empty() {
             // Checkboxes and lists always parse, whatever they contain.
-            let _ = setting.write(typed, &mut fields, &ClientJson::new(), profile);
+            let _ = setting.write(entered_text, &mut fields, &ClientJson::new(), profile);
         }
     }
     let redirect_uris = fields.get("redirect_uris").and_then(Value::as_array).cloned().unwrap_or_default();

@@ -33,13 +33,13 @@ use crate::client_form::FORM;
 struct CreateSamlClientPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     id: String,
     /// The URL of the realm's own SAML metadata.
-    ours: String,
-    first: Vec<FormInput>,
-    learns: Vec<FormInput>,
-    more: Vec<FormInput>,
+    idp_metadata_url: String,
+    primary_inputs: Vec<FormInput>,
+    scope_inputs: Vec<FormInput>,
+    collapsed_inputs: Vec<FormInput>,
     errors: FormErrors,
 }
 
@@ -57,35 +57,41 @@ fn load_settings(
 ) -> Result<(JwtProfile, Vec<ClientSetting>, Vec<ClientSetting>), AbortError> {
     access::authorize(view, request.realm(), &request.caller, Permission::ManageClients)?;
     let profile = request.page.call.realm.row.default_profile()?;
-    let (first, more) = saml_settings(profile, request.has_permission(view, Permission::Administer)?);
-    Ok((profile, first, more))
+    let (first, advanced_settings) = saml_settings(profile, request.has_permission(view, Permission::Administer)?);
+    Ok((profile, first, advanced_settings))
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let id = new_client_id(request)?;
     let defaults = ClientTemplate::Web.default_fields();
     let template = request.read(|view| {
-        let (profile, first, more) = load_settings(request, view)?;
-        let (learns, first) = first.into_iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
+        let (profile, first, advanced_settings) = load_settings(request, view)?;
+        let (disclosure_settings, first) =
+            first.into_iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
         let build_input = |setting: ClientSetting| {
             let input = setting.input(request.lang(), &setting.value(&defaults, profile));
-            FormInput { was: None, required: input.required || setting.matches_field("saml_metadata"), ..input }
-                .with_submitted(request.form())
+            FormInput {
+                original_value: None,
+                required: input.required || setting.matches_field("saml_metadata"),
+                ..input
+            }
+            .with_submitted(request.form())
         };
-        let [first, learns, more] = [first, learns, more].map(|all: Vec<_>| all.into_iter().map(build_input).collect());
+        let [primary_inputs, disclosure_inputs, advanced_inputs] = [first, disclosure_settings, advanced_settings]
+            .map(|settings: Vec<_>| settings.into_iter().map(build_input).collect());
         let layout = PageLayout { failed: !errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
         let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let by = request.user_id().to_string();
+        let user_id = request.user_id().to_string();
         let metadata_url = endpoint_url(&request.page.call.realm.row.issuer, METADATA_PATH);
         Ok(CreateSamlClientPage {
             layout,
             csrf,
-            by,
+            signed_in_user_id: user_id,
             id: id.to_string(),
-            ours: metadata_url,
-            first,
-            learns,
-            more,
+            idp_metadata_url: metadata_url,
+            primary_inputs,
+            scope_inputs: disclosure_inputs,
+            collapsed_inputs: advanced_inputs,
             errors: errors.clone(),
         })
     });
@@ -103,9 +109,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if request.is_redisplay() {
         return render(&request, FormErrors::empty()).await;
     }
-    let (profile, first, more) = request.read(|view| load_settings(&request, view)).await?;
+    let (profile, first, advanced_settings) = request.read(|view| load_settings(&request, view)).await?;
     let lang = request.lang();
-    let settings = [first, more].concat();
+    let settings = [first, advanced_settings].concat();
     let mut fields = ClientJson::from_iter([("scope".to_owned(), "openid".into())]);
     for setting in &settings {
         if setting

@@ -36,10 +36,10 @@ pub(super) fn parse_duration(text: &str) -> Option<u32> {
 
 /// Formats a duration in the largest unit that divides it evenly. Returns an empty string for zero.
 pub(super) fn format_duration(seconds: u32) -> String {
-    let fits = [(DAY, 'd'), (HOUR, 'h'), (MINUTE, 'm'), (1, 's')]
+    let largest_unit = [(DAY, 'd'), (HOUR, 'h'), (MINUTE, 'm'), (1, 's')]
         .into_iter()
         .find(|(length, _)| seconds.is_multiple_of(*length));
-    match fits {
+    match largest_unit {
         Some((length, unit)) if seconds != 0 => format!("{}{unit}", seconds / length),
         _ => String::new(),
     }
@@ -51,7 +51,7 @@ mod tests {
 
     #[test]
     fn durations_are_parsed_and_formatted() {
-        for (typed, expected, formatted) in [
+        for (entered_text, expected, formatted) in [
             ("1h", 3600, "1h"),
             ("90 min", 5400, "90m"),
             ("30 Tage", 2_592_000, "30d"),
@@ -64,9 +64,9 @@ mod tests {
             ("0s", 0, ""),
         ] {
             assert_eq!(
-                (parse_duration(typed), format_duration(expected).as_str()),
+                (parse_duration(entered_text), format_duration(expected).as_str()),
                 (Some(expected), formatted),
-                "{typed}"
+                "{entered_text}"
             );
         }
         for bad in ["soon", "5", "-1h", "99999999999d", "1 x"] {

@@ -39,17 +39,17 @@ const SECTION: &str = "part";
 struct EditClientPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     title: String,
     name: String,
     /// The URL of the client's page.
-    back: String,
-    part: &'static str,
-    first: Vec<FormInput>,
-    learns: Vec<FormInput>,
-    more: Vec<FormInput>,
+    back_url: String,
+    section: &'static str,
+    primary_inputs: Vec<FormInput>,
+    scope_inputs: Vec<FormInput>,
+    collapsed_inputs: Vec<FormInput>,
     /// Links to the other settings sections.
-    others: Vec<(String, String)>,
+    other_sections: Vec<(String, String)>,
     errors: FormErrors,
 }
 
@@ -68,8 +68,8 @@ struct EditableClient {
     client: StoredRecord<Clients>,
     fields: ClientJson,
     profile: JwtProfile,
-    first: Vec<ClientSetting>,
-    more: Vec<ClientSetting>,
+    primary_settings: Vec<ClientSetting>,
+    collapsed_settings: Vec<ClientSetting>,
 }
 
 impl EditableClient {
@@ -84,18 +84,18 @@ impl EditableClient {
         let profile = JwtProfile::choose(&client.row.scopes()?, request.page.call.realm.row.default_profile()?);
         let can_preapprove =
             read.level() >= ClusterLevel::RELEASE_0_3 && request.has_permission(read, Permission::Administer)?;
-        let (mut first, mut more) = if client.row.saml.is_some() {
+        let (mut primary_settings, mut advanced_settings) = if client.row.saml.is_some() {
             saml_settings(profile, can_preapprove)
         } else {
             section.settings(profile, can_preapprove)
         };
-        first.retain(|setting| (setting.applies_to)(&client.row));
-        more.retain(|setting| (setting.applies_to)(&client.row));
-        Ok(Some(Self { client, fields, profile, first, more }))
+        primary_settings.retain(|setting| (setting.applies_to)(&client.row));
+        advanced_settings.retain(|setting| (setting.applies_to)(&client.row));
+        Ok(Some(Self { client, fields, profile, primary_settings, collapsed_settings: advanced_settings }))
     }
 
     fn settings(&self) -> impl Iterator<Item = &ClientSetting> {
-        self.first.iter().chain(&self.more)
+        self.primary_settings.iter().chain(&self.collapsed_settings)
     }
 
     /// Returns the fields that the submitted form changes.
@@ -125,8 +125,8 @@ impl EditableClient {
     /// Converts a domain error to a form error on the field that caused it.
     fn to_form_error(&self, lang: Lang, changed: &ClientJson, invalid: &InvalidClientError) -> ClientFormError {
         let field = self.settings().find(|setting| setting.matches_field(invalid.field)).map(ClientSetting::id);
-        let typed = changed.get(invalid.field).and_then(Value::as_array).into_iter().flatten();
-        let invalid_uri = typed.filter_map(Value::as_str).find(|uri| !is_redirect_uri(uri));
+        let entered_uris = changed.get(invalid.field).and_then(Value::as_array).into_iter().flatten();
+        let invalid_uri = entered_uris.filter_map(Value::as_str).find(|uri| !is_redirect_uri(uri));
         let message = match (invalid.field, invalid_uri) {
             ("redirect_uris" | "post_logout_redirect_uris", Some(invalid_uri)) => {
                 lang.with("client-form-wrong-address", "address", invalid_uri)
@@ -182,7 +182,7 @@ fn build_page(
             setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(request.form());
         // A user who saves again has seen the conflicting value and may overwrite it.
         if let Some((_, concurrent_value)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
-            input.was = Some(concurrent_value.clone());
+            input.original_value = Some(concurrent_value.clone());
         }
         input
     };
@@ -198,15 +198,20 @@ fn build_page(
     Ok(Some(EditClientPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         title: lang.text(section.title()),
         name: client_summary::display_name(&editable.client).to_owned(),
-        back: href(id, ""),
-        part: section.name(),
-        first: editable.first.iter().filter(|setting| !is_scope(setting)).map(build_input).collect(),
-        learns: editable.first.iter().filter(is_scope).map(build_input).collect(),
-        more: editable.more.iter().map(build_input).collect(),
-        others: others.map(section_link).collect(),
+        back_url: href(id, ""),
+        section: section.name(),
+        primary_inputs: editable
+            .primary_settings
+            .iter()
+            .filter(|setting| !is_scope(setting))
+            .map(build_input)
+            .collect(),
+        scope_inputs: editable.primary_settings.iter().filter(is_scope).map(build_input).collect(),
+        collapsed_inputs: editable.collapsed_settings.iter().map(build_input).collect(),
+        other_sections: others.map(section_link).collect(),
         errors: form_error.errors.clone(),
     }))
 }

@@ -60,7 +60,7 @@ struct ClientProbe<'a> {
 
 impl ClientProbe<'_> {
     fn realm(&self) -> StoredRecord<Realms> {
-        self.fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
+        self.fixture.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
     }
 
     fn client(&self) -> StoredRecord<Clients> {
@@ -86,7 +86,7 @@ impl ClientProbe<'_> {
             [pair("response_type", "code"), pair("client_id", self.id.as_str()), pair("redirect_uri", redirect_uri)];
         let realm = self.realm();
         let request = AuthorizationRequest::parse(&query).unwrap().request;
-        let evaluation = self.fixture.memory.with_view(|view| {
+        let evaluation = self.fixture.memory_store.with_view(|view| {
             let live = self.live_session(view);
             authorize::evaluate(
                 view,
@@ -119,7 +119,7 @@ impl ClientProbe<'_> {
         let secret = client_secret(self.id.as_str());
         let presented =
             PresentedCredentials { client_id: self.id.as_str(), proof: ClientProof::Secret(secret.reveal(), method) };
-        self.fixture.memory.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().ok()
+        self.fixture.memory_store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().ok()
     }
 
     fn redeem_code(&self, client: &AuthenticatedClient, code: &str) -> RedeemedGrant {
@@ -145,7 +145,7 @@ impl ClientProbe<'_> {
         let revision = self.fixture.revision();
         let keys = &self.keys;
         let row = self.client();
-        let access = self.fixture.memory.with_view(|view| {
+        let access = self.fixture.memory_store.with_view(|view| {
             let signer = keys.signer(view, &vo(), realm.row.access_token_alg()?)?.unwrap();
             let issued = token::issue(&redeemed.permit, &signer, [3; 16], Some(revision)).unwrap();
             let mut claims: Value = serde_json::from_slice(issued.claims()).unwrap();
@@ -157,15 +157,15 @@ impl ClientProbe<'_> {
                     auth_time_requested: redeemed.auth_time_requested,
                     access_token: "x",
                 };
-                let by = keys.id_token_signer(view, &realm.row, &row)?.unwrap();
-                let id_token = token::issue_id_token(&redeemed.permit, &request, &by, [4; 16]).unwrap();
+                let id_signer = keys.id_token_signer(view, &realm.row, &row)?.unwrap();
+                let id_token = token::issue_id_token(&redeemed.permit, &request, &id_signer, [4; 16]).unwrap();
                 facts.insert("ID token", id_token.rsplit_once('.').unwrap().0.to_owned());
             }
             Ok(issued.sign(&signer).unwrap())
         });
         let access = access.unwrap();
         let introspection =
-            self.fixture.memory.with_view(|view| token::introspect(view, &realm, keys, client, &access)).unwrap();
+            self.fixture.memory_store.with_view(|view| token::introspect(view, &realm, keys, client, &access)).unwrap();
         facts.insert(
             "introspection",
             introspection.map_or_else(
@@ -173,7 +173,7 @@ impl ClientProbe<'_> {
                 |introspection| introspection.into_json()["active"].to_string(),
             ),
         );
-        let Some(refresh) = redeemed.refresh else { return };
+        let Some(refresh) = redeemed.refresh_token else { return };
         let family = self.fixture.read_as_system(|reader| reader.refresh_token(redeemed.grant_id)).unwrap().family.row;
         facts.insert("refresh token lasts", (family.expires_ms - family.created_ms).to_string());
         let audience = Audience::default();
@@ -185,9 +185,10 @@ impl ClientProbe<'_> {
             expires_in: None,
             seed: &seed,
         };
-        let next = self.fixture.memory.run(|tx| refresh::redeem(tx, &realm, client, &presented, &Caller::system()));
+        let next =
+            self.fixture.memory_store.run(|tx| refresh::redeem(tx, &realm, client, &presented, &Caller::system()));
         facts.insert("refresh token stays", (next.unwrap().unwrap().token.reveal() == refresh.reveal()).to_string());
-        let alive = self.fixture.memory.with_view(|view| {
+        let alive = self.fixture.memory_store.with_view(|view| {
             let token = token::verify(view, &realm, keys, &access)?.unwrap();
             Ok(token::check_active(view, &vo(), &token)?.is_ok())
         });
@@ -214,7 +215,11 @@ impl ClientProbe<'_> {
                 scopes: None,
                 expires_in: None,
             };
-            self.fixture.memory.with_view(|view| token::preview_scopes(view, &realm, &preview_request)).unwrap().is_ok()
+            self.fixture
+                .memory_store
+                .with_view(|view| token::preview_scopes(view, &realm, &preview_request))
+                .unwrap()
+                .is_ok()
         });
         facts.insert("grants", format!("{grants:?}"));
         facts.insert("elsewhere", self.sign_in("https://sky.example/2").0);
@@ -226,14 +231,17 @@ impl ClientProbe<'_> {
             client_id: Some(self.id.as_str()),
             state: None,
         };
-        let out =
-            self.fixture.memory.with_view(|view| logout::evaluate(view, &realm, &self.keys, &logout_params)).unwrap();
+        let out = self
+            .fixture
+            .memory_store
+            .with_view(|view| logout::evaluate(view, &realm, &self.keys, &logout_params))
+            .unwrap();
         facts.insert("signed out", out.redirect.is_some().to_string());
         let request = AuthorizationRequest::parse_device_request(&self.id, &[]).unwrap();
         let seed = DeviceSeed { device_code: self.unique_bytes(), user_codes: [self.unique_bytes(); 4] };
         let started = self
             .fixture
-            .memory
+            .memory_store
             .run(|tx| device::create_authorization(tx, &realm, &client, &request, &seed, &Caller::system()));
         facts.insert(
             "device",
@@ -284,9 +292,11 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
     for part in
         [SettingsSection::General, SettingsSection::Access, SettingsSection::Tokens, SettingsSection::Authentication]
     {
-        let (first, more) = part.settings(JwtProfile::Iam, true);
-        for setting in
-            first.into_iter().chain(more).filter(|setting| !TESTED_ELSEWHERE.contains(&setting.id().as_str()))
+        let (first, advanced_settings) = part.settings(JwtProfile::Iam, true);
+        for setting in first
+            .into_iter()
+            .chain(advanced_settings)
+            .filter(|setting| !TESTED_ELSEWHERE.contains(&setting.id().as_str()))
         {
             number += 1;
             let id = ClientId::parse(&format!("s{number}")).unwrap();
@@ -294,20 +304,20 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
                 "vo",
                 &NewClient { id: id.clone(), fields: fields.clone(), dynamically_registered: false },
             );
-            let gets = ClientProbe { fixture: &fixture, id, session, keys: KeyCache::new() };
-            let row = gets.client().row;
+            let probe = ClientProbe { fixture: &fixture, id, session, keys: KeyCache::new() };
+            let row = probe.client().row;
             assert!((setting.applies_to)(&row), "{} is offered", setting.id());
-            let Ok(Value::Object(current)) = serde_json::to_value(to_object(&gets.id, &row).unwrap()) else {
+            let Ok(Value::Object(current)) = serde_json::to_value(to_object(&probe.id, &row).unwrap()) else {
                 panic!("expected a JSON object")
             };
             let current: ClientJson = current;
-            let before = gets.observe();
-            let path = format!("/applications/{}/change?part={}", gets.id, part.name());
-            let typed = different_value(&setting, &setting.value(&current, JwtProfile::Iam));
+            let before = probe.observe();
+            let path = format!("/applications/{}/change?part={}", probe.id, part.name());
+            let entered_text = different_value(&setting, &setting.value(&current, JwtProfile::Iam));
             let page = ada.get(&path).await;
-            let saved = save(&ada, &path, &page, &[(&setting.id(), typed)]).await;
+            let saved = save(&ada, &path, &page, &[(&setting.id(), entered_text)]).await;
             assert_eq!(saved.status, 303, "{}: {}", setting.id(), saved.text);
-            if gets.observe() == before {
+            if probe.observe() == before {
                 idle.push(setting.id());
             }
         }

@@ -9,6 +9,7 @@ use url::Url;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::clients::client::Clients;
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -33,8 +34,8 @@ struct ClientListPage {
     search: String,
     filters: Vec<(String, String, bool)>,
     /// Whether any client exists, even if none matches.
-    any: bool,
-    makes: bool,
+    has_clients: bool,
+    can_create: bool,
     lines: Vec<ClientRow>,
     paging: Pagination,
 }
@@ -47,26 +48,26 @@ struct ClientRow {
     id: String,
     suspended: bool,
     /// Whether users are not asked for consent.
-    approved: bool,
+    skips_consent: bool,
     kind: String,
     /// The host of the first redirect URI; empty if the client runs on users' own computers or has none.
     host: String,
     /// The day of last use; `None` if never used.
-    used: Option<FormattedTime>,
+    last_used: Option<FormattedTime>,
 }
 
 impl ClientRow {
     fn from_client(lang: Lang, client: &StoredRecord<Clients>) -> Result<Self, AbortError> {
         let row = &client.row;
         Ok(Self {
-            href: href(&client.key.1, ""),
+            href: href(client.client_id(), ""),
             name: client_summary::display_name(client).to_owned(),
-            id: client.key.1.to_string(),
+            id: client.client_id().to_string(),
             suspended: !row.active,
-            approved: row.approved_for_everybody,
+            skips_consent: row.approved_for_everybody,
             kind: ClientKind::from_client(row)?.label(lang),
             host: https_host(row.redirect_uris.first()),
-            used: (row.last_used_ms != 0).then(|| time_format::format_date(lang, row.last_used_ms)),
+            last_used: (row.last_used_ms != 0).then(|| time_format::format_date(lang, row.last_used_ms)),
         })
     }
 }
@@ -84,7 +85,7 @@ fn format_cursor((name, id): &(String, ClientId)) -> String {
 /// Returns the number of rows up to and including the cursor.
 fn offset_after<T>(matches: &[ClientMatch<T>], cursor: &str) -> usize {
     let (id, name) = cursor.split_once(' ').unwrap_or((cursor, ""));
-    matches.partition_point(|item| (item.place.0.as_str(), item.place.1.as_str()) <= (name, id))
+    matches.partition_point(|item| (item.sort_key.0.as_str(), item.sort_key.1.as_str()) <= (name, id))
 }
 
 /// Renders the client list, or returns it as CSV.
@@ -112,12 +113,12 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         None => lang.text("clients-too-many"),
     };
     let mut clients = found.unwrap_or_default();
-    let any = !clients.is_empty() || !text.is_empty() || client_filter != ClientFilter::All;
+    let has_clients_or_filter = !clients.is_empty() || !text.is_empty() || client_filter != ClientFilter::All;
     let from = call.query.get("after").map_or(0, |cursor| offset_after(&clients, cursor));
     let mut page_rows = clients.split_off(from.min(clients.len()));
-    let more = page_rows.len() > pagination::page_size(call);
+    let has_more = page_rows.len() > pagination::page_size(call);
     page_rows.truncate(pagination::page_size(call));
-    let next = page_rows.last().filter(|_| more).map(|last| format_cursor(&last.place));
+    let next = page_rows.last().filter(|_| has_more).map(|last| format_cursor(&last.sort_key));
     let paging = Pagination::from_cursor(call, next.as_deref()).with_sizes(call, page_rows.len());
     let filter_tab = |(item, name, key): (ClientFilter, &str, &str)| {
         (urls::with_parameters(call, &[("only", name)]), lang.text(key), item == client_filter)
@@ -127,8 +128,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         count,
         search: text.to_owned(),
         filters: ClientFilter::ALL.map(filter_tab).into(),
-        any,
-        makes: can_create,
+        has_clients: has_clients_or_filter,
+        can_create,
         paging: if page_rows.is_empty() { paging } else { paging.with_csv(call) },
         lines: page_rows.into_iter().map(|found| found.item).collect(),
     };
@@ -157,7 +158,7 @@ async fn download_csv(
     let to_csv_row = |client: &StoredRecord<Clients>| {
         let row = &client.row;
         Ok(csv::format_row([
-            client.key.1.as_str(),
+            client.client_id().as_str(),
             &row.client_name,
             &row.client_description,
             &row.redirect_uris.join(" "),

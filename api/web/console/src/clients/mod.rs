@@ -114,8 +114,8 @@ impl ClientImpact {
             text: paragraphs.iter().filter(|message| !message.is_empty()).map(|message| plain(message)).collect(),
             submit: lang.text(submit),
             action: href(id, suffix),
-            sure: self.confirmation_token(),
-            back: href(id, ""),
+            confirmation_value: self.confirmation_token(),
+            back_url: href(id, ""),
             ..ConfirmationPrompt::default()
         }
     }

@@ -8,7 +8,7 @@ use woad_identity::access::Permission;
 use woad_identity::clients::client::registration::{self, MAX_CLIENTS_PER_USER, MAX_OWNERS, OwnerError};
 use woad_identity::text::trim;
 use woad_identity::users::user::Users;
-use woad_identity::{TxResult, UserId};
+use woad_identity::{RecordKey as _, TxResult, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -53,7 +53,7 @@ pub(super) async fn submit(
     let lang = request.lang();
     let id = path_client_id(&request, &path)?;
     let form = request.form();
-    let back = href(&id, "");
+    let back_url = href(&id, "");
     let action_url = href(&id, "/owners");
     let user_id_field = |field: &str| form.get(field).and_then(|id| UserId::parse(id).ok());
     if let Some(user) = user_id_field(REMOVE) {
@@ -61,7 +61,7 @@ pub(super) async fn submit(
         result.await?.map_err(|_| not_found_error(&request))?;
         let outcome = FlashMessage::success(lang.text("clients-owner-removed"));
         return request
-            .redirect_with_outcome(&back, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())]))
+            .redirect_with_outcome(&back_url, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())]))
             .await;
     }
     let restored_id = user_id_field(RESTORE);
@@ -72,8 +72,8 @@ pub(super) async fn submit(
             None => resolve_user(&request, tx, text)?,
         };
         let Some(user) = owner else { return Ok(TxDecision::NoWrite(Err(OwnerError::UserNotFound))) };
-        let result = registration::add_owner(tx, request.realm(), &id, user.key.1, &request.caller)?;
-        Ok(result.map(|result| result.map(|()| (user.key.1, display_name(&user)))))
+        let result = registration::add_owner(tx, request.realm(), &id, user.id(), &request.caller)?;
+        Ok(result.map(|result| result.map(|()| (user.id(), display_name(&user)))))
     };
     let outcome = match request.transact(add).await? {
         Ok((user, name)) => {
@@ -88,5 +88,5 @@ pub(super) async fn submit(
         }
         Err(OwnerError::UpgradeNotFinalised) => FlashMessage::failure(lang.text("clients-owners-early")),
     };
-    request.redirect_with_outcome(&back, outcome).await
+    request.redirect_with_outcome(&back_url, outcome).await
 }

@@ -57,7 +57,7 @@ impl ClientFilter {
 #[derive(Clone, Debug)]
 pub(crate) struct ClientMatch<T> {
     /// The lower-case name and the ID.
-    pub(crate) place: (String, ClientId),
+    pub(crate) sort_key: (String, ClientId),
     /// The data to display for the client.
     pub(crate) item: T,
 }
@@ -82,7 +82,7 @@ pub(crate) async fn search_clients<T: Send>(
                 return Ok(None);
             }
             let item = to_item(&client)?;
-            Ok(Some(ClientMatch { place: (client.row.client_name.to_lowercase(), client.key.1), item }))
+            Ok(Some(ClientMatch { sort_key: (client.row.client_name.to_lowercase(), client.key.1), item }))
         };
     let services = &request.page.services;
     let store_request = request.page.call.context.store_request();
@@ -92,7 +92,7 @@ pub(crate) async fn search_clients<T: Send>(
         scan_table::<Clients, _>(&services.store, &store_request, check, MAX_SCANNED, load_page, match_client).await;
     let mut matches = matches.map_err(|error| request.page.store_error(error))?;
     if let Some(matches) = &mut matches {
-        matches.sort_by(|left, right| left.place.cmp(&right.place));
+        matches.sort_by(|left, right| left.sort_key.cmp(&right.sort_key));
     }
     Ok(matches)
 }

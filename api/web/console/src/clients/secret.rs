@@ -48,7 +48,7 @@ pub(super) async fn submit(
     let (name, confirmation) = found.ok_or_else(|| not_found_error(&request))?;
     if !request.has_confirmed(&confirmation) {
         let leaked = FormInput {
-            typed: InputKind::Checkbox,
+            kind: InputKind::Checkbox,
             hint: lang.text("clients-leaked-hint"),
             ..FormInput::single_line(LEAKED, lang.text("clients-leaked"), "off")
         };
@@ -58,8 +58,8 @@ pub(super) async fn submit(
             inputs: vec![leaked],
             submit: lang.text("clients-secret-submit"),
             action: href(&id, "/secret"),
-            sure: confirmation,
-            back: href(&id, ""),
+            confirmation_value: confirmation,
+            back_url: href(&id, ""),
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::Applications, prompt).await;

@@ -144,13 +144,13 @@ impl ClientSetting {
     /// Writes the submitted value into `to`, the fields to update. Returns `None` if it cannot be parsed.
     pub(super) fn write(
         &self,
-        typed: &str,
+        entered_text: &str,
         to: &mut ClientJson,
         current: &ClientJson,
         profile: JwtProfile,
     ) -> Option<()> {
-        let typed = trim(typed);
-        let is_set = !typed.is_empty();
+        let entered_text = trim(entered_text);
+        let is_set = !entered_text.is_empty();
         match self.target {
             Scope(_) | OtherScopes => {
                 let scope_names = scopes(if to.contains_key("scope") { &*to } else { current });
@@ -162,7 +162,8 @@ impl ClientSetting {
                 match self.target {
                     Scope(own_scope) if is_set && !scope_names.contains(&own_scope) => scope_names.push(own_scope),
                     OtherScopes => {
-                        scope_names.extend(typed.split([',', ' ', '\n', '\r', '\t']).filter(|scope| !scope.is_empty()));
+                        scope_names
+                            .extend(entered_text.split([',', ' ', '\n', '\r', '\t']).filter(|scope| !scope.is_empty()));
                     }
                     _ => {}
                 }
@@ -176,11 +177,11 @@ impl ClientSetting {
             Field(name) => {
                 let value = match self.kind {
                     Checkbox => json!(is_set),
-                    Urls => json!(parse_urls(typed)),
-                    Lines => json!(non_empty_lines(typed)),
-                    Duration => json!(parse_duration(typed)?),
-                    Number => json!(if is_set { typed.parse::<u32>().ok()? } else { 0 }),
-                    Document | Line(_) | Select(_) => json!(typed),
+                    Urls => json!(parse_urls(entered_text)),
+                    Lines => json!(non_empty_lines(entered_text)),
+                    Duration => json!(parse_duration(entered_text)?),
+                    Number => json!(if is_set { entered_text.parse::<u32>().ok()? } else { 0 }),
+                    Document | Line(_) | Select(_) => json!(entered_text),
                 };
                 to.insert(name.to_owned(), value);
             }
@@ -191,7 +192,7 @@ impl ClientSetting {
     /// Builds the form input with the given value.
     pub(super) fn input(&self, lang: Lang, value: &str) -> FormInput {
         let to_choice = |(value, label): &(&str, &str)| InputChoice::new(*value, lang.text(label));
-        let (typed, max) = match self.kind {
+        let (input_kind, max_length) = match self.kind {
             Line(mode) => (InputKind::SingleLine(mode), 2048),
             Lines | Urls => (InputKind::TextArea, MAX_TEXT_LENGTH),
             Document => (InputKind::TextArea, 6 * MAX_TEXT_LENGTH),
@@ -210,7 +211,13 @@ impl ClientSetting {
         };
         let hint = if self.hint.is_empty() { String::new() } else { lang.text(self.hint) };
         let required = self.target == Field("client_name");
-        FormInput { typed, max, hint, required, ..FormInput::from_stored(&self.id(), lang.text(self.label), value) }
+        FormInput {
+            kind: input_kind,
+            max_length,
+            hint,
+            required,
+            ..FormInput::from_stored(&self.id(), lang.text(self.label), value)
+        }
     }
 }
 
@@ -223,9 +230,9 @@ mod tests {
         let current = json!({"scope": "openid profile storage.read:/a"});
         let current = current.as_object().unwrap();
         let mut to = ClientJson::new();
-        let write = |target: SettingTarget, typed: &str, to: &mut ClientJson| {
+        let write = |target: SettingTarget, entered_text: &str, to: &mut ClientJson| {
             let setting = ClientSetting { target, kind: Checkbox, label: "", hint: "", applies_to: |_| true };
-            setting.write(typed, to, current, JwtProfile::Iam).unwrap();
+            setting.write(entered_text, to, current, JwtProfile::Iam).unwrap();
             to["scope"].as_str().unwrap().to_owned()
         };
         assert_eq!(write(Scope("email"), "true", &mut to), "openid profile storage.read:/a email");

@@ -184,7 +184,7 @@ fn access_settings(is_administrator: bool) -> Vec<ClientSetting> {
         SettingTarget::Grant(GrantType::TokenExchange), Checkbox, "clients-grant-exchange", "clients-grant-exchange-hint", always;
         SettingTarget::Grant(GrantType::Password), Checkbox, "clients-grant-password", "clients-grant-password-hint", always;
     };
-    let more = settings! {
+    let other_settings = settings! {
         Field("up_scoping_enabled"), Checkbox, "clients-up-scoping", "clients-up-scoping-hint",
             |client| client.allows_grant(GrantType::TokenExchange);
         Field("allow_introspection"), Checkbox, "clients-introspection", "clients-introspection-hint", is_confidential;
@@ -200,7 +200,7 @@ fn access_settings(is_administrator: bool) -> Vec<ClientSetting> {
         Field("role_audiences"), Lines, "clients-role-audiences", "clients-role-audiences-hint", always;
     };
     let roles = roles.into_iter().filter(|_| is_administrator);
-    [other_scopes_setting()].into_iter().chain(grants).chain(roles).chain(more).collect()
+    [other_scopes_setting()].into_iter().chain(grants).chain(roles).chain(other_settings).collect()
 }
 
 /// The signature algorithms that every realm supports.

@@ -13,7 +13,7 @@ use woad_identity::protocols::saml_idp::METADATA_PATH;
 use woad_identity::tokens::consent::ClientUserCount;
 use woad_identity::tokens::discovery::endpoint_url;
 use woad_identity::users::user::Users;
-use woad_identity::{ClientId, UserId, access};
+use woad_identity::{ClientId, RecordKey as _, UserId, access};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary::{self, ClientSummary};
 use woad_ui::error::PageError;
@@ -37,18 +37,18 @@ struct ClientPage {
     name: String,
     description: String,
     /// The base URL of the client's pages and forms.
-    at: String,
+    base_url: String,
     kind: String,
     users: String,
     /// The day of last use; `None` if never used.
-    used: Option<FormattedTime>,
+    last_used: Option<FormattedTime>,
     /// The day the client was suspended, if it is.
-    suspended: Option<FormattedTime>,
+    suspended_on: Option<FormattedTime>,
     /// Whether users are not asked for consent.
-    approved: bool,
-    registered: bool,
+    skips_consent: bool,
+    dynamically_registered: bool,
     /// The day the client will be deleted unless it is used before then.
-    ends: Option<FormattedTime>,
+    expires_on: Option<FormattedTime>,
     summary: ClientSummary,
     id: String,
     /// The other clients whose roles this client receives.
@@ -56,18 +56,18 @@ struct ClientPage {
     issuer: String,
     /// For a SAML client: its entity ID and the URL of the realm's metadata.
     saml: Option<(String, String)>,
-    addresses: Vec<String>,
+    redirect_uris: Vec<String>,
     /// The day the secret was generated.
     secret: Option<FormattedTime>,
     /// Whether the client needs a secret but has none yet.
     lacks_secret: bool,
     uses_secret: bool,
     owners: Vec<OwnerView>,
-    takes_owners: bool,
+    can_add_owner: bool,
     /// Whether the caller may edit the client.
-    manages: bool,
+    can_manage: bool,
     /// The URL of the page that previews a sign-in to this client.
-    tries: Option<String>,
+    token_preview_url: Option<String>,
 }
 
 /// An owner of the client.
@@ -125,17 +125,17 @@ fn build_page(
         layout,
         name: client_summary::display_name(&client).to_owned(),
         description: row.client_description.clone(),
-        at: href(id, ""),
+        base_url: href(id, ""),
         kind: ClientKind::from_client(row)?.label(lang),
         users: match reader.count_client_users(id)? {
             ClientUserCount::Exact(0) => String::new(),
             users => format_user_count(lang, users),
         },
-        used: (row.last_used_ms != 0).then(|| time_format::format_date(lang, row.last_used_ms)),
-        suspended: (!row.active).then(|| time_format::format_date(lang, row.status_changed_ms)),
-        approved: row.approved_for_everybody,
-        registered: row.dynamically_registered,
-        ends: registration
+        last_used: (row.last_used_ms != 0).then(|| time_format::format_date(lang, row.last_used_ms)),
+        suspended_on: (!row.active).then(|| time_format::format_date(lang, row.status_changed_ms)),
+        skips_consent: row.approved_for_everybody,
+        dynamically_registered: row.dynamically_registered,
+        expires_on: registration
             .filter(|row| row.expires_at_ms != 0)
             .map(|row| time_format::format_date(lang, row.expires_at_ms)),
         summary: describe_client(lang, &scope_descriptions, request, &client)?,
@@ -148,14 +148,14 @@ fn build_page(
         issuer: realm.row.issuer.clone(),
         saml: (row.saml.as_ref())
             .map(|saml| (saml.service_provider.entity_id.clone(), endpoint_url(&realm.row.issuer, METADATA_PATH))),
-        addresses: row.redirect_uris.clone(),
+        redirect_uris: row.redirect_uris.clone(),
         secret: row.secrets.iter().map(|secret| secret.created_ms).max().map(|ms| time_format::format_date(lang, ms)),
         lacks_secret: uses_secret && row.secrets.is_empty(),
         uses_secret,
-        takes_owners: owners.len() < MAX_OWNERS,
+        can_add_owner: owners.len() < MAX_OWNERS,
         owners,
-        manages: can_manage,
-        tries: can_try.then(|| woad_ui::urls::build("/try", &[("client", id.as_str())])),
+        can_manage,
+        token_preview_url: can_try.then(|| woad_ui::urls::build("/try", &[("client", id.as_str())])),
     }))
 }
 
@@ -179,5 +179,5 @@ fn load_owners(
     let blocked = reader.blocked_owners(client)?;
     let load_owner =
         |id: UserId| Ok(OwnerView::new(id, reader.user(id)?.as_ref(), can_read_users, blocked.contains(&id)));
-    reader.owners(&client.key.1)?.into_iter().map(load_owner).collect()
+    reader.owners(client.client_id())?.into_iter().map(load_owner).collect()
 }

@@ -74,8 +74,8 @@ pub(super) async fn save(
         default_form_fields(page).into_iter().filter(|(name, _)| !changes.iter().any(|(known, _)| known == name));
     let unchanged: Vec<(String, String)> = unchanged.collect();
     let unchanged = unchanged.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-    let all: Vec<(&str, &str)> = unchanged.chain(changes.iter().copied()).collect();
-    browser.post(path.split('?').next().unwrap(), &all).await
+    let all_fields: Vec<(&str, &str)> = unchanged.chain(changes.iter().copied()).collect();
+    browser.post(path.split('?').next().unwrap(), &all_fields).await
 }
 
 #[test]
@@ -120,7 +120,7 @@ async fn client_is_created_from_five_fields() {
     assert_eq!(row.contacts, ["ada@example.org"]);
     let presented =
         PresentedCredentials { client_id: &id, proof: ClientProof::Secret(secret, AuthMethod::ClientSecretBasic) };
-    assert!(fixture.memory.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok());
+    assert!(fixture.memory_store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok());
     assert!(created.contains_text("https://iam.example.org/.well-known/openid-configuration"));
 
     // Submitting twice creates only one client and does not show the secret again.
@@ -157,8 +157,8 @@ async fn saving_form_preserves_concurrent_changes() {
     let ada_page = ada.get(&path).await;
     let mira_page = mira.get(&path).await;
     assert_eq!(save(&ada, &path, &ada_page, &[("client_name", "Sky atlas")]).await.status, 303);
-    let more = "https://sky.example/cb\r\nsky.example/2";
-    assert_eq!(save(&mira, &path, &mira_page, &[("lines-redirect_uris", more)]).await.status, 303);
+    let two_uris = "https://sky.example/cb\r\nsky.example/2";
+    assert_eq!(save(&mira, &path, &mira_page, &[("lines-redirect_uris", two_uris)]).await.status, 303);
     let row = load_client(&fixture, "sky");
     assert_eq!((row.client_name.as_str(), row.redirect_uris.len()), ("Sky atlas", 2));
     assert_eq!(row.scope, "openid profile email offline_access");
@@ -183,13 +183,16 @@ async fn form_is_restored_after_session_expires() {
     assert_eq!(ended.status, 403);
     assert!(ended.contains_text("What you typed is still here."));
 
-    let again = fixture.browser("ada");
-    let back = again.submit_form_to("/applications/new", &ended, "/applications/new", &[]).await;
-    assert_eq!(back.status, 200, "{}", back.text);
-    assert_eq!((back.field_value("name").as_str(), back.field_value("id")), ("Sky viewer", page.field_value("id")));
-    assert!(back.contains_text("https://sky.example/cb\r\nhttps://sky.example/2"));
+    let new_browser = fixture.browser("ada");
+    let restored_form = new_browser.submit_form_to("/applications/new", &ended, "/applications/new", &[]).await;
+    assert_eq!(restored_form.status, 200, "{}", restored_form.text);
+    assert_eq!(
+        (restored_form.field_value("name").as_str(), restored_form.field_value("id")),
+        ("Sky viewer", page.field_value("id"))
+    );
+    assert!(restored_form.contains_text("https://sky.example/cb\r\nhttps://sky.example/2"));
     assert!(fixture.read_as_system(|reader| reader.clients(None, 9)).is_empty(), "nothing is saved yet");
-    assert_eq!(save(&again, "/applications/new", &back, &[]).await.status, 200);
+    assert_eq!(save(&new_browser, "/applications/new", &restored_form, &[]).await.status, 200);
     assert_eq!(fixture.read_as_system(|reader| reader.clients(None, 9)).len(), 1);
 
     // Another user who signs in with that browser does not see what she typed.
@@ -223,10 +226,10 @@ async fn a_new_secret_replaces_the_old_one_once() {
     let fixture = ConsoleFixture::new();
     create_client(&fixture, "sky", json!({}));
     let ada = fixture.browser("ada");
-    let at = format!("{SKY}/secret");
-    let prompt = ada.submit_form_to(SKY, &ada.get(SKY).await, &at, &[]).await;
+    let secret_path = format!("{SKY}/secret");
+    let prompt = ada.submit_form_to(SKY, &ada.get(SKY).await, &secret_path, &[]).await;
     fixture.advance_time(Duration::from_secs(1));
-    let new = ada.submit_form_to(SKY, &prompt, &at, &[]).await;
+    let new = ada.submit_form_to(SKY, &prompt, &secret_path, &[]).await;
     let shown_secret = |page: &TestResponse| {
         page.text.split("id=\"client-secret\">").nth(1).map(|rest| rest.split('<').next().unwrap().to_owned())
     };
@@ -234,15 +237,15 @@ async fn a_new_secret_replaces_the_old_one_once() {
     let is_valid_secret = |secret: &str| {
         let proof = ClientProof::Secret(secret, AuthMethod::ClientSecretBasic);
         fixture
-            .memory
+            .memory_store
             .with_view(|view| authenticate(view, &vo(), &PresentedCredentials { client_id: "sky", proof }))
             .unwrap()
             .is_ok()
     };
     assert_eq!((is_valid_secret(&new), is_valid_secret(client_secret("sky").reveal())), (true, false));
-    let twice = ada.submit_form_to(SKY, &prompt, &at, &[]).await;
+    let resubmitted = ada.submit_form_to(SKY, &prompt, &secret_path, &[]).await;
     assert_eq!(
-        (shown_secret(&twice), is_valid_secret(&new)),
+        (shown_secret(&resubmitted), is_valid_secret(&new)),
         (None, true),
         "resubmitting does not rotate the secret again"
     );
@@ -253,20 +256,20 @@ async fn owners_are_added_by_username_or_email() {
     let fixture = ConsoleFixture::new();
     create_client(&fixture, "sky", json!({}));
     let ada = fixture.browser("ada");
-    let at = format!("{SKY}/owners");
+    let owners_path = format!("{SKY}/owners");
     let id = ClientId::parse("sky").unwrap();
     let owners = || fixture.read_as_system(|reader| reader.owners(&id));
     for text in ["mira", " MIRA@example.org "] {
         let page = ada.get(SKY).await;
-        let result = ada.submit_form_to(SKY, &page, &at, &[("person", text)]).await;
+        let result = ada.submit_form_to(SKY, &page, &owners_path, &[("person", text)]).await;
         assert_eq!(owners(), [MIRA], "{text}");
         let response = ada.get(result.location()).await;
         assert!(response.contains_text("Mira looks after it now."));
-        ada.submit_form_to(SKY, &response, &at, &[]).await;
+        ada.submit_form_to(SKY, &response, &owners_path, &[]).await;
         assert_eq!(owners(), [], "undone");
     }
     let page = ada.get(SKY).await;
-    let unknown = ada.submit_form_to(SKY, &page, &at, &[("person", "no-such-user")]).await;
+    let unknown = ada.submit_form_to(SKY, &page, &owners_path, &[("person", "no-such-user")]).await;
     assert!(
         ada.get(unknown.location()).await.contains_text("Nobody has the user name or e-mail address “no-such-user”.")
     );

@@ -41,12 +41,12 @@ struct ExpiryApprovalPage {
     csrf: String,
     title: String,
     /// The fingerprint of the list that the user confirms.
-    sure: String,
+    fingerprint: String,
     /// Whether the list has changed since the page was last shown.
     changed: bool,
     lines: Vec<PendingExpiryRow>,
     /// Text such as "And 12 more"; empty if all entries are listed.
-    more: String,
+    overflow_text: String,
 }
 
 /// An account or a client whose expiry awaits approval.
@@ -57,7 +57,7 @@ struct PendingExpiryRow {
     action: String,
     reason: String,
     /// The form value and the label of the button that exempts it.
-    keep: (String, String),
+    exempt_button: (String, String),
 }
 
 impl PendingExpiryRow {
@@ -75,7 +75,7 @@ impl PendingExpiryRow {
                 "overview-suspended"
             }),
             reason: lang.text(if entry.cause == ExpiryCause::Unused { "overview-unused" } else { "overview-ended" }),
-            keep: (value, lang.with("overview-keep", "name", name.as_str())),
+            exempt_button: (value, lang.with("overview-keep", "name", name.as_str())),
             name,
         }
     }
@@ -92,7 +92,7 @@ fn parse_subject(value: &str) -> Option<LifecycleSubject> {
 
 /// Lists all expiries that await approval.
 async fn list_pending(request: &AuthenticatedRequest) -> Result<Vec<ExpiryListEntry>, PageError> {
-    let mut all = Vec::new();
+    let mut pending_entries = Vec::new();
     let mut after = None;
     for _ in 0..MAX_BATCHES {
         let read = request.read(|view| {
@@ -101,12 +101,12 @@ async fn list_pending(request: &AuthenticatedRequest) -> Result<Vec<ExpiryListEn
         });
         let batch = read.await?;
         after = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.subject.clone());
-        all.extend(batch.into_iter().filter(|entry| entry.awaits_approval));
+        pending_entries.extend(batch.into_iter().filter(|entry| entry.awaits_approval));
         if after.is_none() {
             break;
         }
     }
-    Ok(all)
+    Ok(pending_entries)
 }
 
 /// Returns a value that identifies exactly these expiries.
@@ -125,15 +125,19 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let layout = request.read(|view| request.layout(view, MenuSection::Overview)).await?;
-    let more = entries.len().saturating_sub(MAX_LISTED);
+    let hidden_count = entries.len().saturating_sub(MAX_LISTED);
     let template = ExpiryApprovalPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
         title: lang.with("overview-ends-title", "count", entries.len()),
-        sure: fingerprint(entries),
+        fingerprint: fingerprint(entries),
         changed,
         lines: entries.iter().take(MAX_LISTED).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
-        more: if more == 0 { String::new() } else { lang.with("overview-ends-more", "count", more) },
+        overflow_text: if hidden_count == 0 {
+            String::new()
+        } else {
+            lang.with("overview-ends-more", "count", hidden_count)
+        },
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }

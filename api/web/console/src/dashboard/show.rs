@@ -32,8 +32,8 @@ const RELATIVE_TIME_MS: u64 = 36 * 3_600_000;
 struct DashboardPage {
     layout: PageLayout,
     title: String,
-    needs: Vec<AdminTask>,
-    figures: Vec<StatView>,
+    tasks: Vec<AdminTask>,
+    stats: Vec<StatView>,
     changes: Vec<ChangeRow>,
     /// The cluster health summary.
     health: Option<String>,
@@ -42,15 +42,15 @@ struct DashboardPage {
 /// A recent change.
 struct ChangeRow {
     description: Safe<String>,
-    by: Safe<String>,
-    when: FormattedTime,
+    actor: Safe<String>,
+    time: FormattedTime,
 }
 
 /// The dashboard's data, read from one view.
 struct DashboardData {
     layout: PageLayout,
     now: u64,
-    needs: Vec<AdminTask>,
+    tasks: Vec<AdminTask>,
     usage: UsageStats,
     changes: Vec<ChangeRow>,
     health: Option<String>,
@@ -71,13 +71,13 @@ fn load_dashboard(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Das
     tasks.extend(tasks::administrator_tasks(view, request)?);
     let changes = recent_changes(view, request, MAX_CHANGES)?.into_iter().map(|line| ChangeRow {
         description: line.description,
-        by: line.by,
-        when: FormattedTime { text: format_relative_time(lang, now, line.at_ms), ..line.when },
+        actor: line.actor,
+        time: FormattedTime { text: format_relative_time(lang, now, line.at_ms), ..line.time },
     });
     Ok(DashboardData {
         layout: request.layout(view, MenuSection::Overview)?,
         now,
-        needs: tasks,
+        tasks,
         usage: load_usage(view, &realm.key, &request.caller)?,
         changes: changes.collect(),
         health: health::summarise(lang, &realm.row, &request.page.services, now),
@@ -89,10 +89,10 @@ fn load_dashboard(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Das
 }
 
 /// Formats a time as "10 minutes ago", or as a date if it is older.
-fn format_relative_time(lang: Lang, now: u64, at: u64) -> String {
-    let elapsed = now.saturating_sub(at);
+fn format_relative_time(lang: Lang, now: u64, timestamp_ms: u64) -> String {
+    let elapsed = now.saturating_sub(timestamp_ms);
     if elapsed > RELATIVE_TIME_MS {
-        time_format::format_date(lang, at).text
+        time_format::format_date(lang, timestamp_ms).text
     } else {
         lang.with("overview-ago", "duration", time_format::format_duration(lang, elapsed / 1000))
     }
@@ -112,12 +112,12 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     } else {
         (None, None)
     };
-    let tasks: Vec<AdminTask> = data.needs.into_iter().chain(expiring).collect();
+    let tasks: Vec<AdminTask> = data.tasks.into_iter().chain(expiring).collect();
     let template = DashboardPage {
         layout: data.layout,
         title: lang.with("overview-title", "count", tasks.len()),
-        needs: tasks,
-        figures: stats::build(lang, &data.usage, user_count),
+        tasks,
+        stats: stats::build(lang, &data.usage, user_count),
         changes: data.changes,
         health: data.health,
     };

@@ -97,7 +97,7 @@ pub(super) fn administrator_tasks(
         Err(OperationError::Rejected(_)) => Vec::new(),
         Err(OperationError::Abort(abort)) => return Err(abort),
     };
-    for review in reviews.iter().filter(|review| review.held != 0) {
+    for review in reviews.iter().filter(|review| review.held_item_count != 0) {
         let message = lang.with("reviews-needs-you", "name", review.name.as_str());
         let detail = lang.format("reviews-held-count", &crate::reports::held_counts(review));
         tasks.push(AdminTask::new(

@@ -45,7 +45,8 @@ fn add_pending_tasks(fixture: &ConsoleFixture) {
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
     fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(NOW_MS + 7 * DAY_MS), &system));
     let token = fixture.sign_in_user("ben");
-    let session = fixture.memory.with_view(|view| session::validate(view, &vo(), &token.hash())).unwrap().unwrap();
+    let session =
+        fixture.memory_store.with_view(|view| session::validate(view, &vo(), &token.hash())).unwrap().unwrap();
     let ben = Caller::session(&session, None, "r1");
     fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
@@ -91,7 +92,7 @@ fn record_usage(fixture: &ConsoleFixture, node: u64, days_ago: u64, sign_ins: u6
     // Each sign-in is by a user who had not signed in for a long time.
     counted.users[WINDOW_DAYS - 1] = sign_ins;
     let day = stats::day_number(Timestamp(NOW_MS - days_ago * DAY_MS));
-    fixture.memory.run(|tx| stats::write_counts(tx, node, day, &[(vo(), counted.clone())])).unwrap();
+    fixture.memory_store.run(|tx| stats::write_counts(tx, node, day, &[(vo(), counted.clone())])).unwrap();
 }
 
 #[tokio::test]
@@ -159,12 +160,12 @@ async fn user_who_signs_in_on_several_days_is_counted_once() {
         for name in names {
             sign_in(&fixture, &stats, name);
         }
-        let day = stats::day_number(fixture.memory.with_view(|view| Ok(view.now())).unwrap());
+        let day = stats::day_number(fixture.memory_store.with_view(|view| Ok(view.now())).unwrap());
         let counted = stats.drain();
-        fixture.memory.run(|tx| stats::write_counts(tx, 1, day, &counted)).unwrap();
+        fixture.memory_store.run(|tx| stats::write_counts(tx, 1, day, &counted)).unwrap();
         fixture.advance_time(Duration::from_millis(DAY_MS));
     }
-    let usage = fixture.memory.with_view(|view| stats::load_usage(view, &vo(), &Caller::system())).unwrap();
+    let usage = fixture.memory_store.with_view(|view| stats::load_usage(view, &vo(), &Caller::system())).unwrap();
     let sign_ins = usage.sign_ins.unwrap();
     let users = usage.users.unwrap();
     assert_eq!((sign_ins.total, &sign_ins.days[WINDOW_DAYS - 3..]), (6, &[3, 1, 2][..]));
@@ -182,14 +183,14 @@ fn expire_accounts(fixture: &ConsoleFixture) {
         fixture.run_operation(|tx| user::set_end_time(tx, &vo(), user, Some(NOW_MS + DAY_MS), &system));
     }
     fixture.advance_time(Duration::from_millis(2 * DAY_MS));
-    let due_entries = fixture.memory.with_view(|view| {
+    let due_entries = fixture.memory_store.with_view(|view| {
         let realm = realm::get(view, &vo())?.unwrap();
         Ok(lifecycle::scan_users(view, &realm, None, 99, &system)?.due)
     });
-    for (number, due) in (0..).zip(&due_entries.unwrap()) {
+    for (number, due_entry) in (0..).zip(&due_entries.unwrap()) {
         fixture.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            lifecycle::apply_action(tx, &realm, due, [number; 10], &system)
+            lifecycle::apply_action(tx, &realm, due_entry, [number; 10], &system)
         });
     }
     fixture.advance_time(Duration::from_millis(7 * DAY_MS));

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use axum::response::Response;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::text::{to_single_line, trim};
@@ -46,7 +47,7 @@ fn split_names(text: &str) -> Vec<&str> {
 struct ResolvedUsers {
     users: BTreeSet<UserId>,
     /// The inputs for choosing among candidates for ambiguous names.
-    questions: Vec<FormInput>,
+    disambiguation_inputs: Vec<FormInput>,
     unknown: Vec<String>,
 }
 
@@ -61,12 +62,12 @@ async fn resolve_users(request: &AuthenticatedRequest, names: &[&str]) -> Result
             match user_lookup::resolve(reader, lists, name)? {
                 UserMatch::Unique(user) => drop(resolved.users.insert(user)),
                 UserMatch::Candidates(users) => {
-                    let choice = users.iter().map(|user| user.key.1).find(|user| selected.contains(user));
+                    let choice = users.iter().map(|user| user.id()).find(|user| selected.contains(user));
                     if let Some(user) = choice {
                         resolved.users.insert(user);
-                    } else if resolved.questions.len() < MAX_PROMPTS {
-                        let id = format!("{CHOICE_PREFIX}{}", resolved.questions.len() + 1);
-                        resolved.questions.push(user_lookup::candidate_input(
+                    } else if resolved.disambiguation_inputs.len() < MAX_PROMPTS {
+                        let id = format!("{CHOICE_PREFIX}{}", resolved.disambiguation_inputs.len() + 1);
+                        resolved.disambiguation_inputs.push(user_lookup::candidate_input(
                             lang,
                             &id,
                             &to_single_line(name, MAX_ECHO_CHARS),
@@ -91,15 +92,15 @@ async fn render(
     let lang = request.lang();
     let form = request.form();
     let users = FormInput {
-        typed: InputKind::TextArea,
+        kind: InputKind::TextArea,
         hint: lang.text("group-page-add-hint"),
-        max: 20_000,
+        max_length: 20_000,
         ..FormInput::single_line(USERS, lang.text("group-page-add-who"), "off")
     };
     let ends = FormInput {
         hint: lang.text("group-requests-ends-hint"),
         required: false,
-        max: 20,
+        max_length: 20,
         ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
     };
     let parent_note = context
@@ -113,10 +114,10 @@ async fn render(
         errors,
         submit: lang.text("group-page-add-submit"),
         action: format!("{}/add", context.href()),
-        back: context.href(),
+        back_url: context.href(),
         ..ConfirmationPrompt::default()
     };
-    request.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.menu_section, prompt).await
 }
 
 /// `GET /groups/{id}/add`.
@@ -166,11 +167,11 @@ pub(super) async fn submit(
     if !resolved.unknown.is_empty() {
         errors.push(USERS, lang.with("group-page-add-unknown", "names", resolved.unknown.join(", ")));
     }
-    for prompt in &resolved.questions {
+    for prompt in &resolved.disambiguation_inputs {
         errors.push(prompt.id.clone(), prompt.label.clone());
     }
     if !errors.is_empty() {
-        return render(&request, &context, resolved.questions, errors).await;
+        return render(&request, &context, resolved.disambiguation_inputs, errors).await;
     }
     let users: Vec<UserId> = resolved.users.into_iter().collect();
     let summary = apply_to_all(&request, &context, &users, MemberAction::Add(ends_ms)).await?;

@@ -45,9 +45,9 @@ async fn render(request: &AuthenticatedRequest, scope: &GroupScope, errors: Form
         required: *scope != GroupScope::All,
         ..FormInput::single_line(PARENT, lang.text("group-page-parent"), "off")
     };
-    let mut inputs = vec![FormInput { was: None, ..name_input(lang, "") }.with_submitted(form)];
+    let mut inputs = vec![FormInput { original_value: None, ..name_input(lang, "") }.with_submitted(form)];
     inputs.extend(picker::build_inputs(request, parent, scope).await?);
-    inputs.push(FormInput { was: None, ..description_input(lang, "") }.with_submitted(form));
+    inputs.push(FormInput { original_value: None, ..description_input(lang, "") }.with_submitted(form));
     let prompt = ConfirmationPrompt {
         title: lang.text("tree-new-title"),
         inputs,
@@ -55,7 +55,7 @@ async fn render(request: &AuthenticatedRequest, scope: &GroupScope, errors: Form
         submit: lang.text("tree-new-submit"),
         action: "/groups/new".to_owned(),
         fields: vec![(ID.to_owned(), id.to_string())],
-        back: "/groups".to_owned(),
+        back_url: "/groups".to_owned(),
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(nav, prompt).await

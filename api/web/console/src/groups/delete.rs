@@ -33,7 +33,7 @@ const MAX_SUBGROUPS: usize = 100;
 struct DeletionImpact {
     members: usize,
     /// All subgroups, each after its ancestors.
-    below: Vec<GroupId>,
+    subgroups: Vec<GroupId>,
     /// The number of scope policies for members of these groups.
     policies: usize,
     /// The number of roles that members hold through these groups.
@@ -58,7 +58,7 @@ impl DeletionImpact {
             }
             Ok(Self {
                 members: reader.members(context.id, None, MAX_SMALL_GROUP + 1)?.len(),
-                below: subgroups,
+                subgroups,
                 policies,
                 roles,
             })
@@ -73,18 +73,19 @@ impl DeletionImpact {
         } else {
             lang.format_count("group-page-delete-members", self.members)
         };
-        let more = [
-            ("group-page-delete-below", self.below.len()),
+        let counts = [
+            ("group-page-delete-below", self.subgroups.len()),
             ("group-page-delete-policies", self.policies),
             ("group-page-delete-roles", self.roles),
         ];
-        let more = more.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.format_count(key, count));
-        [members].into_iter().chain(more).map(|message| plain(&message)).collect()
+        let count_messages =
+            counts.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.format_count(key, count));
+        [members].into_iter().chain(count_messages).map(|message| plain(&message)).collect()
     }
 
     /// Returns the value that the user confirms, which identifies these counts.
     fn confirmation_token(&self) -> String {
-        format!("{} {} {} {}", self.members, self.below.len(), self.policies, self.roles)
+        format!("{} {} {} {}", self.members, self.subgroups.len(), self.policies, self.roles)
     }
 }
 
@@ -97,7 +98,7 @@ pub(super) async fn submit(
     let context = GroupContext::load(&request, &path, Permission::ManageGroup).await?;
     let lang = request.lang();
     let impact = DeletionImpact::load(&request, &context).await?;
-    if impact.below.len() > MAX_SUBGROUPS {
+    if impact.subgroups.len() > MAX_SUBGROUPS {
         return request
             .redirect_with_outcome(
                 &context.href(),
@@ -106,7 +107,7 @@ pub(super) async fn submit(
             .await;
     }
     let targets: Vec<ReferenceTarget> =
-        impact.below.iter().copied().chain([context.id]).map(ReferenceTarget::Group).collect();
+        impact.subgroups.iter().copied().chain([context.id]).map(ReferenceTarget::Group).collect();
     let notice = DeletionNotice::read(&request, Permission::ManageGroup(context.id), &targets).await?;
     if let Some(error) = notice.error {
         return request.redirect_with_outcome(&context.href(), FlashMessage::failure(error)).await;
@@ -118,14 +119,14 @@ pub(super) async fn submit(
             text: impact.paragraphs(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
             submit: lang.with("group-page-delete", "group", context.row.name.as_str()),
             action: format!("{}/delete", context.href()),
-            sure: confirmation,
-            back: context.href(),
+            confirmation_value: confirmation,
+            back_url: context.href(),
             ..ConfirmationPrompt::default()
         };
-        return request.render_confirmation(context.here, prompt).await;
+        return request.render_confirmation(context.menu_section, prompt).await;
     }
     // Deepest first: a group that has subgroups cannot be deleted.
-    for group in impact.below.into_iter().rev().chain([context.id]) {
+    for group in impact.subgroups.into_iter().rev().chain([context.id]) {
         let deleted = request.transact(|tx| match delete_with_members(tx, request.realm(), group, &request.caller) {
             Err(abort) if abort.denial() == Some(PermissionDenial::Outranked) => Ok(TxDecision::NoWrite(false)),
             decided => Ok(decided?.map(|result| result.is_ok())),
@@ -146,7 +147,7 @@ pub(super) async fn submit(
     let next = match parent.await? {
         Some(parent) => href(parent),
         // A caller who managed only this group may no longer see the tree.
-        _ if context.here == MenuSection::OwnGroups => MenuSection::OwnGroups.href().to_owned(),
+        _ if context.menu_section == MenuSection::OwnGroups => MenuSection::OwnGroups.href().to_owned(),
         _ => MenuSection::Groups.href().to_owned(),
     };
     request.redirect_with_outcome(&next, outcome).await

@@ -8,6 +8,7 @@ use woad_enrolment::group_request::{display_name, list_pending};
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
+use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::users::group::Memberships;
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -39,30 +40,30 @@ struct GroupPage {
     layout: PageLayout,
     csrf: String,
     /// The ID of the signed-in user.
-    by: String,
+    signed_in_user_id: String,
     id: GroupId,
     name: String,
     full_name: String,
     description: String,
-    above: Vec<AncestorLink>,
-    may: GroupPermissions,
+    ancestors: Vec<AncestorLink>,
+    permissions: GroupPermissions,
     /// The URL and count of pending membership requests, if the caller can decide on any.
-    waiting: Option<(String, String)>,
+    pending_requests_link: Option<(String, String)>,
     count: String,
     search: Option<String>,
     /// Whether only memberships that expire soon are shown.
-    soon: bool,
+    expiring_only: bool,
     filter: Vec<(String, String, bool)>,
     /// The URL to which the member form is submitted.
     action: String,
     members: Vec<MemberRow>,
     paging: Pagination,
-    ends: FormInput,
+    end_time_input: FormInput,
     managers: Vec<GroupManagerView>,
     /// The URL and name of each direct subgroup.
-    below: Vec<(String, String)>,
+    subgroups: Vec<(String, String)>,
     /// The URL and count of all subgroups, if not all are listed.
-    all_below: Option<(String, String)>,
+    all_subgroups_link: Option<(String, String)>,
     labels: Vec<String>,
     error: Option<String>,
     errors: FormErrors,
@@ -82,11 +83,11 @@ impl GroupPage {
 #[derive(Clone, Copy, Debug)]
 struct GroupPermissions {
     /// May change the members and description, and create subgroups.
-    manage: bool,
+    can_manage: bool,
     /// May rename and move the group.
-    place: bool,
+    can_rename_and_move: bool,
     /// May change the managers and labels.
-    administer: bool,
+    can_administer: bool,
 }
 
 /// A row of the member list.
@@ -98,7 +99,7 @@ struct MemberRow {
     from: Option<FormattedTime>,
     /// The last day of membership.
     until: Option<FormattedTime>,
-    ticked: bool,
+    selected: bool,
 }
 
 /// The errors to show on the page after a rejected form.
@@ -120,11 +121,11 @@ impl GroupFormErrors {
 
 /// The data read from the in-memory lists.
 struct GroupListing {
-    found: MemberBatch,
+    batch: MemberBatch,
     members: Vec<MemberRow>,
-    below: Vec<(String, String)>,
+    subgroups: Vec<(String, String)>,
     /// The number of direct subgroups.
-    all_below: usize,
+    subgroup_count: usize,
 }
 
 fn member_row(
@@ -134,7 +135,7 @@ fn member_row(
     membership: &StoredRecord<Memberships>,
 ) -> Result<Option<MemberRow>, AbortError> {
     let lang = request.lang();
-    let id = membership.key.1;
+    let id = membership.user_id();
     let Some(user) = reader.user(id)?.map(|user| user.row) else { return Ok(None) };
     Ok(Some(MemberRow {
         name: display_name(&user),
@@ -142,7 +143,7 @@ fn member_row(
         from: (membership.row.starts_ms > now).then(|| time_format::format_date(lang, membership.row.starts_ms)),
         // An expiry at midnight is shown as the day before.
         until: (membership.row.ends_ms != 0).then(|| time_format::format_date(lang, membership.row.ends_ms - 1)),
-        ticked: request.form().has(&format!("{USER_PREFIX}{id}")),
+        selected: request.form().has(&format!("{USER_PREFIX}{id}")),
         id: id.to_string(),
     }))
 }
@@ -158,12 +159,12 @@ async fn load_listing(
         for membership in &batch.rows {
             members.extend(member_row(request, reader, query.now, membership)?);
         }
-        let below = lists.child_groups(Some(&context.id.0), 0..MAX_LISTED_SUBGROUPS);
-        let mut links = Vec::with_capacity(below.ids.len());
-        for id in below.ids.into_iter().map(GroupId) {
+        let subgroups = lists.child_groups(Some(&context.id.0), 0..MAX_LISTED_SUBGROUPS);
+        let mut links = Vec::with_capacity(subgroups.ids.len());
+        for id in subgroups.ids.into_iter().map(GroupId) {
             links.extend(reader.group(id)?.map(|group| (href(id), group.row.name)));
         }
-        Ok(GroupListing { found: batch, members, below: links, all_below: below.total })
+        Ok(GroupListing { batch, members, subgroups: links, subgroup_count: subgroups.total })
     });
     listing.await
 }
@@ -202,49 +203,53 @@ pub(super) async fn render(
     let lang = request.lang();
     let call = &request.page.call;
     let text = request.query_param("search");
-    let soon = request.query_param("only") == "soon";
+    let is_expiring_only = request.query_param("only") == "soon";
     let now = request.read(|view| Ok(view.now().0)).await?;
-    let query = MemberQuery { text, soon, after: request.query_param("after"), now };
-    let GroupListing { found, members, below, all_below } = load_listing(request, context, query).await?;
-    let is_filtered = soon || !text.is_empty();
+    let query = MemberQuery { text, expiring_only: is_expiring_only, after: request.query_param("after"), now };
+    let GroupListing { batch, members, subgroups, subgroup_count } = load_listing(request, context, query).await?;
+    let is_filtered = is_expiring_only || !text.is_empty();
     let frame = request.read(|view| {
         let permissions = GroupPermissions {
-            manage: request.has_permission(view, Permission::ManageGroup(context.id))?,
-            place: request.has_permission(view, Permission::Provision)?,
-            administer: request.has_permission(view, Permission::Administer)?,
+            can_manage: request.has_permission(view, Permission::ManageGroup(context.id))?,
+            can_rename_and_move: request.has_permission(view, Permission::Provision)?,
+            can_administer: request.has_permission(view, Permission::Administer)?,
         };
-        let waiting = if permissions.manage { pending_requests_link(request, view, context)? } else { None };
+        let waiting = if permissions.can_manage { pending_requests_link(request, view, context)? } else { None };
         let managers = list_managers(request, view, context.id)?;
         Ok((
-            request.layout(view, context.here)?,
+            request.layout(view, context.menu_section)?,
             load_ancestors(request, view, context.row.parent())?,
             permissions,
             waiting,
             managers,
         ))
     });
-    let (layout, ancestors, permissions, waiting, managers) = frame.await?;
+    let (layout, ancestors, permissions, pending_requests_link, managers) = frame.await?;
     let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
-    let filter_tab = |only: &str, key: &str| {
-        (urls::with_parameters(call, &[("only", only)]), lang.text(key), soon != only.is_empty())
+    let filter_tab = |filter_value: &str, key: &str| {
+        (
+            urls::with_parameters(call, &[("only", filter_value)]),
+            lang.text(key),
+            is_expiring_only != filter_value.is_empty(),
+        )
     };
-    let paging = Pagination::from_cursor(call, found.next.as_deref());
+    let paging = Pagination::from_cursor(call, batch.next.as_deref());
     let template = GroupPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout: PageLayout { failed, ..layout },
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         id: context.id,
         name: context.row.name.clone(),
         full_name: context.full_name.clone(),
         description: context.row.description.clone(),
-        above: ancestors,
-        may: permissions,
-        waiting,
-        count: format_count(lang, &found, is_filtered),
-        search: (!text.is_empty() || found.group_size.is_none_or(|size| size >= SEARCH_THRESHOLD))
+        ancestors,
+        permissions,
+        pending_requests_link,
+        count: format_count(lang, &batch, is_filtered),
+        search: (!text.is_empty() || batch.group_size.is_none_or(|size| size >= SEARCH_THRESHOLD))
             .then(|| text.to_owned()),
-        soon,
-        filter: if soon || found.some_end {
+        expiring_only: is_expiring_only,
+        filter: if is_expiring_only || batch.has_expiring {
             vec![filter_tab("", "group-page-all"), filter_tab("soon", "group-page-soon")]
         } else {
             Vec::new()
@@ -252,17 +257,17 @@ pub(super) async fn render(
         action: return_url(call),
         paging: if members.is_empty() { paging } else { paging.with_csv(call) },
         members,
-        ends: FormInput {
+        end_time_input: FormInput {
             hint: lang.text("group-requests-ends-hint"),
             required: false,
-            max: 20,
+            max_length: 20,
             ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
         }
         .with_submitted(request.form()),
         managers,
-        all_below: (all_below > below.len())
-            .then(|| (level_href(context.id), lang.format_count("group-page-all-below", all_below))),
-        below,
+        all_subgroups_link: (subgroup_count > subgroups.len())
+            .then(|| (level_href(context.id), lang.format_count("group-page-all-below", subgroup_count))),
+        subgroups,
         labels: context.row.labels.iter().map(format_label).collect(),
         error: form_errors.error,
         errors: form_errors.errors,

@@ -35,8 +35,8 @@ pub(super) fn name_input(lang: Lang, value: &str) -> FormInput {
 /// Builds the input for a group's description.
 pub(super) fn description_input(lang: Lang, value: &str) -> FormInput {
     FormInput {
-        typed: InputKind::TextArea,
-        max: 1_024,
+        kind: InputKind::TextArea,
+        max_length: 1_024,
         ..FormInput::from_stored(DESCRIPTION, lang.text("group-page-description"), value)
     }
 }
@@ -108,7 +108,7 @@ async fn render(
             for (field, concurrent_value) in conflicts {
                 errors.push(field, lang.with("field-clash", "theirs", concurrent_value.as_str()));
                 if let Some(input) = inputs.iter_mut().find(|input| input.id == field) {
-                    input.was = Some(concurrent_value);
+                    input.original_value = Some(concurrent_value);
                 }
             }
         }
@@ -119,10 +119,10 @@ async fn render(
         errors,
         submit: lang.text("group-page-save"),
         action: format!("{}/change", context.href()),
-        back: context.href(),
+        back_url: context.href(),
         ..ConfirmationPrompt::default()
     };
-    request.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.menu_section, prompt).await
 }
 
 /// `GET /groups/{id}/change`.

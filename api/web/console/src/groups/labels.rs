@@ -59,16 +59,16 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let mut labels = FormInput {
-        typed: InputKind::TextArea,
+        kind: InputKind::TextArea,
         hint: lang.text("group-page-labels-hint"),
-        max: 10_000,
+        max_length: 10_000,
         ..FormInput::from_stored(LABELS, lang.text("group-page-labels"), &format_labels(&context.row.labels))
     }
     .with_submitted(request.form());
     let errors = match failure {
         None => FormErrors::empty(),
         Some(EditLabelsError::Conflict(concurrent_value)) => {
-            labels.was = Some(concurrent_value.clone());
+            labels.original_value = Some(concurrent_value.clone());
             FormErrors::single(LABELS, lang.with("field-clash", "theirs", concurrent_value.replace('\n', ", ")))
         }
         Some(EditLabelsError::Invalid) => FormErrors::single(LABELS, lang.text("group-page-no-label")),
@@ -80,10 +80,10 @@ async fn render(
         errors,
         submit: lang.text("group-page-save"),
         action: format!("{}/labels", context.href()),
-        back: context.href(),
+        back_url: context.href(),
         ..ConfirmationPrompt::default()
     };
-    request.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.menu_section, prompt).await
 }
 
 /// `GET /groups/{id}/labels`.

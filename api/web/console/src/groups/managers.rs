@@ -8,7 +8,7 @@ use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::text::trim;
 use woad_identity::users::admin_role::{self, Role, RoleError, RoleHolder};
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -81,7 +81,7 @@ pub(super) fn list_managers(
 ) -> Result<Vec<GroupManagerView>, AbortError> {
     let reader = request.authorize_read(view, Permission::ReadGroup(group))?;
     let mut holders: Vec<(RoleHolder, u64)> =
-        reader.managers(group)?.into_iter().map(|entry| (RoleHolder::User(entry.key.2), 0)).collect();
+        reader.managers(group)?.into_iter().map(|entry| (RoleHolder::User(entry.user_id()), 0)).collect();
     holders.extend(reader.assigned_managers(group)?.into_iter().map(|entry| (entry.key.1, entry.row.ends_ms)));
     let mut managers = Vec::with_capacity(holders.len());
     for (holder, ends_ms) in holders {
@@ -114,10 +114,10 @@ async fn render(
         errors,
         submit: lang.text("group-page-manager-submit"),
         action: format!("{}/managers", context.href()),
-        back: context.href(),
+        back_url: context.href(),
         ..ConfirmationPrompt::default()
     };
-    request.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.menu_section, prompt).await
 }
 
 /// `GET /groups/{id}/managers`.

@@ -127,7 +127,7 @@ impl MemberActionSummary {
         changed: &str,
         unchanged: &str,
     ) -> FlashMessage {
-        let good = self.rejected.is_empty();
+        let is_success = self.rejected.is_empty();
         let format_line = |key: &str, name: String| {
             let mut args = FluentArgs::new();
             args.set("name", name);
@@ -137,7 +137,7 @@ impl MemberActionSummary {
         let mut messages = self.rejected;
         messages.extend(self.changed.into_iter().map(|name| format_line(changed, name)));
         messages.extend(self.unchanged.into_iter().map(|name| format_line(unchanged, name)));
-        let outcome = multiline_outcome(messages, good);
+        let outcome = multiline_outcome(messages, is_success);
         match self.before.encode().filter(|text| !text.is_empty()) {
             Some(text) => outcome.with_undo(context.href(), &[(ACTION, "back"), (PREVIOUS, &text)]),
             None => outcome,
@@ -280,8 +280,8 @@ async fn removal_prompt(
         submit: lang.with("group-page-remove", "group", context.row.name.as_str()),
         action: return_url(&request.page.call),
         fields,
-        sure: confirmation,
-        back: return_url(&request.page.call),
+        confirmation_value: confirmation,
+        back_url: return_url(&request.page.call),
         ..ConfirmationPrompt::default()
     }))
 }
@@ -339,7 +339,7 @@ pub(super) async fn submit(
     let (action, changed, unchanged) = match action {
         "remove" => {
             if let Some(prompt) = removal_prompt(&request, &context, &selected).await? {
-                return request.render_confirmation(context.here, prompt).await;
+                return request.render_confirmation(context.menu_section, prompt).await;
             }
             (MemberAction::Remove, "group-page-removed", "group-page-was-out")
         }

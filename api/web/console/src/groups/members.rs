@@ -14,7 +14,7 @@ use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::users::{PageCursor, UserListQuery};
 use woad_identity::listing::{ListField, RealmLists, ResourceId};
 use woad_identity::users::group::Memberships;
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::{csv, expiry_date, pagination};
@@ -38,7 +38,7 @@ pub(super) struct MemberQuery<'a> {
     /// Search terms for the members' names or email addresses.
     pub(super) text: &'a str,
     /// Whether to include only members whose membership expires soon.
-    pub(super) soon: bool,
+    pub(super) expiring_only: bool,
     /// The cursor of the previous page; empty for the first page.
     pub(super) after: &'a str,
     /// The cluster time in ms.
@@ -56,12 +56,12 @@ pub(super) struct MemberBatch {
     /// The number of members in the group; `None` if there are more than [`MAX_SMALL_GROUP`].
     pub(super) group_size: Option<usize>,
     /// Whether any membership expires soon, or might.
-    pub(super) some_end: bool,
+    pub(super) has_expiring: bool,
 }
 
 impl MemberQuery<'_> {
     fn matches(&self, membership: &StoredRecord<Memberships>) -> bool {
-        !self.soon || self.expires_soon(membership)
+        !self.expiring_only || self.expires_soon(membership)
     }
 
     fn expires_soon(&self, membership: &StoredRecord<Memberships>) -> bool {
@@ -78,14 +78,14 @@ impl MemberQuery<'_> {
         let memberships = reader.members(group, None, MAX_SMALL_GROUP + 1)?;
         if memberships.len() > MAX_SMALL_GROUP {
             let (rows, next) = self.find_in_large_group(reader, lists, group)?;
-            return Ok(MemberBatch { rows, next, some_end: true, ..MemberBatch::default() });
+            return Ok(MemberBatch { rows, next, has_expiring: true, ..MemberBatch::default() });
         }
         let group_size = Some(memberships.len());
         let any_expiring = memberships.iter().any(|membership| self.expires_soon(membership));
         let mut by_user: BTreeMap<ResourceId, StoredRecord<Memberships>> = memberships
             .into_iter()
             .filter(|membership| self.matches(membership))
-            .map(|membership| (membership.key.1.0, membership))
+            .map(|membership| (membership.user_id().0, membership))
             .collect();
         let query = UserListQuery {
             only_ids: Some(by_user.keys().copied().collect()),
@@ -94,7 +94,7 @@ impl MemberQuery<'_> {
         };
         let found = query.fetch_page(&lists.users);
         let rows = found.ids.iter().filter_map(|id| by_user.remove(id)).collect();
-        Ok(MemberBatch { rows, next: found.next, total: found.total, group_size, some_end: any_expiring })
+        Ok(MemberBatch { rows, next: found.next, total: found.total, group_size, has_expiring: any_expiring })
     }
 
     /// Builds the query for users, ordered by username.
@@ -131,7 +131,7 @@ impl MemberQuery<'_> {
     ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
         let mut rows = Vec::new();
         let mut after = UserId::parse(self.after).ok();
-        let batch_size = if self.soon { BATCH_SIZE } else { PAGE_SIZE + 1 };
+        let batch_size = if self.expiring_only { BATCH_SIZE } else { PAGE_SIZE + 1 };
         for _ in 0..MAX_SCANNED / BATCH_SIZE {
             let batch = reader.members(group, after, batch_size)?;
             let is_end = batch.len() < batch_size;
@@ -139,7 +139,7 @@ impl MemberQuery<'_> {
                 if rows.len() == PAGE_SIZE {
                     return Ok((rows, after.map(|after| after.to_string())));
                 }
-                after = Some(membership.key.1);
+                after = Some(membership.user_id());
                 rows.extend(Some(membership).filter(|membership| self.matches(membership)));
             }
             if is_end {
@@ -177,7 +177,7 @@ struct CsvExport {
     group: GroupId,
     group_name: String,
     text: String,
-    soon: bool,
+    expiring_only: bool,
     /// The last member written.
     after: Option<UserId>,
     is_done: bool,
@@ -187,14 +187,14 @@ impl CsvExport {
     /// Returns the next rows, and the member after whom to continue.
     async fn next_rows(&self) -> Result<(String, Option<UserId>), PageError> {
         let now = self.request.read(|view| Ok(view.now().0)).await?;
-        let member_query = MemberQuery { text: &self.text, soon: self.soon, after: "", now };
+        let member_query = MemberQuery { text: &self.text, expiring_only: self.expiring_only, after: "", now };
         let rows = self.request.read_listings(Permission::ReadGroup(self.group), |reader, lists| {
             let batch = reader.members(self.group, self.after, BATCH_SIZE)?;
-            let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.key.1);
+            let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.user_id());
             let mut by_user: BTreeMap<ResourceId, u64> = batch
                 .iter()
                 .filter(|membership| member_query.matches(membership))
-                .map(|membership| (membership.key.1.0, membership.row.ends_ms))
+                .map(|membership| (membership.user_id().0, membership.row.ends_ms))
                 .collect();
             let query = UserListQuery {
                 only_ids: Some(by_user.keys().copied().collect()),
@@ -220,7 +220,7 @@ impl CsvExport {
 pub(super) fn download(request: AuthenticatedRequest, context: GroupContext) -> Response {
     let export = CsvExport {
         text: request.query_param("search").to_owned(),
-        soon: request.query_param("only") == "soon",
+        expiring_only: request.query_param("only") == "soon",
         request,
         group: context.id,
         group_name: context.full_name,

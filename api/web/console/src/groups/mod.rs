@@ -73,7 +73,7 @@ struct GroupContext {
     row: Group,
     /// The full path, such as `a/b/c`.
     full_name: String,
-    here: MenuSection,
+    menu_section: MenuSection,
 }
 
 impl GroupContext {
@@ -89,7 +89,7 @@ impl GroupContext {
             let reader = request.authorize_read(view, permission(id))?;
             let Some(group) = reader.group(id)? else { return Ok(None) };
             let full_name = reader.full_name(id)?.unwrap_or_default();
-            Ok(Some(Self { id, row: group.row, full_name, here: nav_entry(request, view)? }))
+            Ok(Some(Self { id, row: group.row, full_name, menu_section: nav_entry(request, view)? }))
         });
         group_context.await?.ok_or_else(not_found)
     }
@@ -142,7 +142,7 @@ pub(crate) fn multiline_outcome(messages: Vec<String>, success: bool) -> FlashMe
     if messages.len() < total {
         messages.push(format!("… +{}", total - messages.len()));
     }
-    FlashMessage { text: messages, good: success, undo: None }
+    FlashMessage { text: messages, success, undo: None }
 }
 
 /// Adds an undo button that submits `fields` to an outcome, if the fields fit into a URL.

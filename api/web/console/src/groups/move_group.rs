@@ -46,10 +46,10 @@ async fn render(
         errors,
         submit: lang.text("group-page-move"),
         action: form_url(context),
-        back: context.href(),
+        back_url: context.href(),
         ..ConfirmationPrompt::default()
     };
-    request.render_confirmation(context.here, prompt).await
+    request.render_confirmation(context.menu_section, prompt).await
 }
 
 /// `GET /groups/{id}/move`.
@@ -121,11 +121,11 @@ pub(super) async fn submit(
             submit: lang.text("group-page-move"),
             action: form_url(&context),
             fields: vec![(PARENT.to_owned(), name)],
-            sure: confirmation,
-            back: context.href(),
+            confirmation_value: confirmation,
+            back_url: context.href(),
             ..ConfirmationPrompt::default()
         };
-        return request.render_confirmation(context.here, prompt).await;
+        return request.render_confirmation(context.menu_section, prompt).await;
     }
     let moved = request.transact(|tx| {
         Ok(set_parent(tx, request.realm(), context.id, parent, &request.caller)?.map(|result| result.map(drop)))

@@ -6,6 +6,7 @@
 //! A page renders [`build_inputs`] like its other fields and reads the submitted value with [`parse_selection`].
 
 use woad_identity::GroupId;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::listing::{RealmLists, SearchResults};
 use woad_identity::text::trim;
@@ -54,7 +55,7 @@ pub(crate) async fn parse_selection(
         return Ok(GroupSelection::Empty);
     }
     let selection = request.read_listings(Permission::ReadGroups, |reader, lists| {
-        let group = reader.group_by_full_name(text)?.map(|group| group.key.1).filter(|id| scope.contains(lists, *id));
+        let group = reader.group_by_full_name(text)?.map(|group| group.id()).filter(|id| scope.contains(lists, *id));
         Ok(group.and_then(|id| Some(GroupSelection::Group { id, full_name: lists.group_name(&id.0)? })))
     });
     Ok(selection.await?.unwrap_or(GroupSelection::Unknown))
@@ -75,12 +76,12 @@ pub(crate) async fn build_inputs(
     };
     let (options, is_known, candidates, total) = request
         .read_listings(Permission::ReadGroups, |reader, lists| {
-            let all = scope.search(lists, "", 0..MAX_OPTIONS);
-            if all.total <= MAX_OPTIONS {
-                return Ok((Some(group_names(lists, &all)), true, Vec::new(), 0));
+            let all_groups = scope.search(lists, "", 0..MAX_OPTIONS);
+            if all_groups.total <= MAX_OPTIONS {
+                return Ok((Some(group_names(lists, &all_groups)), true, Vec::new(), 0));
             }
             if text.is_empty()
-                || reader.group_by_full_name(&text)?.is_some_and(|group| scope.contains(lists, group.key.1))
+                || reader.group_by_full_name(&text)?.is_some_and(|group| scope.contains(lists, group.id()))
             {
                 return Ok((None, true, Vec::new(), 0));
             }
@@ -102,7 +103,7 @@ pub(crate) async fn build_inputs(
         let choices =
             placeholder.into_iter().chain(options.into_iter().map(|name| InputChoice::new(name.clone(), name)));
         return Ok(vec![FormInput {
-            typed: InputKind::Select(choices.collect()),
+            kind: InputKind::Select(choices.collect()),
             value: text,
             hint: String::new(),
             ..field
@@ -110,17 +111,20 @@ pub(crate) async fn build_inputs(
     }
     let hint = if field.hint.is_empty() { lang.text("tree-choose-hint") } else { field.hint.clone() };
     let id = format!("{}{CANDIDATE_SUFFIX}", field.id);
-    let mut all = vec![FormInput { value: text, hint, max: 512, ..field }];
+    let mut inputs = vec![FormInput { value: text, hint, max_length: 512, ..field }];
     if !is_known && !candidates.is_empty() {
-        let more = total.saturating_sub(candidates.len());
-        let hint =
-            if more == 0 { String::new() } else { lang.with("tree-alike-more", "number", lang.format_number(more)) };
+        let hidden_count = total.saturating_sub(candidates.len());
+        let hint = if hidden_count == 0 {
+            String::new()
+        } else {
+            lang.with("tree-alike-more", "number", lang.format_number(hidden_count))
+        };
         let choices = candidates.into_iter().map(|name| InputChoice::new(name.clone(), name)).collect();
-        all.push(FormInput {
-            typed: InputKind::Radio(choices),
+        inputs.push(FormInput {
+            kind: InputKind::Radio(choices),
             hint,
             ..FormInput::single_line(&id, lang.text("tree-alike"), "off")
         });
     }
-    Ok(all)
+    Ok(inputs)
 }

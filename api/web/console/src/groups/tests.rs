@@ -1,9 +1,9 @@
 use http::header::LOCATION;
 use woad_identity::listing::ListCache;
-use woad_identity::restore::apply_held_end_date;
+use woad_identity::restore::apply_held_end_time;
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::users::user::Provenance;
-use woad_identity::{Caller, GroupId, UserId};
+use woad_identity::{Caller, GroupId, RecordKey as _, UserId};
 
 use super::members::{MemberQuery, PAGE_SIZE};
 use super::undo::restore_memberships;
@@ -39,8 +39,8 @@ fn create_groups(fixture: &ConsoleFixture, count: u16, parent: Option<GroupId>) 
 
 fn join_group(fixture: &ConsoleFixture, user: UserId, group: GroupId, ends_ms: u64) {
     let period = Some(MembershipPeriod { starts_ms: 0, ends_ms });
-    let by = Provenance::Administrator;
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, by, &Caller::system()));
+    let provenance = Provenance::Administrator;
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, provenance, &Caller::system()));
 }
 
 /// Returns the expiry of each of a user's memberships, by full group name.
@@ -147,9 +147,9 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
     assert!(get_page("/groups?search=0599").await.contains_text("big/a group called 0599"));
     get_page("/groups?search=group").await;
     get_page("/groups/new").await;
-    let typed = browser.open_and_submit("/groups/new", &[("name", "x"), ("parent", "called 0599")]).await;
-    assert!(typed.status == 400 && typed.text.len() < MAX_PAGE_BYTES, "{}", typed.text);
-    assert!(typed.contains_text("value=\"big/a group called 0599\""), "{}", typed.text);
+    let search_page = browser.open_and_submit("/groups/new", &[("name", "x"), ("parent", "called 0599")]).await;
+    assert!(search_page.status == 400 && search_page.text.len() < MAX_PAGE_BYTES, "{}", search_page.text);
+    assert!(search_page.contains_text("value=\"big/a group called 0599\""), "{}", search_page.text);
     let chosen = [("name", "x"), ("parent", "called 0599"), ("parent-alike", "big/a group called 0599")];
     let (_, created) = follow_redirect(&browser, &browser.open_and_submit("/groups/new", &chosen).await).await;
     assert!(created.contains_text("The group x is there."), "{}", created.text);
@@ -231,15 +231,15 @@ fn pages_of_a_large_group_hold_each_member_once() {
     create_group(&fixture, id(2), "pulsars", Some(id(1)));
     let crew = create_crew(&fixture, [id(1), id(2)]);
     let mut lists = ListCache::default();
-    while !fixture.memory.with_view(|view| lists.sync(view, 500)).unwrap() {}
+    while !fixture.memory_store.with_view(|view| lists.sync(view, 500)).unwrap() {}
     for text in ["", "crew"] {
         let mut found = Vec::new();
         let mut after = String::new();
         loop {
-            let query = MemberQuery { text, soon: false, after: &after, now: 0 };
+            let query = MemberQuery { text, expiring_only: false, after: &after, now: 0 };
             let (rows, next) =
                 fixture.read_as_system(|reader| query.find_in_large_group(reader, &lists.for_realm(reader), id(1)));
-            found.extend(rows.iter().map(|row| row.key.1));
+            found.extend(rows.iter().map(|row| row.user_id()));
             let Some(next) = next else { break };
             assert_eq!(rows.len(), PAGE_SIZE);
             after = next;
@@ -257,17 +257,20 @@ async fn expiry_changes_for_selected_members() {
     join_group(&fixture, BEN, id(1), 0);
     let browser = fixture.browser("ada");
     let atlas = format!("/groups/{}", id(1));
-    let soon = browser.get(&format!("{atlas}?only=soon")).await;
+    let expiring_page = browser.get(&format!("{atlas}?only=soon")).await;
     assert!(
-        soon.contains_text("1 member fits.") && soon.contains_text("Mira") && !soon.contains_text(">Ben<"),
+        expiring_page.contains_text("1 member fits.")
+            && expiring_page.contains_text("Mira")
+            && !expiring_page.contains_text(">Ben<"),
         "{}",
-        soon.text
+        expiring_page.text
     );
     let mira = format!("person-{MIRA}");
     let ben = format!("person-{BEN}");
     let page = browser.get(&atlas).await;
-    let both = [(&*mira, "true"), (&*ben, "true"), ("ends", "28.2.2027"), ("act", "end")];
-    let (to, page) = follow_redirect(&browser, &browser.submit_form_to(&atlas, &page, &atlas, &both).await).await;
+    let both_members_form = [(&*mira, "true"), (&*ben, "true"), ("ends", "28.2.2027"), ("act", "end")];
+    let (to, page) =
+        follow_redirect(&browser, &browser.submit_form_to(&atlas, &page, &atlas, &both_members_form).await).await;
     assert!(page.contains_text("Mira has a new last day in atlas."), "{}", page.text);
     let february = END_OF_JANUARY_MS + 28 * 86_400_000;
     assert_eq!(
@@ -343,14 +346,14 @@ async fn undoing_new_expiry_keeps_subgroup_date_on_hold() {
     join_group(&fixture, MIRA, id(2), END_OF_JANUARY_MS);
     let key = (vo(), MIRA, id(2));
     let held_end = END_OF_JANUARY_MS - 2_000;
-    fixture.hold_end_date(&key, held_end, END_OF_JANUARY_MS);
+    fixture.hold_end_time(&key, held_end, END_OF_JANUARY_MS);
     let before = membership_expiries(&fixture, MIRA);
 
     join_group(&fixture, MIRA, id(1), END_OF_JANUARY_MS - 1_000);
     let spans = [id(1), id(2)].map(|group| (group, Some((0, END_OF_JANUARY_MS))));
     fixture.run_operation(|tx| restore_memberships(tx, &vo(), MIRA, &spans, &Caller::system()));
     assert_eq!(membership_expiries(&fixture, MIRA), before);
-    assert!(fixture.run_operation(|tx| apply_held_end_date(tx, &key, &Caller::system())));
+    assert!(fixture.run_operation(|tx| apply_held_end_time(tx, &key, &Caller::system())));
     assert_eq!(
         membership_expiries(&fixture, MIRA),
         [("atlas".into(), END_OF_JANUARY_MS), ("atlas/pulsars".into(), held_end)]

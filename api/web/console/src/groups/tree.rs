@@ -35,9 +35,9 @@ const SEARCH_THRESHOLD: usize = 11;
 struct GroupTreePage {
     layout: PageLayout,
     title: String,
-    above: Vec<AncestorLink>,
+    ancestors: Vec<AncestorLink>,
     /// The URL for creating a group; `None` if the caller may not create one here.
-    add: Option<String>,
+    create_url: Option<String>,
     search: Option<String>,
     count: String,
     lines: Vec<GroupRow>,
@@ -50,13 +50,13 @@ struct GroupRow {
     /// The group's name, or its full name in a flat list.
     name: String,
     /// The URL and count of its subgroups.
-    below: Option<(String, String)>,
+    subgroups_link: Option<(String, String)>,
     notes: String,
 }
 
 impl GroupTreePage {
     fn has_below(&self) -> bool {
-        self.lines.iter().any(|line| line.below.is_some())
+        self.lines.iter().any(|line| line.subgroups_link.is_some())
     }
 
     fn has_notes(&self) -> bool {
@@ -105,11 +105,12 @@ fn build_row(
 ) -> Result<Option<GroupRow>, AbortError> {
     let Some(group) = reader.group(GroupId(id))? else { return Ok(None) };
     let full_name = if is_flat { lists.group_name(&id) } else { None };
-    let below = lists.descendant_groups(&id, 0..0).total;
+    let descendant_count = lists.descendant_groups(&id, 0..0).total;
     Ok(Some(GroupRow {
         href: href(GroupId(id)),
         name: full_name.unwrap_or(group.row.name),
-        below: (below > 0).then(|| (level_href(GroupId(id)), lang.format_count("tree-below", below))),
+        subgroups_link: (descendant_count > 0)
+            .then(|| (level_href(GroupId(id)), lang.format_count("tree-below", descendant_count))),
         notes: to_single_line(&group.row.description, MAX_DESCRIPTION_CHARS),
     }))
 }
@@ -157,7 +158,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     });
     let (layout, ancestors, can_add) = frame.await?;
     let is_search = !tree_query.text.is_empty();
-    let can_search = is_search || total >= SEARCH_THRESHOLD || lines.iter().any(|line| line.below.is_some());
+    let can_search = is_search || total >= SEARCH_THRESHOLD || lines.iter().any(|line| line.subgroups_link.is_some());
     let paging = Pagination::new(lang, call, total).with_sizes(call, lines.len());
     let template = GroupTreePage {
         layout,
@@ -165,8 +166,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             Some(name) if !is_search => lang.with("tree-below-title", "group", name),
             _ => lang.text("tree-title"),
         },
-        above: ancestors,
-        add: can_add.then(|| urls::build("/groups/new", &[("below", request.query_param("below"))])),
+        ancestors,
+        create_url: can_add.then(|| urls::build("/groups/new", &[("below", request.query_param("below"))])),
         search: can_search.then(|| tree_query.text.to_owned()),
         count: lang.format_count(if is_search { "tree-found" } else { "tree-count" }, total),
         lines,

@@ -8,7 +8,7 @@ use woad_identity::access::{self, Permission};
 use woad_identity::transaction_step::{self, TransactionStep};
 use woad_identity::users::group::{MembershipPeriod, add_member, remove_member};
 use woad_identity::users::user::Provenance;
-use woad_identity::{Caller, DomainError, GroupId, RealmId, TxResult, UserId};
+use woad_identity::{Caller, DomainError, GroupId, RealmId, RecordKey as _, TxResult, UserId};
 
 use super::MAX_OUTCOME_BYTES;
 
@@ -32,7 +32,7 @@ pub(crate) fn load_memberships(
 ) -> Result<MembershipPeriods, AbortError> {
     let memberships =
         access::authorize_read(read, realm, caller, Permission::ReadUserGroups(user))?.user_memberships(user)?;
-    Ok(memberships.into_iter().map(|item| (item.key.2, (item.row.starts_ms, item.row.ends_ms))).collect())
+    Ok(memberships.into_iter().map(|item| (item.group_id(), (item.row.starts_ms, item.row.ends_ms))).collect())
 }
 
 impl MembershipUndo {
@@ -144,10 +144,10 @@ mod tests {
     #[test]
     fn encoded_undo_data_round_trips() {
         let group = GroupId([1; 16]);
-        let below = GroupId([0xff; 16]);
-        let previous = MembershipPeriods::from([(group, (0, 5)), (below, (0, 0))]);
+        let subgroup = GroupId([0xff; 16]);
+        let previous = MembershipPeriods::from([(group, (0, 5)), (subgroup, (0, 0))]);
         let mut before = MembershipUndo::default();
-        before.record(UserId([2; 16]), &previous, &MembershipPeriods::from([(below, (0, 0))]));
+        before.record(UserId([2; 16]), &previous, &MembershipPeriods::from([(subgroup, (0, 0))]));
         before.record(UserId([3; 16]), &MembershipPeriods::new(), &previous);
         assert_eq!(before.group_count(), 2);
         assert_eq!(MembershipUndo::parse(&before.encode().unwrap()), Some(before));

@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_enrolment::group_request::display_name;
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::access::ReadAccess;
 use woad_identity::listing::RealmLists;
@@ -36,11 +37,11 @@ pub(super) fn resolve(
         text.split_once('<').and_then(|(_, rest)| rest.split_once('>')).map(|(email_address, _)| email_address);
     let text = trim(email_address.unwrap_or(text));
     if let Some(user) = reader.user_by_name(text)? {
-        return Ok(UserMatch::Unique(user.key.1));
+        return Ok(UserMatch::Unique(user.id()));
     }
     let mut email_matches = reader.users_by_email(text)?;
     if let [user] = email_matches.as_slice() {
-        return Ok(UserMatch::Unique(user.key.1));
+        return Ok(UserMatch::Unique(user.id()));
     }
     if email_matches.is_empty() {
         let terms = UserListQuery::parse_terms(text);
@@ -69,14 +70,14 @@ pub(super) fn candidate_input(lang: Lang, id: &str, text: &str, users: &[StoredR
         let email = user.row.primary_email().map(|email| email.value.clone());
         let identifiers = [Some(user.row.user_name.clone()), email];
         InputChoice {
-            value: user.key.1.to_string(),
+            value: user.id().to_string(),
             text: display_name(&user.row),
             hint: identifiers.into_iter().flatten().collect::<Vec<_>>().join(" · "),
         }
     };
     let choices = users.iter().map(to_choice).collect();
     FormInput {
-        typed: InputKind::Radio(choices),
+        kind: InputKind::Radio(choices),
         ..FormInput::single_line(id, lang.with("group-page-subject", "text", text), "off")
     }
 }

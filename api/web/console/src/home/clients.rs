@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::ReadAccess;
 use woad_identity::clients::client::Clients;
-use woad_identity::{ClientId, UserId};
+use woad_identity::{ClientId, RecordKey as _, UserId};
 use woad_ui::client_summary;
 
 /// The number of the organisation's clients shown per page.
@@ -23,7 +23,7 @@ pub(super) struct ClientLink {
 
 /// The links of one page.
 pub(super) struct ClientLinks {
-    pub(super) all: Vec<ClientLink>,
+    pub(super) links: Vec<ClientLink>,
     /// The last client on this page, if more follow.
     pub(super) next: Option<ClientId>,
 }
@@ -49,11 +49,14 @@ pub(super) fn list_links(
     after: Option<&ClientId>,
 ) -> Result<ClientLinks, AbortError> {
     let used = reader.client_access(user)?.clients;
-    let used_ids: BTreeSet<&ClientId> = used.iter().map(|access| &access.client.key.1).collect();
+    let used_ids: BTreeSet<&ClientId> = used.iter().map(|access| access.client.client_id()).collect();
     let clients = reader.clients_with_home_page(after, PAGE_SIZE + 1)?;
-    let next =
-        clients.get(PAGE_SIZE.saturating_sub(1)).filter(|_| clients.len() > PAGE_SIZE).map(|last| last.key.1.clone());
+    let next = clients
+        .get(PAGE_SIZE.saturating_sub(1))
+        .filter(|_| clients.len() > PAGE_SIZE)
+        .map(|last| last.client_id().clone());
     let first = used.iter().filter(|_| after.is_none()).filter_map(|access| to_link(&access.client));
-    let others = clients.iter().take(PAGE_SIZE).filter(|client| !used_ids.contains(&client.key.1)).filter_map(to_link);
-    Ok(ClientLinks { all: first.chain(others).collect(), next })
+    let others =
+        clients.iter().take(PAGE_SIZE).filter(|client| !used_ids.contains(client.client_id())).filter_map(to_link);
+    Ok(ClientLinks { links: first.chain(others).collect(), next })
 }

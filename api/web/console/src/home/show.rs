@@ -24,7 +24,7 @@ struct HomePage {
     heading: String,
     /// The text below the heading; may be empty.
     text: String,
-    needs: Vec<UserTask>,
+    tasks: Vec<UserTask>,
     links: Vec<ClientLink>,
     paging: Pagination,
 }
@@ -42,18 +42,18 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             let heading = lang.text("home-tab");
             let message = lang.text("home-tab-text");
             let paging = Pagination::from_cursor(call, None);
-            return Ok(HomePage { layout, heading, text: message, needs: Vec::new(), links: Vec::new(), paging });
+            return Ok(HomePage { layout, heading, text: message, tasks: Vec::new(), links: Vec::new(), paging });
         }
         let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
         let client_links = clients::list_links(reader, request.user_id(), after.as_ref())?;
         let tasks = if after.is_none() { tasks::list(&request, view)? } else { Vec::new() };
-        let (heading, message) = match (tasks.len(), client_links.all.is_empty()) {
+        let (heading, message) = match (tasks.len(), client_links.links.is_empty()) {
             (0, true) => (lang.text("home-nothing"), lang.text("home-nothing-text")),
             (0, false) => (lang.text("home-where"), String::new()),
             (count, _) => (lang.with("overview-title", "count", count), String::new()),
         };
         let paging = Pagination::from_cursor(call, client_links.next.as_ref().map(ClientId::as_str));
-        Ok(HomePage { layout, heading, text: message, needs: tasks, links: client_links.all, paging })
+        Ok(HomePage { layout, heading, text: message, tasks, links: client_links.links, paging })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))
 }

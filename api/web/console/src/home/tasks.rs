@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, Read as _, View};
 use woad_enrolment::PendingCounts;
 use woad_enrolment::membership_expiry::NOTICE_PERIOD;
+use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -36,11 +37,13 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     let realm = &request.page.call.realm;
     let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
     let user = &request.session.user().row;
-    let soon = view.now().plus_ms(u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)).0;
+    let notice_horizon_ms = view.now().plus_ms(u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)).0;
     let mut tasks = Vec::new();
     let terms = aup::get(view, &realm.key)?.map(|rules| rules.terms);
     let unsigned = terms.is_some_and(|terms| aup::signed_ms(user).is_none_or(|at| !terms.is_current_version(at)));
-    if let Some(stop) = terms.and_then(|terms| terms.blocked_from_ms(user)).filter(|stop| unsigned || *stop <= soon) {
+    if let Some(stop) =
+        terms.and_then(|terms| terms.blocked_from_ms(user)).filter(|stop| unsigned || *stop <= notice_horizon_ms)
+    {
         let message = if stop <= view.now().0 {
             lang.text("home-aup-now")
         } else {
@@ -48,12 +51,12 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         };
         tasks.push(UserTask::new(lang.text("home-aup"), message, "/rules", lang.text("home-aup-go")));
     }
-    if user.end_time_ms != 0 && user.end_time_ms <= soon {
+    if user.end_time_ms != 0 && user.end_time_ms <= notice_horizon_ms {
         let support_link = support::contact_href(&realm.row).map(|href| (href, lang.text("home-end-go")));
         let title = lang.with("home-end", "day", format_last_day(lang, user.end_time_ms));
         tasks.push(UserTask { title, text: lang.text("home-end-text"), next: support_link });
     }
-    tasks.extend(expiring_memberships_task(request, reader, soon)?);
+    tasks.extend(expiring_memberships_task(request, reader, notice_horizon_ms)?);
     let PendingCounts { registrations, group_requests, claims, .. } =
         PendingCounts::count(view, realm, &request.caller)?;
     for (count, key, message, href, button) in [
@@ -73,14 +76,14 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
 fn expiring_memberships_task(
     request: &AuthenticatedRequest,
     reader: ReadAccess<'_, View<'_>>,
-    soon: u64,
+    notice_horizon_ms: u64,
 ) -> Result<Option<UserTask>, AbortError> {
     let lang = request.lang();
     let memberships = reader.user_memberships(request.user_id())?;
     let expiring: BTreeMap<_, _> = memberships
         .iter()
-        .map(|member| (member.key.2, member.row.ends_ms))
-        .filter(|(_, ends)| *ends != 0 && *ends <= soon)
+        .map(|member| (member.group_id(), member.row.ends_ms))
+        .filter(|(_, ends)| *ends != 0 && *ends <= notice_horizon_ms)
         .collect();
     let mut listed = Vec::new();
     for (group, ends) in &expiring {

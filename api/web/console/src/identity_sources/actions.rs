@@ -36,7 +36,7 @@ async fn confirm(
     let fields =
         [ACTION, KEY].map(|name| (name.to_owned(), request.form().get(name).unwrap_or_default().to_owned())).into();
     let action = href(&source.id);
-    let back = href(&source.id);
+    let back_url = href(&source.id);
     let texts = vec![plain(&texts)];
     request
         .render_confirmation(
@@ -47,8 +47,8 @@ async fn confirm(
                 submit,
                 action,
                 fields,
-                sure: confirmation.to_owned(),
-                back,
+                confirmation_value: confirmation.to_owned(),
+                back_url,
                 ..ConfirmationPrompt::default()
             },
         )
@@ -81,7 +81,7 @@ pub(super) async fn submit(
     let realm = request.realm();
     let caller = &request.caller;
     let field_value = |name: &str| request.form().get(name).unwrap_or_default();
-    let waiting = source.sync.as_ref().map_or(0, |sync| sync.waiting);
+    let waiting = source.sync.as_ref().map_or(0, |sync| sync.pending_suspensions);
     let outcome = match if request.is_redisplay() { "" } else { field_value(ACTION) } {
         "sync" => request_sync(&request, &id, false, 0).await?,
         "dry-run" => request_sync(&request, &id, true, 0).await?,

@@ -162,10 +162,10 @@ impl InitialSettings {
         let label = setting_text(lang, "source-set-", setting.name);
         let line = FormInput {
             required: false,
-            max: if setting.value_type == SettingType::Xml { 131_072 } else { 32_768 },
+            max_length: if setting.value_type == SettingType::Xml { 131_072 } else { 32_768 },
             ..FormInput::single_line(&id, label, "off")
         };
-        let typed = match setting.value_type {
+        let input_kind = match setting.value_type {
             _ if is_multiline(setting) => InputKind::TextArea,
             SettingType::Switch => InputKind::Checkbox,
             SettingType::Choice(choices) => InputKind::Select(
@@ -185,7 +185,7 @@ impl InitialSettings {
             } else {
                 String::new()
             };
-            return FormInput { typed, hint, complete: "new-password", ..line };
+            return FormInput { kind: input_kind, hint, autocomplete: "new-password", ..line };
         }
         let hint = match setting.name {
             "servers" => "ldaps://dc1.example.org ldaps://dc2.example.org",
@@ -195,7 +195,7 @@ impl InitialSettings {
             _ => "",
         };
         let hint = if hint.is_empty() { String::new() } else { lang.with("source-example", "text", hint) };
-        FormInput { typed, hint, value: self.value(setting).to_owned(), ..line }.with_submitted(form)
+        FormInput { kind: input_kind, hint, value: self.value(setting).to_owned(), ..line }.with_submitted(form)
     }
 
     /// Returns the settings that the form changes. A secret that is left empty keeps its value.

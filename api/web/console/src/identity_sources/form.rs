@@ -38,7 +38,7 @@ const UNTESTED: &str = "untested";
 struct SourcePresetsPage {
     layout: PageLayout,
     /// The presets, grouped by heading.
-    kinds: Vec<(String, Vec<&'static SourcePreset>)>,
+    preset_groups: Vec<(String, Vec<&'static SourcePreset>)>,
 }
 
 #[derive(Template)]
@@ -46,11 +46,11 @@ struct SourcePresetsPage {
 struct SourceFormPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
-    sheet: SourceFormView,
+    signed_in_user_id: String,
+    form: SourceFormView,
     inputs: Vec<FormInput>,
-    folds: Vec<(String, Vec<FormInput>)>,
-    untested: FormInput,
+    collapsed_sections: Vec<(String, Vec<FormInput>)>,
+    skip_test_input: FormInput,
     form_errors: SourceFormErrors,
 }
 
@@ -58,13 +58,13 @@ struct SourceFormPage {
 struct SourceFormView {
     title: String,
     action: String,
-    back: String,
-    hidden: (&'static str, String),
+    back_url: String,
+    hidden_field: (&'static str, String),
     /// The redirect URI to register with the provider.
     redirect_uri: Option<String>,
     initial: InitialSettings,
     /// The settings that are shown expanded. They are required unless optional by nature.
-    asks: Vec<&'static SourceSetting>,
+    primary_settings: Vec<&'static SourceSetting>,
     is_new: bool,
 }
 
@@ -85,11 +85,11 @@ impl SourceFormView {
         Some(Self {
             title: request.lang().with("source-connect-one", "name", preset.title),
             action: format!("{LIST_PATH}/new"),
-            back: LIST_PATH.to_owned(),
-            hidden: (PRESET, preset.id.to_owned()),
+            back_url: LIST_PATH.to_owned(),
+            hidden_field: (PRESET, preset.id.to_owned()),
             redirect_uri: preset.kind.is_oauth().then(|| discovery::endpoint_url(issuer, "/login/with/ID/back")),
             initial: InitialSettings { kind: preset.kind, values, secrets: Vec::new() },
-            asks: [setting::NAME].iter().chain(preset.prompts).copied().collect(),
+            primary_settings: [setting::NAME].iter().chain(preset.prompts).copied().collect(),
             is_new: true,
         })
     }
@@ -103,11 +103,11 @@ impl SourceFormView {
         Self {
             title: request.lang().with("source-change-one", "name", source.name.as_str()),
             action: format!("{}/change", href(&source.id)),
-            back: href(&source.id),
-            hidden: (REVISION, revision),
+            back_url: href(&source.id),
+            hidden_field: (REVISION, revision),
             redirect_uri: None,
             initial: InitialSettings { kind, values: source.settings, secrets: source.secrets },
-            asks: [setting::NAME, setting::ENABLED].iter().chain(preset_settings).copied().collect(),
+            primary_settings: [setting::NAME, setting::ENABLED].iter().chain(preset_settings).copied().collect(),
             is_new: false,
         }
     }
@@ -128,8 +128,8 @@ impl SourceFormView {
         let form = if request.form().has("by") { request.form() } else { &empty };
         let id = FormInput {
             hint: lang.text("source-id-hint"),
-            max: 32,
-            typed: InputKind::SingleLine("url"),
+            max_length: 32,
+            kind: InputKind::SingleLine("url"),
             ..FormInput::single_line(ID, lang.text("source-id"), "off")
         };
         let optional = [
@@ -142,7 +142,7 @@ impl SourceFormView {
             setting::ENDPOINT_PASSWORD,
         ];
         let primary_input = |setting: &&SourceSetting| {
-            let is_alternative = self.asks.contains(&setting::METADATA);
+            let is_alternative = self.primary_settings.contains(&setting::METADATA);
             let required = !optional.contains(setting)
                 && !is_alternative
                 && (self.is_new || setting.value_type != setting::SettingType::Secret);
@@ -152,31 +152,31 @@ impl SourceFormView {
             .is_new
             .then(|| id.with_submitted(form))
             .into_iter()
-            .chain(self.asks.iter().map(primary_input))
+            .chain(self.primary_settings.iter().map(primary_input))
             .collect();
         let build_section = |key: &str| {
             let folded = self
                 .initial
                 .settings()
-                .filter(|setting| fields::section_key(setting) == key && !self.asks.contains(setting));
+                .filter(|setting| fields::section_key(setting) == key && !self.primary_settings.contains(setting));
             (lang.text(key), folded.map(|setting| self.initial.input(lang, setting, form)).collect::<Vec<_>>())
         };
         let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
         let template = SourceFormPage {
             csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-            by: request.user_id().to_string(),
+            signed_in_user_id: request.user_id().to_string(),
             layout: PageLayout { failed, ..layout },
             inputs,
-            folds: ["source-connection", "source-its-users", "source-its-groups"]
+            collapsed_sections: ["source-connection", "source-its-users", "source-its-groups"]
                 .map(build_section)
                 .into_iter()
                 .filter(|fold| !fold.1.is_empty())
                 .collect(),
-            untested: FormInput {
-                typed: InputKind::Checkbox,
+            skip_test_input: FormInput {
+                kind: InputKind::Checkbox,
                 ..FormInput::single_line(UNTESTED, lang.text("source-untested"), "off")
             },
-            sheet: self,
+            form: self,
             form_errors,
         };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
@@ -254,7 +254,7 @@ pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Respo
     };
     Ok(page::render_console(
         StatusCode::OK,
-        &SourcePresetsPage { layout: layout.await?, kinds: SourceKind::ALL.map(presets_for).into() },
+        &SourcePresetsPage { layout: layout.await?, preset_groups: SourceKind::ALL.map(presets_for).into() },
     ))
 }
 

@@ -27,7 +27,7 @@ struct SourceRow {
 #[template(path = "identity_sources.html")]
 struct SourceListPage {
     layout: PageLayout,
-    manages: bool,
+    can_manage: bool,
     lines: Vec<SourceRow>,
 }
 
@@ -48,7 +48,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             .collect();
         Ok(SourceListPage {
             layout: request.layout(view, MenuSection::IdentitySources)?,
-            manages: request.has_permission(view, Permission::Administer)?,
+            can_manage: request.has_permission(view, Permission::Administer)?,
             lines,
         })
     });

@@ -48,11 +48,11 @@ pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
         SourceWarning::CertificateEnds { ends_ms } => with_day("source-certificate-ends", ends_ms),
         SourceWarning::KeyEnds { ends_ms } => with_day("source-key-ends", ends_ms),
         SourceWarning::NoKey => lang.text("source-no-key"),
-        SourceWarning::Waiting { people: users } => lang.with("source-waiting", "count", users),
+        SourceWarning::Waiting { user_count: users } => lang.with("source-waiting", "count", users),
         SourceWarning::SyncFailed => lang.text("source-sync-failed"),
         SourceWarning::MetadataFailed => lang.text("source-metadata-failed"),
     };
-    source.attention.iter().map(describe).collect()
+    source.warnings.iter().map(describe).collect()
 }
 
 /// Loads the status of the identity source named in the path.

@@ -35,19 +35,19 @@ pub(super) struct ActionOutput {
 struct SourcePage {
     layout: PageLayout,
     csrf: String,
-    at: String,
-    manages: bool,
+    base_url: String,
+    can_manage: bool,
     kind: String,
     warnings: Vec<String>,
-    facts: Vec<(String, String)>,
+    details: Vec<(String, String)>,
     /// The last synchronisation: a summary and its counts.
-    last: Option<(String, Vec<(String, String)>)>,
+    last_sync: Option<(String, Vec<(String, String)>)>,
     /// The ID and details of each key.
     keys: Vec<(String, String)>,
     /// For each part of an account: its label, its current value and its previewed value.
     account: Vec<[String; 3]>,
-    manager: SourceView,
-    brought: ActionOutput,
+    source: SourceView,
+    action_output: ActionOutput,
 }
 
 /// Summarises a metadata load. A load is recorded only if it was requested manually or found changes.
@@ -58,7 +58,7 @@ fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFee
         ("source-count-added", report.created),
         ("source-count-changed", report.changed),
         ("source-count-removed", report.removed),
-        ("source-count-left-out", report.left_out),
+        ("source-count-left-out", report.skipped),
     ];
     let counts =
         counts.into_iter().filter(|(_, count)| *count != 0).map(|(key, count)| (lang.text(key), format_count(count)));
@@ -80,8 +80,8 @@ fn summarise_sync(lang: Lang, report: &SyncReport) -> (String, Vec<(String, Stri
         ("source-count-changed", report.changed),
         ("source-count-moved", report.moved),
         ("source-count-suspended", report.suspended),
-        ("source-count-left-out", report.left_out),
-        ("source-count-waiting", report.waiting),
+        ("source-count-left-out", report.skipped),
+        ("source-count-waiting", report.pending_suspensions),
     ];
     let counts = counts.into_iter().filter(|(key, count)| *count != 0 || *key == "source-count-read");
     let counts =
@@ -158,16 +158,16 @@ pub(super) async fn render(
     let template = SourcePage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
-        at: href(&source.id),
-        manages: can_manage,
+        base_url: href(&source.id),
+        can_manage,
         kind: kind_label(lang, source.kind),
         warnings: format_warnings(lang, &source),
-        facts: base_facts
+        details: base_facts
             .chain(facts.into_iter().filter_map(setting_fact))
             .filter(|(_, value)| !value.is_empty())
             .collect(),
-        last: source.sync.as_ref().and_then(|sync| {
-            let report = sync.last.as_ref()?;
+        last_sync: source.sync.as_ref().and_then(|sync| {
+            let report = sync.last_report.as_ref()?;
             Some(if source.metadata_url.is_some() {
                 summarise_metadata_load(lang, report, &sync.feeds)
             } else {
@@ -176,8 +176,8 @@ pub(super) async fn render(
         }),
         keys: source.keys.iter().map(|item| describe_key(lang, item)).collect(),
         account: output.preview.iter().flatten().flat_map(|preview| account_comparison(lang, preview)).collect(),
-        manager: source,
-        brought: output,
+        source,
+        action_output: output,
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -57,13 +57,13 @@ async fn failing_settings_are_saved_only_on_request_and_secrets_are_not_echoed()
         .filter(|setting| !["", "false"].contains(&setting.default))
         .map(|setting| (super::fields::field_name(setting), setting.default))
         .collect();
-    let typed = [
+    let entered_fields = [
         ("id", "Google"),
         ("issuer", "https://accounts.google.com"),
         ("client_id", "1234"),
         ("secret-client_secret", "s3cret-value"),
     ];
-    let fields: Vec<_> = defaults.iter().map(|(id, value)| (id.as_str(), *value)).chain(typed).collect();
+    let fields: Vec<_> = defaults.iter().map(|(id, value)| (id.as_str(), *value)).chain(entered_fields).collect();
     let error = ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &fields).await;
     assert!(
         error.contains_text("The test failed") && error.contains_text("1234") && !error.contains_text("s3cret-value"),
@@ -86,18 +86,18 @@ async fn missing_scim_key_is_flagged_on_dashboard_and_new_key_is_shown_once() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
     let path = format!("{NEW_PATH}?preset=scim");
-    let at = "/identity-managers/hr";
+    let source_path = "/identity-managers/hr";
     ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &[("id", "hr"), ("enabled", "true"), ("scim", "true")])
         .await;
     assert!(ada.get("/overview").await.contains_text("has no SCIM key"));
-    let csrf = ada.get(at).await.field_value("csrf");
-    assert!(ada.post(at, &[("csrf", &csrf), ("act", "add-key")]).await.contains_text("id=\"scim-key\""));
+    let csrf = ada.get(source_path).await.field_value("csrf");
+    assert!(ada.post(source_path, &[("csrf", &csrf), ("act", "add-key")]).await.contains_text("id=\"scim-key\""));
     assert!(
-        !ada.get(at).await.contains_text("id=\"scim-key\"")
+        !ada.get(source_path).await.contains_text("id=\"scim-key\"")
             && !ada.get("/overview").await.contains_text("has no SCIM key")
     );
 
-    assert!(ada.post(at, &[("csrf", &csrf), ("act", "delete")]).await.contains_text("Delete hr?"));
-    ada.post(at, &[("csrf", &csrf), ("act", "delete"), ("sure", "hr")]).await;
-    assert_eq!(ada.get(at).await.status, 404);
+    assert!(ada.post(source_path, &[("csrf", &csrf), ("act", "delete")]).await.contains_text("Delete hr?"));
+    ada.post(source_path, &[("csrf", &csrf), ("act", "delete"), ("sure", "hr")]).await;
+    assert_eq!(ada.get(source_path).await.status, 404);
 }

@@ -35,9 +35,9 @@ const IDEMPOTENCY_KEY: &str = "once";
 struct RegisterClientPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
-    once: String,
-    questions: ClientFormInputs,
+    signed_in_user_id: String,
+    idempotency_key: String,
+    inputs: ClientFormInputs,
     errors: FormErrors,
 }
 
@@ -58,9 +58,9 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     };
     let template = RegisterClientPage {
         csrf: csrf_token(&layout),
-        by: request.user_id().to_string(),
-        once: idempotency_key,
-        questions: ClientFormInputs::new(request.lang(), request.form()),
+        signed_in_user_id: request.user_id().to_string(),
+        idempotency_key,
+        inputs: ClientFormInputs::new(request.lang(), request.form()),
         layout: PageLayout { failed: !errors.is_empty(), ..layout },
         errors,
     };

@@ -65,8 +65,8 @@ pub(super) async fn submit(
             text: vec![plain(&message), message_with_text(lang, "own-applications-delete-text", "name", name)],
             submit: lang.text("own-applications-delete"),
             action: format!("{}/delete", href(&id)),
-            sure: confirmation,
-            back: href(&id),
+            confirmation_value: confirmation,
+            back_url: href(&id),
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::OwnApplications, prompt).await;

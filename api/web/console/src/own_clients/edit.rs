@@ -6,6 +6,7 @@ use http::StatusCode;
 use raft_store_core::StoredRecord;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
+use woad_identity::RecordKey as _;
 use woad_identity::clients::client::registration::{self, ManagementRequest, NewCredentials, RegistrationError};
 use woad_identity::clients::client::{ClientSecret, Clients};
 use woad_identity::opaque_token::OpaqueToken;
@@ -29,7 +30,7 @@ use crate::path::IdPath;
 struct OwnClientPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     href: String,
     name: String,
     id: String,
@@ -37,8 +38,8 @@ struct OwnClientPage {
     /// Whether the client authenticates with a secret.
     has_secret: bool,
     /// The URL of the page that previews the claims that the client receives.
-    try_it: String,
-    questions: ClientFormInputs,
+    token_preview_url: String,
+    inputs: ClientFormInputs,
     errors: FormErrors,
 }
 
@@ -61,7 +62,7 @@ async fn render(
     mut errors: FormErrors,
 ) -> Result<Response, PageError> {
     let lang = request.lang();
-    let id = &client.key.1;
+    let id = client.client_id();
     let layout = request.read(|view| request.layout(view, MenuSection::OwnApplications)).await?;
     let mut inputs = ClientFormInputs::for_client(lang, &client.row, request.form());
     let status = match (conflicts.is_empty(), errors.is_empty()) {
@@ -71,20 +72,22 @@ async fn render(
     };
     for (field, concurrent_value) in conflicts {
         errors.push(field, lang.with("field-clash", "theirs", concurrent_value.as_str()));
-        for input in inputs.first.iter_mut().chain(&mut inputs.more).filter(|input| input.id == field) {
-            input.was = Some(concurrent_value.clone());
+        for input in
+            inputs.primary_inputs.iter_mut().chain(&mut inputs.collapsed_inputs).filter(|input| input.id == field)
+        {
+            input.original_value = Some(concurrent_value.clone());
         }
     }
     let template = OwnClientPage {
         csrf: csrf_token(&layout),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         href: href(id),
         name: client_summary::display_name(client).to_owned(),
         id: id.to_string(),
         issuer: request.page.call.realm.row.issuer.clone(),
         has_secret: !client.row.secrets.is_empty(),
-        try_it: urls::build("/try", &[("client", id.as_str())]),
-        questions: inputs,
+        token_preview_url: urls::build("/try", &[("client", id.as_str())]),
+        inputs,
         layout: PageLayout { failed: !errors.is_empty(), ..layout },
         errors,
     };
@@ -149,7 +152,7 @@ pub(super) async fn submit(
         SaveOutcome::Updated(changes, dropped_scopes) => {
             let mut outcome = FlashMessage::success(lang.text("own-applications-saved"));
             if !dropped_scopes.is_empty() {
-                outcome.good = false;
+                outcome.success = false;
                 outcome.text.push(lang.with("own-applications-left-out", "scopes", dropped_scopes.to_string()));
             }
             if let Some(fields) = changes.undo_fields() {

@@ -37,7 +37,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let confirmation = access.granted_ms.to_string();
     if !request.has_confirmed(&confirmation) {
         let organisation = organisation_name(&request.page.call.realm);
-        let later = if access.client.row.approved_for_everybody {
+        let future_access_text = if access.client.row.approved_for_everybody {
             let name = ("name", name);
             let organisation = ("organisation", organisation.as_str());
             message_with_two_texts(lang, "own-applications-revoke-preapproved", name, organisation)
@@ -46,12 +46,12 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         };
         let prompt = ConfirmationPrompt {
             title: lang.with("own-applications-revoke-title", "name", name),
-            text: vec![message_with_text(lang, "own-applications-revoke-now", "name", name), later],
+            text: vec![message_with_text(lang, "own-applications-revoke-now", "name", name), future_access_text],
             submit: lang.text("own-applications-revoke"),
             action: "/account/applications/withdraw".to_owned(),
             fields: vec![("client".to_owned(), id.to_string())],
-            sure: confirmation,
-            back: PATH.to_owned(),
+            confirmation_value: confirmation,
+            back_url: PATH.to_owned(),
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::OwnApplications, prompt).await;

@@ -71,8 +71,8 @@ async fn confirm(request: &AuthenticatedRequest, path: &IdPath) -> Result<Respon
         text: vec![message_with_text(lang, "own-applications-secret-text", "name", name)],
         submit: lang.text("own-applications-secret-submit"),
         action: format!("{}/secret", href(&id)),
-        sure: confirmation_token(&client.row),
-        back: href(&id),
+        confirmation_value: confirmation_token(&client.row),
+        back_url: href(&id),
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(MenuSection::OwnApplications, prompt).await

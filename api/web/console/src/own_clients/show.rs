@@ -7,6 +7,7 @@ use http::StatusCode;
 use raft_store_core::{AbortError, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::realms::realm::{ClientRegistrationPolicy, Realm};
 use woad_identity::tokens::consent::ClientAccess;
@@ -28,12 +29,12 @@ struct OwnClientListPage {
     layout: PageLayout,
     csrf: String,
     heading: String,
-    allowed: Vec<AuthorizedClientRow>,
+    authorized: Vec<AuthorizedClientRow>,
     /// Whether more clients have access than are shown.
-    more: bool,
+    has_more: bool,
     owned: Vec<OwnClientRow>,
     /// The URL for registering a client; `None` if the realm allows no registration.
-    new: Option<&'static str>,
+    register_url: Option<&'static str>,
 }
 
 /// A client with access to the account, through a remembered consent, refresh tokens or both.
@@ -56,7 +57,7 @@ struct OwnClientRow {
     /// `None` if the client is suspended and cannot be edited.
     href: Option<String>,
     /// The day the client will be deleted unless it is used.
-    ends: Option<String>,
+    expires_on: Option<String>,
 }
 
 impl AuthorizedClientRow {
@@ -74,11 +75,11 @@ impl AuthorizedClientRow {
             (!access.remembered).then_some("own-applications-once")
         };
         Ok(Self {
-            id: access.client.key.1.to_string(),
+            id: access.client.client_id().to_string(),
             access: AccessSummary::for_client(lang, custom, realm, &access.client.row, &access.scopes)?,
             audiences: client_summary::render_audiences(
                 view,
-                &access.client.key.0,
+                access.client.realm_id(),
                 lang,
                 &access.audiences,
                 &access.client.row.role_audiences,
@@ -106,7 +107,7 @@ fn list_own_clients(
         rows.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
             href: client.row.active.then(|| href(&id)),
-            ends: (ends_ms != 0).then(describe_expiry),
+            expires_on: (ends_ms != 0).then(describe_expiry),
         });
     }
     rows.sort_by_cached_key(|item| item.name.to_lowercase());
@@ -125,15 +126,15 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             .clients
             .iter()
             .map(|access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access));
-        let allowed = allowed.collect::<Result<Vec<_>, _>>()?;
+        let authorized = allowed.collect::<Result<Vec<_>, _>>()?;
         let layout = request.layout(view, MenuSection::OwnApplications)?;
         Ok(OwnClientListPage {
             csrf: csrf_token(&layout),
-            heading: lang.with("own-applications-count", "count", allowed.len()),
-            allowed,
-            more: accesses.has_more,
+            heading: lang.with("own-applications-count", "count", authorized.len()),
+            authorized,
+            has_more: accesses.has_more,
             owned: list_own_clients(&request, reader)?,
-            new: (realm.row.client_registration_policy()? != ClientRegistrationPolicy::Disabled)
+            register_url: (realm.row.client_registration_policy()? != ClientRegistrationPolicy::Disabled)
                 .then_some(create::PATH),
             layout,
         })

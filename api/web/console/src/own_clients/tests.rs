@@ -57,8 +57,8 @@ async fn invalid_redirect_uri_is_reported_at_its_field() {
     assert_eq!(rejected.status, 400);
     assert!(rejected.contains_text("People can't be sent to “http://sky.example/cb”"));
     assert_eq!(rejected.field_value("name"), "Sky");
-    let without = mira.open_and_submit(NEW, &[("name", "Sky"), ("kind", "web")]).await;
-    assert!(without.contains_text("Write the address to which people return."));
+    let missing_uri_response = mira.open_and_submit(NEW, &[("name", "Sky"), ("kind", "web")]).await;
+    assert!(missing_uri_response.contains_text("Write the address to which people return."));
     assert!(mira.open_and_submit(NEW, &[("kind", "service")]).await.contains_text("Write a name"));
     assert!(owned_clients(&fixture, MIRA).is_empty());
 }
@@ -72,9 +72,9 @@ async fn form_input_is_restored_for_the_user_who_typed_it() {
     mira.jar.borrow_mut().clear();
     let preserved_form = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
     assert_eq!(preserved_form.status, 403);
-    let back = fixture.browser("mira").submit_form_to(NEW, &preserved_form, NEW, &[]).await;
-    assert_eq!((back.status, back.field_value("name")), (200, "Sky viewer".to_owned()));
-    assert!(back.contains_text("https://sky.example/cb"));
+    let restored_form = fixture.browser("mira").submit_form_to(NEW, &preserved_form, NEW, &[]).await;
+    assert_eq!((restored_form.status, restored_form.field_value("name")), (200, "Sky viewer".to_owned()));
+    assert!(restored_form.contains_text("https://sky.example/cb"));
     assert_eq!(fixture.browser("ben").submit_form_to(NEW, &preserved_form, NEW, &[]).await.field_value("name"), "");
     assert!(
         owned_clients(&fixture, MIRA).is_empty() && owned_clients(&fixture, BEN).is_empty(),
@@ -91,9 +91,9 @@ async fn edit_preserves_concurrent_changes_and_can_be_undone() {
     let page = mira.get(&href).await;
     let scope = page.field_value("scope");
     let form_fields = |name, back| [("name", name), ("lines-back", back), ("scope", scope.as_str())];
-    let here = "https://sky.example/cb";
+    let redirect_uri = "https://sky.example/cb";
     let there = "https://sky.example/other";
-    let renamed = mira.submit_form_to(&href, &page, &href, &form_fields("Stars", here)).await;
+    let renamed = mira.submit_form_to(&href, &page, &href, &form_fields("Stars", redirect_uri)).await;
     let moved = mira.submit_form_to(&href, &page, &href, &form_fields("Sky viewer", there)).await;
     assert!(mira.get(moved.location()).await.contains_text("Saved."));
     let now = mira.get(&href).await;
@@ -119,11 +119,11 @@ async fn new_secret_is_generated_once_and_only_after_confirmation() {
     let href = register_client(&fixture, &mira).await;
     fixture.advance_time(std::time::Duration::from_secs(1));
     let renew = format!("{href}/secret");
-    let question = mira.submit_form_to(&href, &mira.get(&href).await, &renew, &[]).await;
-    assert!(question.contains_text("ceases to work at once") && shown_secret(&question).is_none());
-    let renewed = mira.submit_form_to(&renew, &question, &renew, &[]).await;
+    let prompt = mira.submit_form_to(&href, &mira.get(&href).await, &renew, &[]).await;
+    assert!(prompt.contains_text("ceases to work at once") && shown_secret(&prompt).is_none());
+    let renewed = mira.submit_form_to(&renew, &prompt, &renew, &[]).await;
     assert!(shown_secret(&renewed).is_some());
-    let again = mira.submit_form_to(&renew, &question, &renew, &[]).await;
+    let again = mira.submit_form_to(&renew, &prompt, &renew, &[]).await;
     assert!(shown_secret(&again).is_none() && again.contains_text("A new secret for Sky viewer?"));
 }
 
@@ -134,11 +134,11 @@ async fn deleting_client_shows_its_number_of_users() {
     let href = register_client(&fixture, &mira).await;
     fixture.grant_profile_consent(BEN, &owned_clients(&fixture, MIRA)[0]);
     let delete = format!("{href}/delete");
-    let question = mira.submit_form_to(&href, &mira.get(&href).await, &delete, &[]).await;
-    assert!(question.contains_text("1 person uses it"));
-    let not_found = mira.submit_form_to(&delete, &question, &delete, &[]).await;
+    let prompt = mira.submit_form_to(&href, &mira.get(&href).await, &delete, &[]).await;
+    assert!(prompt.contains_text("1 person uses it"));
+    let not_found = mira.submit_form_to(&delete, &prompt, &delete, &[]).await;
     assert!(mira.get(not_found.location()).await.contains_text("Sky viewer is deleted."));
-    let again = mira.submit_form_to(&delete, &question, &delete, &[]).await;
+    let again = mira.submit_form_to(&delete, &prompt, &delete, &[]).await;
     assert!(mira.get(again.location()).await.contains_text("This application is deleted."));
     assert!(owned_clients(&fixture, MIRA).is_empty());
 }
@@ -161,10 +161,10 @@ async fn revoking_access_requires_confirmation_of_its_effects() {
     let page = mira.get(PATH).await;
     assert!(page.contains_text("1 application can use your account") && page.contains_text("Withdraw access of Maps"));
     let revoke_path = "/account/applications/withdraw";
-    let question = mira.submit_form_to(PATH, &page, revoke_path, &[]).await;
-    assert!(question.contains_text("has to ask you first"));
+    let prompt = mira.submit_form_to(PATH, &page, revoke_path, &[]).await;
+    assert!(prompt.contains_text("has to ask you first"));
     for _ in 0..2 {
-        let result = mira.submit_form_to(revoke_path, &question, revoke_path, &[]).await;
+        let result = mira.submit_form_to(revoke_path, &prompt, revoke_path, &[]).await;
         assert!(mira.get(result.location()).await.contains_text("has no access to your account any more."));
     }
     assert!(mira.get(PATH).await.contains_text("No application can use your account"));

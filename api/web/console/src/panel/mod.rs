@@ -31,11 +31,11 @@ pub(crate) const ACTION: &str = "act";
 pub(crate) struct Panel {
     pub(crate) title: String,
     /// The URL and label of the parent page.
-    pub(crate) back: Option<(&'static str, String)>,
+    pub(crate) back_link: Option<(&'static str, String)>,
     pub(crate) tabs: Vec<(String, String, bool)>,
     pub(crate) notes: Vec<String>,
     /// An introductory text and a secret that is shown only once.
-    pub(crate) once: Option<(String, String)>,
+    pub(crate) one_time_secret: Option<(String, String)>,
     /// The URL to which the page's forms are submitted.
     pub(crate) action: String,
     pub(crate) parts: Vec<PanelPart>,
@@ -47,7 +47,7 @@ pub(crate) struct Panel {
 struct PanelPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     panel: Panel,
 }
 
@@ -56,8 +56,12 @@ impl Panel {
         let layout = request.read(|view| request.layout(view, nav)).await?;
         let failed = !self.errors.is_empty();
         let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let template =
-            PanelPage { layout: PageLayout { failed, ..layout }, csrf, by: request.user_id().to_string(), panel: self };
+        let template = PanelPage {
+            layout: PageLayout { failed, ..layout },
+            csrf,
+            signed_in_user_id: request.user_id().to_string(),
+            panel: self,
+        };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 }
@@ -91,12 +95,12 @@ pub(crate) fn parse_day_end(request: &AuthenticatedRequest, name: &'static str) 
 /// Builds an optional input, which is multi-line if its name starts with `lines-`. `label` and `hint` are message keys;
 /// `hint` may be empty.
 pub(crate) fn optional_input(lang: Lang, id: &str, [label, hint]: [&str; 2], value: impl Into<String>) -> FormInput {
-    let (typed, max) =
+    let (input_kind, max_length) =
         if id.starts_with("lines-") { (InputKind::TextArea, 40_000) } else { (InputKind::SingleLine("text"), 2_048) };
     let hint = if hint.is_empty() { String::new() } else { lang.text(hint) };
     FormInput {
-        typed,
-        max,
+        kind: input_kind,
+        max_length,
         hint,
         value: value.into(),
         required: false,
@@ -111,7 +115,7 @@ pub(crate) fn required_input(lang: Lang, id: &str, texts: [&str; 2], value: impl
 
 /// Builds a checkbox.
 pub(crate) fn checkbox_input(lang: Lang, id: &str, texts: [&str; 2], is_checked: bool) -> FormInput {
-    FormInput { typed: InputKind::Checkbox, ..optional_input(lang, id, texts, if is_checked { "true" } else { "" }) }
+    FormInput { kind: InputKind::Checkbox, ..optional_input(lang, id, texts, if is_checked { "true" } else { "" }) }
 }
 
 /// Shows a confirmation page before a deletion, which submits the same form again. `confirmation` is the value that the
@@ -120,7 +124,7 @@ pub(crate) async fn confirm(
     request: &AuthenticatedRequest,
     nav: MenuSection,
     action: &str,
-    back: String,
+    back_url: String,
     [title, submit]: [String; 2],
     texts: &[String],
     confirmation: &str,
@@ -134,8 +138,8 @@ pub(crate) async fn confirm(
         submit,
         action: action.to_owned(),
         fields,
-        sure: confirmation.to_owned(),
-        back,
+        confirmation_value: confirmation.to_owned(),
+        back_url,
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(nav, prompt).await

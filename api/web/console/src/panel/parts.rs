@@ -11,20 +11,24 @@ const MAX_ROWS: usize = 100;
 pub(crate) struct ActionButton {
     pub(crate) text: String,
     /// Text that only screen readers announce, to distinguish buttons with the same label.
-    pub(crate) unseen: String,
+    pub(crate) screen_reader_text: String,
     pub(crate) fields: Vec<(&'static str, String)>,
 }
 
 impl ActionButton {
     /// Creates a button that applies `action` to the object `name`.
     pub(crate) fn new(label: String, action: &str, name: &str) -> Self {
-        Self { text: label, unseen: String::new(), fields: vec![("act", action.to_owned()), ("name", name.to_owned())] }
+        Self {
+            text: label,
+            screen_reader_text: String::new(),
+            fields: vec![("act", action.to_owned()), ("name", name.to_owned())],
+        }
     }
 
     /// Adds form fields, and the name of the target for screen readers.
     pub(crate) fn with_target(mut self, target: &str, fields: &[(&'static str, &str)]) -> Self {
         self.fields.extend(fields.iter().map(|(name, value)| (*name, (*value).to_owned())));
-        Self { unseen: target.to_owned(), ..self }
+        Self { screen_reader_text: target.to_owned(), ..self }
     }
 }
 
@@ -53,8 +57,8 @@ impl TableCell {
 
 pub(crate) struct PanelForm {
     /// Whether the form changes nothing and is submitted with GET.
-    pub(crate) only_asks: bool,
-    pub(crate) hidden: Vec<(&'static str, String)>,
+    pub(crate) uses_get: bool,
+    pub(crate) hidden_fields: Vec<(&'static str, String)>,
     pub(crate) inputs: Vec<FormInput>,
     pub(crate) submit: String,
 }
@@ -65,19 +69,24 @@ impl PanelForm {
     pub(crate) fn post(request: &AuthenticatedRequest, action: &str, mut inputs: Vec<FormInput>, submit: &str) -> Self {
         if request.form().get("act") == Some(action) {
             let refill = |input: FormInput| {
-                if input.complete == "new-password" { input } else { input.with_submitted(request.form()) }
+                if input.autocomplete == "new-password" { input } else { input.with_submitted(request.form()) }
             };
             inputs = inputs.into_iter().map(refill).collect();
         }
-        Self { only_asks: false, hidden: vec![("act", action.to_owned())], inputs, submit: request.lang().text(submit) }
+        Self {
+            uses_get: false,
+            hidden_fields: vec![("act", action.to_owned())],
+            inputs,
+            submit: request.lang().text(submit),
+        }
     }
 
     pub(crate) fn get(lang: Lang, inputs: Vec<FormInput>, submit: &str) -> Self {
-        Self { only_asks: true, hidden: Vec::new(), inputs, submit: lang.text(submit) }
+        Self { uses_get: true, hidden_fields: Vec::new(), inputs, submit: lang.text(submit) }
     }
 
     pub(crate) fn with_hidden(mut self, name: &'static str, value: impl Into<String>) -> Self {
-        self.hidden.push((name, value.into()));
+        self.hidden_fields.push((name, value.into()));
         self
     }
 }
@@ -105,7 +114,7 @@ pub(crate) fn build_table(
         return vec![PanelPart::Text(lang.text("panel-none"))];
     }
     let table = PanelPart::Table(headers.iter().map(|key| lang.text(key)).collect(), rows.take(MAX_ROWS).collect());
-    let more =
+    let truncation_note =
         (total > MAX_ROWS).then(|| PanelPart::Text(lang.with("panel-first-of", "total", lang.format_number(total))));
-    [table].into_iter().chain(more).collect()
+    [table].into_iter().chain(truncation_note).collect()
 }

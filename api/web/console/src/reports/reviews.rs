@@ -44,7 +44,7 @@ fn state_label(lang: Lang, campaign: &AccessReviewView) -> String {
 
 /// Returns the group or client under review.
 fn subject_label(lang: Lang, campaign: &AccessReviewView) -> String {
-    campaign.group.as_ref().or(campaign.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"))
+    campaign.group.as_ref().or(campaign.client_id.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"))
 }
 
 fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_manage: bool) -> Panel {
@@ -75,7 +75,7 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
 
 /// Returns the message arguments for a held campaign.
 pub(crate) fn held_counts(review: &AccessReviewView) -> FluentArgs<'static> {
-    FluentArgs::from_iter([("count", review.held), ("users", review.held_users)])
+    FluentArgs::from_iter([("count", review.held_item_count), ("users", review.held_users)])
 }
 
 /// Builds the warnings about why a campaign is or will be held, and the forms with which an administrator approves,
@@ -84,7 +84,7 @@ fn build_controls(request: &AuthenticatedRequest, campaign: &AccessReviewView) -
     let lang = request.lang();
     let id = campaign.id.to_string();
     let mut parts = Vec::new();
-    if campaign.held != 0 {
+    if campaign.held_item_count != 0 {
         parts.push(PanelPart::Warning(lang.format("reviews-held-count", &held_counts(campaign))));
     }
     if campaign.restored && matches!(campaign.state, "open" | "held") {
@@ -94,7 +94,8 @@ fn build_controls(request: &AuthenticatedRequest, campaign: &AccessReviewView) -
         let ends = vec![required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], "")];
         parts
             .push(PanelPart::Form(PanelForm::post(request, "extend", ends, "reviews-extend").with_hidden("name", &id)));
-        let approve = (campaign.held != 0).then(|| ActionButton::new(lang.text("reviews-approve"), "approve", &id));
+        let approve =
+            (campaign.held_item_count != 0).then(|| ActionButton::new(lang.text("reviews-approve"), "approve", &id));
         let cancel = ActionButton::new(lang.text("reviews-cancel"), "cancel", &id);
         parts.push(PanelPart::Buttons(approve.into_iter().chain([cancel]).collect()));
     }
@@ -141,17 +142,18 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         };
         let hidden_columns: &[&str] =
             if campaign.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
-        let mut parts = panel::render_table(lang, &items, hidden_columns, campaign.answers.then_some(&build_buttons));
+        let mut parts =
+            panel::render_table(lang, &items, hidden_columns, campaign.can_decide.then_some(&build_buttons));
         parts.push(export::download_links(lang, PATH, &[("name", id)]));
         parts.splice(0..0, build_controls(request, campaign));
-        let will_revoke = campaign.withdraw_unanswered && matches!(campaign.state, "collecting" | "open");
+        let will_revoke = campaign.revokes_unanswered && matches!(campaign.state, "collecting" | "open");
         let notes = [subject_label(lang, campaign), state_label(lang, campaign)]
             .into_iter()
             .chain(will_revoke.then(|| lang.text("reviews-revoke-unanswered")))
             .collect();
         Panel {
             title: campaign.name.clone(),
-            back: Some((PATH, lang.text("reviews-title"))),
+            back_link: Some((PATH, lang.text("reviews-title"))),
             notes,
             parts,
             ..Panel::default()
@@ -171,14 +173,14 @@ async fn create(request: &AuthenticatedRequest) -> Result<Response, PageError> {
         Err(errors) => return render(request, "", errors).await,
     };
     let name = field_value(request, "called").to_owned();
-    let application = optional_value(request, "application");
+    let client = optional_value(request, "application");
     let group = optional_value(request, "group");
     let new = CreateAccessReviewRequest {
         name,
-        application,
+        client_id: client,
         group,
         ends_ms,
-        withdraw_unanswered: request.form().has("withdraw"),
+        revokes_unanswered: request.form().has("withdraw"),
     };
     match panel::transact(request, |tx| review::create(tx, request.realm(), &new, &request.caller)).await? {
         Ok(id) => {

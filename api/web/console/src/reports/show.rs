@@ -101,9 +101,9 @@ pub(super) async fn show(
     let inputs: Vec<_> =
         fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, request.query_param(field))).collect();
     parts.extend((!inputs.is_empty()).then(|| PanelPart::Form(PanelForm::get(lang, inputs, "panel-show"))));
-    let back = Some(("/reports", lang.text("report-title")));
+    let back_link = Some(("/reports", lang.text("report-title")));
     let notes = vec![lang.text(intro)];
-    Panel { title: lang.text(title), back, notes, action: path, parts, errors, ..Panel::default() }
+    Panel { title: lang.text(title), back_link, notes, action: path, parts, errors, ..Panel::default() }
         .render(&request, MenuSection::Reports)
         .await
 }

@@ -44,7 +44,7 @@ async fn policies_can_be_dry_run_before_saving() {
     let fixture = ConsoleFixture::new();
     let ada = setup_role(&fixture).await;
     let page = ada.get("/access/policies?application=robot").await;
-    let send = async |policy: &str, more: &[(&str, &str)]| {
+    let send = async |policy: &str, extra_fields: &[(&str, &str)]| {
         let fields = [
             ("act", "save"),
             ("name", "robot"),
@@ -52,7 +52,7 @@ async fn policies_can_be_dry_run_before_saving() {
             ("lines-schema", SCHEMA),
             ("lines-policies", policy),
         ];
-        ada.submit_form("/access/policies", &page, &[&fields, more].concat()).await
+        ada.submit_form("/access/policies", &page, &[&fields, extra_fields].concat()).await
     };
     assert!(send("permit (", &[]).await.contains_text("line "));
     assert!(send(POLICY, &[("dry-run", "on")]).await.contains_text("mira"));
@@ -89,31 +89,33 @@ async fn members_see_none_of_these_pages() {
 
 /// Creates two reviews of a role with twelve holders, and lets both end unanswered.
 fn create_two_held_reviews(fixture: &ConsoleFixture) {
-    let by = Caller::system();
+    let caller = Caller::system();
     let staff = role::parse_name("staff").unwrap();
-    fixture.commit(|tx| role::define(tx, &vo(), &staff, &RoleSettings::default(), &by).unwrap());
+    fixture.commit(|tx| role::define(tx, &vo(), &staff, &RoleSettings::default(), &caller).unwrap());
     for number in 0..12 {
         let id = UserId([0x60 + number; 16]);
         fixture.insert_user(id, &format!("p{number}"), "", None);
         fixture.commit(|tx| {
-            role::grant(tx, &vo(), &staff, RoleHolder::User(id), MembershipPeriod::default(), &by).unwrap();
+            role::grant(tx, &vo(), &staff, RoleHolder::User(id), MembershipPeriod::default(), &caller).unwrap();
         });
     }
     let new = CreateAccessReviewRequest {
         name: "Spring".into(),
         ends_ms: NOW_MS + 1000,
-        withdraw_unanswered: true,
+        revokes_unanswered: true,
         ..CreateAccessReviewRequest::default()
     };
     for number in [1, 2] {
-        fixture.commit(|tx| assert_eq!(review::create(tx, &vo(), &new, &by).unwrap(), number));
+        fixture.commit(|tx| assert_eq!(review::create(tx, &vo(), &new, &caller).unwrap(), number));
     }
     // The first run builds the list of items; the second counts the decisions.
     for _ in 0..2 {
         for number in [1, 2] {
             let mut progress = None;
-            while let Some(next) =
-                fixture.memory.run(|tx| review::run_step(tx, &(vo(), number), progress.as_ref(), &by)).unwrap()
+            while let Some(next) = fixture
+                .memory_store
+                .run(|tx| review::run_step(tx, &(vo(), number), progress.as_ref(), &caller))
+                .unwrap()
             {
                 progress = Some(next);
             }
@@ -138,11 +140,11 @@ async fn a_held_review_is_on_the_dashboard_and_is_approved_extended_or_cancelled
     );
     let extended = send(&[("act", "extend"), ("name", "1"), ("ends", "2027-03-01")]).await;
     assert!(ada.get(extended.location()).await.contains_text("Open until"));
-    for (action, number, question, state) in [
+    for (action, number, prompt_text, state) in [
         ("cancel", "1", "revokes nothing more", "Cancelled"),
         ("approve", "2", "is revoked. Unanswered entries:", "is being revoked"),
     ] {
-        assert!(send(&[("act", action), ("name", number)]).await.contains_text(question));
+        assert!(send(&[("act", action), ("name", number)]).await.contains_text(prompt_text));
         let result = send(&[("act", action), ("name", number), ("sure", number)]).await;
         assert!(ada.get(result.location()).await.contains_text(state));
     }

@@ -9,6 +9,7 @@ use woad_enrolment::group_request::display_name;
 use woad_enrolment::invitation::{self, ResolvedInvitation};
 use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_identity::RecordKey as _;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::menu::MenuSection;
 
@@ -30,7 +31,7 @@ struct InvitationsPage {
     error: Option<String>,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     /// The invitations with a claim that awaits a decision.
     claims: Vec<InvitationRow>,
     open: Vec<InvitationRow>,
@@ -53,16 +54,16 @@ struct InvitationRow {
     /// The inviter's name; `None` for an operator or a deleted user.
     inviter: Option<String>,
     sent: FormattedTime,
-    ends: FormattedTime,
+    expires_on: FormattedTime,
     /// The email's delivery problem, if any.
-    trouble: Option<String>,
+    delivery_problem: Option<String>,
     claim: Option<InvitationClaim>,
 }
 
 /// A member's claim on an invitation, which awaits approval.
 struct InvitationClaim {
     name: String,
-    address: String,
+    email: String,
     text: Safe<String>,
     /// The groups that they would join; `None` if the visitor cannot approve.
     approvable_groups: Option<Vec<String>>,
@@ -70,20 +71,27 @@ struct InvitationClaim {
 
 impl InvitationRow {
     fn new(lang: Lang, open: ResolvedInvitation) -> Self {
-        let ResolvedInvitation { invitation, groups, inviter, claimant, approvable_groups, email_message: mail } = open;
+        let ResolvedInvitation {
+            invitation,
+            groups,
+            inviter,
+            claimant,
+            approvable_groups,
+            email_message: invitation_email,
+        } = open;
         let claim = claimant.map(|row| InvitationClaim {
             name: display_name(&row),
-            address: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+            email: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
             text: message_with_text(lang, "invite-claim", "address", &invitation.row.email),
             approvable_groups,
         });
         Self {
-            id: invitation.key.1.to_string(),
+            id: invitation.id().to_string(),
             groups,
             inviter: inviter.as_ref().map(display_name),
             sent: time_format::format_date(lang, invitation.row.created_ms),
-            ends: time_format::format_date(lang, invitation.row.link_expires_ms),
-            trouble: mail.and_then(|mail| email_status::describe_problem(lang, &mail)),
+            expires_on: time_format::format_date(lang, invitation.row.link_expires_ms),
+            delivery_problem: invitation_email.and_then(|mail| email_status::describe_problem(lang, &mail)),
             claim,
             email: invitation.row.email,
             name: invitation.row.name,
@@ -125,7 +133,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) 
         notice: None,
         error: None,
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         layout,
         claims,
         open,

@@ -15,7 +15,7 @@ use woad_identity::access::{self, Caller, Permission};
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::text::{fold, trim};
-use woad_identity::{GroupId, InvitationId};
+use woad_identity::{GroupId, InvitationId, RecordKey as _};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::invitations::{InvitationsPageState, render};
@@ -38,13 +38,13 @@ const NONCE_FIELD: &str = "once";
 
 /// The form for inviting a user.
 pub(super) struct InviteForm {
-    pub(super) once: String,
+    pub(super) nonce: String,
     pub(super) email: FormInput,
     pub(super) name: FormInput,
     /// The group checkboxes: the field name, the group name, and whether it is checked.
     pub(super) groups: Vec<(String, String, bool)>,
     /// The input for additional groups; `None` if this user may invite only to the groups above.
-    pub(super) further: Option<FormInput>,
+    pub(super) additional_groups: Option<FormInput>,
     /// The language options: the tag, the name, and whether it is selected.
     pub(super) languages: Vec<(&'static str, &'static str, bool)>,
     pub(super) errors: FormErrors,
@@ -67,25 +67,25 @@ impl InviteForm {
             (field, group.full_name, checked)
         };
         Self {
-            once: form.get(NONCE_FIELD).map_or_else(|| BASE64_URL_SAFE_NO_PAD.encode(nonce), str::to_owned),
+            nonce: form.get(NONCE_FIELD).map_or_else(|| BASE64_URL_SAFE_NO_PAD.encode(nonce), str::to_owned),
             email: FormInput {
                 value: field_value(EMAIL),
-                typed: InputKind::SingleLine("email"),
+                kind: InputKind::SingleLine("email"),
                 ..FormInput::single_line(EMAIL, lang.text("register-email"), "off")
             },
             name: FormInput {
                 value: field_value(NAME),
                 hint: lang.text("invite-name-hint"),
                 required: false,
-                max: 100,
+                max_length: 100,
                 ..FormInput::single_line(NAME, lang.text("account-name"), "off")
             },
             groups: groups.into_iter().map(to_checkbox).collect(),
-            further: allow_other_groups.then(|| FormInput {
+            additional_groups: allow_other_groups.then(|| FormInput {
                 value: field_value(GROUPS),
                 hint: lang.text("invite-groups-hint"),
                 required: false,
-                max: 2048,
+                max_length: 2048,
                 ..FormInput::single_line(GROUPS, lang.text("invite-groups"), "off")
             }),
             languages: Lang::ALL
@@ -141,7 +141,7 @@ fn resolve_groups(
     let access = access::authorize_read(read, &realm.key, caller, Permission::ReadGroups)?;
     for name in form.get(GROUPS).unwrap_or_default().split(',').map(trim).filter(|name| !name.is_empty()) {
         match access.group_by_full_name(name.trim_matches('/'))? {
-            Some(group) => group_ids.push(group.key.1),
+            Some(group) => group_ids.push(group.id()),
             None => return Ok(Err(name.to_owned())),
         }
     }

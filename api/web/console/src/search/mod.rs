@@ -30,7 +30,7 @@ struct SearchPage {
     search: String,
     /// The number of results of each kind, as a sentence.
     count: String,
-    kinds: Vec<ResultSection>,
+    sections: Vec<ResultSection>,
 }
 
 /// The results of one kind.
@@ -38,12 +38,12 @@ struct ResultSection {
     heading: String,
     links: Vec<ResultLink>,
     /// The URL and label of the full list, if there are more results.
-    all: Option<(String, String)>,
+    full_list_link: Option<(String, String)>,
 }
 
 fn build_section(lang: Lang, results: SectionResults) -> ResultSection {
-    let all = results.has_more.then(|| (results.all, lang.text(results.text.all)));
-    ResultSection { heading: lang.text(results.text.heading), links: results.links, all }
+    let show_all_link = results.has_more.then(|| (results.full_list_url, lang.text(results.text.full_list_label)));
+    ResultSection { heading: lang.text(results.text.heading), links: results.links, full_list_link: show_all_link }
 }
 
 /// Renders the search results.
@@ -54,7 +54,7 @@ async fn show(services: Services, call: PageCall) -> Result<Response, PageError>
     let mut layout = request.read(|view| request.layout(view, MenuSection::Home)).await?;
     // This page has no navigation entry.
     for entry in layout.menu.iter_mut().flat_map(|menu| menu.personal.iter_mut()) {
-        entry.here = false;
+        entry.is_current = false;
     }
     let results = if search.is_empty() { Vec::new() } else { query::search_all(&request, search).await? };
     let results: Vec<SectionResults> = results.into_iter().filter(|results| !results.links.is_empty()).collect();
@@ -67,7 +67,7 @@ async fn show(services: Services, call: PageCall) -> Result<Response, PageError>
             (_, []) => lang.text("search-none"),
             (_, counts) => lang.format_list(counts),
         },
-        kinds: results.into_iter().map(|results| build_section(lang, results)).collect(),
+        sections: results.into_iter().map(|results| build_section(lang, results)).collect(),
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }

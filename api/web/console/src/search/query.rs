@@ -5,7 +5,7 @@ use woad_enrolment::group_request::display_name;
 use woad_identity::access::Permission;
 use woad_identity::listing::ListField;
 use woad_identity::listing::users::UserListQuery;
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::{client_summary, urls};
@@ -29,7 +29,7 @@ pub(super) struct ResultLink {
 /// The message keys for one kind of result.
 pub(super) struct SectionKeys {
     pub(super) heading: &'static str,
-    pub(super) all: &'static str,
+    pub(super) full_list_label: &'static str,
 }
 
 /// The results of one kind.
@@ -42,7 +42,7 @@ pub(super) struct SectionResults {
     /// The first results.
     pub(super) links: Vec<ResultLink>,
     /// The URL of the full list.
-    pub(super) all: String,
+    pub(super) full_list_url: String,
 }
 
 /// Searches each kind of object that the caller may see, in display order.
@@ -85,7 +85,7 @@ async fn search_users(request: &AuthenticatedRequest, search: &str) -> Result<Se
             let Some(user) = reader.user(UserId(id))? else { continue };
             let email = user.row.primary_email().map(|email| email.value.clone());
             links.push(ResultLink {
-                href: format!("/people/{}", user.key.1),
+                href: format!("/people/{}", user.id()),
                 name: display_name(&user.row),
                 text: email.unwrap_or_else(|| user.row.user_name.clone()),
             });
@@ -93,10 +93,16 @@ async fn search_users(request: &AuthenticatedRequest, search: &str) -> Result<Se
         Ok::<_, AbortError>((page.total, links))
     });
     let (total, links) = results.await?;
-    let keys = SectionKeys { heading: "menu-users", all: "search-all-users" };
+    let keys = SectionKeys { heading: "menu-users", full_list_label: "search-all-users" };
     let count = format_count(request.lang(), total);
     let has_more = total.is_none_or(|total| total > MAX_RESULTS);
-    Ok(SectionResults { text: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
+    Ok(SectionResults {
+        text: keys,
+        count,
+        has_more,
+        links,
+        full_list_url: urls::build("/people", &[("search", search)]),
+    })
 }
 
 async fn search_groups(
@@ -113,14 +119,14 @@ async fn search_groups(
         Ok::<_, AbortError>((results.total, results.ids.iter().filter_map(group_link).collect()))
     });
     let (total, links) = results.await?;
-    let keys = SectionKeys { heading: "menu-groups", all: "search-all-groups" };
+    let keys = SectionKeys { heading: "menu-groups", full_list_label: "search-all-groups" };
     let count = request.lang().format_count("search-groups", total);
     Ok(SectionResults {
         text: keys,
         count,
         has_more: total > MAX_RESULTS,
         links,
-        all: urls::build("/groups", &[("search", search)]),
+        full_list_url: urls::build("/groups", &[("search", search)]),
     })
 }
 
@@ -137,7 +143,7 @@ async fn search_client_section(
             |client| Ok(client_summary::display_name(client).to_owned()),
         )
         .await?;
-    let keys = SectionKeys { heading: "menu-applications", all: "search-all-applications" };
+    let keys = SectionKeys { heading: "menu-applications", full_list_label: "search-all-applications" };
     Ok(matches.map(|matches| SectionResults {
         text: keys,
         count: request.lang().format_count("search-applications", matches.len()),
@@ -145,8 +151,12 @@ async fn search_client_section(
         links: matches
             .into_iter()
             .take(MAX_RESULTS)
-            .map(|item| ResultLink { href: href(&item.place.1, ""), name: item.item, text: item.place.1.to_string() })
+            .map(|item| ResultLink {
+                href: href(&item.sort_key.1, ""),
+                name: item.item,
+                text: item.sort_key.1.to_string(),
+            })
             .collect(),
-        all: urls::build("/applications", &[("search", search)]),
+        full_list_url: urls::build("/applications", &[("search", search)]),
     }))
 }

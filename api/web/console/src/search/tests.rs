@@ -8,10 +8,10 @@ use crate::testing::{ConsoleFixture, MIRA, PageExt, vo};
 
 fn setup() -> ConsoleFixture {
     let fixture = ConsoleFixture::new();
-    let by = Caller::system();
+    let caller = Caller::system();
     for (n, name) in [(1, "miracles"), (2, "others")] {
         let new = NewGroup { id: GroupId([n; 16]), name: name.into(), ..NewGroup::default() };
-        fixture.run_operation(|tx| create(tx, &vo(), &new, &by));
+        fixture.run_operation(|tx| create(tx, &vo(), &new, &caller));
     }
     let fields = ClientPatch { client_name: Some("Mirage".into()), ..ClientPatch::default() };
     let fields = ClientPatch { grant_types: Some(vec!["client_credentials".into()]), ..fields };

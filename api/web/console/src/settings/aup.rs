@@ -37,7 +37,7 @@ const REMOVE: &str = "remove";
 struct AupSettingsPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     /// A sentence that says since when the AUP applies, or that there is none.
     now: String,
     /// The deadline for signing, which may have passed.
@@ -59,7 +59,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     };
     let template = AupSettingsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         now: summary::describe_aup(lang, aup.as_ref()),
         due: aup.as_ref().map(describe_deadline),
         inputs: build_inputs(lang, aup.as_ref(), request.form(), &errors),
@@ -223,8 +223,8 @@ async fn confirm(
         }),
         action: PATH.to_owned(),
         fields: fields.cloned().collect(),
-        sure: confirmation_token(before),
-        back: PATH.to_owned(),
+        confirmation_value: confirmation_token(before),
+        back_url: PATH.to_owned(),
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(MenuSection::Settings, prompt).await
@@ -244,8 +244,8 @@ async fn remove(request: &AuthenticatedRequest) -> Result<Response, PageError> {
             submit: lang.text("settings-aup-remove"),
             action: PATH.to_owned(),
             fields: vec![(ACTION.to_owned(), REMOVE.to_owned())],
-            sure: version,
-            back: PATH.to_owned(),
+            confirmation_value: version,
+            back_url: PATH.to_owned(),
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::Settings, prompt).await;

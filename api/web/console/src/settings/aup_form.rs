@@ -23,18 +23,18 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
     let days = if days == 0 { String::new() } else { days.to_string() };
     [
         FormInput {
-            typed: InputKind::TextArea,
-            max: 48 * 1024,
+            kind: InputKind::TextArea,
+            max_length: 48 * 1024,
             ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text)
         },
         FormInput {
-            typed: InputKind::SingleLine("url"),
+            kind: InputKind::SingleLine("url"),
             hint: lang.text("settings-aup-url-hint"),
-            max: 2048,
+            max_length: 2048,
             ..FormInput::from_stored(URL, lang.text("settings-aup-url"), url)
         },
         FormInput {
-            typed: InputKind::SingleLine("numeric"),
+            kind: InputKind::SingleLine("numeric"),
             hint: lang.text("settings-aup-days-hint"),
             ..FormInput::from_stored(DAYS, lang.text("settings-aup-days"), &days)
         },
@@ -49,10 +49,14 @@ pub(super) fn build_inputs(
     errors: &FormErrors,
 ) -> Vec<FormInput> {
     let stored = stored_inputs(lang, aup).map(|input| {
-        let current = input.was.clone();
-        let typed = input.with_submitted(form);
+        let current = input.original_value.clone();
+        let submitted_input = input.with_submitted(form);
         // A user who has seen the conflicting value may overwrite it.
-        if errors.has(&typed.id) { FormInput { was: current, ..typed } } else { typed }
+        if errors.has(&submitted_input.id) {
+            FormInput { original_value: current, ..submitted_input }
+        } else {
+            submitted_input
+        }
     });
     let choice = |value: &str, text: &str| InputChoice::new(value, lang.text(text));
     let mut choices = vec![choice("usual", "settings-aup-usual")];
@@ -61,7 +65,7 @@ pub(super) fn build_inputs(
     let optional_input =
         |id: &str, label: &str| FormInput { required: false, ..FormInput::single_line(id, lang.text(label), "off") };
     let renewal = FormInput {
-        typed: InputKind::Radio(choices),
+        kind: InputKind::Radio(choices),
         value: "usual".to_owned(),
         ..optional_input(RENEWAL, "settings-aup-renewal")
     };

@@ -28,13 +28,13 @@ use crate::path::SettingsSectionPath;
 struct EditSettingsPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     title: String,
     action: String,
     inputs: Vec<FormInput>,
     errors: FormErrors,
     /// The logo, shown on the page for the organisation's name.
-    picture: Option<LogoView>,
+    logo: Option<LogoView>,
 }
 
 fn path_section(
@@ -66,19 +66,23 @@ pub(super) async fn render(
     });
     let (layout, stored, logo) = page_data.await?;
     let inputs = stored.into_iter().map(|input| {
-        let current = input.was.clone();
-        let typed = input.with_submitted(request.form());
+        let current = input.original_value.clone();
+        let submitted_input = input.with_submitted(request.form());
         // A user who has seen the conflicting value may overwrite it.
-        if errors.has(&typed.id) { FormInput { was: current, ..typed } } else { typed }
+        if errors.has(&submitted_input.id) {
+            FormInput { original_value: current, ..submitted_input }
+        } else {
+            submitted_input
+        }
     });
     let failed = !errors.is_empty() || logo_error.is_some();
     let template = EditSettingsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         title: lang.text(section.title),
         action: section.href(),
         inputs: inputs.collect(),
-        picture: (section.name == "name").then(|| LogoView::new(logo, logo_error)),
+        logo: (section.name == "name").then(|| LogoView::new(logo, logo_error)),
         layout: PageLayout { failed, ..layout },
         errors,
     };

@@ -37,7 +37,7 @@ const RESET: &str = "reset";
 struct EmailTemplatePage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     title: String,
     action: String,
     languages: Vec<(String, String, bool)>,
@@ -46,8 +46,8 @@ struct EmailTemplatePage {
     /// The variables that the template can use, each with an example.
     values: Vec<(String, String)>,
     /// Whether the organisation has customised the template.
-    replaced: bool,
-    mail: Option<RenderedEmail>,
+    customised: bool,
+    preview: Option<RenderedEmail>,
 }
 
 /// Parses the kind of email and the language from the path.
@@ -104,16 +104,16 @@ async fn render(
     if let Err(error) = &email {
         errors.push(TEXT, error_message(lang, error));
     }
-    let ResolvedTemplate { kind, language, is_custom: replaced, source } = text;
+    let ResolvedTemplate { kind, language, is_custom: customised, source } = text;
     let input = FormInput {
-        typed: InputKind::TextArea,
-        max: MAX_SOURCE_BYTES,
+        kind: InputKind::TextArea,
+        max_length: MAX_SOURCE_BYTES,
         hint: lang.text("settings-email-text-hint"),
         required: true,
         ..FormInput::from_stored(TEXT, lang.text("settings-email-text"), source.trim_end())
     };
-    let current = input.was.clone();
-    let typed = input.with_submitted(form);
+    let current = input.original_value.clone();
+    let submitted_input = input.with_submitted(form);
     let language_tab = |tag: String| {
         let name = Lang::ALL
             .into_iter()
@@ -124,15 +124,15 @@ async fn render(
     let failed = !errors.is_empty();
     let template = EmailTemplatePage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         title: email_kinds::label(lang, kind),
         action: href(path),
         languages: languages.into_iter().map(language_tab).collect(),
         // A user who has seen the conflicting text may overwrite it.
-        input: if failed { FormInput { was: current, ..typed } } else { typed },
+        input: if failed { FormInput { original_value: current, ..submitted_input } } else { submitted_input },
         values: template_variables(kind),
-        replaced,
-        mail: email.ok(),
+        customised,
+        preview: email.ok(),
         layout: PageLayout { failed, ..layout },
         errors,
     };

@@ -23,7 +23,7 @@ struct EmailTemplateListPage {
     /// A sentence that states the language of emails.
     language: String,
     /// For each kind of email: its URL, its name, and whether the organisation has customised it.
-    mails: Vec<(String, String, bool)>,
+    templates: Vec<(String, String, bool)>,
 }
 
 /// Renders the list of email templates.
@@ -40,7 +40,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         Ok(EmailTemplateListPage {
             layout: request.layout(view, MenuSection::Settings)?,
             language: summary::describe_language(lang, &load_realm(view, &request)?.row),
-            mails: EmailKind::ALL.iter().map(to_row).collect(),
+            templates: EmailKind::ALL.iter().map(to_row).collect(),
         })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))

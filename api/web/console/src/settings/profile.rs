@@ -63,7 +63,7 @@ pub(super) fn requirement_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
     ];
     let choices = choices.map(|(requirement, key)| InputChoice::new(requirement.name(), lang.text(key)));
     let build_input = |(name, requirement): (String, FieldRequirement)| FormInput {
-        typed: InputKind::Select(choices.to_vec()),
+        kind: InputKind::Select(choices.to_vec()),
         ..FormInput::from_stored(&name, label(lang, &name), requirement.name())
     };
     let new = FormInput {
@@ -133,7 +133,7 @@ const fn checkbox_value(enabled: bool) -> &'static str {
 /// Builds a checkbox for each profile field.
 pub(super) fn editable_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
     let build_checkbox = |(name, enabled): (String, bool)| FormInput {
-        typed: InputKind::Checkbox,
+        kind: InputKind::Checkbox,
         ..FormInput::from_stored(&name, label(lang, &name), checkbox_value(enabled))
     };
     editable_flags(realm).into_iter().map(build_checkbox).collect()

@@ -30,7 +30,7 @@ pub(super) struct SettingsSection {
     pub(super) name: &'static str,
     /// The message key for the heading, which the settings overview also uses.
     pub(super) title: &'static str,
-    asks: SectionContent,
+    content: SectionContent,
 }
 
 enum SectionContent {
@@ -50,7 +50,7 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "name",
         title: "settings-name",
-        asks: SectionContent::Settings(&[setting(
+        content: SectionContent::Settings(&[setting(
             DISPLAY_NAME,
             "settings-display-name",
             "settings-display-name-hint",
@@ -60,7 +60,7 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "help",
         title: "settings-help",
-        asks: SectionContent::Settings(&[
+        content: SectionContent::Settings(&[
             setting("support_mail", "settings-support-email", "", SettingKind::Line("email")),
             setting("support_url", "settings-support-url", "settings-support-url-hint", SettingKind::Line("url")),
             setting("privacy_url", "settings-privacy-url", "settings-privacy-url-hint", SettingKind::Line("url")),
@@ -69,7 +69,7 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "joining",
         title: "settings-joining",
-        asks: SectionContent::Settings(&[
+        content: SectionContent::Settings(&[
             setting(
                 "registration",
                 "settings-registration",
@@ -98,7 +98,7 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "second-factor",
         title: "factor-heading",
-        asks: SectionContent::Settings(&[
+        content: SectionContent::Settings(&[
             setting(
                 "second_factor_for",
                 "settings-factor-for",
@@ -116,7 +116,7 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "passwords",
         title: "settings-passwords",
-        asks: SectionContent::Settings(&[
+        content: SectionContent::Settings(&[
             setting(
                 "passwords_for_administrators_only",
                 "settings-passwords-administrators",
@@ -131,12 +131,12 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
             ),
         ]),
     },
-    SettingsSection { name: "fields", title: "settings-fields", asks: SectionContent::ProfileRequirements },
-    SettingsSection { name: "own-profile", title: "settings-own", asks: SectionContent::EditableFields },
+    SettingsSection { name: "fields", title: "settings-fields", content: SectionContent::ProfileRequirements },
+    SettingsSection { name: "own-profile", title: "settings-own", content: SectionContent::EditableFields },
     SettingsSection {
         name: "mail-language",
         title: "settings-language",
-        asks: SectionContent::Settings(&[setting(
+        content: SectionContent::Settings(&[setting(
             "mail_language",
             "settings-email-language",
             "settings-email-language-hint",
@@ -146,7 +146,7 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "leaving",
         title: "settings-leaving",
-        asks: SectionContent::Settings(&[
+        content: SectionContent::Settings(&[
             setting("membership_days", "settings-membership-days", "settings-never", SettingKind::Days),
             setting("end_grace_days", "settings-grace-days", "settings-grace-days-hint", SettingKind::Days),
             setting("unused_account_days", "settings-unused-days", "settings-unused-days-hint", SettingKind::Days),
@@ -174,7 +174,7 @@ impl SettingsSection {
 
     /// Returns the permission needed to change the section's settings.
     pub(super) fn required_permission(&self, realm: &StoredRecord<Realms>) -> Result<Permission, AbortError> {
-        match self.asks {
+        match self.content {
             SectionContent::Settings(settings) => setting::required_permission(realm, settings),
             SectionContent::ProfileRequirements => Ok(profile::requirements_patch(&realm.row, &[])
                 .map_or(Permission::Administer, |patch| patch.required_permission())),
@@ -189,7 +189,7 @@ impl SettingsSection {
         read: &impl Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<Vec<FormInput>, AbortError> {
-        match self.asks {
+        match self.content {
             SectionContent::Settings(settings) => setting::build_inputs(lang, read, realm, settings),
             SectionContent::ProfileRequirements => Ok(profile::requirement_inputs(lang, &realm.row)),
             SectionContent::EditableFields => Ok(profile::editable_inputs(lang, &realm.row)),
@@ -206,7 +206,7 @@ impl SettingsSection {
         realm: &StoredRecord<Realms>,
         changes: &[SettingChange],
     ) -> Result<Result<RealmPatch, SettingFormError>, AbortError> {
-        match self.asks {
+        match self.content {
             SectionContent::Settings(settings) => setting::build_patch(read, realm, settings, changes),
             SectionContent::ProfileRequirements => Ok(profile::requirements_patch(&realm.row, changes)),
             SectionContent::EditableFields => Ok(Ok(profile::editable_patch(&realm.row, changes))),
@@ -215,7 +215,7 @@ impl SettingsSection {
 
     /// Returns the form error for a setting that the domain rejects.
     pub(super) fn find_error(&self, name: &str) -> Option<SettingFormError> {
-        match self.asks {
+        match self.content {
             SectionContent::Settings(settings) => setting::find_error(settings, name),
             SectionContent::ProfileRequirements | SectionContent::EditableFields => None,
         }

@@ -93,8 +93,8 @@ impl RealmSetting {
                 // Keep a language for which the organisation has its own templates.
                 let other = (!current.is_empty() && !languages.iter().any(|candidate| candidate.value == current))
                     .then(|| InputChoice::new(current, current));
-                let none = InputChoice::new("", lang.text("settings-no-language"));
-                InputKind::Select([none].into_iter().chain(languages).chain(other).collect())
+                let no_language_choice = InputChoice::new("", lang.text("settings-no-language"));
+                InputKind::Select([no_language_choice].into_iter().chain(languages).chain(other).collect())
             }
         }
     }
@@ -123,9 +123,9 @@ pub(super) fn build_inputs(
     let build_input = |setting: &RealmSetting| {
         let current = to_form_value(values.get(setting.name));
         FormInput {
-            typed: setting.input_type(lang, &current),
+            kind: setting.input_type(lang, &current),
             hint: if setting.hint.is_empty() { String::new() } else { lang.text(setting.hint) },
-            max: 4096,
+            max_length: 4096,
             ..FormInput::from_stored(setting.name, lang.text(setting.label), &current)
         }
     };
@@ -143,7 +143,7 @@ pub(super) fn build_patch(
     changes: &[SettingChange],
 ) -> Result<Result<RealmPatch, SettingFormError>, AbortError> {
     let mut patch = RealmPatch::default();
-    let mut all = Map::new();
+    let mut settings_fields = Map::new();
     for SettingChange { field, to, .. } in changes {
         let Some(setting) = settings.iter().find(|setting| setting.name == field) else { continue };
         let error = SettingFormError { field: field.clone(), message: setting.error_key() };
@@ -170,9 +170,10 @@ pub(super) fn build_patch(
             }
             _ => to.clone().into(),
         };
-        all.insert(field.clone(), value);
+        settings_fields.insert(field.clone(), value);
     }
-    patch.settings = serde_json::from_value(Value::Object(all)).map_err(|_| AbortError::corrupt("settings"))?;
+    patch.settings =
+        serde_json::from_value(Value::Object(settings_fields)).map_err(|_| AbortError::corrupt("settings"))?;
     Ok(Ok(patch))
 }
 

@@ -23,7 +23,7 @@ struct SettingsPage {
     layout: PageLayout,
     groups: Vec<SectionSummary>,
     /// The settings that only the operator can change.
-    others: Vec<(String, Vec<String>)>,
+    operator_settings: Vec<(String, Vec<String>)>,
 }
 
 /// The summary of one group of settings.
@@ -72,7 +72,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             "/settings/rules".into(),
             summary::describe_aup(lang, aup.as_ref()),
         ));
-        Ok(SettingsPage { layout: request.layout(view, MenuSection::Settings)?, groups, others: operator_settings })
+        Ok(SettingsPage { layout: request.layout(view, MenuSection::Settings)?, groups, operator_settings })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))
 }

@@ -65,8 +65,8 @@ fn describe_lifecycle(lang: Lang, row: &Realm) -> String {
 /// Describes the language of emails.
 pub(super) fn describe_language(lang: Lang, row: &Realm) -> String {
     let tag = row.mail_language.as_str();
-    let known = Lang::ALL.into_iter().find(|candidate| candidate.tag() == tag);
-    match known.map_or(tag, |candidate| candidate.native_name()) {
+    let known_lang = Lang::ALL.into_iter().find(|candidate| candidate.tag() == tag);
+    match known_lang.map_or(tag, |candidate| candidate.native_name()) {
         "" => lang.text("settings-language-none"),
         name => lang.with("settings-language-now", "language", name),
     }

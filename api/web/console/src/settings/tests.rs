@@ -13,7 +13,7 @@ use woad_test_realm::{HOST_NAME, send};
 use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
 
 fn load_realm(fixture: &ConsoleFixture) -> Realm {
-    fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap().row
+    fixture.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap().row
 }
 
 /// Follows a redirect and returns its target and the page.
@@ -81,7 +81,7 @@ async fn invalid_value_is_reported_at_its_field() {
     let new = NewGroup { id: GroupId([7; 16]), name: "atlas".into(), ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
     let browser = fixture.browser("ada");
-    for (sheet, field, wrong, message, valid) in [
+    for (sheet, field, invalid_value, message, valid) in [
         ("help", "support_mail", "not-an-address", "Please write an e-mail address.", "a@example.org"),
         ("help", "support_url", "javascript:alert(1)", "it begins with https://", "https://help.example/"),
         ("leaving", "unused_account_days", "7", "a whole number of days", "400"),
@@ -90,9 +90,9 @@ async fn invalid_value_is_reported_at_its_field() {
         ("fields", "attribute", "a b\u{301}=", "it can't be one", "orcid"),
     ] {
         let path = format!("/settings/{sheet}");
-        let page = browser.open_and_submit(&path, &[(field, wrong)]).await;
+        let page = browser.open_and_submit(&path, &[(field, invalid_value)]).await;
         assert_eq!(page.status, 400, "{field}: {}", page.text);
-        assert!(page.contains_text(message) && page.field_value(field) == wrong, "{field}: {}", page.text);
+        assert!(page.contains_text(message) && page.field_value(field) == invalid_value, "{field}: {}", page.text);
         assert_eq!(browser.open_and_submit(&path, &[(field, valid)]).await.status, 303, "{field}");
     }
     assert_eq!(browser.get("/settings/issuer").await.status, 404);
@@ -107,8 +107,9 @@ async fn requested_and_editable_profile_fields_are_set_individually() {
     assert!(follow_redirect(&browser, &response).await.1.contains_text("asked for: Institute and orcid"));
     assert_eq!(load_realm(&fixture).profile_fields, "affiliation=mandatory attribute:orcid=optional");
     // A checked checkbox submits its value; an unchecked one submits nothing.
-    let own = browser.open_and_submit("/settings/own-profile", &[("name", "true"), ("attribute:orcid", "true")]).await;
-    follow_redirect(&browser, &own).await;
+    let own_profile_response =
+        browser.open_and_submit("/settings/own-profile", &[("name", "true"), ("attribute:orcid", "true")]).await;
+    follow_redirect(&browser, &own_profile_response).await;
     assert_eq!(load_realm(&fixture).editable_fields, "name attribute:orcid");
 }
 
@@ -154,13 +155,13 @@ async fn logo_is_uploaded_shown_and_removed() {
 async fn aup_change_is_saved_only_after_confirming_number_of_users() {
     let fixture = ConsoleFixture::new();
     let browser = fixture.browser("ada");
-    let stored_aup = || fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap();
+    let stored_aup = || fixture.memory_store.with_view(|view| aup::get(view, &vo())).unwrap();
     let path = "/settings/rules";
     assert_eq!(browser.open_and_submit(path, &[]).await.status, 400, "an empty AUP is rejected");
-    let question = browser.open_and_submit(path, &[("lines-text", "Be <kind>.\r\n\r\nAlways.")]).await;
-    assert!(question.contains_text("3 people are asked to sign by 29 January 2027, 08:00 UTC."), "{}", question.text);
-    assert!(question.contains_text("<p>Be <kind>.</p>") && stored_aup().is_none(), "{}", question.text);
-    follow_redirect(&browser, &browser.submit_form(path, &question, &[]).await).await;
+    let prompt = browser.open_and_submit(path, &[("lines-text", "Be <kind>.\r\n\r\nAlways.")]).await;
+    assert!(prompt.contains_text("3 people are asked to sign by 29 January 2027, 08:00 UTC."), "{}", prompt.text);
+    assert!(prompt.contains_text("<p>Be <kind>.</p>") && stored_aup().is_none(), "{}", prompt.text);
+    follow_redirect(&browser, &browser.submit_form(path, &prompt, &[]).await).await;
     let first = stored_aup().unwrap();
     assert_eq!(first.document.text, "Be <kind>.\n\nAlways.");
 
@@ -168,12 +169,12 @@ async fn aup_change_is_saved_only_after_confirming_number_of_users() {
     follow_redirect(&browser, &corrected).await;
     assert_eq!((stored_aup().unwrap().document.text.as_str(), stored_aup().unwrap().terms), ("Be kind.", first.terms));
 
-    let question = browser.open_and_submit(path, &[("days", "365"), ("lines-text", "Be kind.")]).await;
-    assert!(question.contains_text("Whoever signed longer ago is asked to sign again by"), "{}", question.text);
+    let prompt = browser.open_and_submit(path, &[("days", "365"), ("lines-text", "Be kind.")]).await;
+    assert!(prompt.contains_text("Whoever signed longer ago is asked to sign again by"), "{}", prompt.text);
     assert_eq!(stored_aup().unwrap().terms.validity_days, 0);
-    let question = browser.open_and_submit(path, &[("act", "remove")]).await;
-    assert!(question.contains_text("Remove the rules of use?") && stored_aup().is_some());
-    follow_redirect(&browser, &browser.submit_form(path, &question, &[]).await).await;
+    let prompt = browser.open_and_submit(path, &[("act", "remove")]).await;
+    assert!(prompt.contains_text("Remove the rules of use?") && stored_aup().is_some());
+    follow_redirect(&browser, &browser.submit_form(path, &prompt, &[]).await).await;
     assert!(stored_aup().is_none());
 }
 
@@ -183,8 +184,12 @@ async fn email_template_is_previewed_saved_and_reset() {
     let browser = fixture.browser("ada");
     assert!(browser.get("/settings/mails").await.contains_text("New password"));
     let path = "/settings/mails/account-suspended/en";
-    let usual = browser.get(path).await;
-    assert!(usual.contains_text("{{ user }}") && usual.contains_text("This is how it looks"), "{}", usual.text);
+    let default_page = browser.get(path).await;
+    assert!(
+        default_page.contains_text("{{ user }}") && default_page.contains_text("This is how it looks"),
+        "{}",
+        default_page.text
+    );
     let tried = browser
         .open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ name }}"), ("act", "preview")])
         .await;
@@ -243,12 +248,12 @@ async fn form_input_survives_session_expiry() {
         .submit_form_to("/settings/help", &open, "/settings/help", &[("support_mail", "help@example.org")])
         .await;
     assert_eq!(preserved_form.status, 403);
-    let again = fixture.browser("ada");
-    let form = again.submit_form("/settings/help", &preserved_form, &[]).await;
+    let new_browser = fixture.browser("ada");
+    let form = new_browser.submit_form("/settings/help", &preserved_form, &[]).await;
     assert_eq!((form.status, form.field_value("support_mail").as_str()), (200, "help@example.org"));
     assert_eq!(load_realm(&fixture).support_mail, "", "the setting is not saved yet");
     assert_eq!(
-        again
+        new_browser
             .submit_form_to("/settings/help", &form, "/settings/help", &[("support_mail", "help@example.org")])
             .await
             .status,

@@ -35,13 +35,13 @@ struct TokenPreviewPage {
     layout: PageLayout,
     heading: String,
     /// The URL and name of the client's page.
-    back: Option<(String, String)>,
+    back_link: Option<(String, String)>,
     /// The client ID; empty if no client was specified.
     client: String,
     /// The reason the client would get no token.
     error: Option<String>,
     /// The scopes that the client would not get.
-    left_out: Option<String>,
+    omitted_scopes: Option<String>,
     access: Option<AccessSummary>,
     claim_sets: Vec<ClaimSetView>,
     scope: FormInput,
@@ -71,7 +71,7 @@ fn build_page(
     let TokenPreview { client, explanation: explained, access_token, id_token, userinfo } = &preview;
     let can_read_clients = request.has_permission(view, Permission::ReadClients)?;
     let name = client_summary::display_name(client);
-    let (heading, back) = match &query.client {
+    let (heading, back_link) = match &query.client {
         None => (lang.text("token-preview-heading"), None),
         Some(id) => {
             let own_url = || urls::with_segment("/account/applications/own", id.as_str());
@@ -110,21 +110,21 @@ fn build_page(
     Ok(Some(TokenPreviewPage {
         layout: request.layout(view, if is_own { MenuSection::OwnApplications } else { MenuSection::Applications })?,
         heading,
-        back,
+        back_link,
         client: query.client.as_ref().map(ToString::to_string).unwrap_or_default(),
         error: preview.error().map(|error| lang.with("token-preview-rejected", "reason", error.to_string())),
-        left_out: (!dropped.is_empty()).then(|| lang.with("token-preview-left-out", "scopes", dropped.join(" "))),
+        omitted_scopes: (!dropped.is_empty()).then(|| lang.with("token-preview-left-out", "scopes", dropped.join(" "))),
         access,
         claim_sets: claim_sets.into_iter().flatten().collect(),
         scope: FormInput {
-            typed: InputKind::SingleLine("url"),
+            kind: InputKind::SingleLine("url"),
             value: if errors.is_empty() {
                 requested.unwrap_or_else(|| client.row.scope.clone())
             } else {
                 request.query_param(SCOPE).to_owned()
             },
             hint: lang.text("token-preview-scope-hint"),
-            max: MAX_SCOPE_CHARS,
+            max_length: MAX_SCOPE_CHARS,
             ..FormInput::single_line(SCOPE, lang.text("token-preview-scope-label"), "off")
         },
         errors: errors.clone(),

@@ -16,8 +16,8 @@ async fn any_user_previews_claims_without_a_client_and_no_token_is_shown() {
     assert!(page.contains_text("What an application learns when you sign in"));
     assert!(page.contains_text("mira@example.org") && page.contains_text("your e-mail address"));
     assert!(!page.text.contains(JWT_PREFIX), "{}", page.text);
-    let less = mira.get("/try?scope=openid").await;
-    assert!(!less.contains_text("mira@example.org") && less.field_value("scope") == "openid");
+    let openid_only_page = mira.get("/try?scope=openid").await;
+    assert!(!openid_only_page.contains_text("mira@example.org") && openid_only_page.field_value("scope") == "openid");
     // She cannot grant a scope that gives administrative access to the organisation.
     assert!(
         mira.get("/try?scope=openid+iam:admin.write")

@@ -46,7 +46,7 @@ const MAX_USERNAME_ATTEMPTS: u32 = 100;
 struct CreateUserPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     id: String,
     inputs: Vec<FormInput>,
     errors: FormErrors,
@@ -67,7 +67,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         ..InputChoice::new(SHOW_LINK, lang.text("user-new-show"))
     };
     let delivery_choices = vec![InputChoice::new(BY_EMAIL, lang.text("user-new-email")), show_choice];
-    let mut delivery = FormInput { typed: InputKind::Radio(delivery_choices), ..text_input(LINK, "user-new-link") }
+    let mut delivery = FormInput { kind: InputKind::Radio(delivery_choices), ..text_input(LINK, "user-new-link") }
         .with_submitted(form);
     if delivery.value.is_empty() {
         BY_EMAIL.clone_into(&mut delivery.value);
@@ -76,7 +76,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let failed = !errors.is_empty();
     let template = CreateUserPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         id: match form.get(ID) {
             Some(id) => id.to_owned(),
             None => UserId::from_random(request.page.random()?).to_string(),
@@ -84,8 +84,8 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         inputs: [
             FormInput { required: false, ..text_input(GIVEN, "register-given-name") }.with_submitted(form),
             FormInput { required: false, ..text_input(FAMILY, "register-family-name") }.with_submitted(form),
-            FormInput { typed: InputKind::SingleLine("email"), max: 320, ..text_input(EMAIL, "account-email") }.with_submitted(form),
-            FormInput { required: false, hint, max: 128, ..text_input(USER_NAME, "account-user-name") }.with_submitted(form),
+            FormInput { kind: InputKind::SingleLine("email"), max_length: 320, ..text_input(EMAIL, "account-email") }.with_submitted(form),
+            FormInput { required: false, hint, max_length: 128, ..text_input(USER_NAME, "account-user-name") }.with_submitted(form),
         ]
         .into_iter()
         // Without email there is only one delivery method, so there is nothing to choose.

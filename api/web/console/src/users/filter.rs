@@ -115,9 +115,9 @@ impl UserFilter {
 
 /// Returns the query for users whose account expires so soon that they have been notified, earliest first.
 pub(crate) fn expiring_query(now_ms: u64) -> UserListQuery {
-    let soon = u64::try_from(lifecycle::NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
+    let notice_period_ms = u64::try_from(lifecycle::NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
     UserListQuery {
-        end_time_range: Some(now_ms..now_ms.saturating_add(soon)),
+        end_time_range: Some(now_ms..now_ms.saturating_add(notice_period_ms)),
         active: Some(true),
         sort_by: ListField::EndTime,
         ..UserListQuery::default()

@@ -7,6 +7,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_enrolment::group_request::display_name;
 use woad_http::page::PageCall;
 use woad_http::{Form, Services};
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::listing::ListField;
@@ -36,7 +37,7 @@ const ORDERS: [(&str, ListField, bool, &str); 3] = [
 /// The caller's permissions on users.
 struct UserListPermissions {
     /// May see more than names.
-    reads: bool,
+    can_read: bool,
     /// May create and suspend accounts.
     changes: bool,
     /// May add users to groups.
@@ -47,18 +48,18 @@ struct UserListPermissions {
 #[template(path = "users.html")]
 struct UserListPage {
     layout: PageLayout,
-    rights: UserListPermissions,
+    permissions: UserListPermissions,
     search: String,
     /// The hidden fields of the search form.
     hidden_fields: Vec<(String, String)>,
     filters: Vec<(String, String, bool)>,
-    orders: Vec<(String, String, bool)>,
+    sort_options: Vec<(String, String, bool)>,
     count: String,
     rows: Vec<UserRow>,
     paging: Pagination,
     /// The URL that enables bulk selection; `None` if it is already enabled or no action is available.
-    choose: Option<String>,
-    boxes: Option<BulkSelectionForm>,
+    start_selection_url: Option<String>,
+    selection_form: Option<BulkSelectionForm>,
 }
 
 /// The form for a bulk action on the selected users.
@@ -66,11 +67,11 @@ struct BulkSelectionForm {
     csrf: String,
     fields: Vec<(String, String)>,
     /// The available actions, each a button value and a label.
-    acts: Vec<(&'static str, String)>,
+    actions: Vec<(&'static str, String)>,
     /// The label for selecting all matching users, if there are more than this page shows.
-    all: Option<String>,
+    select_all_label: Option<String>,
     /// The URL of the list without checkboxes.
-    end: String,
+    end_selection_url: String,
 }
 
 /// A row of the user list.
@@ -102,7 +103,7 @@ impl UserRow {
             notes.push(lang.with(key, "day", time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text));
         }
         Self {
-            id: user.key.1.to_string(),
+            id: user.id().to_string(),
             name: display_name(row),
             user_name: row.user_name.clone(),
             email: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
@@ -116,11 +117,12 @@ impl UserRow {
 pub(super) fn apply_order(query: UserListQuery, form: &Form) -> UserListQuery {
     let sort = form.get("sort").unwrap_or_default();
     let order = ORDERS.into_iter().find(|(name, ..)| *name == sort);
-    let (_, by, is_reverse, _) = order.unwrap_or(ORDERS[0]);
+    let (_, requested_sort_field, is_reverse, _) = order.unwrap_or(ORDERS[0]);
     // Expiring accounts are sorted by earliest expiry, unless the user chose another order.
-    let by = if query.sort_by == ListField::EndTime && sort.is_empty() { ListField::EndTime } else { by };
-    let after = form.get("after").and_then(|after| users::PageCursor::parse(by, is_reverse, after));
-    UserListQuery { sort_by: by, is_reverse, after, ..query }
+    let sort_field =
+        if query.sort_by == ListField::EndTime && sort.is_empty() { ListField::EndTime } else { requested_sort_field };
+    let after = form.get("after").and_then(|after| users::PageCursor::parse(sort_field, is_reverse, after));
+    UserListQuery { sort_by: sort_field, is_reverse, after, ..query }
 }
 
 fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'static str, String)> {
@@ -147,7 +149,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let loaded = request.read(|view| {
         let permissions = UserListPermissions {
-            reads: request.has_permission(view, Permission::ReadUsers)?,
+            can_read: request.has_permission(view, Permission::ReadUsers)?,
             changes: request.has_permission(view, Permission::Provision)?,
             can_add_to_groups: request.has_permission(view, Permission::CreateSubgroups)?,
         };
@@ -155,7 +157,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     });
     let (layout, permissions, now_ms) = loaded.await?;
     let mut filter = UserFilter::from_form(&call.query);
-    if !permissions.reads {
+    if !permissions.can_read {
         // A caller who sees only names must not learn through a filter who is suspended.
         filter.category = UserCategory::All;
     }
@@ -169,7 +171,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let page_data = request.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = apply_order(filter.to_query(reader, lists, now_ms)?, &call.query);
         let query = UserListQuery {
-            search_certificates: permissions.reads,
+            search_certificates: permissions.can_read,
             summary_only: reader.is_summary_only(),
             page_size: rows,
             ..query
@@ -198,29 +200,29 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let selection_form = is_selecting.then(|| BulkSelectionForm {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         fields: filter.fields().map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
-        all: (permissions.reads && number.is_none_or(|number| number > page_rows.len()))
+        select_all_label: (permissions.can_read && number.is_none_or(|number| number > page_rows.len()))
             .then(|| lang.with("users-all", "users", filter.describe_count(lang, number))),
-        acts: actions.clone(),
-        end: urls::with_parameters(call, &[("choose", "")]),
+        actions: actions.clone(),
+        end_selection_url: urls::with_parameters(call, &[("choose", "")]),
     });
     let template = UserListPage {
         search: filter.search.clone(),
         hidden_fields: preserved.filter_map(|name| Some((name.to_owned(), call.query.get(name)?.to_owned()))).collect(),
         filters: UserCategory::ALL
             .into_iter()
-            .filter(|_| permissions.reads)
+            .filter(|_| permissions.can_read)
             .map(|(category, name, key)| {
                 (urls::with_parameters(call, &[("only", name)]), lang.text(key), category == filter.category)
             })
             .collect(),
-        orders: ORDERS.into_iter().filter(|_| page_rows.len() > 1).map(sort_tab).collect(),
+        sort_options: ORDERS.into_iter().filter(|_| page_rows.len() > 1).map(sort_tab).collect(),
         count: filter.describe_count(lang, number),
-        choose: (!is_selecting && !actions.is_empty() && !page_rows.is_empty())
+        start_selection_url: (!is_selecting && !actions.is_empty() && !page_rows.is_empty())
             .then(|| urls::with_parameters(call, &[("choose", "true")])),
-        paging: if permissions.reads && !page_rows.is_empty() { paging.with_csv(call) } else { paging },
+        paging: if permissions.can_read && !page_rows.is_empty() { paging.with_csv(call) } else { paging },
         rows: page_rows,
-        boxes: selection_form,
-        rights: permissions,
+        selection_form,
+        permissions,
         layout,
     };
     Ok(page::render_console(StatusCode::OK, &template))

@@ -9,6 +9,7 @@ use http::StatusCode;
 use raft_store_core::{StoredRecord, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services, WithPath};
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::realms::realm::{self, ProfileField, ProfileFields};
 use woad_identity::users::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
@@ -158,13 +159,13 @@ fn with_primary_email(user: &User, value: &str) -> Vec<Email> {
 struct EditProfilePage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     name: String,
     href: String,
     primary: Vec<FormInput>,
-    more: Vec<FormInput>,
+    collapsed_inputs: Vec<FormInput>,
     /// Whether the collapsed fields are expanded because they need attention.
-    opened: bool,
+    is_expanded: bool,
     errors: FormErrors,
 }
 
@@ -178,8 +179,8 @@ fn build_input(
     errors: &FormErrors,
 ) -> FormInput {
     let current = field.value(user);
-    let stored = FormInput { max: 1024, ..FormInput::from_stored(id, lang.text(key), &current) };
-    let typed = match field {
+    let stored = FormInput { max_length: 1024, ..FormInput::from_stored(id, lang.text(key), &current) };
+    let input_kind = match field {
         ProfileInput::Extra(ExtraField::Address) => InputKind::TextArea,
         ProfileInput::ServiceAccount => InputKind::Checkbox,
         ProfileInput::Email => InputKind::SingleLine("email"),
@@ -187,10 +188,11 @@ fn build_input(
         ProfileInput::Extra(ExtraField::Website) => InputKind::SingleLine("url"),
         _ => InputKind::SingleLine("text"),
     };
-    let mut input = FormInput { typed, required: field == ProfileInput::UserName, ..stored }.with_submitted(form);
+    let mut input =
+        FormInput { kind: input_kind, required: field == ProfileInput::UserName, ..stored }.with_submitted(form);
     if errors.has(id) {
         // A user who has seen the conflicting value may overwrite it.
-        input.was = Some(current);
+        input.original_value = Some(current);
     }
     input
 }
@@ -212,12 +214,12 @@ async fn render(
     let failed = !errors.is_empty();
     let template = EditProfilePage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         name: user_label(user),
-        href: href(user.key.1),
+        href: href(user.id()),
         primary: build_inputs(&PRIMARY_FIELDS),
-        more: build_inputs(&COLLAPSED_FIELDS),
-        opened: request.is_redisplay() || COLLAPSED_FIELDS.iter().any(|(_, id, _)| errors.has(id)),
+        collapsed_inputs: build_inputs(&COLLAPSED_FIELDS),
+        is_expanded: request.is_redisplay() || COLLAPSED_FIELDS.iter().any(|(_, id, _)| errors.has(id)),
         layout: PageLayout { failed, ..layout },
         errors,
     };
@@ -280,7 +282,7 @@ pub(super) async fn show(
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let user = load_user(&request, &path).await?;
-    request.read(|view| request.authorize_read(view, Permission::UpdateUser(user.key.1)).map(|_| ())).await?;
+    request.read(|view| request.authorize_read(view, Permission::UpdateUser(user.id())).map(|_| ())).await?;
     render(&request, &user, FormErrors::empty()).await
 }
 
@@ -295,7 +297,7 @@ pub(super) async fn submit(
         return render(&request, &user, FormErrors::empty()).await;
     }
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let result = request.transact(|tx| {
         let reject = |errors| Ok(TxDecision::NoWrite(Err(errors)));
         let current = request.authorize_read(tx, Permission::ReadUser(id))?.user(id)?;

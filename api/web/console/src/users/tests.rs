@@ -23,8 +23,8 @@ fn fixture_with_atlas() -> ConsoleFixture {
 }
 
 fn join_atlas(fixture: &ConsoleFixture, user: UserId, period: Option<MembershipPeriod>) {
-    let by = Provenance::Administrator;
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, ATLAS, period, by, &Caller::system()));
+    let provenance = Provenance::Administrator;
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, ATLAS, period, provenance, &Caller::system()));
 }
 
 /// Returns the expiry of a user's membership in atlas, or `None` if they are not a member.
@@ -72,8 +72,8 @@ async fn removing_member_keeps_user_and_group_and_undo_restores_expiry() {
         "{}",
         user_page.text
     );
-    let left = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[]).await;
-    let result_page = follow_redirect(&ada, &left).await;
+    let leave_response = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[]).await;
+    let result_page = follow_redirect(&ada, &leave_response).await;
     assert!(
         result_page.contains_text("Mira has left the group.") && result_page.contains_text("In no group."),
         "{}",
@@ -81,8 +81,8 @@ async fn removing_member_keeps_user_and_group_and_undo_restores_expiry() {
     );
     assert_eq!(membership_expiry(&fixture, MIRA), None);
     assert!(is_active(&fixture, MIRA) && fixture.read_as_system(|reader| reader.group(ATLAS)).is_some());
-    let back = ada.submit_form_to(left.location(), &result_page, "/people", &[]).await;
-    assert!(follow_redirect(&ada, &back).await.contains_text("All is as it was before."));
+    let undo_response = ada.submit_form_to(leave_response.location(), &result_page, "/people", &[]).await;
+    assert!(follow_redirect(&ada, &undo_response).await.contains_text("All is as it was before."));
     assert_eq!(membership_expiry(&fixture, MIRA), Some(END_MS));
 }
 
@@ -90,12 +90,12 @@ async fn removing_member_keeps_user_and_group_and_undo_restores_expiry() {
 async fn user_in_many_groups_gets_one_remove_button_that_asks_for_the_group() {
     let fixture = fixture_with_atlas();
     join_atlas(&fixture, MIRA, None);
-    let by = Provenance::Administrator;
+    let provenance = Provenance::Administrator;
     let system = Caller::system();
     for number in 100..150 {
         let new = NewGroup { id: GroupId([number; 16]), name: format!("shift-{number}"), ..NewGroup::default() };
         fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
-        fixture.run_operation(|tx| group::add_member(tx, &vo(), MIRA, new.id, None, by, &system));
+        fixture.run_operation(|tx| group::add_member(tx, &vo(), MIRA, new.id, None, provenance, &system));
     }
     let ada = fixture.browser("ada");
     let user_page = ada.get(&user_url(MIRA)).await;
@@ -110,8 +110,8 @@ async fn user_in_many_groups_gets_one_remove_button_that_asks_for_the_group() {
         "{}",
         prompt.text
     );
-    let left = ada.submit_form_to("/people", &prompt, "/people", &[("group", "atlas")]).await;
-    assert!(follow_redirect(&ada, &left).await.contains_text("Mira has left the group."));
+    let leave_response = ada.submit_form_to("/people", &prompt, "/people", &[("group", "atlas")]).await;
+    assert!(follow_redirect(&ada, &leave_response).await.contains_text("Mira has left the group."));
     assert_eq!(membership_expiry(&fixture, MIRA), None);
 }
 
@@ -178,8 +178,8 @@ async fn profile_form_updates_only_changed_fields() {
     let second_tab = fixture.browser("ada");
     let form = format!("{}/profile", user_url(MIRA));
     let [first, second, third] = [first_tab.get(&form).await, second_tab.get(&form).await, second_tab.get(&form).await];
-    let form_fields = |given: &'static str, email: &'static str| {
-        [("given", given), ("shown", "Mira"), ("email", email), ("user-name", "mira")]
+    let form_fields = |given_name: &'static str, email: &'static str| {
+        [("given", given_name), ("shown", "Mira"), ("email", email), ("user-name", "mira")]
     };
     let named = first_tab.submit_form(&form, &first, &form_fields("Mirabel", "mira@example.org")).await;
     assert!(follow_redirect(&first_tab, &named).await.contains_text("The details are saved."));
@@ -222,8 +222,12 @@ async fn skipped_users_are_named_and_resubmitting_repeats_nothing() {
     );
     assert!(!is_active(&fixture, MIRA) && is_active(&fixture, ADA));
     let revision = fixture.revision();
-    let twice = ben.submit_form_to("/people", &prompt, "/people", &[]).await;
-    assert!(twice.contains_text("Suspend Ada?") && twice.contains_text("The list has changed"), "{}", twice.text);
+    let resubmitted = ben.submit_form_to("/people", &prompt, "/people", &[]).await;
+    assert!(
+        resubmitted.contains_text("Suspend Ada?") && resubmitted.contains_text("The list has changed"),
+        "{}",
+        resubmitted.text
+    );
     assert_eq!(fixture.revision(), revision);
 }
 
@@ -270,8 +274,8 @@ async fn outcome_persists_and_can_be_undone_later() {
         "{}",
         result_page.text
     );
-    let back = ada.submit_form_to(result.location(), &result_page, "/people", &[]).await;
-    assert!(follow_redirect(&ada, &back).await.contains_text("Mira can sign in again."));
+    let undo_response = ada.submit_form_to(result.location(), &result_page, "/people", &[]).await;
+    assert!(follow_redirect(&ada, &undo_response).await.contains_text("Mira can sign in again."));
     assert!(is_active(&fixture, MIRA));
 }
 
@@ -334,8 +338,8 @@ async fn new_user_gets_password_link_and_form_creates_one_account() {
     // The username derived from the email address is taken.
     let eva = fixture.read_as_system(|reader| reader.user_by_name("mira2")).unwrap();
     assert_eq!(eva.row.display_name, "Eva Lund");
-    let twice = ada.submit_form("/people/new", &form, &fields).await;
-    assert_eq!(twice.status, 303, "{}", twice.text);
+    let resubmitted = ada.submit_form("/people/new", &form, &fields).await;
+    assert_eq!(resubmitted.status, 303, "{}", resubmitted.text);
     assert!(fixture.read_as_system(|reader| reader.user_by_name("mira3")).is_none());
 }
 
@@ -387,7 +391,7 @@ async fn password_links_are_emailed_if_realm_sends_email() {
         follow_redirect(&ada, &mailed).await.contains_text("A link for a new password was sent to mira@example.org.")
     );
     let waiting = fixture
-        .memory
+        .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
     let mut queued_emails: Vec<(String, String)> =
         waiting.unwrap().into_iter().map(|email| (email.row.to, email.row.about)).collect();

@@ -28,9 +28,9 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let lang = request.lang();
     let current = request.session.user().row.primary_email();
     let email = FormInput {
-        typed: InputKind::SingleLine("email"),
+        kind: InputKind::SingleLine("email"),
         value: request.form().get(EMAIL).unwrap_or_default().to_owned(),
-        max: limits::EMAIL,
+        max_length: limits::EMAIL,
         ..FormInput::single_line(EMAIL, lang.text("account-email-new"), "email")
     };
     let prompt = ConfirmationPrompt {
@@ -43,7 +43,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         errors,
         submit: lang.text("account-email-submit"),
         action: "/account/email".to_owned(),
-        back: "/account".to_owned(),
+        back_url: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(MenuSection::Account, prompt).await
@@ -133,7 +133,7 @@ pub(crate) async fn show_link(
         .collect(),
         submit: lang.text("account-email-confirm-submit"),
         action: format!("/account/email/{}", path.secret),
-        back: "/account".to_owned(),
+        back_url: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(MenuSection::Account, prompt).await

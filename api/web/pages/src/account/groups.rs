@@ -35,15 +35,15 @@ struct OwnGroupsPage {
     layout: PageLayout,
     errors: FormErrors,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     groups: Vec<GroupRow>,
     /// Whether any of the memberships expires.
-    ending: bool,
+    has_expiring: bool,
     paging: Pagination,
     group: FormInput,
     notes: FormInput,
     /// Suggestions of groups whose names contain the entered text, as pairs of link and full name.
-    alike: Vec<(String, String)>,
+    suggestions: Vec<(String, String)>,
     requests: Vec<OwnRequestRow>,
 }
 
@@ -65,7 +65,7 @@ struct OwnRequestRow {
     since: FormattedTime,
     /// The request's localised status.
     state: String,
-    waits: bool,
+    is_pending: bool,
 }
 
 /// Lists the user's groups, with those they manage first.
@@ -120,7 +120,7 @@ fn build_page(
             GroupRequestState::Approved => lang.text("groups-approved"),
             GroupRequestState::Rejected => lang.with("groups-rejected", "reason", item.row.reason),
         },
-        waits: item.state == GroupRequestState::Pending,
+        is_pending: item.state == GroupRequestState::Pending,
     };
     let groups = list_group_rows(request, view)?;
     let range = row_range(call);
@@ -133,27 +133,27 @@ fn build_page(
     let requests = list_own(view, request.realm(), request.user_id(), &request.caller)?;
     Ok(OwnGroupsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         layout: PageLayout {
             outcome: layout.outcome.or_else(|| message_key.map(|key| FlashMessage::success(lang.text(key)))),
             ..layout
         },
         errors: FormErrors::empty(),
-        ending: groups.iter().any(|group| group.until.is_some()),
+        has_expiring: groups.iter().any(|group| group.until.is_some()),
         paging: Pagination::new(lang, call, groups.len()),
         groups: groups.into_iter().skip(range.start).take(range.len()).collect(),
-        alike: if errors.has(GROUP) { suggest_groups(request, view, &field_value(GROUP))? } else { Vec::new() },
+        suggestions: if errors.has(GROUP) { suggest_groups(request, view, &field_value(GROUP))? } else { Vec::new() },
         group: FormInput {
             value: field_value(GROUP),
             hint: lang.text("groups-group-hint"),
-            max: 512,
+            max_length: 512,
             ..FormInput::single_line(GROUP, lang.text("groups-group"), "off")
         },
         notes: FormInput {
             value: field_value(NOTES),
-            typed: InputKind::TextArea,
+            kind: InputKind::TextArea,
             hint: lang.text("groups-notes-hint"),
-            max: MAX_NOTES,
+            max_length: MAX_NOTES,
             ..FormInput::single_line(NOTES, lang.text("groups-notes"), "off")
         },
         requests: requests.into_iter().take(MAX_LISTED_REQUESTS).map(request_row).collect(),

@@ -18,13 +18,13 @@ pub(super) struct IdentityRow {
     /// Whether it is the primary one among several of its type.
     pub(super) primary: bool,
     /// The details, as pairs of label and value.
-    pub(super) facts: Vec<(String, String)>,
+    pub(super) details: Vec<(String, String)>,
     pub(super) since: FormattedTime,
-    pub(super) ends: Option<FormattedTime>,
+    pub(super) expires_on: Option<FormattedTime>,
     /// A warning that it expires soon or has expired.
     pub(super) warning: Option<String>,
     /// The path to which the removal form posts.
-    pub(super) remove: &'static str,
+    pub(super) remove_url: &'static str,
     /// The form fields that identify it for removal.
     pub(super) fields: Vec<(&'static str, String)>,
 }
@@ -49,11 +49,11 @@ fn linked_identity_row(lang: Lang, identity: &LinkedIdentity) -> IdentityRow {
         kind: lang.text("account-identity-linked"),
         name: identity.subject.clone(),
         primary: false,
-        facts: vec![(lang.text("certificate-issuer"), identity.issuer.clone())],
+        details: vec![(lang.text("certificate-issuer"), identity.issuer.clone())],
         since: time_format::format_date(lang, identity.created_ms),
-        ends: None,
+        expires_on: None,
         warning: None,
-        remove: "/account/logins/remove",
+        remove_url: "/account/logins/remove",
         fields: vec![("issuer", identity.issuer.clone()), ("subject", identity.subject.clone())],
     }
 }
@@ -75,14 +75,14 @@ fn certificate_row(lang: Lang, identity: &Certificate, has_several: bool, now: T
         kind: lang.text("account-identity-certificate"),
         name: label_or(&identity.label, subject.rsplit("/CN=").next().unwrap_or_default()),
         primary: has_several && identity.primary,
-        facts: vec![
+        details: vec![
             (lang.text("certificate-subject"), subject),
             (lang.text("certificate-issuer"), format_dn(&identity.issuer)),
         ],
         since: time_format::format_date(lang, identity.created_ms),
-        ends: expires_at.map(|at| time_format::format_date(lang, at.saturating_mul(1000))),
+        expires_on: expires_at.map(|at| time_format::format_date(lang, at.saturating_mul(1000))),
         warning,
-        remove: "/account/certificates/remove",
+        remove_url: "/account/certificates/remove",
         fields: vec![("subject", identity.subject.clone()), ("issuer", identity.issuer.clone())],
     }
 }
@@ -94,14 +94,14 @@ fn ssh_key_row(lang: Lang, identity: &SshKey, has_several: bool) -> IdentityRow 
         kind: lang.text("account-identity-ssh-key"),
         name: label_or(&identity.label, algorithm),
         primary: has_several && identity.primary,
-        facts: vec![(
+        details: vec![(
             lang.text("account-identity-fingerprint"),
             format!("{algorithm} SHA256:{}", identity.fingerprint),
         )],
         since: time_format::format_date(lang, identity.created_ms),
-        ends: None,
+        expires_on: None,
         warning: None,
-        remove: "/account/ssh-keys/remove",
+        remove_url: "/account/ssh-keys/remove",
         fields: vec![("fingerprint", identity.fingerprint.clone())],
     }
 }

@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, TxDecision, View};
 use url::form_urlencoded::Serializer;
 use woad_enrolment::group_request::{self, CreateGroupRequestError};
 use woad_http::page::PageErrorKind;
+use woad_identity::RecordKey as _;
 use woad_identity::RequestId;
 use woad_identity::access::{self, Permission};
 use woad_identity::realms::realm;
@@ -36,10 +37,10 @@ pub(super) fn suggest_groups(
     while !needle.is_empty() && found.len() < MAX_SUGGESTIONS && scanned < MAX_SCANNED_GROUPS {
         let batch = access.groups(after, SCAN_BATCH_SIZE)?;
         let Some(last) = batch.last() else { break };
-        after = Some(last.key.1);
+        after = Some(last.id());
         scanned += batch.len();
         for group in batch.iter().filter(|group| fold::group_name(&group.row.name).contains(&needle)) {
-            found.extend(access.full_name(group.key.1)?);
+            found.extend(access.full_name(group.id())?);
         }
     }
     // Do not suggest the entered name itself: that group exists, so the error is a different one.
@@ -85,7 +86,7 @@ pub(super) async fn request_membership(request: &AuthenticatedRequest) -> Result
         };
         let group = access::authorize_read(tx, &realm.key, caller, Permission::ReadGroups)?.group_by_full_name(name)?;
         let Some(group) = group else { return reject(CreateGroupRequestError::GroupNotFound) };
-        Ok(group_request::create_request(tx, &realm, group.key.1, notes, id, caller)?.map(|result| result.map(drop)))
+        Ok(group_request::create_request(tx, &realm, group.id(), notes, id, caller)?.map(|result| result.map(drop)))
     });
     Ok(result.await?.map_err(|error| {
         let (field, key) = to_field_error(error);

@@ -74,8 +74,8 @@ pub(super) async fn leave(request: &AuthenticatedRequest, id: &str) -> Result<Re
             submit: lang.text("groups-leave-submit"),
             action: "/account/groups".to_owned(),
             fields: vec![("leave".to_owned(), id.to_string())],
-            sure: format!("{id} {subgroups}"),
-            back: "/account/groups".to_owned(),
+            confirmation_value: format!("{id} {subgroups}"),
+            back_url: "/account/groups".to_owned(),
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::OwnGroups, prompt).await;

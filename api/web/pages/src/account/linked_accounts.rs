@@ -51,8 +51,8 @@ async fn render_link_confirmation(
         )],
         submit: lang.text("provider-link-submit"),
         action: LINK_PATH.to_owned(),
-        sure: identity.to_linked_identity().subject,
-        back: "/account".to_owned(),
+        confirmation_value: identity.to_linked_identity().subject,
+        back_url: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(MenuSection::Account, prompt).await
@@ -103,8 +103,8 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
             submit: lang.text("account-identity-remove"),
             action: "/account/logins/remove".to_owned(),
             fields: [ISSUER, SUBJECT].map(|name| (name.to_owned(), field_value(name).to_owned())).into(),
-            sure: fingerprint.to_owned(),
-            back: "/account".to_owned(),
+            confirmation_value: fingerprint.to_owned(),
+            back_url: "/account".to_owned(),
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::Account, prompt).await;

@@ -8,6 +8,7 @@ use http::StatusCode;
 use raft_store_core::TxDecision;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::RecordKey as _;
 use woad_identity::authentication::signin;
 use woad_identity::events::rejection::RejectionKind;
 use woad_identity::realms::realm;
@@ -47,7 +48,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
     let attempt = match login::begin_attempt(page_request, &user.row.user_name).await? {
         Ok(attempt) => attempt,
         Err(throttled) => {
-            login::record_rejection(page_request, RejectionKind::SignInDelayed, Some(user.key.1));
+            login::record_rejection(page_request, RejectionKind::SignInDelayed, Some(user.id()));
             let error = Some(time_format::try_later_message(page_request.lang, throttled.retry_after));
             let state =
                 AccountPageState { status: StatusCode::TOO_MANY_REQUESTS, error, ..AccountPageState::default() };
@@ -58,7 +59,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
     };
     let proof = login::verify_password(page_request, &attempt, current.clone()).await?;
     if !proof.verified {
-        login::record_rejection(page_request, RejectionKind::SignIn, Some(user.key.1));
+        login::record_rejection(page_request, RejectionKind::SignIn, Some(user.id()));
         let errors = FormErrors::single(CURRENT_PASSWORD, page_request.lang.text("account-wrong-password"));
         return render(
             &request,

@@ -8,6 +8,7 @@ use http::StatusCode;
 use raft_store_core::{AbortError, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
+use woad_identity::RecordKey as _;
 use woad_identity::realms::realm::{self, EditableField, FieldRequirement, ProfileField, ProfileFields, Realm};
 use woad_identity::users::user::{self, NameParts, Provenance, UpdateUserError, User, UserPatch};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -140,7 +141,7 @@ fn build_input(request: &AuthenticatedRequest, field: &ProfileFormField) -> Form
     let lang = request.lang();
     let form = request.form();
     let current = field.value(&request.session.user().row);
-    let stored = FormInput { was: Some(current.to_owned()), ..field.input(lang, current.to_owned()) };
+    let stored = FormInput { original_value: Some(current.to_owned()), ..field.input(lang, current.to_owned()) };
     if request.is_redisplay() || form.parameters().is_empty() {
         return stored.with_submitted(form);
     }
@@ -196,7 +197,7 @@ pub(crate) async fn change_profile(services: Services, call: PageCall) -> Result
         let Some(realm) = realm::get(tx, request.realm())? else {
             return Ok::<_, AbortError>(TxDecision::NoWrite(Err(UpdateUserError::NotFound)));
         };
-        let id = user.key.1;
+        let id = user.id();
         let provenance = Provenance::SelfService;
         let revision = Some(user.revision);
         Ok(user::update(tx, &realm, id, &patch, revision, provenance, &request.caller)?.map(|result| result.map(drop)))

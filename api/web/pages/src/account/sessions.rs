@@ -16,28 +16,33 @@ use crate::{logout, page, time_format};
 pub(super) struct SessionRow {
     pub(super) id: String,
     /// Whether this is the session that is viewing the page.
-    pub(super) this: bool,
+    pub(super) is_current: bool,
     pub(super) device: String,
-    pub(super) address: String,
-    pub(super) began: FormattedTime,
+    pub(super) ip: String,
+    pub(super) started_at: FormattedTime,
     pub(super) last_seen: FormattedTime,
     /// The last activity as text, such as "active 3 minutes ago".
     pub(super) active: String,
 }
 
 impl SessionRow {
-    pub(super) fn new(lang: Lang, stored: &StoredRecord<Sessions>, this: &LiveSession, now: Timestamp) -> Self {
+    pub(super) fn new(
+        lang: Lang,
+        stored: &StoredRecord<Sessions>,
+        current_session: &LiveSession,
+        now: Timestamp,
+    ) -> Self {
         let row = &stored.row;
-        let this = stored.key.1 == *this.hash();
+        let is_current = stored.key.1 == *current_session.hash();
         let idle = now.0.saturating_sub(row.last_seen_ms) / 1000;
         Self {
             id: SessionId::from_hash(&stored.key.1).to_string(),
-            this,
+            is_current,
             device: user_agent::display_name(&row.user_agent).unwrap_or_else(|| lang.text("account-session-unknown")),
-            address: row.ip.clone(),
-            began: time_format::format_date_time(lang, row.created_ms),
+            ip: row.ip.clone(),
+            started_at: time_format::format_date_time(lang, row.created_ms),
             last_seen: time_format::format_date_time(lang, row.last_seen_ms),
-            active: if this || idle < 60 {
+            active: if is_current || idle < 60 {
                 lang.text("account-session-now")
             } else {
                 lang.with("account-session-active", "duration", time_format::format_duration(lang, idle))

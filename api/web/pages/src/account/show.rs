@@ -33,7 +33,7 @@ use crate::{certificate, new_password, page, support};
 struct AccountPage {
     layout: PageLayout,
     /// An error that does not concern the new password.
-    wrong: Option<String>,
+    general_error: Option<String>,
     error: Option<String>,
     errors: FormErrors,
     csrf: String,
@@ -41,7 +41,7 @@ struct AccountPage {
     /// The user's status regarding the acceptable use policy, if the realm has one.
     rules: Option<String>,
     /// That status, if the user has to sign soon.
-    rules_due: Option<String>,
+    aup_due: Option<String>,
     /// Whether the user may edit any profile field.
     can_edit: bool,
     /// Whether the user may change their email address.
@@ -56,7 +56,7 @@ struct AccountPage {
     sessions: Vec<SessionRow>,
     hint: String,
     /// Tells a user without a password whom to ask for one.
-    ask: Safe<String>,
+    password_help: Safe<String>,
 }
 
 impl AccountPage {
@@ -71,7 +71,7 @@ impl AccountPage {
 pub(crate) struct AccountPageState {
     pub(crate) status: StatusCode,
     /// An error that does not concern the new password.
-    pub(crate) wrong: Option<String>,
+    pub(crate) general_error: Option<String>,
     /// The reason why a new password was rejected.
     pub(crate) error: Option<String>,
     pub(crate) errors: FormErrors,
@@ -105,8 +105,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
 pub(crate) async fn render(request: &AuthenticatedRequest, state: AccountPageState) -> Result<Response, PageError> {
     let template = request.read(|view| build_page(request, view)).await?;
     let layout = PageLayout { failed: state.status.is_client_error(), ..template.layout };
-    let AccountPageState { status, wrong: general_error, error, errors } = state;
-    Ok(page::render_console(status, &AccountPage { layout, wrong: general_error, error, errors, ..template }))
+    let AccountPageState { status, general_error: general_error, error, errors } = state;
+    Ok(page::render_console(status, &AccountPage { layout, general_error, error, errors, ..template }))
 }
 
 fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<AccountPage, AbortError> {
@@ -120,12 +120,12 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
     let layout = request.layout(view, MenuSection::Account)?;
     let aup = aup::get(view, &realm.key)?.map(|aup| signature_status(lang, &aup, &user.row, view.now()));
     Ok(AccountPage {
-        wrong: None,
+        general_error: None,
         error: None,
         errors: FormErrors::empty(),
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         user: UserSummary::new(lang, &user.row, &access.user_roles(user)?, access.has_password(id)?),
-        rules_due: aup.as_ref().filter(|aup| aup.is_due).map(|aup| aup.text.clone()),
+        aup_due: aup.as_ref().filter(|aup| aup.is_due).map(|aup| aup.text.clone()),
         rules: aup.filter(|aup| !aup.is_due).map(|aup| aup.text),
         can_edit: profile::is_editable(&realm.row),
         can_move: email_change::is_available(&realm.row),
@@ -139,7 +139,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
             .map(|stored| SessionRow::new(lang, stored, session, view.now()))
             .collect(),
         hint: new_password::hint(lang, &realm.row),
-        ask: if session.user().row.managed.is_some() {
+        password_help: if session.user().row.managed.is_some() {
             plain(&lang.text("provider-password"))
         } else {
             support::contact_message(

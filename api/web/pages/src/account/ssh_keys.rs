@@ -36,17 +36,17 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     };
     let inputs = vec![
         FormInput {
-            typed: InputKind::TextArea,
+            kind: InputKind::TextArea,
             value: key.to_owned(),
             hint: lang.text("account-key-hint"),
-            max: 8192,
+            max_length: 8192,
             ..FormInput::single_line(KEY, lang.text("account-key-key"), "off")
         },
         FormInput {
             value: field_value(NAME).to_owned(),
             hint: lang.text("account-key-name-hint"),
             required: false,
-            max: limits::IDENTITY_LABEL,
+            max_length: limits::IDENTITY_LABEL,
             ..FormInput::single_line(NAME, lang.text("account-key-name"), "off")
         },
     ];
@@ -57,7 +57,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         errors,
         submit: lang.text("account-key-add"),
         action: "/account/ssh-keys".to_owned(),
-        back: "/account".to_owned(),
+        back_url: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(MenuSection::Account, prompt).await

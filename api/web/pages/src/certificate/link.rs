@@ -82,9 +82,9 @@ async fn render_link_page(
 ) -> Result<Response, PageError> {
     let text = CertificatePageText {
         title: "certificate-link-title",
-        question: page_request.lang.with("certificate-link-text", "user", session.user().row.user_name.as_str()),
+        prompt: page_request.lang.with("certificate-link-text", "user", session.user().row.user_name.as_str()),
         submit: "certificate-link-submit",
-        other: (origin.url_for("/account"), "certificate-link-other"),
+        alternative_link: (origin.url_for("/account"), "certificate-link-other"),
     };
     let realm = &page_request.call.realm.key;
     let caller = page_request.call.caller(Some(session));

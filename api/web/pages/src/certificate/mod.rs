@@ -41,29 +41,29 @@ struct CertificatePage {
     title: String,
     error: Option<CertificateRejection>,
     certificate: Option<CertificateView>,
-    question: String,
+    prompt: String,
     submit: String,
     csrf: String,
     from: Option<String>,
     continuation: Option<String>,
     /// The URL and label of an alternative link.
-    other: (String, String),
+    alternative_link: (String, String),
 }
 
 /// A certificate in human-readable form.
 struct CertificateView {
     subject: String,
     issuer: String,
-    ends: Option<FormattedTime>,
+    expires_on: Option<FormattedTime>,
 }
 
 /// The texts that a page shows along with the certificate.
 struct CertificatePageText {
     title: &'static str,
     /// The description of what the form does.
-    question: String,
+    prompt: String,
     submit: &'static str,
-    other: (String, &'static str),
+    alternative_link: (String, &'static str),
 }
 
 /// Renders the page, with a form unless there is an error. It has the navigation menu if a user is signed in, unless
@@ -91,14 +91,14 @@ async fn render(
         certificate: certificate.map(|certificate| CertificateView {
             subject: certificate.subject.to_openssl_form(),
             issuer: certificate.issuer.to_openssl_form(),
-            ends: certificate.not_after().map(|at| time_format::format_date(lang, at.saturating_mul(1000))),
+            expires_on: certificate.not_after().map(|at| time_format::format_date(lang, at.saturating_mul(1000))),
         }),
-        question: text.question,
+        prompt: text.prompt,
         submit: lang.text(text.submit),
         csrf: binding.token,
         from: origin.from.as_ref().map(|from| from.as_str().to_owned()),
         continuation: continuation.map(str::to_owned),
-        other: (text.other.0, lang.text(text.other.1)),
+        alternative_link: (text.alternative_link.0, lang.text(text.alternative_link.1)),
     };
     if template.layout.menu.is_some() {
         return Ok(page::render_console(status, &template));

@@ -154,9 +154,9 @@ async fn render_sign_in_page(
     let login = origin.url_for(&return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url));
     let expected = CertificatePageText {
         title: "certificate-sign-in-title",
-        question: page_request.lang.with("certificate-sign-in-text", "user", user_name),
+        prompt: page_request.lang.with("certificate-sign-in-text", "user", user_name),
         submit: "login-submit",
-        other: (login, "certificate-sign-in-other"),
+        alternative_link: (login, "certificate-sign-in-other"),
     };
     let text = return_target.map(ReturnTarget::continuation);
     render(page_request, origin, None, text, certificate_result.as_ref().map_err(Clone::clone), expected).await

@@ -28,7 +28,7 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
         let general_error = Some(request.lang().text("account-certificate-last"));
         return render(
             &request,
-            AccountPageState { status: StatusCode::CONFLICT, wrong: general_error, ..AccountPageState::default() },
+            AccountPageState { status: StatusCode::CONFLICT, general_error, ..AccountPageState::default() },
         )
         .await;
     }

@@ -43,8 +43,8 @@ struct DeviceCodeEntryPage {
     error: Option<String>,
     errors: FormErrors,
     csrf: String,
-    typed: String,
-    other: SwitchUserForm,
+    user_code: String,
+    switch_user: SwitchUserForm,
 }
 
 /// Trims and truncates the entered code.
@@ -106,8 +106,8 @@ async fn render_code_entry(
         error,
         errors,
         csrf: page_request.bind_csrf().await?.token,
-        typed: entered.to_owned(),
-        other: switch_user_form(page_request, &session, entered).await?,
+        user_code: entered.to_owned(),
+        switch_user: switch_user_form(page_request, &session, entered).await?,
         layout: PageLayout { failed: status.is_client_error(), ..layout },
     };
     Ok(page::render(status, &template))

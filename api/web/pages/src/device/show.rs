@@ -29,12 +29,12 @@ struct DeviceConsentPage {
     csrf: String,
     code: String,
     scope_list: String,
-    asks: Safe<String>,
-    came: Safe<String>,
+    request_notice: Safe<String>,
+    origin_notice: Safe<String>,
     warnings: Vec<Safe<String>>,
     client: ClientSummary,
     audiences: Option<Safe<String>>,
-    other: SwitchUserForm,
+    switch_user: SwitchUserForm,
 }
 
 #[derive(Template)]
@@ -104,12 +104,12 @@ async fn render_consent(
         csrf: page_request.bind_csrf().await?.token,
         code: code.to_string(),
         scope_list: prompt.scopes.to_string(),
-        asks: message_with_text(lang, "device-asks", "client", client_summary::display_name(&prompt.client)),
-        came: describe_origin(page_request, prompt, now),
+        request_notice: message_with_text(lang, "device-asks", "client", client_summary::display_name(&prompt.client)),
+        origin_notice: describe_origin(page_request, prompt, now),
         warnings: client_summary::render_warning(lang, &prompt.client, &layout.organisation).into_iter().collect(),
         client,
         audiences,
-        other: switch_user_form(page_request, session, &code.to_string()).await?,
+        switch_user: switch_user_form(page_request, session, &code.to_string()).await?,
         layout,
     };
     Ok(page::render(StatusCode::OK, &template))
@@ -119,13 +119,13 @@ async fn render_consent(
 /// is not their own.
 fn describe_origin(page_request: &PageRequest, prompt: &DeviceConsentPrompt, now: Timestamp) -> Safe<String> {
     let lang = page_request.lang;
-    let ago = format_duration(lang, (now.0.saturating_sub(prompt.requested_ms) / 1000).max(1));
+    let elapsed_text = format_duration(lang, (now.0.saturating_sub(prompt.requested_ms) / 1000).max(1));
     match prompt.ip.map(|ip| (ip.to_canonical(), page_request.call.context.client_ip())) {
-        None => message_with_text(lang, "device-came", "duration", &ago),
+        None => message_with_text(lang, "device-came", "duration", &elapsed_text),
         Some((ip, browser_ip)) => {
             let is_same_ip = browser_ip.is_some_and(|browser_ip| browser_ip.to_canonical() == ip);
             let key = if is_same_ip { "device-came-from-here" } else { "device-came-from-elsewhere" };
-            message_with_two_texts(lang, key, ("duration", &ago), ("address", &ip.to_string()))
+            message_with_two_texts(lang, key, ("duration", &elapsed_text), ("address", &ip.to_string()))
         }
     }
 }

@@ -26,7 +26,7 @@ const APP: &str = "app";
 /// The user's second factors, as the account page shows them.
 pub(crate) struct FactorsView {
     pub(crate) lines: Vec<FactorRow>,
-    pub(crate) recovery_codes: usize,
+    pub(crate) recovery_code_count: usize,
 }
 
 /// One second factor in the list.
@@ -36,9 +36,9 @@ pub(crate) struct FactorRow {
     pub(crate) kind: String,
     /// The user's label for the factor; may be empty.
     pub(crate) name: String,
-    pub(crate) signs_in_alone: bool,
-    pub(crate) since: FormattedTime,
-    pub(crate) used: Option<FormattedTime>,
+    pub(crate) passwordless: bool,
+    pub(crate) created_at: FormattedTime,
+    pub(crate) last_used_at: Option<FormattedTime>,
 }
 
 impl FactorsView {
@@ -47,14 +47,14 @@ impl FactorsView {
             id,
             kind: lang.text(kind),
             name: String::new(),
-            signs_in_alone: false,
-            since: time_format::format_date(lang, created_ms),
-            used: (used_ms != 0).then(|| time_format::format_date_time(lang, used_ms)),
+            passwordless: false,
+            created_at: time_format::format_date(lang, created_ms),
+            last_used_at: (used_ms != 0).then(|| time_format::format_date_time(lang, used_ms)),
         };
         let app = factors.app.iter().map(|app| factor_row(APP.to_owned(), "factor-app", app.created_ms, app.used_ms));
         let passkeys = factors.passkeys.iter().map(|passkey| FactorRow {
             name: passkey.label.clone(),
-            signs_in_alone: passkey.signs_in_alone,
+            passwordless: passkey.signs_in_alone,
             ..factor_row(
                 BASE64_URL_SAFE_NO_PAD.encode(&passkey.id),
                 "factor-passkey",
@@ -62,7 +62,7 @@ impl FactorsView {
                 passkey.used_ms,
             )
         });
-        Self { lines: app.chain(passkeys).collect(), recovery_codes: factors.recovery_codes.len() }
+        Self { lines: app.chain(passkeys).collect(), recovery_code_count: factors.recovery_codes.len() }
     }
 }
 
@@ -88,8 +88,8 @@ async fn require_confirmation(
             .map(|selector| (FACTOR_FIELD.to_owned(), selector.to_owned()))
             .into_iter()
             .collect(),
-        sure: action.to_owned(),
-        back: "/account".to_owned(),
+        confirmation_value: action.to_owned(),
+        back_url: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
     Err(PageError::from_response(request.render_confirmation(MenuSection::Account, prompt).await?))

@@ -31,7 +31,7 @@ pub(super) struct PasskeyCeremony<'a> {
     /// The token of the browser that the challenge is for.
     pub(super) browser_token: &'a TokenHash,
     /// The user's existing passkeys, if the user is known.
-    pub(super) existing: &'a [Passkey],
+    pub(super) existing_passkeys: &'a [Passkey],
     /// The user for whom a new passkey is created; `None` if an existing passkey is used.
     pub(super) registering_user: Option<&'a StoredRecord<Users>>,
 }
@@ -56,7 +56,7 @@ impl PasskeyOffer {
             json!({ "id": BASE64_URL_SAFE_NO_PAD.encode(key.1.0), "name": row.user_name, "displayName": row.user_name })
         });
         let existing: Vec<String> =
-            ceremony.existing.iter().map(|passkey| BASE64_URL_SAFE_NO_PAD.encode(&passkey.id)).collect();
+            ceremony.existing_passkeys.iter().map(|passkey| BASE64_URL_SAFE_NO_PAD.encode(&passkey.id)).collect();
         let options = json!({
             "challenge": challenge.await?,
             "rp": { "id": party.id, "name": layout::organisation_name(realm) },

@@ -77,7 +77,7 @@ async fn render(
     };
     let options = match PasskeyOffer::prepare(
         page_request,
-        PasskeyCeremony { browser_token: &browser, existing: &[], registering_user: None },
+        PasskeyCeremony { browser_token: &browser, existing_passkeys: &[], registering_user: None },
         return_target,
     )
     .await?

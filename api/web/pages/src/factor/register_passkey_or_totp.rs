@@ -35,8 +35,8 @@ struct AddFactorPage {
     error: Option<String>,
     errors: FormErrors,
     csrf: String,
-    passkeys: PasskeyOffer,
-    qr: Option<QrCode>,
+    passkey_offer: PasskeyOffer,
+    qr_code: Option<QrCode>,
     /// The app's secret in groups of four characters, for users who cannot scan the QR code.
     seed: String,
     replaces_app: bool,
@@ -57,9 +57,10 @@ async fn render(
     });
     let Ok(seed) = seed.await? else { return Ok(sign_in_expired()) };
     let user = &sign_in.pending.user;
-    let existing = &sign_in.factors.passkeys;
-    let passkeys = if existing.len() < MAX_PASSKEYS {
-        let ceremony = PasskeyCeremony { browser_token: &sign_in.token, existing, registering_user: Some(user) };
+    let existing_passkeys = &sign_in.factors.passkeys;
+    let passkey_offer = if existing_passkeys.len() < MAX_PASSKEYS {
+        let ceremony =
+            PasskeyCeremony { browser_token: &sign_in.token, existing_passkeys, registering_user: Some(user) };
         PasskeyOffer::prepare(page_request, ceremony, sign_in.next.as_ref()).await?
     } else {
         PasskeyOffer::None
@@ -73,8 +74,8 @@ async fn render(
         error,
         errors,
         csrf: page_request.bind_csrf_to(&sign_in.token).await?.token,
-        passkeys,
-        qr: QrCode::encode(&seed.provisioning_uri(&layout.organisation, &user.row.user_name)),
+        passkey_offer,
+        qr_code: QrCode::encode(&seed.provisioning_uri(&layout.organisation, &user.row.user_name)),
         seed: chars.chunks(4).map(String::from_iter).collect::<Vec<_>>().join(" "),
         replaces_app: sign_in.factors.app.is_some(),
         is_voluntary,

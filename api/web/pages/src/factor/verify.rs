@@ -8,6 +8,7 @@ use raft_store_core::Freshness;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::PageCall;
 use woad_http::{AUTH_FAILURE_EVENT, Services};
+use woad_identity::RecordKey as _;
 use woad_identity::authentication::factor::VerifyFactorError;
 use woad_identity::authentication::required_action::{self, PresentedFactor, VerifyFactorStepError};
 use woad_identity::events::rejection::RejectionKind;
@@ -37,9 +38,9 @@ struct VerifyFactorPage {
     csrf: String,
     has_app: bool,
     has_recovery_codes: bool,
-    passkeys: PasskeyOffer,
+    passkey_offer: PasskeyOffer,
     /// Tells a user who has lost all factors whom to contact.
-    ask: Safe<String>,
+    contact_hint: Safe<String>,
 }
 
 async fn render(
@@ -51,11 +52,14 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = page_request.lang;
     let factors = &sign_in.factors;
-    let passkeys = if factors.passkeys.is_empty() {
+    let passkey_offer = if factors.passkeys.is_empty() {
         PasskeyOffer::None
     } else {
-        let ceremony =
-            PasskeyCeremony { browser_token: &sign_in.token, existing: &factors.passkeys, registering_user: None };
+        let ceremony = PasskeyCeremony {
+            browser_token: &sign_in.token,
+            existing_passkeys: &factors.passkeys,
+            registering_user: None,
+        };
         PasskeyOffer::prepare(page_request, ceremony, sign_in.next.as_ref()).await?
     };
     let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
@@ -66,8 +70,8 @@ async fn render(
         csrf: page_request.bind_csrf_to(&sign_in.token).await?.token,
         has_app: factors.app.is_some(),
         has_recovery_codes: !factors.recovery_codes.is_empty(),
-        passkeys,
-        ask: support::contact_message(
+        passkey_offer,
+        contact_hint: support::contact_message(
             lang,
             &page_request.call.realm.row,
             &layout.organisation,
@@ -76,7 +80,7 @@ async fn render(
         ),
         layout: PageLayout { failed: status.is_client_error(), ..layout },
     };
-    Ok(match template.passkeys {
+    Ok(match template.passkey_offer {
         PasskeyOffer::Available(_) => page::render_with_script(status, &template, sign_in.redirects_to_client()),
         PasskeyOffer::None | PasskeyOffer::OtherHost(_) => {
             page::render_redirecting(status, &template, sign_in.redirects_to_client())
@@ -128,7 +132,7 @@ async fn reject(
 ) -> Result<Response, PageError> {
     tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "second factor rejected");
     let lang = page_request.lang;
-    let user = Some(sign_in.pending.user.key.1);
+    let user = Some(sign_in.pending.user.id());
     if let VerifyFactorError::Throttled(throttled) = reason {
         page_request.services.metrics.record_sign_in(SignInOutcome::Throttled);
         login::record_rejection(page_request, RejectionKind::SignInDelayed, user);

@@ -16,6 +16,7 @@ use woad_enrolment::group_request::display_name;
 use woad_enrolment::invitation::{self, ResolvedInvitation};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
+use woad_identity::RecordKey as _;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::opaque_token::TokenHash;
 
@@ -49,10 +50,10 @@ enum Invitee {
         /// The label of the join button.
         submit: Safe<String>,
         /// A notice that the inviter has to decide, or has already been asked to.
-        asks: Option<Safe<String>>,
+        approval_notice: Option<Safe<String>>,
         /// Whether the join button is still offered.
         may_accept: bool,
-        other: SwitchUserForm,
+        switch_user: SwitchUserForm,
     },
     /// An anonymous visitor.
     Anonymous {
@@ -66,7 +67,7 @@ impl InvitationPage {
     /// Returns the switch-user form, for the template that shows who is signed in.
     const fn member(&self) -> Option<&SwitchUserForm> {
         match &self.invitee {
-            Invitee::Member { other, .. } => Some(other),
+            Invitee::Member { switch_user, .. } => Some(switch_user),
             Invitee::Anonymous { .. } => None,
         }
     }
@@ -99,7 +100,7 @@ fn member_notice(lang: Lang, invite: &ResolvedInvitation, session: &LiveSession)
     let user = session.user();
     let row = &invite.invitation.row;
     let notice = |key| Some(message_with_text(lang, key, "address", &row.email));
-    if row.claimant == user.key.1.0 {
+    if row.claimant == user.id().0 {
         (notice("invitation-asked"), false)
     } else if invitation::has_email(&user.row, &row.email) {
         (None, true)
@@ -125,12 +126,12 @@ async fn render(
     let template = page_request.view(Freshness::Local, |view| {
         let layout = page_request.layout(view)?;
         let invitee = if let Some(session) = page_request.session(view)? {
-            let (asks, may_accept) = member_notice(lang, invite, &session);
+            let (approval_notice, may_accept) = member_notice(lang, invite, &session);
             Invitee::Member {
                 submit: message_with_text(lang, "invitation-accept", "user", &session.user().row.user_name),
-                asks,
+                approval_notice,
                 may_accept,
-                other: SwitchUserForm::new(lang, &session, continuation.clone()),
+                switch_user: SwitchUserForm::new(lang, &session, continuation.clone()),
             }
         } else {
             let row = &invite.invitation.row;

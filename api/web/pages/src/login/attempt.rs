@@ -102,7 +102,7 @@ pub(super) async fn sign_in(
 ) -> Result<Result<(OpaqueToken, SignInProgress), LoginError>, PageError> {
     let hash_slot = page_request
         .services
-        .passwords
+        .password_pool
         .acquire_sign_in_permit()
         .await
         .map_err(|error| page_request.unavailable(error))?;

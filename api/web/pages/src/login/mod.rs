@@ -48,18 +48,18 @@ struct LoginPage {
     csrf: String,
     continuation: Option<String>,
     username: String,
-    forgot: Safe<String>,
+    forgot_password_hint: Safe<String>,
     /// Whether users can register for an account.
-    register: bool,
+    can_register: bool,
     /// The URL for signing in with a certificate, if that is possible.
     certificate: Option<String>,
     /// The URL for signing in with a passkey, if that is possible.
-    passkey: Option<String>,
+    passkey_url: Option<String>,
     providers: Vec<provider::ProviderButton>,
     /// Whether entering only an email address leads to the sign-in page of its organisation.
-    finds_organisation: bool,
+    discovers_organisation: bool,
     /// The URL of the password form, if this page hides it.
-    password_form: Option<String>,
+    password_form_url: Option<String>,
 }
 
 impl LoginPage {
@@ -110,7 +110,7 @@ async fn render(
             finds,
         ))
     });
-    let (layout, certificates, passkeys, providers, finds_organisation) = loaded.await?;
+    let (layout, certificates, passkeys, providers, discovers_organisation) = loaded.await?;
     let query = return_target
         .as_ref()
         .map(|return_target| format!("?continue={}", return_target.continuation()))
@@ -123,9 +123,11 @@ async fn render(
     let realm = &page_request.call.realm.row;
     let reset_url = forgot_password::page_url(realm, &state.username);
     // The forgotten-password text may already link to the help page.
-    let help =
-        layout.help.clone().filter(|help| reset_url.is_some() || support::contact_href(realm).as_ref() != Some(help));
-    let forgot = match reset_url {
+    let help_url = layout
+        .help_url
+        .clone()
+        .filter(|help| reset_url.is_some() || support::contact_href(realm).as_ref() != Some(help));
+    let forgot_password_hint = match reset_url {
         Some(href) => internal_link(&href, &page_request.lang.text("forgotten-link")),
         None => support::contact_message(
             page_request.lang,
@@ -142,8 +144,8 @@ async fn render(
     let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
     let template = LoginPage {
         providers,
-        finds_organisation,
-        password_form: hides_form.then(|| urls::build("/login", &[("continue", continuation), ("sll", "y")])),
+        discovers_organisation,
+        password_form_url: hides_form.then(|| urls::build("/login", &[("continue", continuation), ("sll", "y")])),
         client: client.map(|name| message_with_text(page_request.lang, "login-for", "client", name)),
         notice: state.notice,
         error: state.error,
@@ -151,11 +153,11 @@ async fn render(
         csrf: binding.token,
         continuation: return_target.as_ref().map(|return_target| return_target.continuation().to_owned()),
         username: state.username,
-        forgot,
-        register: !matches!(page_request.call.realm.row.registration(), Ok(RegistrationMode::Off) | Err(_)),
+        forgot_password_hint,
+        can_register: !matches!(page_request.call.realm.row.registration(), Ok(RegistrationMode::Off) | Err(_)),
         certificate,
-        passkey: passkeys.then(|| format!("/login/passkey{query}")),
-        layout: PageLayout { failed: state.status.is_client_error(), help, ..layout },
+        passkey_url: passkeys.then(|| format!("/login/passkey{query}")),
+        layout: PageLayout { failed: state.status.is_client_error(), help_url, ..layout },
     };
     let mut response = page::render_redirecting(state.status, &template, redirects_to_client);
     if let Some(cookie) = binding.cookie {

@@ -59,20 +59,20 @@ impl RegistrationFormSpec {
 pub(crate) struct GroupOption {
     pub(crate) value: String,
     pub(crate) text: String,
-    pub(crate) chosen: bool,
+    pub(crate) selected: bool,
 }
 
 /// The registration form's inputs, state and errors, for the template.
 pub(crate) struct RegistrationForm {
     pub(crate) csrf: String,
-    pub(crate) begun: String,
+    pub(crate) sealed_start_time: String,
     pub(crate) inputs: Vec<FormInput>,
     pub(crate) groups: Vec<GroupOption>,
     pub(crate) notes: Option<FormInput>,
     /// The subject of the certificate that the user chose to present, or the reason why it is rejected.
     pub(crate) certificate: Option<Result<String, String>>,
     /// The URL at which the browser is asked for a certificate.
-    pub(crate) show_certificate: Option<String>,
+    pub(crate) certificate_url: Option<String>,
     /// The notice that submitting the form accepts the acceptable use policy, if the realm has one.
     pub(crate) rules: Option<Safe<String>>,
     pub(crate) errors: FormErrors,
@@ -101,11 +101,11 @@ impl RegistrationForm {
         let certificate = attached_certificate(page_request);
         Ok(Self {
             csrf,
-            begun: bot_check::sealed_start_time(page_request, read)?,
+            sealed_start_time: bot_check::sealed_start_time(page_request, read)?,
             inputs: build_inputs(lang, form, spec, prefill),
             groups: group_options(lang, &spec.groups, &field_value(GROUP)),
             notes: build_notes_input(lang, spec, field_value(NOTES)),
-            show_certificate: match (&certificate, spec.fields.certificate()) {
+            certificate_url: match (&certificate, spec.fields.certificate()) {
                 (Some(_), _) | (None, FieldRequirement::Hidden) => None,
                 (None, FieldRequirement::Mandatory | FieldRequirement::Optional) => {
                     certificate::certificate_host(page_request).map(|host| {
@@ -149,13 +149,13 @@ pub(super) fn build_inputs(
         },
         FormInput {
             value: field_value_or(EMAIL, &prefill.email),
-            typed: InputKind::SingleLine("email"),
+            kind: InputKind::SingleLine("email"),
             ..FormInput::single_line(EMAIL, lang.text("register-email"), "email")
         },
         FormInput {
             value: field_value_or(USER_NAME, ""),
             hint: lang.text("register-username-hint"),
-            max: 128,
+            max_length: 128,
             ..FormInput::single_line(USER_NAME, lang.text("register-username"), "username")
         },
     ];
@@ -166,10 +166,10 @@ pub(super) fn build_inputs(
 
 pub(super) fn build_notes_input(lang: Lang, spec: &RegistrationFormSpec, value: String) -> Option<FormInput> {
     (spec.notes != FieldRequirement::Hidden).then(|| FormInput {
-        typed: InputKind::TextArea,
+        kind: InputKind::TextArea,
         value,
         hint: lang.text("register-notes-hint"),
-        max: 2000,
+        max_length: 2000,
         required: spec.notes == FieldRequirement::Mandatory,
         ..FormInput::single_line(NOTES, lang.text("register-notes"), "off")
     })
@@ -179,13 +179,13 @@ fn group_options(lang: Lang, groups: &[OfferedGroup], selected: &str) -> Vec<Gro
     if groups.is_empty() {
         return Vec::new();
     }
-    let none =
-        GroupOption { value: String::new(), text: lang.text("register-group-none"), chosen: selected.is_empty() };
+    let no_group_option =
+        GroupOption { value: String::new(), text: lang.text("register-group-none"), selected: selected.is_empty() };
     let to_option = |group: &OfferedGroup| {
         let value = group.id.to_string();
-        GroupOption { chosen: value == selected, text: group.full_name.clone(), value }
+        GroupOption { selected: value == selected, text: group.full_name.clone(), value }
     };
-    std::iter::once(none).chain(groups.iter().map(to_option)).collect()
+    std::iter::once(no_group_option).chain(groups.iter().map(to_option)).collect()
 }
 
 /// Returns the certificate that the user chose to present, or the reason why it is rejected.

@@ -39,11 +39,11 @@ struct RegisterPage {
     layout: PageLayout,
     title: String,
     /// The key of the message that explains what happens after the form is submitted.
-    course: &'static str,
+    next_steps_key: &'static str,
     /// A notice that the visitor is signed in, and so already has an account.
     member: Option<Safe<String>>,
     /// The provider account to which the new account will be linked.
-    arrival: Option<Safe<String>>,
+    linked_account_notice: Option<Safe<String>>,
     error: Option<String>,
     form: RegistrationForm,
 }
@@ -68,14 +68,14 @@ async fn render(
         let member = page_request
             .session(view)?
             .map(|session| message_with_text(lang, "register-signed-in", "user", &session.user().row.user_name));
-        let identity = provider::read_unlinked_identity(page_request, view)?.filter(|identity| identity.may_apply);
+        let identity = provider::read_unlinked_identity(page_request, view)?.filter(|identity| identity.can_register);
         let prefill = identity
             .as_ref()
             .map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() })
             .unwrap_or_default();
         let form_spec = RegistrationFormSpec::for_public(page_request, view)?;
         Ok(RegisterPage {
-            arrival: identity.map(|value| {
+            linked_account_notice: identity.map(|value| {
                 message_with_two_texts(
                     lang,
                     "provider-register",
@@ -84,7 +84,7 @@ async fn render(
                 )
             }),
             title: lang.with("register-title", "organisation", layout.organisation.as_str()),
-            course: next_steps_key,
+            next_steps_key,
             member,
             error: error.clone(),
             form: RegistrationForm::new(page_request, view, &form_spec, &prefill, proof.clone(), errors.clone())?,

@@ -6,6 +6,7 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::{AbortError, Freshness, Read};
+use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::lifecycle::registration::{RegistrationRequest, RequestStatus};
 
@@ -25,7 +26,7 @@ struct RegistrationStatusPage {
     text: Vec<Safe<String>>,
     error: Option<String>,
     csrf: String,
-    asks: Option<ApplicantPrompt>,
+    prompt: Option<ApplicantPrompt>,
     /// The URL and label of the link to the next step.
     next: Option<(String, String)>,
 }
@@ -96,7 +97,7 @@ fn check_member_session(
     let Some(session) = page_request.session(read)? else { return Ok(MemberSession::SignedOut) };
     let user = session.user();
     let render_message = |key| message_with_text(page_request.lang, key, "user", &user.row.user_name);
-    Ok(if user.key.1 == member {
+    Ok(if user.id() == member {
         MemberSession::Matching {
             text: render_message("confirm-member-right"),
             email: row.email.clone(),
@@ -142,7 +143,7 @@ pub(super) async fn render(
             text: paragraphs,
             error: error.clone(),
             csrf: binding.token.clone(),
-            asks: prompt,
+            prompt,
             next: next_link,
             layout: PageLayout { failed: status.is_client_error(), ..layout },
         })

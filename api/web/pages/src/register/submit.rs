@@ -37,7 +37,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let identity =
         page_request.view(Freshness::Local, |view| provider::read_unlinked_identity(&page_request, view)).await?;
     let account_elsewhere =
-        identity.filter(|identity| identity.may_apply).map(|identity| identity.to_linked_identity());
+        identity.filter(|identity| identity.can_register).map(|identity| identity.to_linked_identity());
     let new = match RegistrationSubmission::parse(&page_request, &form_spec) {
         Ok(RegistrationSubmission(new)) => NewRegistration { upstream_account: account_elsewhere, ..new },
         Err(errors) => return render(&page_request, StatusCode::BAD_REQUEST, None, errors).await,

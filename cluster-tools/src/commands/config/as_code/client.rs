@@ -27,21 +27,21 @@ pub(super) struct ConfigClient<'a> {
 }
 
 fn split_into_batches(items: &[DesiredItem]) -> Vec<Vec<DesiredItem>> {
-    let mut all = Vec::<Vec<DesiredItem>>::new();
+    let mut batches = Vec::<Vec<DesiredItem>>::new();
     let mut bytes = 0;
     for item in items {
         let item_bytes = json!(item).to_string().len();
         if let Some(last) =
-            all.last_mut().filter(|last| last.len() < MAX_ITEMS && bytes + item_bytes <= MAX_BATCH_BYTES)
+            batches.last_mut().filter(|last| last.len() < MAX_ITEMS && bytes + item_bytes <= MAX_BATCH_BYTES)
         {
             last.push(item.clone());
         } else {
-            all.push(vec![item.clone()]);
+            batches.push(vec![item.clone()]);
             bytes = 0;
         }
         bytes += item_bytes;
     }
-    all
+    batches
 }
 
 fn has_field(item: &DesiredItem, name: &str) -> bool {
@@ -51,7 +51,7 @@ fn has_field(item: &DesiredItem, name: &str) -> bool {
 /// Returns whether one step of a change can decide whether another succeeds.
 fn depends_on_order(items: &[DesiredItem], steps: &[PlanStep]) -> bool {
     items.iter().any(|item| item.fields.is_none() || has_field(item, RENAMED_FROM))
-        || steps.iter().any(|step| step.refusal.as_ref().is_some_and(|rejection| rejection.may_pass))
+        || steps.iter().any(|step| step.rejection.as_ref().is_some_and(|rejection| rejection.retryable))
 }
 
 /// Returns the items that have a step, and those that a rename or deletion among the steps could affect.
@@ -90,18 +90,18 @@ impl ConfigClient<'_> {
 
     /// Fetches a whole section, with the position from before it was read.
     async fn fetch_section(&self, section: ConfigSection) -> Result<(BTreeMap<String, ItemFields>, u64), CliError> {
-        let mut all = BTreeMap::new();
+        let mut exported_items = BTreeMap::new();
         let mut after = None;
         let mut position = u64::MAX;
         loop {
             let page: ConfigSectionPage = self
                 .call(|| ApiCall::new(&EXPORT, &[self.realm, section.name()]).query_opt("after", after.as_ref()))
                 .await?;
-            all.extend(page.items);
+            exported_items.extend(page.items);
             after = page.next;
             position = position.min(page.position);
             if after.is_none() {
-                return Ok((all, position));
+                return Ok((exported_items, position));
             }
         }
     }
@@ -135,7 +135,7 @@ impl ConfigClient<'_> {
                 name,
                 fields: None,
                 secrets: BTreeMap::new(),
-                seen: None,
+                fingerprint: None,
             }));
         }
         Ok(desired)
@@ -192,9 +192,9 @@ impl ConfigClient<'_> {
             .steps
             .iter_mut()
             .filter(|step| step.action == PlanAction::Delete)
-            .filter_map(|step| step.refusal.as_mut())
+            .filter_map(|step| step.rejection.as_mut())
         {
-            rejection.may_pass = false;
+            rejection.retryable = false;
         }
         Ok(())
     }
@@ -202,9 +202,9 @@ impl ConfigClient<'_> {
     /// Applies the items, retrying those that depend on others. Nothing is deleted until everything else has succeeded.
     pub(super) async fn apply(&self, mut items: Vec<DesiredItem>, steps: &[PlanStep]) -> Result<(), CliError> {
         let planned_states: BTreeMap<_, _> =
-            steps.iter().map(|step| ((step.section, step.name.as_str()), &step.seen)).collect();
+            steps.iter().map(|step| ((step.section, step.name.as_str()), &step.fingerprint)).collect();
         for item in &mut items {
-            item.seen = planned_states.get(&(item.section, item.name.as_str())).map(|seen| (*seen).clone());
+            item.fingerprint = planned_states.get(&(item.section, item.name.as_str())).map(|seen| (*seen).clone());
         }
         let (upserts, deletions) = items.into_iter().partition(|item| item.fields.is_some());
         for mut remaining in [upserts, deletions] {
@@ -212,16 +212,16 @@ impl ConfigClient<'_> {
                 let mut waiting = Vec::new();
                 for items in split_into_batches(&remaining) {
                     let items = ConfigItemsRequest { items, exported_at: None };
-                    let rejections = self.send::<ApplyConfigResponse>(&APPLY, &items).await?.refusals;
+                    let rejections = self.send::<ApplyConfigResponse>(&APPLY, &items).await?.rejections;
                     waiting.extend(
                         items.items.into_iter().zip(rejections).filter_map(|(item, cause)| Some((item, cause?))),
                     );
-                    if waiting.iter().any(|(_, cause)| !cause.may_pass) {
+                    if waiting.iter().any(|(_, cause)| !cause.retryable) {
                         break;
                     }
                 }
                 if let Some((item, cause)) =
-                    waiting.iter().find(|(_, cause)| !cause.may_pass || waiting.len() == remaining.len())
+                    waiting.iter().find(|(_, cause)| !cause.retryable || waiting.len() == remaining.len())
                 {
                     let hint = "Other steps were applied; woadctl config plan shows what is left";
                     return Err(CliError::Aborted(format!(

@@ -15,13 +15,18 @@ pub(super) fn report(operator: &OperatorContext, mut steps: Vec<PlanStep>) -> Re
 }
 
 fn is_drift(step: &PlanStep) -> bool {
-    step.by_hand || !step.compared.is_empty() || (step.action == PlanAction::Delete && !step.applied)
+    step.reverts_manual_change
+        || !step.operator_only_changes.is_empty()
+        || (step.action == PlanAction::Delete && !step.applied)
 }
 
 fn render_drift(steps: &[PlanStep]) -> String {
     // Only `plan` finds out whether another step removes the cause of a rejection.
     let describe = |item: &PlanStep| {
-        render_step(&PlanStep { refusal: item.refusal.clone().filter(|rejection| !rejection.may_pass), ..item.clone() })
+        render_step(&PlanStep {
+            rejection: item.rejection.clone().filter(|rejection| !rejection.retryable),
+            ..item.clone()
+        })
     };
     if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(describe).collect() }
 }

@@ -90,7 +90,7 @@ fn build_item(section: ConfigSection, name: &str, raw_fields: ItemFields, dir: &
         }
     }
     let is_none = fields.is_empty() && matches!(section, ConfigSection::Aup | ConfigSection::ApplicationPolicies);
-    Ok(DesiredItem { section, name: name.to_owned(), fields: (!is_none).then_some(fields), secrets, seen: None })
+    Ok(DesiredItem { section, name: name.to_owned(), fields: (!is_none).then_some(fields), secrets, fingerprint: None })
 }
 
 /// Returns the items of a section, with their names.

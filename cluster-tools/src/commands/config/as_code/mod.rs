@@ -77,10 +77,10 @@ fn show_plan(operator: &OperatorContext, steps: &[PlanStep], warnings: &[String]
 
 /// Fails if a step is rejected, unless another step may remove the cause.
 fn ensure_applicable(steps: &[PlanStep]) -> Result<(), CliError> {
-    let has_others = steps.iter().any(|step| step.refusal.is_none() && step.action != PlanAction::Compare);
+    let has_others = steps.iter().any(|step| step.rejection.is_none() && step.action != PlanAction::Compare);
     let rejected = steps
         .iter()
-        .find_map(|step| Some((step, step.refusal.as_ref().filter(|cause| !(cause.may_pass && has_others))?)));
+        .find_map(|step| Some((step, step.rejection.as_ref().filter(|cause| !(cause.retryable && has_others))?)));
     rejected.map_or(Ok(()), |(step, cause)| {
         Err(CliError::Aborted(format!(
             "{}: {}; nothing was done",
@@ -92,7 +92,7 @@ fn ensure_applicable(steps: &[PlanStep]) -> Result<(), CliError> {
 
 fn ensure_confirmed(steps: &[PlanStep], id: &str, args: &ApplyConfigArgs) -> Result<(), CliError> {
     let deletions = steps.iter().map(|step| step.deletions).sum::<usize>();
-    let manual_changes = steps.iter().filter(|step| step.by_hand).count();
+    let manual_changes = steps.iter().filter(|step| step.reverts_manual_change).count();
     let cause = if args.plan.as_ref().is_some_and(|expected_id| expected_id.trim() != id) {
         "the realm or the files have changed since that plan was created: review this plan".to_owned()
     } else if manual_changes != 0 && !args.overwrite {

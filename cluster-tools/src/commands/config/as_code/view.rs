@@ -14,7 +14,7 @@ pub(super) fn format_item_name(section: ConfigSection, name: &str) -> String {
 pub(super) fn plan_id(steps: &[PlanStep]) -> String {
     let summaries: Vec<_> = steps
         .iter()
-        .map(|step| json!([step.section, step.name, step.action, step.changes, step.secrets, step.seen]))
+        .map(|step| json!([step.section, step.name, step.action, step.changes, step.secrets, step.fingerprint]))
         .collect();
     let hash = digest(&SHA256, json!(summaries).to_string().as_bytes());
     format!("{:016x}", hash.as_ref().first_chunk().copied().map_or(0, u64::from_be_bytes))
@@ -50,23 +50,26 @@ pub(super) fn render_step(step: &PlanStep) -> String {
     let mut lines: Vec<String> = changes.flat_map(|item| render_difference(step.section.format(), item)).collect();
     lines.extend(step.secrets.iter().map(|name| format!("{name}: will be written")));
     lines.extend(
-        step.compared
+        step.operator_only_changes
             .iter()
             .map(|item| format!("{}: stays {}, not {}; only operators can change it", item.field, item.from, item.to)),
     );
     lines.extend(step.effects.iter().map(|effect| format!("! {effect}")));
     let attribution = step
-        .author
+        .last_manual_change
         .as_ref()
         .map(|(author, at_ms)| format!("by {author} at {}", format_cell(&json!({ "at_ms": at_ms }), "at_ms")));
     lines.extend(match attribution {
-        Some(attribution) => {
-            Some(format!("! {} {attribution}", if step.by_hand { "changed manually, last" } else { "last changed" }))
+        Some(attribution) => Some(format!(
+            "! {} {attribution}",
+            if step.reverts_manual_change { "changed manually, last" } else { "last changed" }
+        )),
+        None => {
+            step.reverts_manual_change.then(|| "! changed manually, before the last 100,000 audit events".to_owned())
         }
-        None => step.by_hand.then(|| "! changed manually, before the last 100,000 audit events".to_owned()),
     });
-    lines.extend(step.refusal.as_ref().map(|cause| {
-        format!("! {}: {}", if cause.may_pass { "depends on another step" } else { "rejected" }, cause.detail)
+    lines.extend(step.rejection.as_ref().map(|cause| {
+        format!("! {}: {}", if cause.retryable { "depends on another step" } else { "rejected" }, cause.detail)
     }));
     lines.iter().fold(format!("{sign} {}\n", format_item_name(step.section, &step.name)), |text, line| {
         text + "    " + &sanitise_text(line) + "\n"

@@ -87,7 +87,7 @@ pub(crate) fn collect_findings(args: &CheckVomsArgs) -> Result<Vec<String>, CliE
 fn check(args: &CheckVomsArgs) -> Result<CheckReport, CliError> {
     let mut report = CheckReport::new(&args.server);
     let credential = args.credential.read()?;
-    report.credential_origin = Some(credential.origin.clone());
+    report.credential_path = Some(credential.origin.clone());
     if let Some(file) = &credential.exposed_key_file {
         report.add_finding(format!("clients reject a key that other users can read: chmod 600 {}", file.display()));
     }
@@ -117,7 +117,7 @@ fn check(args: &CheckVomsArgs) -> Result<CheckReport, CliError> {
     }
     if let Some(path) = args.to.as_ref().filter(|_| report.findings.is_empty()) {
         proxy::write(path, &credential, &der, now)?;
-        report.proxy = Some(path.display().to_string());
+        report.proxy_path = Some(path.display().to_string());
     }
     Ok(report)
 }

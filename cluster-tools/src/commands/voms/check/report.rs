@@ -12,7 +12,7 @@ use crate::units::format_duration;
 pub(super) struct CheckReport {
     server: String,
     /// The file with the client certificate that was presented.
-    pub(super) credential_origin: Option<String>,
+    pub(super) credential_path: Option<String>,
     /// The subject of the requesting user.
     pub(super) user: Option<String>,
     /// Warnings that do not fail the check, including those from the server.
@@ -22,7 +22,7 @@ pub(super) struct CheckReport {
     /// Problems found, with their remedies.
     pub(super) findings: Vec<String>,
     /// The path of the proxy file, if one was written.
-    pub(super) proxy: Option<String>,
+    pub(super) proxy_path: Option<String>,
 }
 
 struct CertificateSummary {
@@ -38,7 +38,7 @@ impl CheckReport {
         let server = server.to_string();
         let warnings = Vec::new();
         let findings = Vec::new();
-        Self { server, credential_origin: None, user: None, warnings, certificate: None, findings, proxy: None }
+        Self { server, credential_path: None, user: None, warnings, certificate: None, findings, proxy_path: None }
     }
 
     pub(super) fn add_finding(&mut self, finding: String) {
@@ -68,8 +68,8 @@ impl CheckReport {
             })
         });
         json!({
-            "server": self.server, "shown": self.credential_origin, "person": self.user, "certificate": certificate, "warnings": self.warnings,
-            "findings": self.findings, "proxy": self.proxy,
+            "server": self.server, "shown": self.credential_path, "person": self.user, "certificate": certificate, "warnings": self.warnings,
+            "findings": self.findings, "proxy": self.proxy_path,
         })
     }
 }
@@ -77,7 +77,7 @@ impl CheckReport {
 impl fmt::Display for CheckReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "server     {}", self.server)?;
-        if let Some(origin) = &self.credential_origin {
+        if let Some(origin) = &self.credential_path {
             writeln!(f, "presented  {origin}")?;
         }
         if let Some(user) = &self.user {
@@ -99,7 +99,7 @@ impl fmt::Display for CheckReport {
         for finding in &self.findings {
             writeln!(f, "- {}", finding.trim_end().replace('\n', "\n    "))?;
         }
-        if let Some(file) = &self.proxy {
+        if let Some(file) = &self.proxy_path {
             writeln!(f, "proxy      {file}")?;
         }
         if self.findings.is_empty() {

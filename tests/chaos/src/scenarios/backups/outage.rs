@@ -44,15 +44,15 @@ impl ScenarioRun {
     fn restore_to_scratch_dir(
         &self,
         target: usize,
-        into: &Path,
+        scratch_dir: &Path,
         from: &Path,
         bundle: &Path,
         options: &[&str],
     ) -> Result<Value> {
-        let report = into.with_extension("json");
+        let report = scratch_dir.with_extension("json");
         let mut args: Vec<&OsStr> = vec!["--report".as_ref(), report.as_os_str()];
         args.extend(options.iter().map(OsStr::new));
-        let output = run_restore(self.node(target)?, Some(into), from, bundle, &args)?;
+        let output = run_restore(self.node(target)?, Some(scratch_dir), from, bundle, &args)?;
         if !output.status.success() {
             let stderr = String::from_utf8_lossy(&output.stderr);
             return Err(Violation::new("I19", format!("restore {}: {stderr}", options.join(" "))).into());

@@ -19,14 +19,14 @@ const RETRY_PERIOD_MS: u64 = 8 * 3_600_000;
 /// # Errors
 /// When storage fails.
 pub fn list_due(view: &View<'_>, limit: usize) -> Result<Vec<(RealmId, UserId)>, AbortError> {
-    let mut due = Vec::new();
+    let mut due_keys = Vec::new();
     if view.level() < SessionClients::SINCE || view.count_index::<LogoutsDue>(&(), 1)? == 0 {
-        return Ok(due);
+        return Ok(due_keys);
     }
     for realm in realm::list(view)? {
-        due.extend(view.page_index::<LogoutsDue>(&realm.key, None, limit)?.into_iter().map(|stored| stored.key));
+        due_keys.extend(view.page_index::<LogoutsDue>(&realm.key, None, limit)?.into_iter().map(|stored| stored.key));
     }
-    Ok(due)
+    Ok(due_keys)
 }
 
 /// Writes the next logout messages for one such user. `random` must be fresh. A backlog in the outbox does not delay
@@ -56,7 +56,7 @@ pub fn enqueue_notifications(
         });
         let valid_until = Some(tx.now().plus_ms(RETRY_PERIOD_MS));
         let new =
-            NewMessage { about: "logout", content: &content, priority: Priority::Revocation, topic: "", valid_until };
+            NewMessage { purpose: "logout", content: &content, priority: Priority::Revocation, topic: "", valid_until };
         let [.., last] = &mut random;
         *last = number;
         // A client that was deleted, or no longer wants notifications, has no logout URI; nothing is written for it.

@@ -101,7 +101,7 @@ fn token_revocation_does_not_end_the_session_or_notify_clients() {
     let flow = setup();
     let sid = sign_in_for_sid(&flow);
     let code = flow.issue_code(&WEB_QUERY.replace("=web", "=other"));
-    let token = flow.redeem_with("other", &code, |_| {}).unwrap().refresh.unwrap().reveal().to_owned();
+    let token = flow.redeem_with("other", &code, |_| {}).unwrap().refresh_token.unwrap().reveal().to_owned();
     let client = flow.authenticate_client("other");
     flow.fixture
         .transact(|tx| {

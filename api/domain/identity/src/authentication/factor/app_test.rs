@@ -68,8 +68,8 @@ fn codes_are_normalised_before_verification() {
             Ok(())
         );
     }
-    for none in ["", "12345", "1234567", "abcdef", &"9".repeat(10_000)] {
-        assert_eq!(enter_code(&fixture, none), Err(VerifyFactorError::MalformedCode), "{none:.20}");
+    for malformed_code in ["", "12345", "1234567", "abcdef", &"9".repeat(10_000)] {
+        assert_eq!(enter_code(&fixture, malformed_code), Err(VerifyFactorError::MalformedCode), "{malformed_code:.20}");
     }
 }
 
@@ -94,14 +94,14 @@ fn wrong_codes_are_throttled_and_a_hundred_block_the_app_until_another_factor_is
 #[test]
 fn after_a_restore_a_new_factor_stays_and_a_used_recovery_code_is_still_used() {
     let last = setup();
-    let without = fork_restore_point(&last);
+    let point_without_app = fork_restore_point(&last);
     let app = enrol_app(&last, ANNA, None);
-    let with = fork_restore_point(&last);
+    let point_with_app = fork_restore_point(&last);
     let [used, unused, ..] = &test_recovery_codes().reveal()[..] else { panic!() };
     enter_code(&last, used).unwrap();
-    for past in [without, with] {
-        let new = begin_restore(&past, 1);
-        repeat_all(&new, &last, &find_revocations(&past, &last));
+    for restore_point in [point_without_app, point_with_app] {
+        let new = begin_restore(&restore_point, 1);
+        repeat_all(&new, &last, &find_revocations(&restore_point, &last));
         new.advance_seconds(3600);
         assert_eq!([enter_code(&new, used), enter_code(&new, unused)], [Err(VerifyFactorError::WrongCode), Ok(())]);
         assert_eq!(enter_code(&new, &current_code(&new, &app)), Ok(()));

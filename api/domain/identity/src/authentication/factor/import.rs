@@ -16,9 +16,9 @@ use crate::text;
 #[derive(Clone, Debug, Default)]
 pub struct ImportedFactors {
     /// Whether the user has any factor at the other server, including one that cannot be imported.
-    pub required: bool,
+    pub mfa_required: bool,
     /// The secret of the user's authenticator app: SHA-1, six digits, 30 seconds.
-    pub app: Option<TotpSecret>,
+    pub totp_secret: Option<TotpSecret>,
     /// The user's passkeys.
     pub passkeys: Vec<Passkey>,
 }
@@ -39,17 +39,22 @@ impl ImportedFactors {
             party.as_ref().is_some_and(|party| party.id == imported.rp_id) && PublicKey::parse(&imported.key).is_some()
         };
         let passkeys = self.passkeys.iter().filter(is_usable).take(MAX_PASSKEYS).cloned().collect();
-        Self { required: self.required, app: self.app.clone().filter(|seed| !seed.0.is_empty()), passkeys }
+        Self {
+            mfa_required: self.mfa_required,
+            totp_secret: self.totp_secret.clone().filter(|seed| !seed.0.is_empty()),
+            passkeys,
+        }
     }
 
     pub(crate) const fn is_empty(&self) -> bool {
-        self.app.is_none() && self.passkeys.is_empty()
+        self.totp_secret.is_none() && self.passkeys.is_empty()
     }
 
     /// Stores these factors for a user who has none.
     pub(crate) fn write(self, tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, user: UserId) -> Result<(), AbortError> {
         let now = tx.now();
-        let sealed = self.app.map(|seed| tx.seal::<SecondFactors>(&(realm.key.clone(), user), &seed.0)).transpose()?;
+        let sealed =
+            self.totp_secret.map(|seed| tx.seal::<SecondFactors>(&(realm.key.clone(), user), &seed.0)).transpose()?;
         // Codes of earlier steps may have been used at the other server.
         let last_step = step_at(now).saturating_sub(1);
         let app = sealed.map(|SealedValue(seed)| AuthenticatorApp {

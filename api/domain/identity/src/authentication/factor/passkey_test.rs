@@ -67,17 +67,17 @@ fn challenge_is_valid_once_for_ten_minutes_in_one_browser() {
     let sign_in_from = |tx: &mut raft_store_core::Tx<'_>, browser: TokenHash, session: &[u8]| {
         with_passkey(tx, &realm, &response, &browser, &new_session(session), None, &root())
     };
-    let gone = Err(PasskeyError::InvalidChallenge.into());
-    assert_eq!(fixture.transact(|tx| sign_in_from(tx, TokenHash::digest(b"another"), b"1")), gone);
+    let invalid_challenge_error = Err(PasskeyError::InvalidChallenge.into());
+    assert_eq!(fixture.transact(|tx| sign_in_from(tx, TokenHash::digest(b"another"), b"1")), invalid_challenge_error);
     assert!(
         fixture.has_conflict(|tx| sign_in_from(tx, browser(), b"1"), |tx| sign_in_from(tx, browser(), b"2")),
         "two nodes cannot both accept the challenge"
     );
     assert!(sign_in(&fixture, &response).is_ok());
-    assert_eq!(sign_in(&fixture, &response), gone);
-    let late = sign_challenge(&fixture, &mut passkey);
+    assert_eq!(sign_in(&fixture, &response), invalid_challenge_error);
+    let late_response = sign_challenge(&fixture, &mut passkey);
     fixture.advance_seconds(601);
-    assert_eq!(sign_in(&fixture, &late), gone);
+    assert_eq!(sign_in(&fixture, &late_response), invalid_challenge_error);
 }
 
 #[test]
@@ -128,10 +128,10 @@ fn relying_party() -> RelyingParty {
 
 #[test]
 fn truncated_nested_or_oversized_attestation_is_rejected() {
-    let [client_data, whole] = new_authenticator(ANNA, PasskeyAlgorithm::Es256).create("c");
-    let cut = (0..whole.len()).map(|length| whole[..length].to_vec());
+    let [client_data, attestation_object] = new_authenticator(ANNA, PasskeyAlgorithm::Es256).create("c");
+    let truncated_objects = (0..attestation_object.len()).map(|length| attestation_object[..length].to_vec());
     let huge = [0x5b, 0x7b, 0x9b, 0xbb].map(|kind| [&[kind][..], &[0x7f; 8]].concat());
-    for object in cut.chain(huge).chain([vec![0x81; 40_000]]) {
+    for object in truncated_objects.chain(huge).chain([vec![0x81; 40_000]]) {
         let checked = Attestation { client_data: client_data.clone(), object }.verify(&relying_party());
         assert_eq!(checked, Err(PasskeyError::Malformed));
     }

@@ -4,6 +4,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::record::get;
+use crate::RecordKey as _;
 use crate::access;
 use crate::ids::RealmId;
 use crate::realms::realm::{MfaRequirement, Realm};
@@ -31,7 +32,7 @@ pub fn is_required(read: &impl Read, realm: &Realm, account: &StoredRecord<Users
         return Ok(true);
     }
     for group in realm.second_factor_groups().resolve(read, id)?.0 {
-        if read.get::<Memberships>(&(id.clone(), *user_id, group.key.1))?.is_some() {
+        if read.get::<Memberships>(&(id.clone(), *user_id, group.id()))?.is_some() {
             return Ok(true);
         }
     }
@@ -51,7 +52,7 @@ pub fn first_factor_needs_email(realm: &Realm, account: &StoredRecord<Users>) ->
 pub(crate) fn locks_out_administrators(read: &impl Read, id: &RealmId, realm: &Realm) -> Result<bool, AbortError> {
     let administrators = user::active_administrators(read, id)?;
     for administrator in &administrators {
-        if !is_required(read, realm, administrator)? || !get(read, id, administrator.key.1)?.is_empty() {
+        if !is_required(read, realm, administrator)? || !get(read, id, administrator.id())?.is_empty() {
             return Ok(false);
         }
     }

@@ -113,15 +113,18 @@ fn new_requirement_applies_at_the_next_authorization_and_keeps_refresh_tokens() 
 #[test]
 fn client_sets_the_minimum_level_and_a_request_can_only_raise_it() {
     let flow = FlowFixture::new();
-    let needs_step_up =
-        |more: &str| matches!(flow.evaluate(&format!("{WEB_QUERY}&{more}")), AuthorizeDecision::SecondFactor);
+    let needs_step_up = |extra_params: &str| {
+        matches!(flow.evaluate(&format!("{WEB_QUERY}&{extra_params}")), AuthorizeDecision::SecondFactor)
+    };
     let essential_acr_param =
         |acr: &str| format!(r#"claims={{"id_token":{{"acr":{{"essential":true,"values":["{acr}"]}}}}}}"#);
-    for more in [format!("acr_values={MFA}"), format!("acr_values=gold+{MFA}+{PASSWORD}"), essential_acr_param(MFA)] {
-        assert!(needs_step_up(&more), "{more}");
+    for extra_params in
+        [format!("acr_values={MFA}"), format!("acr_values=gold+{MFA}+{PASSWORD}"), essential_acr_param(MFA)]
+    {
+        assert!(needs_step_up(&extra_params), "{extra_params}");
     }
-    for more in [String::new(), "acr_values=gold".to_owned(), format!("acr_values={PASSWORD}+{MFA}")] {
-        assert!(!needs_step_up(&more), "{more}");
+    for extra_params in [String::new(), "acr_values=gold".to_owned(), format!("acr_values={PASSWORD}+{MFA}")] {
+        assert!(!needs_step_up(&extra_params), "{extra_params}");
     }
     assert_eq!(
         flow.outcome(&format!("{WEB_QUERY}&{}", essential_acr_param("gold"))),

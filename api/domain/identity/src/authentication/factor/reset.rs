@@ -9,7 +9,7 @@ use crate::authentication::session;
 use crate::authentication::signin::{AttemptTarget, CounterKind, ThrottleCounter};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The user has no second factor to reset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -30,7 +30,7 @@ impl ClassifiedError for NoFactorError {
 pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> TxResult<(), NoFactorError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ResetFactors(user))?;
     if get(tx, realm, user)?.is_empty() {
-        return reject(NoFactorError);
+        return fail(NoFactorError);
     }
     put(tx, realm, user, UserFactors::default())?;
     ThrottleCounter::load(tx, realm, CounterKind::FactorCodes, Some(&AttemptTarget::User(user)), &[])?.clear(tx)?;

@@ -17,7 +17,7 @@ use crate::authentication::session::{self, LiveSession};
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
 use crate::users::user::{self, Users};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// A selector for one of a user's factors.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -162,9 +162,9 @@ pub fn remove(
 ) -> TxResult<(), ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
     match owner.factors_without(tx, realm, selector)? {
-        Ok(_) if !owner.has_recent_mfa() => reject(ChangeFactorError::ReauthenticationRequired),
+        Ok(_) if !owner.has_recent_mfa() => fail(ChangeFactorError::ReauthenticationRequired),
         Ok((remaining, kind)) => owner.save_remaining(tx, remaining, kind),
-        Err(reason) => reject(reason),
+        Err(reason) => fail(reason),
     }
 }
 
@@ -180,12 +180,12 @@ pub fn renew_recovery_codes(
 ) -> TxResult<(), ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
     if owner.factors.is_empty() {
-        return reject(ChangeFactorError::FactorNotFound);
+        return fail(ChangeFactorError::FactorNotFound);
     }
     if !owner.has_recent_mfa() {
-        return reject(ChangeFactorError::ReauthenticationRequired);
+        return fail(ChangeFactorError::ReauthenticationRequired);
     }
-    let id = owner.user.key.1;
+    let id = owner.user.id();
     let recovery_codes = codes.hashes(tx, &realm.key, id)?;
     put(tx, &realm.key, id, UserFactors { recovery_codes, ..owner.factors })?;
     owner.access.record_event(tx, "user.add_factor", &id.to_string(), json!({ "kind": "recovery_codes" }))?;
@@ -205,9 +205,9 @@ pub fn begin_app_setup(
 ) -> TxResult<String, ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
     if let Some(reason) = owner.check_can_add_app(tx, realm)? {
-        return reject(reason);
+        return fail(reason);
     }
-    store_pending_secret(tx, (realm.key.clone(), owner.user.key.1, owner.pending_secret_key()), seed)?;
+    store_pending_secret(tx, (realm.key.clone(), owner.user.id(), owner.pending_secret_key()), seed)?;
     Ok(TxDecision::Commit(Ok(owner.user.row.user_name)))
 }
 
@@ -224,9 +224,9 @@ pub fn enable_app(
 ) -> TxResult<(), ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
     if let Some(reason) = owner.check_can_add_app(tx, realm)? {
-        return reject(reason);
+        return fail(reason);
     }
-    let key = (realm.key.clone(), owner.user.key.1, owner.pending_secret_key());
+    let key = (realm.key.clone(), owner.user.id(), owner.pending_secret_key());
     match add_app(
         tx,
         &key,
@@ -235,7 +235,7 @@ pub fn enable_app(
         &owner.access,
     )? {
         Ok(_) => Ok(TxDecision::Commit(Ok(()))),
-        Err(reason) => reject(reason.into()),
+        Err(reason) => fail(reason.into()),
     }
 }
 
@@ -252,9 +252,9 @@ pub fn disable_app(
     let owner = FactorOwner::load(tx, realm, caller)?;
     let (remaining, kind) = match owner.factors_without(tx, realm, &FactorSelector::App)? {
         Ok(remaining) => remaining,
-        Err(reason) => return reject(reason),
+        Err(reason) => return fail(reason),
     };
-    let id = owner.user.key.1;
+    let id = owner.user.id();
     match verify_code(tx, &realm.key, id, code, &owner.access)? {
         Ok(()) => {
             // The code may have been a recovery code, which is now consumed.
@@ -262,6 +262,6 @@ pub fn disable_app(
             owner.save_remaining(tx, UserFactors { recovery_codes, ..remaining }, kind)
         }
         Err(reason) if tx.has_written() => Ok(TxDecision::Commit(Err(reason.into()))),
-        Err(reason) => reject(reason.into()),
+        Err(reason) => fail(reason.into()),
     }
 }

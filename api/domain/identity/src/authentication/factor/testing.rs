@@ -30,13 +30,13 @@ pub(crate) fn current_code(fixture: &TestRealm, app: &device::AuthenticatorApp) 
 /// Adds an app for a user, and advances the clock past the time step of its first code. `session` is kept.
 pub(crate) fn enrol_app(fixture: &TestRealm, user: UserId, session: Option<&TokenHash>) -> device::AuthenticatorApp {
     let seed = TotpSecret::from_random(&[9; 20]);
-    let at = (vo(), user, browser());
+    let pending_key = (vo(), user, browser());
     let app = device::AuthenticatorApp::new(&seed.reveal());
     let code = current_code(fixture, &app);
-    fixture.commit(|tx| store_pending_secret(tx, at.clone(), &seed).unwrap());
+    fixture.commit(|tx| store_pending_secret(tx, pending_key.clone(), &seed).unwrap());
     fixture.commit(|tx| {
         let options = FirstFactorOptions { recovery_codes: Some(&test_recovery_codes()), keep_session: session };
-        add_app(tx, &at, &code, options, &WriteAccess::from_verified_secret(&vo(), &root())).unwrap().unwrap();
+        add_app(tx, &pending_key, &code, options, &WriteAccess::from_verified_secret(&vo(), &root())).unwrap().unwrap();
     });
     fixture.advance_seconds(30);
     app

@@ -14,7 +14,7 @@ use crate::opaque_token::TokenHash;
 use crate::text::mailbox;
 use crate::users::access_blocker::{self, AccessMethod};
 use crate::users::user;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The maximum lifetime of a link for a user who has a password. See [`LinkKind::max_lifetime`].
 pub const MAX_LIFETIME: Duration = Duration::from_secs(3600);
@@ -55,7 +55,7 @@ impl ClassifiedError for CreateLinkError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CreatedLink {
     /// When the link expires.
-    pub expires: Timestamp,
+    pub expires_at: Timestamp,
 }
 
 /// Creates a link with the given lifetime, stored under the hash of a fresh token. The link is invalidated early
@@ -75,21 +75,21 @@ pub fn create(
 ) -> TxResult<CreatedLink, CreateLinkError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if lifetime > kind.max_lifetime() || lifetime < Duration::from_secs(1) {
-        return reject(CreateLinkError::InvalidLifetime);
+        return fail(CreateLinkError::InvalidLifetime);
     }
-    let Some(account) = user::get(tx, realm, user)? else { return reject(CreateLinkError::UserNotFound) };
+    let Some(account) = user::get(tx, realm, user)? else { return fail(CreateLinkError::UserNotFound) };
     if access_blocker::find(tx, &account, AccessMethod::OneTimeLink)?.is_some() {
-        return reject(CreateLinkError::UserInactive);
+        return fail(CreateLinkError::UserInactive);
     }
     if password::find_forbidding_source(tx, &account)?.is_some() {
-        return reject(LocalPasswordError.into());
+        return fail(LocalPasswordError.into());
     }
-    let expires = tx.now().plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX));
+    let expires_at = tx.now().plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX));
     let row = OneTimeLink {
         user: user.0.to_vec(),
         kind: kind.stored(),
         created_ms: tx.now().0,
-        expires_ms: expires.0,
+        expires_ms: expires_at.0,
         created_revision: tx.revision().0,
         mailbox_digest: match kind {
             LinkKind::NewAccount | LinkKind::ForgottenPassword => {
@@ -99,11 +99,11 @@ pub fn create(
         },
     };
     if tx.insert::<OneTimeLinks>((realm.clone(), hash), row)?.is_err() {
-        return reject(CreateLinkError::AlreadyExists);
+        return fail(CreateLinkError::AlreadyExists);
     }
-    let changes = json!({"kind": kind.name(), "expires_ms": expires.0});
+    let changes = json!({"kind": kind.name(), "expires_ms": expires_at.0});
     allowed.record_event(tx, "link.create", &user.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(CreatedLink { expires })))
+    Ok(TxDecision::Commit(Ok(CreatedLink { expires_at })))
 }
 
 /// Writes as much as [`create`] does, but for no user, so the link never works. This keeps the duration of a request

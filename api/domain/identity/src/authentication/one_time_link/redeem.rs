@@ -13,7 +13,7 @@ use crate::realms::realm::RealmNotBefore;
 use crate::text::mailbox;
 use crate::users::access_blocker::{self, AccessMethod};
 use crate::users::user::{self, UserNotBefore, Users};
-use crate::{TxResult, reject, restore};
+use crate::{RecordKey as _, TxResult, fail, restore};
 
 /// The link does not exist or is no longer valid. Callers cannot tell which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -83,12 +83,12 @@ pub fn redeem(
 ) -> TxResult<UserId, InvalidLinkError> {
     let link = match validate(tx, realm, hash)? {
         Ok(link) => link,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
-    let user = link.user.key.1;
-    let at = (realm.clone(), *hash);
-    let mailbox_digest = tx.get::<OneTimeLinks>(&at)?.map(|stored| stored.row.mailbox_digest).unwrap_or_default();
-    tx.delete::<OneTimeLinks>(&at)?;
+    let user = link.user.id();
+    let link_key = (realm.clone(), *hash);
+    let mailbox_digest = tx.get::<OneTimeLinks>(&link_key)?.map(|stored| stored.row.mailbox_digest).unwrap_or_default();
+    tx.delete::<OneTimeLinks>(&link_key)?;
     let caller = caller.as_user(user);
     let allowed = WriteAccess::from_verified_secret(realm, &caller);
     allowed.record_event(tx, "link.redeem", &user.to_string(), json!({"kind": link.kind.name()}))?;

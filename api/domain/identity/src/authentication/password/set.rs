@@ -10,7 +10,7 @@ use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::users::user;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from setting a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -76,7 +76,7 @@ pub fn set(
 ) -> TxResult<(), SetPasswordError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if let Err(error) = check_user(tx, realm, user)? {
-        return reject(error);
+        return fail(error);
     }
     change(tx, realm, user, hash, &allowed)?;
     Ok(TxDecision::Commit(Ok(())))
@@ -95,10 +95,10 @@ pub fn set_temporary(
 ) -> TxResult<(), SetPasswordError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if tx.level() < ClusterLevel::RELEASE_0_3 {
-        return reject(SetPasswordError::UpgradeNotFinalised);
+        return fail(SetPasswordError::UpgradeNotFinalised);
     }
     if let Err(error) = check_user(tx, realm, user)? {
-        return reject(error);
+        return fail(error);
     }
     let now = tx.now().0;
     put_with_temporary_flag(tx, realm, user, hash, now, true)?;
@@ -127,11 +127,11 @@ pub(crate) fn change(
 pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> TxResult<(), RemovePasswordError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if user::get(tx, realm, user)?.is_none() {
-        return reject(RemovePasswordError::UserNotFound);
+        return fail(RemovePasswordError::UserNotFound);
     }
     let key = (realm.clone(), user);
     if !tx.delete::<Passwords>(&key)? {
-        return reject(RemovePasswordError::PasswordNotSet);
+        return fail(RemovePasswordError::PasswordNotSet);
     }
     user::revoke_access(tx, &key)?;
     allowed.record_event(tx, "user.remove_password", &user.to_string(), Value::Null)?;

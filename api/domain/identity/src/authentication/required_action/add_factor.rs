@@ -18,7 +18,7 @@ use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
 use crate::text::mailbox;
 use crate::users::access_blocker::AccessBlocker;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The factor that a user adds.
 #[derive(Clone, Copy)]
@@ -61,7 +61,7 @@ pub fn needs_email_confirmation(
     Ok(pending.required_action == Some(AccessBlocker::FactorMissing)
         && !record.email_confirmed
         && factor::first_factor_needs_email(&realm.row, user)
-        && factor::get(read, &realm.key, user.key.1)?.is_empty()
+        && factor::get(read, &realm.key, user.id())?.is_empty()
         && factor::is_required(read, &realm.row, user)?)
 }
 
@@ -122,7 +122,7 @@ pub fn confirm_email(
     )?;
     let browser = TokenHash::digest(token.as_bytes());
     let Some(sent_to) = verified.as_ref().and_then(|verified| verified.payload.strip_prefix(browser.as_bytes())) else {
-        return reject(InvalidPendingSignInError);
+        return fail(InvalidPendingSignInError);
     };
     let has_mailbox = |pending: &LivePendingSignIn| {
         sent_to.is_empty() || pending.user.row.emails.iter().any(|email| mailbox::digest(&email.value) == sent_to)
@@ -132,7 +132,7 @@ pub fn confirm_email(
             advance(tx, &realm.key, token, next, PendingSignIn { email_confirmed: true, ..pending.record }, &[])?;
             Ok(TxDecision::Commit(Ok(())))
         }
-        _ => reject(InvalidPendingSignInError),
+        _ => fail(InvalidPendingSignInError),
     }
 }
 
@@ -147,8 +147,8 @@ pub fn get_or_store_app_secret(
     token: &TokenHash,
     fresh: &TotpSecret,
 ) -> TxResult<TotpSecret, InvalidPendingSignInError> {
-    let Some(pending) = find_ready_to_add(tx, realm, token)? else { return reject(InvalidPendingSignInError) };
-    let key = (realm.key.clone(), pending.user.key.1, *token);
+    let Some(pending) = find_ready_to_add(tx, realm, token)? else { return fail(InvalidPendingSignInError) };
+    let key = (realm.key.clone(), pending.user.id(), *token);
     if let Some(secret) = factor::load_pending_secret(tx, &key)? {
         return Ok(TxDecision::NoWrite(Ok(secret)));
     }
@@ -171,8 +171,8 @@ pub fn add_factor(
     codes: &RecoveryCodes,
     caller: &Caller,
 ) -> TxResult<bool, AddFactorStepError> {
-    let Some(pending) = find_ready_to_add(tx, realm, token)? else { return reject(InvalidPendingSignInError.into()) };
-    let user = pending.user.key.1;
+    let Some(pending) = find_ready_to_add(tx, realm, token)? else { return fail(InvalidPendingSignInError.into()) };
+    let user = pending.user.id();
     let session = TokenHash::from_stored(&pending.record.session);
     let caller = caller.as_user(user);
     let allowed = WriteAccess::from_verified_secret(&realm.key, &caller);
@@ -185,7 +185,7 @@ pub fn add_factor(
     };
     let is_first = match added {
         Ok(is_first) => is_first,
-        Err(reason) => return reject(reason.into()),
+        Err(reason) => return fail(reason.into()),
     };
     // An additional factor proves nothing new, and must not make an old sign-in look recent.
     let methods = if Amr::is_multi_factor(&pending.record.methods()?) { &[][..] } else { &[method] };

@@ -9,7 +9,7 @@ use crate::authentication::password::{self, PasswordHash};
 use crate::ids::RealmId;
 use crate::opaque_token::TokenHash;
 use crate::users::access_blocker::AccessBlocker;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// A password that was chosen to replace a temporary one.
 #[derive(Clone, Debug)]
@@ -31,7 +31,7 @@ pub fn load_temporary_password(
     pending: &LivePendingSignIn,
 ) -> Result<Option<(PasswordHash, Revision)>, AbortError> {
     match pending.required_action {
-        Some(AccessBlocker::TemporaryPassword) => password::load_hash(read, &pending.user.key.0, pending.user.key.1),
+        Some(AccessBlocker::TemporaryPassword) => password::load_hash(read, pending.user.realm_id(), pending.user.id()),
         _ => Ok(None),
     }
 }
@@ -52,13 +52,13 @@ pub fn choose_password(
 ) -> TxResult<(), InvalidPendingSignInError> {
     let pending = match validate(tx, realm, token)? {
         Ok(pending) => pending,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     match load_temporary_password(tx, &pending)? {
         Some((_, revision)) if revision == chosen.replaces_revision => {}
-        _ => return reject(InvalidPendingSignInError),
+        _ => return fail(InvalidPendingSignInError),
     }
-    let user = pending.user.key.1;
+    let user = pending.user.id();
     let caller = caller.as_user(user);
     password::change(tx, realm, user, &chosen.hash, &WriteAccess::from_verified_secret(realm, &caller))?;
     advance(tx, realm, token, next, pending.record, &[])?;

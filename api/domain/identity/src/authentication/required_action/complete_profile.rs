@@ -9,7 +9,7 @@ use crate::opaque_token::TokenHash;
 use crate::realms::realm::{self, ProfileField, ProfileFields, Realms};
 use crate::users::access_blocker::AccessBlocker;
 use crate::users::user::{self, InvalidUserError, Provenance, UserPatch};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// An error from the step that completes the profile.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -30,7 +30,7 @@ pub fn missing_fields(read: &impl Read, pending: &LivePendingSignIn) -> Result<V
     if pending.required_action != Some(AccessBlocker::ProfileIncomplete) {
         return Ok(Vec::new());
     }
-    let realm = realm::get(read, &pending.user.key.0)?;
+    let realm = realm::get(read, pending.user.realm_id())?;
     Ok(realm.map(|realm| realm.row.profile_fields().missing(&pending.user.row)).unwrap_or_default())
 }
 
@@ -49,13 +49,13 @@ pub fn complete_profile(
 ) -> TxResult<(), CompleteProfileError> {
     let pending = match validate(tx, &realm.key, token)? {
         Ok(pending) => pending,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     let missing = missing_fields(tx, &pending)?;
     if missing.is_empty() {
-        return reject(InvalidPendingSignInError.into());
+        return fail(InvalidPendingSignInError.into());
     }
-    let id = pending.user.key.1;
+    let id = pending.user.id();
     // A patch replaces all attributes at once.
     let attributes = missing.iter().any(|field| field.attribute().is_some());
     let attributes = attributes.then(|| pending.user.row.attributes.clone());
@@ -70,14 +70,14 @@ pub fn complete_profile(
         }
     }
     if !errors.is_empty() {
-        return reject(CompleteProfileError::InvalidFields(errors));
+        return fail(CompleteProfileError::InvalidFields(errors));
     }
     // An authenticated user may fill in the required fields, even in a realm where users cannot edit their own profile.
     let caller = caller.as_user(id).elevated();
     let changed = user::update(tx, realm, id, &patch, None, Provenance::SelfService, &caller)?;
     if changed.into_inner().is_err() {
         // Cannot happen: each value was validated, and none of them can conflict with another user's.
-        return reject(InvalidPendingSignInError.into());
+        return fail(InvalidPendingSignInError.into());
     }
     advance(tx, &realm.key, token, next, pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))

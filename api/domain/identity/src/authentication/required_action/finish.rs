@@ -9,7 +9,7 @@ use crate::authentication::session;
 use crate::authentication::signin::{self, NewSession, SignInProgress};
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Creates the session and consumes the pending sign-in if no action is required any more. Otherwise returns the
 /// required action and writes nothing. The session carries the authentication evidence of all steps. `realm` must be
@@ -27,7 +27,7 @@ pub fn finish(
 ) -> TxResult<SignInProgress, InvalidPendingSignInError> {
     let pending = match validate(tx, &realm.key, token)? {
         Ok(pending) => pending,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if let Some(required_action) = pending.required_action {
         return Ok(TxDecision::NoWrite(Ok(SignInProgress::ActionRequired(required_action))));

@@ -9,7 +9,7 @@ use crate::ids::RealmId;
 use crate::lifecycle::aup::{self, SignAupError};
 use crate::opaque_token::TokenHash;
 use crate::users::access_blocker::AccessBlocker;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// An error from the step that signs the AUP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -37,14 +37,14 @@ pub fn sign_aup(
 ) -> TxResult<(), SignAupStepError> {
     let pending = match validate(tx, realm, token)? {
         Ok(pending) if pending.required_action == Some(AccessBlocker::AupUnsigned) => pending,
-        Ok(_) => return reject(InvalidPendingSignInError.into()),
-        Err(invalid) => return reject(invalid.into()),
+        Ok(_) => return fail(InvalidPendingSignInError.into()),
+        Err(invalid) => return fail(invalid.into()),
     };
-    let caller = caller.as_user(pending.user.key.1);
+    let caller = caller.as_user(pending.user.id());
     if let Err(error) =
         aup::accept(tx, pending.user, Some(shown_version_ms), &WriteAccess::from_verified_secret(realm, &caller))?
     {
-        return reject(error.into());
+        return fail(error.into());
     }
     advance(tx, realm, token, next, pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))

@@ -9,7 +9,7 @@ use crate::authentication::{factor, session};
 use crate::ids::RealmId;
 use crate::opaque_token::TokenHash;
 use crate::users::access_blocker::AccessBlocker;
-use crate::{TxResult, access, reject};
+use crate::{TxResult, access, fail};
 
 /// An error from starting a step-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -39,17 +39,17 @@ pub fn step_up(
     token: TokenHash,
 ) -> TxResult<AccessBlocker, StepUpError> {
     if !factor::is_available(tx) {
-        return reject(StepUpError::UpgradeNotFinalised);
+        return fail(StepUpError::UpgradeNotFinalised);
     }
-    let Ok(live) = session::validate(tx, realm, session)? else { return reject(StepUpError::ReauthenticationRequired) };
+    let Ok(live) = session::validate(tx, realm, session)? else { return fail(StepUpError::ReauthenticationRequired) };
     let user = live.user().key.1;
     if purpose != SignInPurpose::NewFactor && live.has_second_factor() {
-        return reject(StepUpError::AlreadyMultiFactor);
+        return fail(StepUpError::AlreadyMultiFactor);
     }
     // A browser that was left open must not be enough to add a factor.
     let adds_factor = purpose == SignInPurpose::NewFactor || factor::get(tx, realm, user)?.is_empty();
     if adds_factor && !access::can_add_credential(&live, tx.now(), false) {
-        return reject(StepUpError::ReauthenticationRequired);
+        return fail(StepUpError::ReauthenticationRequired);
     }
     let row = PendingSignIn {
         user: user.0.to_vec(),

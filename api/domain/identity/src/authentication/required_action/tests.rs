@@ -5,6 +5,7 @@ use raft_store_core::{Batch, ClusterLevel, Kv as _};
 use serde_json::json;
 
 use super::*;
+use crate::RecordKey as _;
 use crate::authentication::password::{self, HashParams, PasswordHash, SetPasswordError};
 use crate::authentication::session::testing::set_active;
 use crate::authentication::session::{self, Amr, AuthenticationEvidence, SessionParams};
@@ -64,7 +65,7 @@ fn finish_sign_in(fixture: &TestRealm, token: &TokenHash) -> Result<SignInProgre
 fn user_replaces_a_temporary_password_and_gets_a_session() {
     let (fixture, token) = start_with_temporary_password();
     let pending = validate_pending(&fixture, &token).unwrap();
-    assert_eq!((pending.user.key.1, pending.record.return_to.as_str()), (ANNA, "there"));
+    assert_eq!((pending.user.id(), pending.record.return_to.as_str()), (ANNA, "there"));
     assert_eq!(fixture.events().last().unwrap()["changes"], json!({"missing": "temporary-password", "amr": ["pwd"]}));
     assert!(
         fixture.store.with_view(|view| session::validate(view, &vo(), &token)).unwrap().is_err(),

@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
 use super::record::{PendingSignIn, PendingSignIns, SignInPurpose};
+use crate::RecordKey as _;
 use crate::authentication::factor::{self, UserFactors};
 use crate::authentication::session::{self, Amr};
 use crate::ids::RealmId;
@@ -34,7 +35,7 @@ impl LivePendingSignIn {
     /// # Errors
     /// When storage fails.
     pub fn factors(&self, read: &impl Read) -> Result<UserFactors, AbortError> {
-        factor::get(read, &self.user.key.0, self.user.key.1)
+        factor::get(read, self.user.realm_id(), self.user.id())
     }
 }
 

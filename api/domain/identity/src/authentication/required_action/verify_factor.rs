@@ -10,7 +10,7 @@ use crate::authentication::session::Amr;
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
 use crate::users::access_blocker::AccessBlocker;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The factor that a user presents.
 #[derive(Clone, Copy)]
@@ -52,9 +52,9 @@ pub fn verify_factor(
 ) -> TxResult<(), VerifyFactorStepError> {
     let pending = match validate(tx, &realm.key, token)? {
         Ok(pending) if pending.required_action == Some(AccessBlocker::FactorNotVerified) => pending,
-        _ => return reject(InvalidPendingSignInError.into()),
+        _ => return fail(InvalidPendingSignInError.into()),
     };
-    let user = pending.user.key.1;
+    let user = pending.user.id();
     let caller = caller.as_user(user);
     let allowed = WriteAccess::from_verified_secret(&realm.key, &caller);
     let result = match presented {
@@ -71,6 +71,6 @@ pub fn verify_factor(
             Ok(TxDecision::Commit(Ok(())))
         }
         Err(reason) if tx.has_written() => Ok(TxDecision::Commit(Err(reason.into()))),
-        Err(reason) => reject(reason.into()),
+        Err(reason) => fail(reason.into()),
     }
 }

@@ -7,6 +7,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 use super::list::list_records;
 use super::record::{Amr, AuthenticationEvidence, Session, Sessions};
 use super::validation::{LiveSession, validate_ignoring_blockers};
+use crate::RecordKey as _;
 use crate::authentication::backchannel_logout;
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
@@ -48,19 +49,19 @@ pub(crate) fn create(
         match validate_ignoring_blockers(tx, &realm.key, old)? {
             Ok(previous) if previous.user().key == user.key => {
                 inherited_sid = previous.sid();
-                idp_session = previous.record().idp_session.clone();
+                idp_session.clone_from(&previous.record().idp_session);
             }
             Ok(previous) => backchannel_logout::mark_terminated(tx, &previous.user().key, |sid| sid == previous.sid())?,
             Err(_) => {}
         }
         tx.delete::<Sessions>(&(realm.key.clone(), *old))?;
     }
-    let existing = list_records(tx, &realm.key, user.key.1)?;
+    let existing = list_records(tx, &realm.key, user.id())?;
     for surplus in existing.iter().skip(MAX_SESSIONS - 1) {
         tx.delete::<Sessions>(&surplus.key)?;
     }
     let mut row = Session {
-        user: user.key.1.0.to_vec(),
+        user: user.id().0.to_vec(),
         created_ms: now.0,
         last_seen_ms: now.0,
         idle_expires_ms: now.plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,

@@ -89,8 +89,8 @@ pub struct AuthenticationEvidence {
 impl AuthenticationEvidence {
     /// Creates the evidence for a method at a given time.
     #[must_use]
-    pub const fn new(amr: Amr, at: Timestamp) -> Self {
-        Self { method: amr.stored(), authenticated_at_ms: at.0 }
+    pub const fn new(amr: Amr, authenticated_at: Timestamp) -> Self {
+        Self { method: amr.stored(), authenticated_at_ms: authenticated_at.0 }
     }
 
     /// Returns the authentication method.

@@ -6,6 +6,7 @@ use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Read, Table, TableI
 use super::list::list_records;
 use super::record::{SamlIdpSession, Session, Sessions};
 use super::terminate::sign_out;
+use crate::RecordKey as _;
 use crate::access::Caller;
 use crate::authentication::required_action::PendingSignIns;
 use crate::ids::{RealmId, UserId};
@@ -101,7 +102,7 @@ pub fn terminate_for_idp(
             && (indexes.is_empty() || indexes.contains(&idp_session.session_index))
     };
     for entry in EvaluatedTx::new(tx).before().scan::<SamlNameIds>(&prefix, None, MAX_USERS_PER_NAME_ID)? {
-        for session in list_records(tx, realm, entry.key.2)? {
+        for session in list_records(tx, realm, entry.user_id())? {
             if session.row.idp_session.as_deref().is_some_and(is_requested) {
                 let _ = sign_out(tx, realm, &session.key.1, caller)?;
             }

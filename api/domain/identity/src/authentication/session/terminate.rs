@@ -11,7 +11,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::opaque_token::TokenHash;
 use crate::users::user;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The session does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -35,7 +35,7 @@ pub fn sign_out(
     hash: &TokenHash,
     caller: &Caller,
 ) -> TxResult<(), SessionNotFoundError> {
-    let Some(session) = tx.get::<Sessions>(&(realm.clone(), *hash))? else { return reject(SessionNotFoundError) };
+    let Some(session) = tx.get::<Sessions>(&(realm.clone(), *hash))? else { return fail(SessionNotFoundError) };
     remove(tx, &session, "session.sign_out", &WriteAccess::from_verified_secret(realm, caller))
 }
 
@@ -47,7 +47,7 @@ fn remove(
 ) -> TxResult<(), SessionNotFoundError> {
     tx.delete::<Sessions>(&session.key)?;
     let own_sid = session.row.sid(&session.key.1);
-    backchannel_logout::mark_terminated(tx, &(session.key.0.clone(), session.row.user()?), |sid| sid == own_sid)?;
+    backchannel_logout::mark_terminated(tx, &(session.realm_id().clone(), session.row.user()?), |sid| sid == own_sid)?;
     let id = SessionId::from_hash(&session.key.1).to_string();
     // Clients know a session that has replaced another by the `sid` of the first one.
     let changes = if id == own_sid { json!({"session": id}) } else { json!({"session": id, "sid": own_sid}) };
@@ -70,7 +70,7 @@ pub fn terminate(
     let stored = list(tx, realm, user)?.into_iter().find(|session| SessionId::from_hash(&session.key.1) == id);
     match stored {
         Some(session) => remove(tx, &session, "session.end", &allowed),
-        None => reject(SessionNotFoundError),
+        None => fail(SessionNotFoundError),
     }
 }
 

@@ -192,7 +192,7 @@ fn revoking_all_access_revokes_the_tokens_of_clients() {
         let flow = FlowFixture::new();
         let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
         let access = flow.issue_access_token(&redeemed.permit);
-        let token = redeemed.refresh.unwrap();
+        let token = redeemed.refresh_token.unwrap();
         let code = flow.issue_code(WEB_QUERY);
         if !signed_in {
             flow.fixture.transact(|tx| sign_out(tx, &vo(), &flow.session.get(), &root())).unwrap();
@@ -261,9 +261,9 @@ fn session_reports_the_latest_authentication_and_keeps_all_evidence() {
         (5_000, 1, 0),
         "as release 0.2 writes it"
     );
-    let both = vec![password_evidence(5), AuthenticationEvidence::new(Amr::Certificate, Timestamp(9_000))];
-    row.set_evidence(both.clone());
+    let combined_evidence = vec![password_evidence(5), AuthenticationEvidence::new(Amr::Certificate, Timestamp(9_000))];
+    row.set_evidence(combined_evidence.clone());
     assert_eq!((row.auth_time_ms, row.amr().unwrap()), (9_000, vec![Amr::Password, Amr::Certificate]));
-    assert_eq!(row.evidence(), both);
+    assert_eq!(row.evidence(), combined_evidence);
     assert_eq!(Acr::from_methods(&row.amr().unwrap()), None, "the ACR must not claim more than was verified");
 }

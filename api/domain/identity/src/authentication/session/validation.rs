@@ -10,7 +10,7 @@ use crate::opaque_token::TokenHash;
 use crate::realms::realm::{RealmNotBefore, Realms};
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user::{self, UserNotBefore, Users};
-use crate::{TxResult, reject, restore};
+use crate::{TxResult, fail, restore};
 
 /// The reason why a session is not valid. It is only for logs: the user is asked to sign in, whatever the reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -172,7 +172,7 @@ pub fn is_touch_due(session: &LiveSession, realm: &StoredRecord<Realms>, now: Ti
 pub fn touch(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, hash: &TokenHash) -> TxResult<bool, InvalidSessionError> {
     let session = match validate(tx, &realm.key, hash)? {
         Ok(session) => session,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if !is_touch_due(&session, realm, tx.now()) {
         return Ok(TxDecision::NoWrite(Ok(false)));

@@ -14,7 +14,7 @@ use crate::authentication::password::{self, PasswordHash};
 use crate::ids::{RealmId, SourceId, UserId};
 use crate::users::access_blocker::{self, AccessMethod};
 use crate::users::{identity_source, user};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// There were too many attempts. This one was not counted, and its password must not be verified. The response is the
 /// same whether or not the account exists and the password is correct.
@@ -156,7 +156,7 @@ pub fn begin(
         counters.iter().filter(|counter| !(exempt_from_account_delay && counter.kind == CounterKind::Account));
     let wait = delaying.map(|counter| counter.row.blocked_until_ms.saturating_sub(now)).max().unwrap_or_default();
     if wait > 0 {
-        return reject(ThrottledError { retry_after: Duration::from_millis(wait) });
+        return fail(ThrottledError { retry_after: Duration::from_millis(wait) });
     }
     for counter in &mut counters {
         if counter.kind.count_attempt(&mut counter.row, now) {
@@ -186,10 +186,10 @@ pub fn begin(
 /// share identifies none of them.
 fn find_user_by_login(read: &impl Read, realm: &RealmId, login: &str) -> Result<Option<UserId>, AbortError> {
     if let Some(user) = user::find_by_name(read, realm, login)? {
-        return Ok(Some(user.key.1));
+        return Ok(Some(user.id()));
     }
     Ok(match user::find_by_email(read, realm, login)?.as_slice() {
-        [user] => Some(user.key.1),
+        [user] => Some(user.id()),
         _ => None,
     })
 }
@@ -202,7 +202,7 @@ fn load_candidate(
     let Some(stored) = user.map(|id| user::get(read, realm, id)).transpose()?.flatten() else {
         return Ok(Err(PasswordSignInError::UserNotFound));
     };
-    let user = stored.key.1;
+    let user = stored.id();
     // The source is queried even for a user whom it has suspended, because it may have resumed them since.
     if let Some(source) = identity_source::password_source(read, &stored)? {
         return Ok(Ok(SignInCandidate { user, password: PasswordLocation::External(source) }));

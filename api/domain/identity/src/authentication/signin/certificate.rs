@@ -10,7 +10,7 @@ use crate::ids::RealmId;
 use crate::realms::realm::Realms;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user::{self, CertificateIdentity, Users};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The reason why a certificate cannot sign a user in. It is safe to reveal, because the presenter has proved
 /// possession of the key.
@@ -96,9 +96,9 @@ pub fn with_certificate(
 ) -> TxResult<SignInProgress, CertificateSignInError> {
     let user = match find_certificate_owner(tx, &realm.key, certificate, AccessMethod::PendingSignIn)? {
         Ok(user) => user::record_renewal(tx, user, certificate)?,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
-    let id = user.key.1;
+    let id = user.id();
     let previous_login = last_login::last_login(tx, &realm.key, id)?;
     let required_action = access_blocker::find_in_realm(tx, &realm.row, &user, AccessMethod::Certificate)?;
     if required_action.is_none() {

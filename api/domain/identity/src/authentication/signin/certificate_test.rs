@@ -69,8 +69,8 @@ fn the_latest_certificate_is_kept_with_its_label() {
     assert!(presented.not_after().is_some());
     let revision = fixture.store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap().revision;
     sign_in(&fixture, &presented).unwrap();
-    let again = fixture.store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap().revision;
-    assert_eq!(revision, again, "the same certificate writes nothing");
+    let later_revision = fixture.store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap().revision;
+    assert_eq!(revision, later_revision, "the same certificate writes nothing");
 }
 
 #[test]

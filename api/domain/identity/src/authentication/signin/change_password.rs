@@ -9,7 +9,7 @@ use crate::authentication::password::{self, PasswordHash};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::realms::realm::Realms;
 use crate::users::access_blocker::AccessMethod;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// An error from changing one's own password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -51,14 +51,14 @@ pub fn change_password(
     caller: &Caller,
 ) -> TxResult<(), ChangePasswordError> {
     if attempt.user().is_some() && attempt.user() != caller.user_id() {
-        return reject(ChangePasswordError::DifferentUser);
+        return fail(ChangePasswordError::DifferentUser);
     }
     let user = match authenticate(tx, realm, attempt, proof, AccessMethod::PasswordChange)? {
-        Ok(AuthenticatedUser { user, required_action: None }) => user.key.1,
+        Ok(AuthenticatedUser { user, required_action: None }) => user.id(),
         Ok(AuthenticatedUser { required_action: Some(blocker), .. }) => {
-            return reject(PasswordSignInError::UserBlocked(blocker).into());
+            return fail(PasswordSignInError::UserBlocked(blocker).into());
         }
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     password::change(tx, &realm.key, user, new_hash, &WriteAccess::from_verified_secret(&realm.key, caller))?;
     Ok(TxDecision::Commit(Ok(())))

@@ -12,7 +12,7 @@ use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::admin_role::{self, Role};
 use crate::users::identity_source;
 use crate::users::user::{self, Users};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The reason why a password sign-in failed. It is only for logs: the user gets the same response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -118,7 +118,7 @@ pub fn complete(
     let AuthenticatedUser { user: user_id, required_action } =
         match authenticate(tx, realm, attempt, proof, AccessMethod::Password)? {
             Ok(authenticated) => authenticated,
-            Err(error) => return reject(error),
+            Err(error) => return fail(error),
         };
     let device = attempt.device;
     let source = attempt.source();

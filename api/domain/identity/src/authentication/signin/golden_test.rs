@@ -36,7 +36,7 @@ fn record_encodings_are_stable() {
         created_revision: 3,
         mailbox_digest: Vec::new(),
     };
-    let usual = Session { separate_evidence: Vec::new(), inherited_sid: String::new(), ..session.clone() };
+    let basic_session = Session { separate_evidence: Vec::new(), inherited_sid: String::new(), ..session.clone() };
     let pending = PendingSignIn {
         user: vec![1; 16],
         expires_ms: 1,
@@ -61,7 +61,7 @@ fn record_encodings_are_stable() {
         recovery_codes: vec![vec![9; 32]],
     };
     let records = [
-        ("session", usual.encode_to_vec()),
+        ("session", basic_session.encode_to_vec()),
         ("session after several steps", session.encode_to_vec()),
         ("pending sign-in", pending.encode_to_vec()),
         ("step-up", step_up.encode_to_vec()),

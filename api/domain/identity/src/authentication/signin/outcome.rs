@@ -5,6 +5,7 @@ use serde_json::{Map, Value, json};
 
 use super::device_cookie::{DeviceId, DeviceToken};
 use super::last_login;
+use crate::RecordKey as _;
 use crate::access::{Caller, WriteAccess};
 use crate::authentication::required_action::{self, PendingSignIn};
 use crate::authentication::session::{self, Amr, AuthenticationEvidence, LiveSession, SessionParams};
@@ -78,7 +79,7 @@ pub(super) fn start_session_or_pending(
         let completed = begin_session(tx, realm, context, new, &[], caller)?;
         return Ok(SignInProgress::SignedIn(Box::new(completed)));
     };
-    let user = context.user.key.1;
+    let user = context.user.id();
     let now = tx.now();
     let row = PendingSignIn {
         user: user.0.to_vec(),
@@ -112,7 +113,7 @@ pub(crate) fn complete_pending(
     device: Option<&str>,
     caller: &Caller,
 ) -> Result<CompletedSignIn, AbortError> {
-    let id = user.key.1;
+    let id = user.id();
     let previous_login = last_login::last_login(tx, &realm.key, id)?;
     last_login::record_login(tx, &realm.key, id)?;
     let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
@@ -129,7 +130,7 @@ fn begin_session(
     earlier: &[AuthenticationEvidence],
     caller: &Caller,
 ) -> Result<CompletedSignIn, AbortError> {
-    let id = context.user.key.1;
+    let id = context.user.id();
     let previous_login = context.previous_login;
     let device = DeviceToken::issue(tx, &realm.key, id, &context.device.unwrap_or(new.new_device_id))?;
     let session = session::create(tx, realm, context.user, &new.params, new.previous_session.as_ref(), earlier)?;

@@ -12,7 +12,7 @@ use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The reason why a passkey cannot sign a user in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -42,14 +42,14 @@ pub fn with_passkey(
 ) -> TxResult<SignInProgress, PasskeySignInError> {
     let id = assertion.user_id();
     let Some(user) = id.map(|id| user::get(tx, &realm.key, id)).transpose()?.flatten() else {
-        return reject(PasskeyError::UnknownCredential.into());
+        return fail(PasskeyError::UnknownCredential.into());
     };
-    let id = user.key.1;
-    let user_caller = caller.as_user(user.key.1);
+    let id = user.id();
+    let user_caller = caller.as_user(user.id());
     let allowed = WriteAccess::from_verified_secret(&realm.key, &user_caller);
     let amr = match factor::verify_passkey(tx, realm, id, browser, assertion, true, &allowed)? {
         Ok(amr) => amr,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     if let Some(blocker) = access_blocker::find(tx, &user, AccessMethod::PendingSignIn)? {
         // The challenge is consumed nevertheless.

@@ -10,7 +10,7 @@ use crate::ids::SourceId;
 use crate::realms::realm::Realms;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user::Users;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// Creates a session for a user whom a provider has just authenticated, or a pending sign-in if an action is required.
 /// The caller has verified the provider's response, and has read the user in this transaction. `device` is the cookie
@@ -28,9 +28,9 @@ pub fn with_provider(
     caller: &Caller,
 ) -> TxResult<SignInProgress, AccessBlocker> {
     if let Some(blocker) = access_blocker::find(tx, &user, AccessMethod::PendingSignIn)? {
-        return reject(blocker);
+        return fail(blocker);
     }
-    let id = user.key.1;
+    let id = user.id();
     let previous_login = last_login::last_login(tx, &realm.key, id)?;
     let required_action = access_blocker::find_after_proof(tx, &user, &new.params.amr)?;
     if required_action.is_none() {

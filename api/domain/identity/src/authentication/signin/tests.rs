@@ -27,8 +27,8 @@ fn correct_password_creates_a_session_and_terminates_the_previous_one() {
         let first = complete_to_session(&fixture, &attempt, true, None).unwrap();
         assert_eq!(first.session.user().key.1, ANNA);
         assert_eq!(first.session.amr(), [Amr::Password]);
-        let again = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
-        let second = complete_to_session(&fixture, &again, true, Some(*first.session.hash())).unwrap();
+        let second_attempt = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
+        let second = complete_to_session(&fixture, &second_attempt, true, Some(*first.session.hash())).unwrap();
         assert!(!has_valid_session(&fixture, first.session.hash()));
         assert!(has_valid_session(&fixture, second.session.hash()));
     }
@@ -108,17 +108,20 @@ fn weak_hash_is_replaced_without_revoking_access() {
 #[test]
 fn attempted_names_are_not_stored() {
     let fixture = setup();
-    let typed = "my-secret-in-the-wrong-field";
-    begin_attempt(&fixture, typed, HOME_IP, None).unwrap();
-    assert!(!fixture.state_contains(typed.as_bytes()));
+    let entered_text = "my-secret-in-the-wrong-field";
+    begin_attempt(&fixture, entered_text, HOME_IP, None).unwrap();
+    assert!(!fixture.state_contains(entered_text.as_bytes()));
 }
 
 #[test]
 fn attempt_can_be_completed_only_in_its_own_realm() {
     let fixture = setup();
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
-    let elsewhere = SignInAttempt { realm: crate::RealmId::parse("other").unwrap(), ..attempt };
-    assert_eq!(complete_to_session(&fixture, &elsewhere, true, None), Err(PasswordSignInError::WrongPassword));
+    let other_realm_attempt = SignInAttempt { realm: crate::RealmId::parse("other").unwrap(), ..attempt };
+    assert_eq!(
+        complete_to_session(&fixture, &other_realm_attempt, true, None),
+        Err(PasswordSignInError::WrongPassword)
+    );
 }
 
 #[test]

@@ -152,8 +152,8 @@ mod tests {
     #[test]
     fn network_counter_decays_and_account_counter_does_not() {
         let row = AttemptCounter { count: 10, counted_ms: 1_000, ..AttemptCounter::default() };
-        let later = CounterKind::Network.apply_decay(row.clone(), 1_000 + 3 * NETWORK_DECAY_MS + 7);
-        assert_eq!((later.count, later.counted_ms), (7, 1_000 + 3 * NETWORK_DECAY_MS));
+        let decayed_row = CounterKind::Network.apply_decay(row.clone(), 1_000 + 3 * NETWORK_DECAY_MS + 7);
+        assert_eq!((decayed_row.count, decayed_row.counted_ms), (7, 1_000 + 3 * NETWORK_DECAY_MS));
         assert_eq!(CounterKind::Network.apply_decay(row.clone(), u64::MAX).count, 0);
         assert_eq!(CounterKind::Account.apply_decay(row.clone(), u64::MAX), row);
     }

@@ -181,8 +181,8 @@ fn unknown_names_are_throttled_like_existing_ones() {
     assert_eq!(count_guesses("anna"), count_guesses("missing"));
     assert_eq!(delay_seconds(&fixture, "anna", ATTACKER_IP), delay_seconds(&fixture, "missing", ATTACKER_IP));
     // All spellings of a name share one counter.
-    for same in ["ANNA", "\u{ff41}nna", "MISSING"] {
-        assert!(!guess(&fixture, same, ATTACKER_IP), "{same}");
+    for equivalent_spelling in ["ANNA", "\u{ff41}nna", "MISSING"] {
+        assert!(!guess(&fixture, equivalent_spelling, ATTACKER_IP), "{equivalent_spelling}");
     }
 }
 

@@ -6,6 +6,7 @@ use raft_store_core::{AbortError, ClusterLevel, Marker, MarkerId, Read, StoredRe
 
 use super::literals::entity_literals;
 use super::record::{FileBindings, PolicyFiles, PolicySets, PolicyVersions};
+use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId};
 use crate::tables;
 use crate::users::group;
@@ -61,7 +62,7 @@ pub(crate) fn current_versions(
 /// # Errors
 /// When storage fails.
 pub fn find_exact_group(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<GroupId>, AbortError> {
-    let Some(id) = group::find_by_full_name(view, realm, name)?.map(|group| group.key.1) else { return Ok(None) };
+    let Some(id) = group::find_by_full_name(view, realm, name)?.map(|group| group.id()) else { return Ok(None) };
     Ok(group::full_name(view, realm, id)?.is_some_and(|actual| actual == name).then_some(id))
 }
 
@@ -74,13 +75,13 @@ pub fn load_bindings(
     version: &StoredRecord<PolicyVersions>,
 ) -> Result<BTreeMap<String, FileBindings>, AbortError> {
     let (realm, client, _) = &version.key;
-    let mut all = version.row.bindings.clone();
+    let mut bindings_by_file = version.row.bindings.clone();
     for (name, written_in) in version.row.files.iter().filter(|(name, _)| !version.row.bindings.contains_key(*name)) {
         let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written_in))?;
         let file = file.ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
-        all.insert(name.clone(), FileBindings::unbound(name, &file.row.text));
+        bindings_by_file.insert(name.clone(), FileBindings::unbound(name, &file.row.text));
     }
-    Ok(all)
+    Ok(bindings_by_file)
 }
 
 impl FileBindings {

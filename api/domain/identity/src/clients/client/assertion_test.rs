@@ -252,8 +252,8 @@ fn an_assertion_needs_this_audience_and_valid_times() {
 #[test]
 fn an_assertion_not_signed_by_the_clients_key_is_rejected() {
     let fixture = TestRealm::with_keys(&json!({}));
-    let good = es256(&json!({}));
-    let (signing, signature) = good.rsplit_once('.').unwrap();
+    let valid_assertion = es256(&json!({}));
+    let (signing, signature) = valid_assertion.rsplit_once('.').unwrap();
     let jwt_with_header = |header: &str| jwt(AssertionAlg::Es256, header, &claims(&json!({})));
     let public = jwks()[1].to_string();
     let forge_jwt = |key: &str| {
@@ -275,8 +275,8 @@ fn an_assertion_not_signed_by_the_clients_key_is_rejected() {
         ("crit", jwt_with_header(r#"{"alg":"ES256","crit":["b64"],"b64":false}"#), AssertionError::Malformed.into()),
         ("an access token", jwt_with_header(r#"{"alg":"ES256","typ":"at+jwt"}"#), AssertionError::Malformed.into()),
         ("two parts", signing.to_owned(), AssertionError::Malformed.into()),
-        ("five parts", format!("{good}.a.b"), AssertionError::Malformed.into()),
-        ("padded", format!("{good}="), AssertionError::Malformed.into()),
+        ("five parts", format!("{valid_assertion}.a.b"), AssertionError::Malformed.into()),
+        ("padded", format!("{valid_assertion}="), AssertionError::Malformed.into()),
         ("empty", String::new(), AssertionError::Malformed.into()),
         ("9 KiB", format!("{}.{signing}.{signature}", "a".repeat(9 * 1024)), AssertionError::TooLarge.into()),
         ("an unknown client", es256(&json!({"iss": "ghost", "sub": "ghost"})), ClientAuthError::UnknownClient),
@@ -298,9 +298,9 @@ fn a_key_is_found_by_its_id() {
         key
     };
     let other = json!({"kty": "EC", "crv": "P-256", "x": base64url(&[1; 32]), "y": base64url(&[2; 32])});
-    let mine = key_with_id("mine", 1);
+    let own_key = key_with_id("mine", 1);
     let unnamed = jwks()[1].clone();
-    let wrong = Err(ClientAuthError::WrongKey);
+    let wrong_key_error = Err(ClientAuthError::WrongKey);
     let correct = Ok(AuthMethod::PrivateKeyJwt);
     let set_alg = |mut key: Value, alg: &str| {
         key["alg"] = alg.into();
@@ -311,15 +311,15 @@ fn a_key_is_found_by_its_id() {
         key
     };
     for (position, (keys, kid, expected)) in [
-        (vec![mine.clone()], Some("mine"), correct),
-        (vec![mine.clone()], Some("../../dev/null"), wrong),
-        (vec![mine.clone()], None, correct),
+        (vec![own_key.clone()], Some("mine"), correct),
+        (vec![own_key.clone()], Some("../../dev/null"), wrong_key_error),
+        (vec![own_key.clone()], None, correct),
         (vec![unnamed.clone()], Some("mine"), correct),
-        (vec![key_with_id("mine", 4), key_with_id("new", 1)], Some("mine"), wrong),
-        (vec![other, mine.clone()], None, correct),
-        (vec![set_alg(mine.clone(), "ES256")], None, correct),
-        (vec![set_alg(mine.clone(), "ES384"), jwks()[0].clone()], None, wrong),
-        (vec![set_use(mine, "enc"), jwks()[0].clone()], None, wrong),
+        (vec![key_with_id("mine", 4), key_with_id("new", 1)], Some("mine"), wrong_key_error),
+        (vec![other, own_key.clone()], None, correct),
+        (vec![set_alg(own_key.clone(), "ES256")], None, correct),
+        (vec![set_alg(own_key.clone(), "ES384"), jwks()[0].clone()], None, wrong_key_error),
+        (vec![set_use(own_key, "enc"), jwks()[0].clone()], None, wrong_key_error),
     ]
     .into_iter()
     .enumerate()
@@ -435,8 +435,8 @@ fn unusable_keys_are_rejected() {
         assert!(PublicKey::from_jwk(key.as_object().unwrap()).is_err(), "{key:.80}");
         assert_eq!(KeySet::parse(&key.to_string()), Err(KeySetError::NoSigningKey), "{key:.80}");
     }
-    let many = json!({"keys": vec![jwks()[1].clone(); 33]}).to_string();
-    assert_eq!(KeySet::parse(&many), Err(KeySetError::TooManyKeys));
+    let oversized_key_set = json!({"keys": vec![jwks()[1].clone(); 33]}).to_string();
+    assert_eq!(KeySet::parse(&oversized_key_set), Err(KeySetError::TooManyKeys));
 }
 
 #[test]
@@ -458,8 +458,8 @@ fn an_authentication_method_requires_its_credentials() {
     fixture.enable_certificates();
     assert_eq!(rejected_field(json!({"tls_client_auth_subject_dn": "x"})), "tls_client_auth_subject_dn");
     assert_eq!(rejected_field(json!({"tls_client_auth_san_ip": "x"})), "tls_client_auth_san_ip");
-    let two = json!({"tls_client_auth_subject_dn": "CN=a", "tls_client_auth_san_dns": "a.example"});
-    assert_eq!(rejected_field(two), "tls_client_auth_san_dns");
+    let conflicting_metadata = json!({"tls_client_auth_subject_dn": "CN=a", "tls_client_auth_san_dns": "a.example"});
+    assert_eq!(rejected_field(conflicting_metadata), "tls_client_auth_san_dns");
     let alg = "token_endpoint_auth_signing_alg";
     for name in ["none", "HS256", "es256"] {
         assert_eq!(rejected_field(json!({alg: name})), alg, "{name}");

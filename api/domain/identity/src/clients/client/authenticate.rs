@@ -9,6 +9,7 @@ use super::key_set::KeySet;
 use super::record::{Client, Clients};
 use super::secret::{MAX_SECRET_BYTES, SecretKey};
 use super::used_assertion::{self, UsedAssertions};
+use crate::RecordKey as _;
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::Realms;
 use crate::restore;
@@ -114,13 +115,13 @@ impl AuthenticatedClient {
     /// The client's realm.
     #[must_use]
     pub const fn realm(&self) -> &RealmId {
-        &self.stored.key.0
+        self.stored.realm_id()
     }
 
     /// The client's ID.
     #[must_use]
     pub const fn id(&self) -> &ClientId {
-        &self.stored.key.1
+        self.stored.client_id()
     }
 
     /// The client's record, with its key and revision.
@@ -250,7 +251,8 @@ pub fn authenticate_once(
     if restore::restored_at(tx)?.is_some_and(|restored_at| assertion.earliest_use() < restored_at) {
         return Ok(Err(AssertionError::BeforeRestore.into()));
     }
-    if !used_assertion::mark_used(tx, &realm.key, stored.key.1.as_str(), assertion.jti(), assertion.expires_at())? {
+    if !used_assertion::mark_used(tx, &realm.key, stored.client_id().as_str(), assertion.jti(), assertion.expires_at())?
+    {
         return Ok(Err(AssertionError::Replayed.into()));
     }
     Ok(require_active(tx, stored, method))

@@ -39,7 +39,7 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
         Err(ClientAuthError::WrongCertificate),
         "no name is registered"
     );
-    for (field, correct, wrong) in [
+    for (field, correct, wrong_name) in [
         ("tls_client_auth_subject_dn", "/C=IT/CN=fts.example.org", "/C=IT/CN=fts.example.org/CN=1"),
         ("tls_client_auth_san_dns", "FTS.example.org", "example.org"),
         ("tls_client_auth_san_uri", "spiffe://example.org/fts", "spiffe://example.org/fts/"),
@@ -54,7 +54,7 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
             Err(ClientAuthError::WrongKey),
             "no CA signed the certificate"
         );
-        fixture.update_robot(json!({field: wrong})).unwrap();
+        fixture.update_robot(json!({field: wrong_name})).unwrap();
         assert_eq!(
             fixture.authenticate_with_certificate(&ca_issued),
             Err(ClientAuthError::WrongCertificate),

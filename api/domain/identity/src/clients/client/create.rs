@@ -16,7 +16,7 @@ use crate::references::ReferenceTarget;
 use crate::references::cascade::remove_references;
 use crate::tokens::realm_scope;
 use crate::users::user::Users;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// A client to create.
 #[derive(Clone, Debug)]
@@ -80,7 +80,7 @@ pub fn create(
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageClients)?;
     let created = match create_unchecked(tx, realm, new, secret)? {
         Ok(created) => created,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let row = &created.client;
     access::require_rank(tx, &realm.key, caller, PrivilegeHolder::Client(row))?;

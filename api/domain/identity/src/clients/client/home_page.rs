@@ -62,6 +62,7 @@ pub(crate) fn list_with_home_page(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::RecordKey as _;
     use crate::clients::client::{self, ClientPatch};
     use crate::testing::{TestRealm, id, new_realm, root, vo};
 
@@ -83,7 +84,7 @@ mod tests {
         let list_after = |after: Option<&str>| {
             let after = after.map(id);
             let clients = fixture.store.with_view(|view| list_with_home_page(view, &vo(), after.as_ref(), 10)).unwrap();
-            clients.iter().map(|client| client.key.1.to_string()).collect::<Vec<_>>().join(" ")
+            clients.iter().map(|client| client.client_id().to_string()).collect::<Vec<_>>().join(" ")
         };
         assert_eq!(list_after(None), "d a b");
         assert_eq!(list_after(Some("d")), "a b");

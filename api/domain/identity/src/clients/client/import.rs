@@ -11,7 +11,7 @@ use super::{AuthMethod, Client, GrantType, uris};
 use crate::access::{self, Caller, Permission};
 use crate::ids::ClientId;
 use crate::realms::realm::{Realm, Realms};
-use crate::{TxResult, reject, text};
+use crate::{TxResult, fail, text};
 
 /// Fields that an import must not drop: without them the client would authenticate more weakly, or see more, than
 /// before.
@@ -152,23 +152,24 @@ pub fn create_client(
     let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;
     let (fields, mut notes) = match adapt_fields(imported, &realm.row, tx.level())? {
         Ok(adapted) => adapted,
-        Err(invalid) => return reject(invalid.into()),
+        Err(invalid) => return fail(invalid.into()),
     };
-    let plain = match &imported.secret {
+    let plaintext_secret = match &imported.secret {
         ImportedSecret::Plain(text) if (1..=MAX_SECRET_BYTES).contains(&text.len()) => Some(text.as_str()),
         _ => None,
     };
     let new = NewClient { id: imported.id.clone(), fields, dynamically_registered: imported.dynamically_registered };
-    let mut row = match create_unchecked(tx, realm, &new, &ClientSecret::from_import(plain.unwrap_or_default()))? {
-        Ok(created) => created.client,
-        Err(error) => return reject(error),
-    };
-    if plain.is_none() {
+    let mut row =
+        match create_unchecked(tx, realm, &new, &ClientSecret::from_import(plaintext_secret.unwrap_or_default()))? {
+            Ok(created) => created.client,
+            Err(error) => return fail(error),
+        };
+    if plaintext_secret.is_none() {
         row.secrets = Vec::new();
         row.sealed_secret = Vec::new();
     }
     let method = row.auth_method()?;
-    match (plain, &imported.secret) {
+    match (plaintext_secret, &imported.secret) {
         _ if !method.needs_secret() => {}
         (Some(text), _) if text.len() < MIN_SECRET_CHARS => {
             notes.push("its secret is short: rotate it soon".to_owned());

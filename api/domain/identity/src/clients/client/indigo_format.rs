@@ -136,17 +136,17 @@ struct SamlObject {
 }
 
 fn to_saml_object(saml: &SamlSettings) -> SamlObject {
-    let application = &saml.service_provider;
+    let saml_sp = &saml.service_provider;
     let certificates =
-        application.certificates.iter().chain([&application.encryption_certificate]).filter(|der| !der.is_empty());
+        saml_sp.certificates.iter().chain([&saml_sp.encryption_certificate]).filter(|der| !der.is_empty());
     let mut saml_certificates: Vec<_> = certificates.map(|der| hex(digest(&SHA256, der))).collect();
     saml_certificates.dedup();
     SamlObject {
-        saml_entity_id: application.entity_id.clone(),
+        saml_entity_id: saml_sp.entity_id.clone(),
         saml_name_id: saml.name_id.clone(),
         saml_attributes: saml.attributes.clone(),
         saml_encrypt: saml.encrypt,
-        saml_logout_uri: application.logout_url.clone(),
+        saml_logout_uri: saml_sp.logout_url.clone(),
         saml_certificates,
     }
 }

@@ -117,11 +117,11 @@ impl<'de> Deserialize<'de> for NumericDate {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the range is checked first")]
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let number = serde_json::Number::deserialize(deserializer)?;
-        let whole = number.as_u64().or_else(|| {
+        let whole_seconds = number.as_u64().or_else(|| {
             let seconds = number.as_f64().filter(|seconds| (0.0..1e15).contains(seconds))?;
             Some(seconds as u64)
         });
-        whole.map(Self).ok_or_else(|| D::Error::custom("not a valid NumericDate"))
+        whole_seconds.map(Self).ok_or_else(|| D::Error::custom("not a valid NumericDate"))
     }
 }
 

@@ -7,7 +7,7 @@ use super::record::ClientNotBefore;
 use super::update_delete::ClientNotFoundError;
 use crate::access::{self, Caller};
 use crate::ids::{ClientId, RealmId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Revokes every refresh token of a client, along with its access tokens and codes (RFC 7009 §2.1). No replica accepts
 /// them once this is committed.
@@ -22,7 +22,7 @@ pub fn revoke_tokens(
 ) -> TxResult<(), ClientNotFoundError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     if super::get(tx, realm, id)?.is_none() {
-        return reject(ClientNotFoundError);
+        return fail(ClientNotFoundError);
     }
     tx.touch::<ClientNotBefore>(&(realm.clone(), id.clone()));
     write_access.record_event(tx, "client.end_tokens", id.as_str(), json!({"tokens_ended": true, "refresh": true}))?;
@@ -43,7 +43,7 @@ pub fn revoke_access_tokens(
     caller: &Caller,
 ) -> TxResult<(), ClientNotFoundError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    let Some(stored) = super::get(tx, realm, id)? else { return reject(ClientNotFoundError) };
+    let Some(stored) = super::get(tx, realm, id)? else { return fail(ClientNotFoundError) };
     let mut row = stored.row;
     row.status_changed_revision = row.status_changed_revision.max(until.0).max(tx.revision().0);
     super::put(tx, realm, id, &row)?;

@@ -137,17 +137,17 @@ impl ClientPatch {
                     "cannot be set for a dynamically registered client, or until the cluster's upgrade is finalised",
                 ));
             }
-            let application = SamlSp::parse(metadata).map_err(invalid)?;
-            row.redirect_uris = application.acs_urls.values().chain([&application.default_acs_url]).cloned().collect();
+            let saml_sp = SamlSp::parse(metadata).map_err(invalid)?;
+            row.redirect_uris = saml_sp.acs_urls.values().chain([&saml_sp.default_acs_url]).cloned().collect();
             row.redirect_uris.sort();
             row.redirect_uris.dedup();
             if !row.redirect_uris.iter().all(|uri| uri.starts_with("http") && super::is_redirect_uri(uri)) {
                 return Err(invalid("every AssertionConsumerService must have an https URL"));
             }
             if self.backchannel_logout_uri.is_none() {
-                row.backchannel_logout_uri.clone_from(&application.soap_logout_url);
+                row.backchannel_logout_uri.clone_from(&saml_sp.soap_logout_url);
             }
-            row.saml.get_or_insert_default().service_provider = application;
+            row.saml.get_or_insert_default().service_provider = saml_sp;
         }
         let Some(saml) = &mut row.saml else {
             let has_saml_fields =

@@ -6,6 +6,7 @@ use raft_store_core::StoredRecord;
 
 use super::field_enums::GrantType;
 use super::record::{Client, Clients};
+use crate::RecordKey as _;
 use crate::ids::ClientId;
 
 /// The fields in which to search for a text.
@@ -71,7 +72,7 @@ impl ClientSearch {
     /// Returns a match if the client satisfies the search.
     #[must_use]
     pub fn match_client(&self, client: &StoredRecord<Clients>) -> Option<ClientMatch> {
-        let id = &client.key.1;
+        let id = client.client_id();
         let row = &client.row;
         let is_included = self.only_ids.as_ref().is_none_or(|ids| ids.contains(id));
         if !is_included || (self.registered_only && !row.dynamically_registered) || !self.matches_text(id, row) {
@@ -142,19 +143,25 @@ mod tests {
             let ids = search.sorted_ids(clients.iter().filter_map(|client| search.match_client(client)).collect());
             ids.iter().map(ClientId::to_string).collect::<Vec<_>>().join(" ")
         };
-        let usual = ClientSearch::default;
+        let default_search = ClientSearch::default;
         for (search, expected) in [
-            (usual(), "agent fts rucio"),
-            (ClientSearch { text: "DATA".into(), ..usual() }, "fts rucio"),
-            (ClientSearch { text: "rUcio".into(), ..usual() }, "rucio"),
-            (ClientSearch { text: "FTS.example".into(), field: SearchField::NameOrRedirectUri, ..usual() }, "fts"),
-            (ClientSearch { text: "laptop".into(), field: SearchField::NameOrRedirectUri, ..usual() }, "agent"),
-            (ClientSearch { text: "storage".into(), field: SearchField::Scope, ..usual() }, "agent fts rucio"),
-            (ClientSearch { text: "a".into(), field: SearchField::Contacts, ..usual() }, ""),
-            (ClientSearch { registered_only: true, ..usual() }, "agent"),
-            (ClientSearch { only_ids: Some(vec![ClientId::parse("fts").unwrap()]), ..usual() }, "fts"),
-            (ClientSearch { order: ClientOrder::Name, ..usual() }, "rucio fts agent"),
-            (ClientSearch { order: ClientOrder::Created, descending: true, ..usual() }, "rucio fts agent"),
+            (default_search(), "agent fts rucio"),
+            (ClientSearch { text: "DATA".into(), ..default_search() }, "fts rucio"),
+            (ClientSearch { text: "rUcio".into(), ..default_search() }, "rucio"),
+            (
+                ClientSearch { text: "FTS.example".into(), field: SearchField::NameOrRedirectUri, ..default_search() },
+                "fts",
+            ),
+            (
+                ClientSearch { text: "laptop".into(), field: SearchField::NameOrRedirectUri, ..default_search() },
+                "agent",
+            ),
+            (ClientSearch { text: "storage".into(), field: SearchField::Scope, ..default_search() }, "agent fts rucio"),
+            (ClientSearch { text: "a".into(), field: SearchField::Contacts, ..default_search() }, ""),
+            (ClientSearch { registered_only: true, ..default_search() }, "agent"),
+            (ClientSearch { only_ids: Some(vec![ClientId::parse("fts").unwrap()]), ..default_search() }, "fts"),
+            (ClientSearch { order: ClientOrder::Name, ..default_search() }, "rucio fts agent"),
+            (ClientSearch { order: ClientOrder::Created, descending: true, ..default_search() }, "rucio fts agent"),
         ] {
             assert_eq!(search_ids(&search), expected, "{search:?}");
         }

@@ -77,11 +77,11 @@ impl SecretKey {
 
     /// Whether the secret matches one of the client's stored hashes.
     pub(super) fn verify(&self, client: &str, secret: &str, hashes: &[SecretHash]) -> bool {
-        let plain = self.hash(client, secret.as_bytes());
+        let direct_hash = self.hash(client, secret.as_bytes());
         let mut is_match = Choice::from(0);
         for stored_hash in hashes {
             let hash_digest = || self.hash(client, digest::digest(&digest::SHA256, secret.as_bytes()).as_ref());
-            let hash = if stored_hash.is_prehashed { hash_digest() } else { plain };
+            let hash = if stored_hash.is_prehashed { hash_digest() } else { direct_hash };
             is_match |= hash.as_ref().ct_eq(&stored_hash.hash);
         }
         is_match.into()

@@ -3,6 +3,7 @@ use serde_json::json;
 use woad_settings::{CLIENT_FIELDS, FieldType};
 
 use super::*;
+use crate::RecordKey as _;
 use crate::testing::{SECRET, START, TestRealm, id, root, vo};
 
 fn patch(json: serde_json::Value) -> ClientPatch {
@@ -262,7 +263,7 @@ fn ids_are_unique_and_clients_are_listed_by_pages() {
     let list_page = |after: Option<&str>| -> Vec<String> {
         let after = after.map(id);
         let page = fixture.store.with_view(|view| list(view, &vo(), after.as_ref(), 2)).unwrap();
-        page.iter().map(|client| client.key.1.to_string()).collect()
+        page.iter().map(|client| client.client_id().to_string()).collect()
     };
     assert_eq!(list_page(None), ["a", "b"]);
     assert_eq!(list_page(Some("b")), ["c"]);
@@ -305,8 +306,12 @@ fn disabling_is_remembered_and_repeating_it_writes_nothing() {
 #[test]
 fn a_key_set_is_stored_as_it_was_checked() {
     let fixture = TestRealm::new();
-    let twice = r#"{"keys":[{"kty":"RSA","d":"AQ"}], "keys":[{"kty":"RSA","n":"AQ","e":"AQ"}]}"#;
-    let row = fixture.add_client("signer", "openid", ClientPatch { jwk: Some(twice.into()), ..ClientPatch::default() });
+    let duplicate_keys_json = r#"{"keys":[{"kty":"RSA","d":"AQ"}], "keys":[{"kty":"RSA","n":"AQ","e":"AQ"}]}"#;
+    let row = fixture.add_client(
+        "signer",
+        "openid",
+        ClientPatch { jwk: Some(duplicate_keys_json.into()), ..ClientPatch::default() },
+    );
     assert_eq!(row.jwk, r#"{"keys":[{"kty":"RSA","n":"AQ","e":"AQ"}]}"#);
 }
 

@@ -17,7 +17,7 @@ use crate::realms::realm::Realms;
 use crate::references::ReferenceTarget;
 use crate::references::cascade::remove_references;
 use crate::users::app_role::RoleCatalogues;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The client does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -87,10 +87,10 @@ pub fn update(
     caller: &Caller,
 ) -> TxResult<Client, ClientOperationError<InvalidClientError>> {
     let write_access = access::authorize_client_management(tx, &realm.key, caller, id)?;
-    let Some(stored) = super::get(tx, &realm.key, id)? else { return reject(ClientOperationError::NotFound) };
+    let Some(stored) = super::get(tx, &realm.key, id)? else { return fail(ClientOperationError::NotFound) };
     let mut row = stored.row.clone();
     if let Err(invalid) = patch.apply(&mut row, &realm.row, tx.level())? {
-        return reject(ClientOperationError::Other(invalid));
+        return fail(ClientOperationError::Other(invalid));
     }
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(row)));
@@ -98,7 +98,7 @@ pub fn update(
     access::require_rank(tx, &realm.key, caller, PrivilegeHolder::Client(&row))?;
     access::authorize_client_extension(tx, &realm.key, caller, Some(&stored.row), &row)?;
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, patch)? {
-        return reject(ClientOperationError::Other(invalid));
+        return fail(ClientOperationError::Other(invalid));
     }
     registration::record_administrator_update(tx, &realm.row, &stored, patch, &mut row)?;
     if patch.saml_metadata.is_some() {
@@ -107,7 +107,7 @@ pub fn update(
         let _ = access::authorize(tx, &realm.key, caller, access::Permission::ManageClients)?;
     }
     if let Err(invalid) = super::saml::sync_entity_id(tx, &realm.key, id, [Some(&stored.row), Some(&row)])? {
-        return reject(ClientOperationError::Other(invalid));
+        return fail(ClientOperationError::Other(invalid));
     }
     put(tx, &realm.key, id, &row)?;
     write_access.record_event(tx, "client.update", id.as_str(), diff_fields(id, &stored.row, &row)?)?;
@@ -128,7 +128,7 @@ pub fn set_active(
     caller: &Caller,
 ) -> TxResult<Client, ClientNotFoundError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else { return reject(ClientNotFoundError) };
+    let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else { return fail(ClientNotFoundError) };
     if row.active == active {
         return Ok(TxDecision::NoWrite(Ok(row)));
     }
@@ -150,7 +150,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) 
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     access::authorize_dependant_deletion(tx, realm, caller, id)?;
     if !delete_unchecked(tx, realm, id, caller)? {
-        return reject(ClientNotFoundError);
+        return fail(ClientNotFoundError);
     }
     write_access.record_event(tx, "client.delete", id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
@@ -186,10 +186,10 @@ pub fn rotate_secret(
 ) -> TxResult<Client, ClientOperationError<SecretNotUsedError>> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else {
-        return reject(ClientOperationError::NotFound);
+        return fail(ClientOperationError::NotFound);
     };
     if !row.auth_method()?.needs_secret() {
-        return reject(ClientOperationError::Other(SecretNotUsedError));
+        return fail(ClientOperationError::Other(SecretNotUsedError));
     }
     secret::set(tx, realm, id, &mut row, secret)?;
     put(tx, realm, id, &row)?;

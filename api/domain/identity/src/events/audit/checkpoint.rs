@@ -239,20 +239,20 @@ mod tests {
         assert_eq!(pending_task(&store), None, "events are kept indefinitely by default");
         let realm = crate::RealmId::parse("vo").unwrap();
         store.run(|tx| set_retention(tx, &chain(), Some(1), &Caller::system())).unwrap();
-        let mut gone = Vec::new();
+        let mut pruned_counts = Vec::new();
         while let Some(task) = pending_task(&store) {
             let jws = run_next_task(&store);
             if task.action != CheckpointAction::Checkpoint {
-                gone.push(task.head.count);
+                pruned_counts.push(task.head.count);
                 let base = store.with_view(|view| view.audit_base(realm.as_str())).unwrap();
                 assert_eq!((base.head, base.checkpoint), (task.head, jws.into_bytes()));
             }
         }
-        assert_eq!(gone, [256, 300]);
-        let (base, left, head) = store
+        assert_eq!(pruned_counts, [256, 300]);
+        let (base, remaining_events, head) = store
             .with_view(|view| Ok((view.audit_base("vo")?, view.audit_events("vo", 1, 999)?, view.audit_head("vo")?)))
             .unwrap();
-        assert_eq!(left.len(), 6, "five events, and the event that records the retention setting");
-        assert_eq!(left.iter().try_fold(base.head, |head, event| event.verify_after(head)), Some(head));
+        assert_eq!(remaining_events.len(), 6, "five events, and the event that records the retention setting");
+        assert_eq!(remaining_events.iter().try_fold(base.head, |head, event| event.verify_after(head)), Some(head));
     }
 }

@@ -132,10 +132,10 @@ pub(crate) fn search_chain(
 pub(crate) fn revision_before(
     view: &View<'_>,
     chain: &str,
-    at: Timestamp,
+    time: Timestamp,
 ) -> Result<raft_store_core::Revision, AbortError> {
     let stored_range = view.audit_base(chain)?.head.count + 1..view.audit_head(chain)?.count + 1;
-    let last = first_event_at(view, chain, stored_range.clone(), at)? - 1;
+    let last = first_event_at(view, chain, stored_range.clone(), time)? - 1;
     let event = stored_range
         .contains(&last)
         .then(|| view.audit_events(chain, last, 1))
@@ -145,13 +145,18 @@ pub(crate) fn revision_before(
 }
 
 /// Returns the number of the first event in a range that happened at or after a time. Events are ordered by time.
-fn first_event_at(view: &View<'_>, chain: &str, range: std::ops::Range<u64>, at: Timestamp) -> Result<u64, AbortError> {
+fn first_event_at(
+    view: &View<'_>,
+    chain: &str,
+    range: std::ops::Range<u64>,
+    time: Timestamp,
+) -> Result<u64, AbortError> {
     let mut low = range.start;
     let mut high = range.end;
     while low < high {
         let middle = low.midpoint(high);
         match view.audit_events(chain, middle, 1)?.first() {
-            Some(event) if event.timestamp < at => low = middle + 1,
+            Some(event) if event.timestamp < time => low = middle + 1,
             _ => high = middle,
         }
     }
@@ -172,7 +177,7 @@ impl AuditFilter<'_> {
         let Ok(body) = serde_json::from_slice::<AuditEventBody<'_>>(&event.body) else { return false };
         let actor = if body.actor.id.is_empty() { &body.actor.kind } else { &body.actor.id };
         (actors.is_empty() || actors.iter().any(|expected| expected == actor || *expected == body.actor.job))
-            && self.event.as_ref().is_none_or(|expected| expected.matches(&body.what))
+            && self.event.as_ref().is_none_or(|expected| expected.matches(&body.event_name))
             && self.ip_filter.is_none_or(|accepts| source_ips(&body).any(accepts))
     }
 }
@@ -180,7 +185,7 @@ impl AuditFilter<'_> {
 /// Returns the IP addresses that an event's requests came from.
 fn source_ips<'a>(body: &'a AuditEventBody<'_>) -> impl Iterator<Item = IpAddr> + use<'a> {
     let rejections = body.changes.get("refused").and_then(Value::as_array).into_iter().flatten();
-    body.address.into_iter().chain(rejections.filter_map(|count| count.get("network")?.as_str()?.parse().ok()))
+    body.ip.into_iter().chain(rejections.filter_map(|count| count.get("network")?.as_str()?.parse().ok()))
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use super::record::{
     MessageByTopic, MessageContents, MessageKey, MessageKind, MessageState, Outbox, OutboxMessage, RETENTION,
     SealedContent, StoredMessage,
 };
-use crate::{TxResult, reject, restore};
+use crate::{TxResult, fail, restore};
 
 /// Maximum number of characters of a response that are stored.
 const MAX_RESPONSE_CHARS: usize = 500;
@@ -57,10 +57,10 @@ pub struct NotDueError;
 /// Inner error: [`NotDueError`]; the message must not be sent then.
 pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxResult<(), NotDueError> {
     let now = tx.now();
-    let Some(mut stored) = tx.get::<Outbox>(key)? else { return reject(NotDueError) };
+    let Some(mut stored) = tx.get::<Outbox>(key)? else { return fail(NotDueError) };
     // The message may have expired while a slow SMTP server was being asked whether it accepts it.
     if !stored.row.has_state(MessageState::Waiting) || stored.row.next_ms > now.0 || stored.row.deadline_ms <= now.0 {
-        return reject(NotDueError);
+        return fail(NotDueError);
     }
     if restore::is_pre_restore(tx, stored.revision)? {
         mark_in_doubt(tx, stored, RESTORED_REASON.to_owned())?;

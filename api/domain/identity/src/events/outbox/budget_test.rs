@@ -28,7 +28,7 @@ fn enqueue(
 ) -> Result<MessageKey, OutboxError> {
     let mut random = [0xee; 10];
     random[2..].copy_from_slice(&fixture.revision().0.to_be_bytes());
-    let new = NewMessage { about: "test", content, priority, topic: "", valid_until: None };
+    let new = NewMessage { purpose: "test", content, priority, topic: "", valid_until: None };
     fixture.transact(|tx| super::enqueue(tx, Some(realm), &new, random)).map(|id| (realm.to_string(), id))
 }
 
@@ -128,9 +128,10 @@ fn a_backlog_hides_neither_urgent_messages_nor_other_realms() {
     store_copies(&fixture, &enqueue(&fixture, &vo(), &email(), Priority::Bulk).unwrap(), 1..40);
     fixture.advance_seconds(1);
     let urgent = enqueue(&fixture, &vo(), &email(), Priority::Urgent).unwrap();
-    let elsewhere = enqueue(&fixture, &other_realm(), &email(), Priority::Bulk).unwrap();
-    let due: Vec<_> = fixture.store.with_view(list_due).unwrap().due.into_iter().map(|stored| stored.key).collect();
-    assert!(due.contains(&urgent) && due.contains(&elsewhere) && due.len() < 40, "{due:?}");
+    let other_realm_key = enqueue(&fixture, &other_realm(), &email(), Priority::Bulk).unwrap();
+    let due_keys: Vec<_> =
+        fixture.store.with_view(list_due).unwrap().due.into_iter().map(|stored| stored.key).collect();
+    assert!(due_keys.contains(&urgent) && due_keys.contains(&other_realm_key) && due_keys.len() < 40, "{due_keys:?}");
 }
 
 #[test]
@@ -138,8 +139,8 @@ fn before_the_upgrade_is_finalised_realms_share_one_limit_that_exempts_logouts()
     let fixture = TestRealm::new();
     fixture.store.set_level(ClusterLevel::RELEASE_0_3);
     let key = enqueue(&fixture, &vo(), &email(), Priority::Bulk).unwrap();
-    let due = fixture.store.with_view(list_due).unwrap().due;
-    assert_eq!((&due[0].key, due[0].row.priority), (&key, 0), "no priority unknown to 0.3 is stored");
+    let due_messages = fixture.store.with_view(list_due).unwrap().due;
+    assert_eq!((&due_messages[0].key, due_messages[0].row.priority), (&key, 0), "no priority unknown to 0.3 is stored");
     let renew = |kind, waiting| {
         let counted = [(kind, OutboxCounts { waiting, in_doubt: 1 })].into();
         fixture.store.run(|tx| renew_shared_limit(tx, &counted)).unwrap()

@@ -9,7 +9,7 @@ use super::queue::Queue;
 use super::record::{MessageByTopic, MessageKey, MessageState, Outbox, OutboxMessage, Priority, RETRY_PERIOD};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{MessageId, RealmId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Maximum size of a message's content. A transaction has room for a few such messages besides the change that causes
 /// them.
@@ -19,7 +19,7 @@ pub const MAX_CONTENT_BYTES: usize = 64 * 1024;
 #[derive(Clone, Copy, Debug)]
 pub struct NewMessage<'a> {
     /// The message's purpose, as a machine-readable word such as `test`. Operators see it, so it must hold no secret.
-    pub about: &'a str,
+    pub purpose: &'a str,
     /// The content to send.
     pub content: &'a MessageContent,
     /// The priority within the queue.
@@ -78,7 +78,7 @@ pub fn enqueue(
 ) -> TxResult<MessageId, OutboxError> {
     let to = match new.content.validated_recipient() {
         Ok(to) => to,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let now = tx.now();
     let valid_until_ms = new.valid_until.map_or(0, |until| until.0);
@@ -86,7 +86,7 @@ pub fn enqueue(
         kind: new.content.kind().stored().into(),
         state: MessageState::Waiting.stored().into(),
         to,
-        about: new.about.to_owned(),
+        about: new.purpose.to_owned(),
         created_ms: now.0,
         next_ms: now.0,
         deadline_ms: deadline_ms(now, valid_until_ms),
@@ -98,7 +98,7 @@ pub fn enqueue(
     };
     let key: MessageKey = (realm.map_or_else(String::new, RealmId::to_string), MessageId::from_timestamp(now, random));
     if is_rejecting(tx, &Queue::from_message(&key, &row)?, new.priority)? {
-        return reject(OutboxError::Full);
+        return fail(OutboxError::Full);
     }
     if !new.topic.is_empty()
         && let Some(older) = tx.find::<MessageByTopic>(&(key.0.clone(), new.topic.to_owned()))?

@@ -13,7 +13,7 @@ use crate::access::Caller;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::events::event;
 use crate::ids::MessageId;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from retrying or discarding a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -50,10 +50,10 @@ pub fn enqueue_test_message(
     caller: &Caller,
 ) -> TxResult<MessageId, OutboxError> {
     caller.require_operator()?;
-    let new = NewMessage { about: "test", content, priority: Priority::Urgent, topic: "", valid_until: None };
+    let new = NewMessage { purpose: "test", content, priority: Priority::Urgent, topic: "", valid_until: None };
     let id = match enqueue(tx, None, &new, random)?.into_inner() {
         Ok(id) => id,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let changes = json!({ "kind": content.kind().name() });
     event::record(tx, &AuditChain::Cluster, "message.test", &id.to_string(), changes, caller)?;
@@ -68,16 +68,16 @@ pub fn enqueue_test_message(
 pub fn retry(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(), MessageActionError> {
     let mut stored = match load_actionable(tx, key, caller)? {
         Ok(stored) => stored,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let now = tx.now();
-    let Some(content) = tx.get::<MessageContents>(key)? else { return reject(MessageActionError::NotFound) };
+    let Some(content) = tx.get::<MessageContents>(key)? else { return fail(MessageActionError::NotFound) };
     if stored.row.valid_until_ms != 0 && stored.row.valid_until_ms <= now.0 {
-        return reject(MessageActionError::Expired);
+        return fail(MessageActionError::Expired);
     }
     let topic = (key.0.clone(), stored.row.topic.clone());
     if !topic.1.is_empty() && tx.find::<MessageByTopic>(&topic)?.is_some_and(|newer| newer.key != *key) {
-        return reject(MessageActionError::WrongState(MessageState::Replaced));
+        return fail(MessageActionError::WrongState(MessageState::Replaced));
     }
     record_event(tx, &stored, "message.retry", caller)?;
     // Neither write can fail with `DuplicateKeyError`: no other message with this topic is waiting.
@@ -101,7 +101,7 @@ pub fn retry(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(),
 pub fn discard(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(), MessageActionError> {
     let stored = match load_actionable(tx, key, caller)? {
         Ok(stored) => stored,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     record_event(tx, &stored, "message.drop", caller)?;
     finish(tx, stored, MessageState::Dropped, None)?;

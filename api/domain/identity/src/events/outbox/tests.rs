@@ -33,7 +33,7 @@ fn enqueue_message(fixture: &TestRealm, content: &MessageContent, topic: &str) -
     let revision = fixture.revision().0.to_be_bytes();
     let mut random = [0; 10];
     random[2..].copy_from_slice(&revision);
-    let new = NewMessage { about: "test", content, priority: Priority::Urgent, topic, valid_until: None };
+    let new = NewMessage { purpose: "test", content, priority: Priority::Urgent, topic, valid_until: None };
     fixture.transact(|tx| enqueue(tx, Some(&vo()), &new, random)).map(|id| ("vo".to_owned(), id))
 }
 
@@ -173,12 +173,12 @@ fn the_backoff_grows_until_the_message_fails() {
         let now = fixture.store.with_view(|view| Ok(raft_store_core::Read::now(view))).unwrap();
         delays.push((stored.row.next_ms - now.0) / 1_000);
         fixture.store.set_now(Timestamp(stored.row.next_ms));
-        let turns = fixture.store.with_view(list_due).unwrap();
-        if turns.expired.is_empty() {
+        let due_messages = fixture.store.with_view(list_due).unwrap();
+        if due_messages.expired.is_empty() {
             assert!(try_claim(&fixture, &key, &FIRST));
             finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Deferred("503".into()));
         } else {
-            fixture.store.run(|tx| mark_expired(tx, &turns.expired[0])).unwrap();
+            fixture.store.run(|tx| mark_expired(tx, &due_messages.expired[0])).unwrap();
         }
     }
     assert_eq!(delays[..9], [0, 1, 4, 16, 64, 256, 1_024, 4_096, 10_800]);
@@ -189,13 +189,16 @@ fn the_backoff_grows_until_the_message_fails() {
 #[test]
 fn only_the_newest_message_of_a_topic_is_sent() {
     let fixture = TestRealm::new();
-    let [one, two] =
+    let [first_key, second_key] =
         ["1", "2"].map(|day| enqueue_message(&fixture, &email_to(&format!("{day}@example.org")), "reminder").unwrap());
-    assert_eq!((state(&fixture, &one), due_keys(&fixture)), (MessageState::Replaced, vec![two.clone()]));
-    assert!(try_claim(&fixture, &two, &FIRST));
-    let three = enqueue_message(&fixture, &email_to("3@example.org"), "reminder").unwrap();
-    finish_attempt(&fixture, &two, &FIRST, &DeliveryOutcome::Deferred("451".into()));
-    assert_eq!((state_and_content(&fixture, &two), due_keys(&fixture)), ((MessageState::Replaced, None), vec![three]));
+    assert_eq!((state(&fixture, &first_key), due_keys(&fixture)), (MessageState::Replaced, vec![second_key.clone()]));
+    assert!(try_claim(&fixture, &second_key, &FIRST));
+    let third_key = enqueue_message(&fixture, &email_to("3@example.org"), "reminder").unwrap();
+    finish_attempt(&fixture, &second_key, &FIRST, &DeliveryOutcome::Deferred("451".into()));
+    assert_eq!(
+        (state_and_content(&fixture, &second_key), due_keys(&fixture)),
+        ((MessageState::Replaced, None), vec![third_key])
+    );
 }
 
 #[test]
@@ -206,8 +209,11 @@ fn a_destination_with_a_backlog_hides_no_other() {
     }
     let [other, email] = [webhook_to("https://b.example.org/"), email_to("ann@example.org")]
         .map(|item| enqueue_message(&fixture, &item, "").unwrap());
-    let turns = due_keys(&fixture);
-    assert!(turns.contains(&other) && turns.contains(&email) && turns.len() < 40, "{turns:?}");
+    let due_message_keys = due_keys(&fixture);
+    assert!(
+        due_message_keys.contains(&other) && due_message_keys.contains(&email) && due_message_keys.len() < 40,
+        "{due_message_keys:?}"
+    );
 }
 
 #[test]
@@ -235,10 +241,10 @@ fn stuck_emails_are_detected() {
 fn only_operators_can_act_on_messages() {
     let fixture = TestRealm::new();
     let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
-    let stranger = Caller::anonymous(None, "r");
-    let tried = fixture.store.run(|tx| discard(tx, &key, &stranger));
+    let anonymous_caller = Caller::anonymous(None, "r");
+    let tried = fixture.store.run(|tx| discard(tx, &key, &anonymous_caller));
     assert_eq!(tried.unwrap_err(), StoreError::Denied(PermissionDenial::MissingPermission("operator")));
-    assert!(fixture.store.with_view(|view| load_entry(view, &key, &stranger)).is_err());
+    assert!(fixture.store.with_view(|view| load_entry(view, &key, &anonymous_caller)).is_err());
     assert!(try_claim(&fixture, &key, &FIRST));
     assert_eq!(
         fixture.transact(|tx| discard(tx, &key, &root())),
@@ -266,7 +272,7 @@ fn an_expired_link_is_never_sent() {
     let content = email_to("ann@example.org");
     let until = START.plus_ms(60_000);
     let new = NewMessage {
-        about: "test",
+        purpose: "test",
         content: &content,
         priority: Priority::Urgent,
         topic: "",
@@ -274,11 +280,11 @@ fn an_expired_link_is_never_sent() {
     };
     let id = fixture.transact(|tx| enqueue(tx, Some(&vo()), &new, [1; 10])).unwrap();
     fixture.advance_seconds(60);
-    let over = fixture.store.with_view(list_due).unwrap().expired;
-    assert_eq!(over, [("vo".to_owned(), id)]);
-    assert!(!try_claim(&fixture, &over[0], &FIRST), "an expired message cannot be claimed");
-    fixture.store.run(|tx| mark_expired(tx, &over[0])).unwrap();
-    assert_eq!(fixture.transact(|tx| retry(tx, &over[0], &root())), Err(MessageActionError::Expired));
+    let expired_keys = fixture.store.with_view(list_due).unwrap().expired;
+    assert_eq!(expired_keys, [("vo".to_owned(), id)]);
+    assert!(!try_claim(&fixture, &expired_keys[0], &FIRST), "an expired message cannot be claimed");
+    fixture.store.run(|tx| mark_expired(tx, &expired_keys[0])).unwrap();
+    assert_eq!(fixture.transact(|tx| retry(tx, &expired_keys[0], &root())), Err(MessageActionError::Expired));
 }
 
 #[test]
@@ -335,7 +341,8 @@ fn the_outbox_needs_a_finalised_upgrade() {
     let before = ApplyPosition { level: ClusterLevel(2), ..ApplyPosition::default() };
     fixture.store.kv().write(Batch { writes: vec![before.to_write_op()] }).unwrap();
     let content = email_to("ann@example.org");
-    let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
+    let new =
+        NewMessage { purpose: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
     let result = fixture.store.run(|tx| enqueue(tx, None, &new, [1; 10]));
     assert!(matches!(result, Err(StoreError::LevelTooLow(_))), "{result:?}");
     assert!(due_keys(&fixture).is_empty());

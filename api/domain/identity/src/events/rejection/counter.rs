@@ -49,7 +49,7 @@ pub struct RejectionBatch {
     /// The number of attempts per kind, for origins beyond [`MAX_ORIGINS`].
     pub overflow: BTreeMap<RejectionKind, u64>,
     /// Whether this is the last batch of the run.
-    pub last: bool,
+    pub is_last: bool,
 }
 
 impl RejectionBatch {
@@ -74,7 +74,7 @@ struct ChainCounter {
     open: RejectionBatch,
     /// The batch that is being written, until the write is confirmed.
     sealed: Option<RejectionBatch>,
-    written: u64,
+    last_written_number: u64,
 }
 
 /// This node's rejected attempts that are not in the audit log yet.
@@ -132,19 +132,19 @@ impl RejectionCounter {
     }
 
     /// Returns the batches to write now, by chain. The same batch is returned again until
-    /// [`RejectionCounter::confirm_written`] confirms it. Set `last` when the node is stopping: every chain that had a
+    /// [`RejectionCounter::confirm_written`] confirms it. Set `is_last` when the node is stopping: every chain that had a
     /// batch then gets a final one, marked as such.
-    pub fn pending_batches(&self, last: bool) -> Vec<(AuditChain, RejectionBatch)> {
+    pub fn pending_batches(&self, is_last: bool) -> Vec<(AuditChain, RejectionBatch)> {
         let mut chains = self.chains.lock();
         let mut out = Vec::new();
         for (name, counter) in chains.iter_mut() {
             if counter.sealed.is_none() {
-                let has_batch = counter.open.total() > 0 || (last && counter.written > 0);
+                let has_batch = counter.open.total() > 0 || (is_last && counter.last_written_number > 0);
                 if !has_batch {
                     continue;
                 }
-                let number = counter.written + 1;
-                counter.sealed = Some(RejectionBatch { number, last, ..std::mem::take(&mut counter.open) });
+                let number = counter.last_written_number + 1;
+                counter.sealed = Some(RejectionBatch { number, is_last, ..std::mem::take(&mut counter.open) });
             }
             let chain = if name.is_empty() { AuditChain::Cluster } else { AuditChain::Realm(name.clone()) };
             out.extend(counter.sealed.clone().map(|batch| (chain, batch)));
@@ -158,7 +158,7 @@ impl RejectionCounter {
             && counter.sealed.as_ref().is_some_and(|batch| batch.number == number)
         {
             counter.sealed = None;
-            counter.written = number;
+            counter.last_written_number = number;
         }
     }
 
@@ -180,8 +180,8 @@ mod tests {
     #[test]
     fn a_flood_yields_a_small_batch_and_no_count_is_lost() {
         let rejections = RejectionCounter::default();
-        for at in 0..10_000_u32 {
-            let ip = IpAddr::from((at % 5_000).to_be_bytes());
+        for index in 0..10_000_u32 {
+            let ip = IpAddr::from((index % 5_000).to_be_bytes());
             rejections.record(Some(&realm()), RejectionKind::Client, "robot", Some(ip));
         }
         let batches = rejections.pending_batches(false);
@@ -205,7 +205,7 @@ mod tests {
         rejections.confirm_written(&AuditChain::Cluster, 2);
         assert!(rejections.pending_batches(false).is_empty());
         let end = rejections.pending_batches(true);
-        assert_eq!((end[0].1.number, end[0].1.total(), end[0].1.last), (3, 0, true));
+        assert_eq!((end[0].1.number, end[0].1.total(), end[0].1.is_last), (3, 0, true));
     }
 
     #[test]
@@ -226,8 +226,8 @@ mod tests {
     #[test]
     fn chains_are_bounded_too() {
         let rejections = RejectionCounter::default();
-        for at in 0..=MAX_CHAINS {
-            let realm = RealmId::parse(&format!("vo-{at}")).unwrap();
+        for index in 0..=MAX_CHAINS {
+            let realm = RealmId::parse(&format!("vo-{index}")).unwrap();
             rejections.record(Some(&realm), RejectionKind::SignIn, "", None);
         }
         assert_eq!(rejections.totals(), (MAX_CHAINS as u64, 1));

@@ -21,7 +21,7 @@ pub struct RejectionBatches;
 pub struct LastBatch {
     /// The ID of the node's run, 8 bytes.
     #[prost(bytes = "vec", tag = "1")]
-    pub run: Vec<u8>,
+    pub run_id: Vec<u8>,
     /// The batch's number in that run.
     #[prost(uint64, tag = "2")]
     pub number: u64,
@@ -48,11 +48,11 @@ pub fn write_batch(
 ) -> Result<TxDecision<()>, AbortError> {
     let key = (chain.name().to_owned(), run.node);
     let last = tx.get::<RejectionBatches>(&key)?.map(|stored| stored.row);
-    if last.is_some_and(|last| last.run == run.id && last.number >= batch.number) {
+    if last.is_some_and(|last| last.run_id == run.id && last.number >= batch.number) {
         return Ok(TxDecision::NoWrite(()));
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<RejectionBatches>(key, LastBatch { run: run.id.to_vec(), number: batch.number })?;
+    let _ = tx.put::<RejectionBatches>(key, LastBatch { run_id: run.id.to_vec(), number: batch.number })?;
     let node = run.node.to_string();
     let batch = without_erased(tx, chain, batch)?;
     event::record(tx, chain, "refused", &node, to_changes(run, &batch), &Caller::system())?;
@@ -92,7 +92,7 @@ fn to_changes(run: &ProcessRun, batch: &RejectionBatch) -> Value {
     json!({
         "run": u64::from_be_bytes(run.id).to_string(),
         "number": batch.number,
-        "last": batch.last,
+        "last": batch.is_last,
         "refused": counted.collect::<Vec<_>>(),
         "others": others.collect::<serde_json::Map<_, _>>(),
     })
@@ -142,10 +142,10 @@ mod tests {
     #[test]
     fn the_largest_batch_is_small() {
         let rejections = RejectionCounter::default();
-        for at in 0..1_000_u16 {
-            let network = Some(std::net::IpAddr::from([0x2001, 0xdb8, 0x1111, 0xff00, 0, 0, 0, at]));
+        for index in 0..1_000_u16 {
+            let network = Some(std::net::IpAddr::from([0x2001, 0xdb8, 0x1111, 0xff00, 0, 0, 0, index]));
             for kind in RejectionKind::ALL {
-                rejections.record(None, kind, &format!("{at:064}"), network);
+                rejections.record(None, kind, &format!("{index:064}"), network);
             }
         }
         let [(chain, batch)] = &rejections.pending_batches(false)[..] else { panic!() };

@@ -6,6 +6,7 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Table as _, Tx, TxDec
 
 use super::events;
 use super::record::{ScheduledEvent, ScheduledEvents, ScheduledEventsByTime, Transition};
+use crate::RecordKey as _;
 use crate::access::{Caller, WriteAccess};
 use crate::events::audit::AuditEventBody;
 use crate::events::subscription::SubscriptionsOfRealm;
@@ -43,13 +44,13 @@ impl InitialScan {
         Ok(match *self {
             Self::Users(after) => {
                 let page = user::list(view, realm, after, BATCH_SIZE)?;
-                *self = page.last().map_or(Self::Groups(None), |last| Self::Users(Some(last.key.1)));
-                page.iter().map(|user| RoleHolder::User(user.key.1)).collect()
+                *self = page.last().map_or(Self::Groups(None), |last| Self::Users(Some(last.id())));
+                page.iter().map(|user| RoleHolder::User(user.id())).collect()
             }
             Self::Groups(after) => {
                 let page = group::list(view, realm, after, BATCH_SIZE)?;
-                *self = page.last().map_or(Self::Complete, |last| Self::Groups(Some(last.key.1)));
-                page.iter().map(|group| RoleHolder::Group(group.key.1)).collect()
+                *self = page.last().map_or(Self::Complete, |last| Self::Groups(Some(last.id())));
+                page.iter().map(|group| RoleHolder::Group(group.id())).collect()
             }
             Self::Complete => Vec::new(),
         })
@@ -138,13 +139,16 @@ impl ScheduleCursor {
         };
         for event in view.audit_events(chain, position + 1, BATCH_SIZE)? {
             self.position = Some(event.number);
-            let Ok(AuditEventBody { what, object, changes, .. }) = serde_json::from_slice(&event.body) else {
+            let Ok(AuditEventBody { event_name, object, changes, .. }) = serde_json::from_slice(&event.body) else {
                 continue;
             };
-            let user =
-                if what.starts_with("user.") { Some(&*object) } else { changes.get("user").and_then(|id| id.as_str()) };
+            let user = if event_name.starts_with("user.") {
+                Some(&*object)
+            } else {
+                changes.get("user").and_then(|id| id.as_str())
+            };
             holders.extend(user.and_then(|id| UserId::parse(id).ok()).map(RoleHolder::User));
-            if what.starts_with("group.") {
+            if event_name.starts_with("group.") {
                 holders.extend(GroupId::parse(&object).map(RoleHolder::Group));
             }
         }

@@ -28,8 +28,8 @@ impl UsageCounts {
     pub(super) fn merge(&mut self, other: &Self) {
         self.sign_ins += other.sign_ins;
         self.tokens += other.tokens;
-        for (total, more) in self.users.iter_mut().zip(&other.users) {
-            *total += more;
+        for (total, increment) in self.users.iter_mut().zip(&other.users) {
+            *total += increment;
         }
     }
 }
@@ -73,8 +73,8 @@ impl UsageCounter {
 
     /// Returns counts that could not be stored to the counter, so that they are retried.
     pub fn put_back(&self, counts: &[(RealmId, UsageCounts)]) {
-        for (realm, more) in counts {
-            self.update(realm, |counts| counts.merge(more));
+        for (realm, new_counts) in counts {
+            self.update(realm, |counts| counts.merge(new_counts));
         }
     }
 }

@@ -21,6 +21,6 @@ pub const WINDOW_DAYS: usize = 14;
 
 /// Returns the number of the UTC day, counted from the Unix epoch.
 #[must_use]
-pub fn day_number(at: Timestamp) -> u32 {
-    u32::try_from(at.0 / DAY_MS).unwrap_or(u32::MAX)
+pub fn day_number(timestamp: Timestamp) -> u32 {
+    u32::try_from(timestamp.0 / DAY_MS).unwrap_or(u32::MAX)
 }

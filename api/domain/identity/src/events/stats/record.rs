@@ -80,10 +80,10 @@ pub fn write_counts(
         return Ok(TxDecision::NoWrite(()));
     }
     let kept_until_ms = tx.now().plus_ms(RETENTION_MS).0;
-    for (realm, more) in counts {
+    for (realm, new_counts) in counts {
         let key = (realm.clone(), day, node);
         let mut total = tx.get::<DailyStats>(&key)?.map(|stored| stored.row.to_counts()).unwrap_or_default();
-        total.merge(more);
+        total.merge(new_counts);
         let UsageCounts { sign_ins, users, tokens } = total;
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<DailyStats>(

@@ -11,7 +11,7 @@ use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::realms::realm::{self, Realm, Realms};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from changing a realm's AUP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -69,7 +69,7 @@ pub fn set(
     let before = get(tx, realm)?;
     let rules = match plan(tx, realm, patch)? {
         Ok(rules) => rules,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if before.as_ref() == Some(&rules) {
         return Ok(TxDecision::NoWrite(Ok(rules)));
@@ -98,7 +98,7 @@ pub fn set(
 pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> TxResult<(), AupError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if get(tx, realm)?.is_none() {
-        return reject(AupError::NotFound);
+        return fail(AupError::NotFound);
     }
     tx.delete::<AupDocuments>(realm)?;
     tx.delete::<AupReminders>(realm)?;
@@ -127,7 +127,7 @@ pub fn import(
     access::authorize(tx, realm, caller, Permission::Operate)?;
     let terms = match set(tx, realm, patch, caller)?.into_inner() {
         Ok(rules) => rules.terms,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let since_ms = since_ms.clamp(super::SIGNATURE_REQUESTED + 1, terms.effective_at_ms);
     put_terms(tx, realm, Some(AupTerms { effective_at_ms: since_ms, grace_until_ms: since_ms, ..terms }))?;

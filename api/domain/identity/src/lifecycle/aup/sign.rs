@@ -9,7 +9,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::realms::realm::Realms;
 use crate::users::user::{self, User, Users};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The maximum time, in ms, by which the clock of a client that supplies a signature time may be ahead.
 const MAX_CLOCK_SKEW_MS: u64 = 5 * 60 * 1000;
@@ -56,7 +56,7 @@ pub fn sign(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, SignAupError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
-    let Some(user) = user::get(tx, realm, user)? else { return reject(SignAupError::UserNotFound) };
+    let Some(user) = user::get(tx, realm, user)? else { return fail(SignAupError::UserNotFound) };
     Ok(match accept(tx, user, shown_version, &allowed)? {
         Ok(signed) => TxDecision::Commit(Ok(signed)),
         Err(error) => TxDecision::NoWrite(Err(error)),
@@ -70,14 +70,14 @@ pub(crate) fn accept(
     shown_version: Option<u64>,
     allowed: &WriteAccess<'_>,
 ) -> Result<Result<StoredRecord<Users>, SignAupError>, AbortError> {
-    let Some(aup) = get(tx, &user.key.0)? else { return Ok(Err(SignAupError::AupNotFound)) };
+    let Some(aup) = get(tx, user.realm_id())? else { return Ok(Err(SignAupError::AupNotFound)) };
     if shown_version.is_some_and(|shown_version| shown_version != aup.terms.effective_at_ms) {
         return Ok(Err(SignAupError::VersionChanged));
     }
-    let at = tx.now().0;
-    let id = user.key.1;
+    let signed_at_ms = tx.now().0;
+    let id = user.id();
     allowed.record_event(tx, "rules.sign", &id.to_string(), Value::Null)?;
-    write_signature(tx, user, at).map(Ok)
+    write_signature(tx, user, signed_at_ms).map(Ok)
 }
 
 /// Records a signature that a user gave elsewhere: on paper, or at another server. The signature time defaults to now.
@@ -92,17 +92,17 @@ pub fn sign_on_behalf(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, SignAupError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(user) = user::get(tx, realm, user)? else { return reject(SignAupError::UserNotFound) };
+    let Some(user) = user::get(tx, realm, user)? else { return fail(SignAupError::UserNotFound) };
     if get(tx, realm)?.is_none() {
-        return reject(SignAupError::AupNotFound);
+        return fail(SignAupError::AupNotFound);
     }
     let now = tx.now().0;
     let at_ms = at_ms.unwrap_or(now);
     if at_ms > now.saturating_add(MAX_CLOCK_SKEW_MS) {
-        return reject(SignAupError::TimestampInFuture);
+        return fail(SignAupError::TimestampInFuture);
     }
     let at_ms = at_ms.clamp(SIGNATURE_REQUESTED + 1, now);
-    allowed.record_event(tx, "rules.sign_for", &user.key.1.to_string(), json!({ "signed_ms": at_ms }))?;
+    allowed.record_event(tx, "rules.sign_for", &user.id().to_string(), json!({ "signed_ms": at_ms }))?;
     write_signature(tx, user, at_ms).map(|signed| TxDecision::Commit(Ok(signed)))
 }
 
@@ -118,14 +118,14 @@ pub fn require_new_signature(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, SignAupError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(user) = user::get(tx, realm, user)? else { return reject(SignAupError::UserNotFound) };
+    let Some(user) = user::get(tx, realm, user)? else { return fail(SignAupError::UserNotFound) };
     if get(tx, realm)?.is_none() {
-        return reject(SignAupError::AupNotFound);
+        return fail(SignAupError::AupNotFound);
     }
     if user.row.aup_signed_ms == SIGNATURE_REQUESTED {
         return Ok(TxDecision::NoWrite(Ok(user)));
     }
-    allowed.record_event(tx, "rules.ask_again", &user.key.1.to_string(), Value::Null)?;
+    allowed.record_event(tx, "rules.ask_again", &user.id().to_string(), Value::Null)?;
     write_signature(tx, user, SIGNATURE_REQUESTED).map(|updated| TxDecision::Commit(Ok(updated)))
 }
 

@@ -184,8 +184,9 @@ fn invalid_aup_is_rejected() {
 fn administrator_can_sign_for_a_user_or_require_a_new_signature() {
     let flow = FlowFixture::new();
     let fixture = &flow.fixture;
-    let sign_for_anna =
-        |at: Option<u64>| fixture.transact(|tx| sign_on_behalf(tx, &vo(), ANNA, at, &root())).map(|anna| anna.row);
+    let sign_for_anna = |signed_at_ms: Option<u64>| {
+        fixture.transact(|tx| sign_on_behalf(tx, &vo(), ANNA, signed_at_ms, &root())).map(|anna| anna.row)
+    };
     assert_eq!(sign_for_anna(None).unwrap_err(), SignAupError::AupNotFound);
     set_aup(fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
     assert_eq!(sign_for_anna(Some(START.0 + DAY_MS)).unwrap_err(), SignAupError::TimestampInFuture);
@@ -292,9 +293,9 @@ fn aup_adds_no_read_to_a_token_request() {
         let after = flow.fixture.store.read_counts();
         (after.keys - before.keys, after.ranges - before.ranges, flow.fixture.store.last_entry_size().guards)
     };
-    let without = refresh();
+    let baseline_counts = refresh();
     set_aup(&flow.fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
-    assert_eq!(refresh(), without);
+    assert_eq!(refresh(), baseline_counts);
 }
 
 #[test]
@@ -307,9 +308,9 @@ fn terms_determine_who_is_blocked_and_when() {
     assert!(
         !terms.is_blocked(&user_signed_at(50), Timestamp(199)) && terms.is_blocked(&user_signed_at(50), Timestamp(200))
     );
-    let ending = AupTerms { validity_days: 1, ..terms };
-    assert_eq!(ending.blocked_from_ms(&user_signed_at(100)), Some(100 + DAY_MS));
-    assert_eq!(ending.blocked_from_ms(&User { service_account: true, ..user_signed_at(0) }), None);
+    let expiring_terms = AupTerms { validity_days: 1, ..terms };
+    assert_eq!(expiring_terms.blocked_from_ms(&user_signed_at(100)), Some(100 + DAY_MS));
+    assert_eq!(expiring_terms.blocked_from_ms(&User { service_account: true, ..user_signed_at(0) }), None);
 }
 
 /// A difference means that the on-disk format has changed.

@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::fingerprint::{FingerprintHasher, UserFingerprint};
 use super::record::{ErasedUser, ErasedUsers};
 use super::start::build_record;
+use crate::RecordKey as _;
 use crate::access::Caller;
 use crate::events::event;
 use crate::ids::{RealmId, UserId};
@@ -20,7 +21,7 @@ const BATCH_SIZE: usize = 1_000;
 #[derive(Clone, Debug)]
 pub struct RepeatedErasure {
     /// The erasure's record in the latest state.
-    erased: StoredRecord<ErasedUsers>,
+    erasure_record: StoredRecord<ErasedUsers>,
     /// The user's ID, if they are known at the restore point.
     user_id: Option<UserId>,
 }
@@ -31,7 +32,7 @@ pub struct RepeatedErasure {
 /// # Errors
 /// When storage fails.
 pub fn list_erased_since(
-    past: &View<'_>,
+    restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
 ) -> Result<Vec<RepeatedErasure>, AbortError> {
@@ -39,11 +40,11 @@ pub fn list_erased_since(
         return Ok(Vec::new());
     }
     let mut pending = BTreeMap::<UserFingerprint, RepeatedErasure>::new();
-    for erased in last.scan::<ErasedUsers>(realm, None, usize::MAX)? {
-        if past.get::<ErasedUsers>(&erased.key)?.is_none()
-            && let Ok(fingerprint) = erased.row.id_fingerprint.as_slice().try_into()
+    for erasure_record in last.scan::<ErasedUsers>(realm, None, usize::MAX)? {
+        if restore_point.get::<ErasedUsers>(&erasure_record.key)?.is_none()
+            && let Ok(fingerprint) = erasure_record.row.id_fingerprint.as_slice().try_into()
         {
-            pending.insert(fingerprint, RepeatedErasure { erased, user_id: None });
+            pending.insert(fingerprint, RepeatedErasure { erasure_record, user_id: None });
         }
     }
     if pending.is_empty() {
@@ -60,15 +61,18 @@ pub fn list_erased_since(
         Ok(())
     };
     loop {
-        let users = past.scan::<Users>(realm, after.as_ref(), BATCH_SIZE)?;
-        users.iter().try_for_each(|account| match_user(account.key.1))?;
+        let users = restore_point.scan::<Users>(realm, after.as_ref(), BATCH_SIZE)?;
+        users.iter().try_for_each(|account| match_user(account.id()))?;
         match users.last().filter(|_| users.len() == BATCH_SIZE) {
             Some(last) => after = Some(last.key.clone()),
             None => break,
         }
     }
     // Users who were deleted before the restore point still appear in the audit log, and have a marker.
-    past.list_markers::<UserNotBefore>(realm, usize::MAX)?.into_iter().try_for_each(|(_, id)| match_user(id))?;
+    restore_point
+        .list_markers::<UserNotBefore>(realm, usize::MAX)?
+        .into_iter()
+        .try_for_each(|(_, id)| match_user(id))?;
     Ok(pending.into_values().collect())
 }
 
@@ -78,8 +82,8 @@ pub fn list_erased_since(
 /// # Errors
 /// When storage fails.
 pub fn erase_again(tx: &mut Tx<'_>, repeated: &RepeatedErasure) -> Result<(), AbortError> {
-    let (realm, pseudonym) = &repeated.erased.key;
-    let record = &repeated.erased.row;
+    let (realm, pseudonym) = &repeated.erasure_record.key;
+    let record = &repeated.erasure_record.row;
     let account = repeated.user_id.map(|id| user::get(tx, realm, id)).transpose()?.flatten();
     // A state from before the last upgrade cannot record erasures, so the user is only deleted there.
     if tx.level() >= ErasedUsers::SINCE {
@@ -93,7 +97,7 @@ pub fn erase_again(tx: &mut Tx<'_>, repeated: &RepeatedErasure) -> Result<(), Ab
         let done_ms = if traces.is_some() { 0 } else { record.done_ms.max(record.erased_ms) };
         let row = ErasedUser { traces, done_ms, removed: Vec::new(), ..record.clone() };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        let _ = tx.put::<ErasedUsers>(repeated.erased.key.clone(), row)?;
+        let _ = tx.put::<ErasedUsers>(repeated.erasure_record.key.clone(), row)?;
     }
     if let Some(account) = account {
         user::write_tombstone(tx, &account)?;

@@ -8,6 +8,7 @@ use memchr::memmem;
 use raft_store_core::{AbortError, StoredRecord};
 
 use super::record::ErasedUsers;
+use crate::RecordKey as _;
 use crate::ids::{RequestId, UserId};
 
 /// The identifiers of a user who is being erased.
@@ -55,7 +56,7 @@ impl UserIdentifiers {
         let exclusive = traces.emails.iter().filter(|address| !traces.shared_emails.contains(address));
         Ok(Some(Self {
             id: UserId(parse_id(&traces.id)?),
-            pseudonym: erased.key.1,
+            pseudonym: erased.user_id(),
             user_name: traces.user_name.clone(),
             registration_requests: traces
                 .registration_requests

@@ -8,7 +8,7 @@ use super::record::{ErasedOfRealm, ErasedUser, ErasedUsers, ErasedWithFingerprin
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// An error from readmitting an erased user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -39,21 +39,21 @@ impl ClassifiedError for ReadmitError {
 pub fn readmit(tx: &mut Tx<'_>, realm: &RealmId, login: &str, caller: &Caller) -> TxResult<Vec<UserId>, ReadmitError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if tx.level() < raft_store_core::ClusterLevel::RELEASE_0_3 || tx.epoch::<ErasedOfRealm>(realm)?.is_none() {
-        return reject(ReadmitError::NotErased);
+        return fail(ReadmitError::NotErased);
     }
     let fingerprint = FingerprintHasher::load(tx, realm)?.hash_login(login);
     let erased_users = tx.all::<ErasedWithFingerprint>(&(realm.clone(), fingerprint))?;
     if erased_users.iter().any(|erased| erased.row.traces.is_some()) {
-        return reject(ReadmitError::ErasureInProgress);
+        return fail(ReadmitError::ErasureInProgress);
     }
     let mut readmitted = Vec::new();
     for erased in erased_users {
-        let pseudonym = erased.key.1;
+        let pseudonym = erased.user_id();
         let row = ErasedUser { fingerprints: Vec::new(), readmitted_ms: tx.now().0, ..erased.row };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ErasedUsers>(erased.key, row)?;
         write_access.record_event(tx, "user.readmit", &pseudonym.to_string(), Value::Null)?;
         readmitted.push(pseudonym);
     }
-    if readmitted.is_empty() { reject(ReadmitError::NotErased) } else { Ok(TxDecision::Commit(Ok(readmitted))) }
+    if readmitted.is_empty() { fail(ReadmitError::NotErased) } else { Ok(TxDecision::Commit(Ok(readmitted))) }
 }

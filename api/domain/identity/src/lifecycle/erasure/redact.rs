@@ -23,7 +23,7 @@ pub(super) fn inspect_origin(body: &[u8], identifiers: &mut UserIdentifiers) -> 
     if let (true, Ok(request_id)) = (is_registration, RequestId::parse(&event.object)) {
         identifiers.registration_requests.insert(request_id);
     }
-    Some((event.address?, identifiers.is_actor(&event.actor.kind, &event.actor.id, &event.object)))
+    Some((event.ip?, identifiers.is_actor(&event.actor.kind, &event.actor.id, &event.object)))
 }
 
 /// Returns the body without the user, or `None` if it does not mention them.

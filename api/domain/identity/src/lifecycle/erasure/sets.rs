@@ -4,6 +4,7 @@ use raft_store_core::{AbortError, StoredRecord, Tx, View};
 
 use super::identifiers::UserIdentifiers;
 use super::record::ErasedUsers;
+use crate::RecordKey as _;
 use crate::authentication::session::SessionsOfUser;
 use crate::clients::client::registration::ClientsOfOwner;
 use crate::ids::{ClientId, RealmId, UserId};
@@ -37,7 +38,7 @@ pub(super) fn remove_sets_and_marker(
     erased: &StoredRecord<ErasedUsers>,
     identifiers: &UserIdentifiers,
 ) -> Result<(), AbortError> {
-    let realm = &erased.key.0;
+    let realm = erased.realm_id();
     let user_key = (realm.clone(), identifiers.id);
     tx.forget_set::<SessionsOfUser>(&user_key)?;
     tx.forget_set::<FamiliesOfUser>(&user_key)?;

@@ -10,7 +10,7 @@ use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::registration;
 use crate::users::user::{self, DeleteUserError, User, UserNotBefore};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// Erases a user, or the remaining traces of a deleted user. From the commit on they are absent everywhere, as after a
 /// deletion. The job removes the rest, and the audit log then refers to them as `pseudonym`, a fresh random ID.
@@ -29,12 +29,12 @@ pub fn erase(
     let stored_user = user::get(tx, realm, id)?;
     // A deleted user leaves a marker.
     if stored_user.is_none() && tx.marker::<UserNotBefore>(&(realm.clone(), id))?.is_none() {
-        return reject(DeleteUserError::NotFound);
+        return fail(DeleteUserError::NotFound);
     }
     if let Some(user) = &stored_user
         && user::administrators::is_last_administrator(tx, realm, user)?
     {
-        return reject(DeleteUserError::LastAdministrator);
+        return fail(DeleteUserError::LastAdministrator);
     }
     let row = stored_user.as_ref().map(|user| user.row.clone()).unwrap_or_default();
     let erased = build_record(tx, realm, id, &row)?;
@@ -53,7 +53,7 @@ pub(super) fn build_record(tx: &Tx<'_>, realm: &RealmId, id: UserId, row: &User)
     let emails: Vec<String> = row.emails.iter().map(|email| email.value.clone()).collect();
     let mut shared = Vec::new();
     for email_address in &emails {
-        if user::find_by_email(tx, realm, email_address)?.iter().any(|other| other.key.1 != id) {
+        if user::find_by_email(tx, realm, email_address)?.iter().any(|other| other.id() != id) {
             shared.push(email_address.clone());
         }
     }
@@ -72,7 +72,7 @@ pub(super) fn build_record(tx: &Tx<'_>, realm: &RealmId, id: UserId, row: &User)
             emails,
             shared_emails: shared,
             ips: Vec::new(),
-            registration_requests: registration_requests.iter().map(|request| request.key.1.0.to_vec()).collect(),
+            registration_requests: registration_requests.iter().map(|request| request.id().0.to_vec()).collect(),
         }),
         ..ErasedUser::default()
     })

@@ -54,11 +54,13 @@ fn an_erased_user_cannot_return_until_readmitted() {
     assert_eq!(try_import(&fixture, other, "mira", &["mira@example.org"]), Ok(()));
     let realm = fixture.realm();
     let renamed = UserPatch { user_name: Some("mvogt".into()), ..UserPatch::default() };
-    let by = Provenance::Provisioning;
-    let update = || fixture.transact(|tx| user::update(tx, &realm, other, &renamed, None, by, &root())).map(drop);
+    let provenance = Provenance::Provisioning;
+    let update =
+        || fixture.transact(|tx| user::update(tx, &realm, other, &renamed, None, provenance, &root())).map(drop);
     assert_eq!(update(), Err(UpdateUserError::Erased));
-    let link_certificate =
-        || fixture.transact(|tx| user::add_certificate(tx, &vo(), other, &certificate(), by, &root())).map(drop);
+    let link_certificate = || {
+        fixture.transact(|tx| user::add_certificate(tx, &vo(), other, &certificate(), provenance, &root())).map(drop)
+    };
     assert_eq!(link_certificate(), Err(LinkIdentityError::Erased(user::IdentityKind::Certificate)));
     assert_eq!(
         remaining_traces(&fixture, &traces()[..1]),
@@ -113,8 +115,8 @@ fn linked_accounts_of_an_erased_user_are_recognised() {
     let linked =
         LinkedIdentity { kind: 1, issuer: "https://op.example".into(), subject: "s".into(), ..Default::default() };
     let link = |id| {
-        let by = Provenance::Import;
-        fixture.transact(|tx| user::link_identity(tx, &vo(), id, &linked, by, &root())).map(drop)
+        let provenance = Provenance::Import;
+        fixture.transact(|tx| user::link_identity(tx, &vo(), id, &linked, provenance, &root())).map(drop)
     };
     assert_eq!(link(MIRA), Ok(()));
     erase_completely(&fixture, MIRA, PSEUDONYM);

@@ -96,8 +96,8 @@ pub(super) fn setup() -> TestRealm {
     create_user(&fixture, MIRA, "mvogt", Some(&correct_password_hash()));
     create_user(&fixture, BERT, "bert", Some(&correct_password_hash()));
     fixture.commit(|tx| put_all_user_records(tx, MIRA, BERT));
-    let by = Provenance::Administrator;
-    fixture.transact(|tx| user::add_certificate(tx, &vo(), MIRA, &certificate(), by, &root())).unwrap();
+    let provenance = Provenance::Administrator;
+    fixture.transact(|tx| user::add_certificate(tx, &vo(), MIRA, &certificate(), provenance, &root())).unwrap();
     let attempt = begin_attempt(&fixture, "mvogt", HOME_IP, None).unwrap();
     complete_to_session(&fixture, &attempt, true, None).unwrap();
     // The details that a certificate sign-in leaves, and the author that an earlier restore records.
@@ -123,14 +123,15 @@ pub(super) fn setup() -> TestRealm {
         let applied = RegistrationRequest { email, account: vec![9; 16], ..RegistrationRequest::default() };
         tx.put::<RegistrationRequests>((realm.clone(), RequestId([0x5c; 16])), applied).unwrap().unwrap();
         let applied = RequestId([0x5c; 16]).to_string();
-        let stranger = Caller::anonymous(HOME_IP.parse().ok(), "r3");
+        let anonymous_caller = Caller::anonymous(HOME_IP.parse().ok(), "r3");
         let account = json!({ "account": MIRA.to_string() });
-        event::record(tx, &chain, "registration.apply", &applied, account, &stranger).unwrap();
-        event::record(tx, &chain, "registration.confirm", &applied, Value::Null, &stranger).unwrap();
-        let mail = EmailContent { to: "mvogt@example.org".into(), subject: "Hello".into(), ..EmailContent::default() };
-        let content = MessageContent::Email(mail);
+        event::record(tx, &chain, "registration.apply", &applied, account, &anonymous_caller).unwrap();
+        event::record(tx, &chain, "registration.confirm", &applied, Value::Null, &anonymous_caller).unwrap();
+        let email_content =
+            EmailContent { to: "mvogt@example.org".into(), subject: "Hello".into(), ..EmailContent::default() };
+        let content = MessageContent::Email(email_content);
         let valid_until = None;
-        let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until };
+        let new = NewMessage { purpose: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until };
         outbox::enqueue(tx, Some(&realm), &new, [3; 10]).unwrap().into_inner().unwrap();
         let one_time = one_time_link::OneTimeLink {
             user: MIRA.0.to_vec(),
@@ -219,11 +220,12 @@ fn other_users_lose_only_their_erased_manager() {
         create_user(&fixture, user_id, name, None);
     }
     let physics = EnterpriseAttributes { department: "Physics".into(), ..EnterpriseAttributes::default() };
-    let below = EnterpriseAttributes { manager: MIRA.to_string(), manager_name: "Mira Vogt".into(), ..physics.clone() };
-    let patch = UserPatch { enterprise: Some(below), ..UserPatch::default() };
+    let subordinate_attributes =
+        EnterpriseAttributes { manager: MIRA.to_string(), manager_name: "Mira Vogt".into(), ..physics.clone() };
+    let patch = UserPatch { enterprise: Some(subordinate_attributes), ..UserPatch::default() };
     let realm = fixture.realm();
-    let by = Provenance::Provisioning;
-    let before = fixture.transact(|tx| user::update(tx, &realm, BERT, &patch, None, by, &root())).unwrap().row;
+    let provenance = Provenance::Provisioning;
+    let before = fixture.transact(|tx| user::update(tx, &realm, BERT, &patch, None, provenance, &root())).unwrap().row;
     erase_completely(&fixture, MIRA, PSEUDONYM);
     let after = fixture.store.with_view(|view| user::get(view, &vo(), BERT)).unwrap().unwrap().row;
     assert_eq!(after, user::User { enterprise: Some(physics), ..before });
@@ -236,8 +238,8 @@ fn not_even_the_hash_of_a_former_email_remains() {
     let moved = Email { value: "mira@lab.example".into(), ..Email::default() };
     let patch = UserPatch { emails: Some(vec![moved]), ..UserPatch::default() };
     let realm = fixture.realm();
-    let by = Provenance::Provisioning;
-    fixture.transact(|tx| user::update(tx, &realm, MIRA, &patch, None, by, &root())).unwrap();
+    let provenance = Provenance::Provisioning;
+    fixture.transact(|tx| user::update(tx, &realm, MIRA, &patch, None, provenance, &root())).unwrap();
     assert!(
         !fixture.state_contains(&user::email_key("mira@example.org"))
             && fixture.state_contains(&user::email_key("mira@lab.example"))
@@ -277,11 +279,11 @@ fn the_audit_log_keeps_the_actions_of_other_users() {
     let suspended = find_event("user.suspend");
     assert_eq!((&suspended["actor"]["id"], &suspended["address"]), (&json!("ada"), &json!(OFFICE)));
     let signed_in = find_event("session.start");
-    let left = json!({
+    let redacted_event = json!({
         "what": "session.start", "actor": { "kind": "user", "id": PSEUDONYM.to_string() }, "realm": "vo",
         "object": PSEUDONYM.to_string(),
     });
-    assert_eq!(signed_in, left);
+    assert_eq!(signed_in, redacted_event);
     let removed_counts = find_event("user.erased");
     assert!(removed_counts["changes"]["removed"]["sessions"].as_u64().unwrap() > 0, "{removed_counts}");
     for identifier in [ATTACKER_IP, OFFICE, &BERT.to_string()] {
@@ -325,7 +327,7 @@ fn bytes_of_each_record() {
         ips: vec!["192.0.2.1".into()],
         registration_requests: vec![vec![5; 16]],
     };
-    let whole = ErasedUser {
+    let full_record = ErasedUser {
         fingerprints: vec![vec![1; 32], vec![2; 32]],
         id_fingerprint: vec![3; 32],
         erased_ms: 1,
@@ -335,7 +337,7 @@ fn bytes_of_each_record() {
         traces: Some(traces),
     };
     let records = [
-        ("erased person", whole.encode_to_vec()),
+        ("erased person", full_record.encode_to_vec()),
         ("what is left of an event", RedactedEvent { body: b"{}".to_vec() }.encode_to_vec()),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
@@ -353,9 +355,9 @@ fn redacted_copies_are_removed_with_their_events() {
     let key = audit::generate_key(&[7; 8]).unwrap();
     fixture.store.run(|tx| audit::store_key(tx, &key)).unwrap();
     fixture.store.set_now(Timestamp(crate::testing::START.0 + 3 * 86_400_000));
-    while let Some(due) = fixture.store.with_view(|view| audit::next_task(view, &chain)).unwrap() {
-        let jws = fixture.store.with_view(|view| audit::sign_head(view, &due)).unwrap().unwrap().unwrap();
-        fixture.store.run(|tx| audit::apply_task(tx, &due, &jws)).unwrap();
+    while let Some(task) = fixture.store.with_view(|view| audit::next_task(view, &chain)).unwrap() {
+        let jws = fixture.store.with_view(|view| audit::sign_head(view, &task)).unwrap().unwrap().unwrap();
+        fixture.store.run(|tx| audit::apply_task(tx, &task, &jws)).unwrap();
     }
     assert_eq!(redacted_count(), 0);
 }

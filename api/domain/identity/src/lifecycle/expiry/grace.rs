@@ -31,7 +31,7 @@ pub fn is_in_grace_period(read: &impl Read, user: &StoredRecord<Users>) -> Resul
         return Ok(true);
     }
     let Some(state) = super::get(read, realm, &LifecycleSubject::User(*id))? else { return Ok(false) };
-    Ok((state.stage()?, state.cause()?) == (ExpiryStage::PendingSuspension, ExpiryCause::EndDate))
+    Ok((state.stage()?, state.cause()?) == (ExpiryStage::PendingSuspension, ExpiryCause::EndTime))
 }
 
 /// Discards the expiry state of a user who got a new end date or was reactivated. If the end date has still passed, the
@@ -42,7 +42,7 @@ pub(crate) fn restart(tx: &mut Tx<'_>, (realm, id): &(RealmId, UserId), row: &mu
     let now = tx.now();
     let starts_grace = has_expired(row, now) && has_grace_period(tx, realm)?;
     if starts_grace {
-        let state = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, now.0);
+        let state = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndTime, now.0);
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ExpiryStates>((realm.clone(), LifecycleSubject::User(*id)), state)?;
     } else {

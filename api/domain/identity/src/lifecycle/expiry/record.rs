@@ -59,7 +59,7 @@ stored! {
     /// The cause of an expiry.
     ExpiryCause "expiry cause" {
         /// The account's end date.
-        EndDate 1 "end-date",
+        EndTime 1 "end-date",
         /// The account or client is unused.
         Unused 2 "unused",
     }

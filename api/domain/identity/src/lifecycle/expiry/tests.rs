@@ -33,8 +33,8 @@ fn set_grace_days(fixture: &TestRealm, grace: u32) {
     fixture.transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
 }
 
-fn set_end_time(fixture: &TestRealm, at: Option<u64>) {
-    fixture.transact(|tx| user::set_end_time(tx, &vo(), MIRA, at, &root())).unwrap();
+fn set_end_time(fixture: &TestRealm, end_ms: Option<u64>) {
+    fixture.transact(|tx| user::set_end_time(tx, &vo(), MIRA, end_ms, &root())).unwrap();
 }
 
 fn blocker(fixture: &TestRealm) -> Option<AccessBlocker> {
@@ -55,7 +55,7 @@ fn stage_and_deadline(fixture: &TestRealm) -> Option<(ExpiryStage, u64)> {
 }
 
 #[test]
-fn an_end_date_takes_effect_unless_the_realm_has_a_grace_period() {
+fn an_end_time_takes_effect_unless_the_realm_has_a_grace_period() {
     for (grace, expected) in [(0, Some(AccessBlocker::Expired)), (7, None)] {
         let fixture = setup_with_grace(grace);
         set_end_time(&fixture, Some(START.0 + 1000));
@@ -69,22 +69,22 @@ fn an_end_date_takes_effect_unless_the_realm_has_a_grace_period() {
 }
 
 #[test]
-fn an_end_date_in_the_past_starts_the_grace_period_once() {
+fn an_end_time_in_the_past_starts_the_grace_period_once() {
     let fixture = setup_with_grace(7);
-    let past = START.0 - 60 * DAY_MS;
-    set_end_time(&fixture, Some(past));
+    let past_end_ms = START.0 - 60 * DAY_MS;
+    set_end_time(&fixture, Some(past_end_ms));
     assert_eq!((blocker(&fixture), are_tokens_revoked(&fixture)), (None, false));
     assert_eq!(
         stage_and_deadline(&fixture),
         Some((ExpiryStage::PendingSuspension, 0)),
         "the notice email is still to be queued"
     );
-    let notified = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, START.0)
+    let notified = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndTime, START.0)
         .with_notice(START.0 + 7 * DAY_MS, None);
     fixture
         .commit(|tx| tx.put::<ExpiryStates>((vo(), LifecycleSubject::User(MIRA)), notified.clone()).unwrap().unwrap());
     // The same date again, as a nightly directory sync sends it.
-    set_end_time(&fixture, Some(past));
+    set_end_time(&fixture, Some(past_end_ms));
     assert_eq!(stage_and_deadline(&fixture), Some((ExpiryStage::PendingSuspension, START.0 + 7 * DAY_MS)));
     set_end_time(&fixture, Some(START.0 + DAY_MS));
     assert_eq!(stage_and_deadline(&fixture), None);
@@ -123,12 +123,13 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
         html: String::new(),
     };
     let content = MessageContent::Email(email);
-    let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
+    let new =
+        NewMessage { purpose: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
     let message = fixture.transact(|tx| enqueue(tx, Some(&vo()), &new, [0; 10])).unwrap();
     let until = START.0 + 2 * DAY_MS;
-    let state = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, START.0);
-    let is_due_at = |expiry: &ExpiryState, at: u64| {
-        fixture.store.set_now(Timestamp(at));
+    let state = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndTime, START.0);
+    let is_due_at = |expiry: &ExpiryState, now_ms: u64| {
+        fixture.store.set_now(Timestamp(now_ms));
         fixture.store.with_view(|view| is_due(view, &vo(), expiry)).unwrap()
     };
     let silent = state.clone().with_notice(until, None);
@@ -138,27 +139,27 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
     let notified = state.with_notice(until, Some(message));
     assert!(!is_due_at(&notified, until), "the email has not been delivered yet");
     fixture.commit(|tx| {
-        let at = ("vo".to_owned(), message);
-        let row = tx.get::<Outbox>(&at).unwrap().unwrap().row;
+        let message_key = ("vo".to_owned(), message);
+        let row = tx.get::<Outbox>(&message_key).unwrap().unwrap().row;
         let sent = crate::events::outbox::OutboxMessage { state: 4, since_ms: START.0 + DAY_MS, ..row };
         assert_eq!(sent.state().unwrap(), MessageState::Sent);
-        tx.put::<Outbox>(at, sent).unwrap().unwrap();
+        tx.put::<Outbox>(message_key, sent).unwrap().unwrap();
     });
     assert!(!is_due_at(&notified, until + 22 * HOUR_MS), "a notice sent a day late delays the next stage");
     assert!(is_due_at(&notified, until + DAY_MS));
 
     // The delay is still known after the outbox has deleted the email.
     let subject = LifecycleSubject::User(MIRA);
-    let mut later = None;
+    let mut postponed_expiry = None;
     fixture.commit(|tx| {
         tx.put::<ExpiryStates>((vo(), subject.clone()), notified.clone()).unwrap().unwrap();
-        later = postpone(tx, &vo(), &subject).unwrap();
+        postponed_expiry = postpone(tx, &vo(), &subject).unwrap();
     });
-    let later = later.unwrap();
-    assert_eq!((later.since_ms, later.until_ms), (START.0 + 23 * HOUR_MS, until + 23 * HOUR_MS));
-    assert_eq!(later.message(), None);
+    let postponed_expiry = postponed_expiry.unwrap();
+    assert_eq!((postponed_expiry.since_ms, postponed_expiry.until_ms), (START.0 + 23 * HOUR_MS, until + 23 * HOUR_MS));
+    assert_eq!(postponed_expiry.message(), None);
     let is_expiry_late = |expiry: &ExpiryState| fixture.store.with_view(|view| is_late(view, &vo(), expiry)).unwrap();
-    assert_eq!((is_expiry_late(&notified), is_expiry_late(&later)), (true, false));
+    assert_eq!((is_expiry_late(&notified), is_expiry_late(&postponed_expiry)), (true, false));
 }
 
 /// A difference means that the format on disk has changed.

@@ -10,7 +10,7 @@ use crate::tokens::consent::{self, ConsentTarget};
 use crate::tokens::scope::ScopeList;
 use crate::tokens::token::ConsentNotBefore;
 use crate::users::user;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Stores the consent for each of the client's redirect URIs that allows remembered consent. An `expires_ms` of zero
 /// means until it is revoked.
@@ -28,10 +28,10 @@ pub fn create_consent(
 ) -> TxResult<(), NotImportedError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let (Some(_), Some(stored)) = (user::get(tx, realm, user)?, client::get(tx, realm, client)?) else {
-        return reject(NotImportedError("the consent's user or client was deleted here"));
+        return fail(NotImportedError("the consent's user or client was deleted here"));
     };
     if tx.marker::<ConsentNotBefore>(&(realm.clone(), user, client.clone()))?.is_some() {
-        return reject(NotImportedError("the user has revoked this client's access here"));
+        return fail(NotImportedError("the user has revoked this client's access here"));
     }
     let mut is_stored = false;
     for redirect_uri in &stored.row.redirect_uris {
@@ -48,7 +48,7 @@ pub fn create_consent(
         }
     }
     if !is_stored {
-        return reject(NotImportedError("consent is not remembered for this client: the user is asked each time"));
+        return fail(NotImportedError("consent is not remembered for this client: the user is asked each time"));
     }
     super::record_import(tx, &write_access, user, "approval")?;
     Ok(TxDecision::Commit(Ok(())))

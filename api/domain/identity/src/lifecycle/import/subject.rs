@@ -6,7 +6,7 @@ use super::{ImportLedger, LedgerEntry, NotImportedError};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
 use crate::tokens::token::pairwise::{SUBJECT_TO_USER, USER_TO_SUBJECT, import_key};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Makes the clients of this sector know the user by this subject from now on.
 ///
@@ -26,9 +26,7 @@ pub fn set_pairwise_subject(
         [(import_key(USER_TO_SUBJECT, sector, user), subject), (import_key(SUBJECT_TO_USER, sector, subject), user)];
     for (name, _) in &mappings {
         if ledger.get(tx, name)?.is_some() {
-            return reject(NotImportedError(
-                "the user has another subject in this sector, or another user has this one",
-            ));
+            return fail(NotImportedError("the user has another subject in this sector, or another user has this one"));
         }
     }
     for (name, id) in mappings {

@@ -13,7 +13,7 @@ use crate::tokens::grant::Grant;
 use crate::tokens::scope::ScopeList;
 use crate::tokens::token::ConsentNotBefore;
 use crate::users::user::{self, UserNotBefore, UserStatus};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Maximum lifetime of an imported token: 400 days, the longest that the WLCG profile allows.
 const MAX_LIFETIME_MS: u64 = 400 * 86_400_000;
@@ -52,10 +52,10 @@ pub fn create_refresh_token(
     let (Some(owner), Some(client)) =
         (user::get(tx, &realm.key, user_id)?, client::get(tx, &realm.key, &imported.client)?)
     else {
-        return reject(NotImportedError("the token's user or client was deleted here"));
+        return fail(NotImportedError("the token's user or client was deleted here"));
     };
     if owner.row.status()? != UserStatus::Active {
-        return reject(NotImportedError("the token's user is suspended"));
+        return fail(NotImportedError("the token's user is suspended"));
     }
     // The token's age cannot be compared with these markers, so any one of them revokes it.
     let revocations = [
@@ -65,12 +65,12 @@ pub fn create_refresh_token(
         tx.marker::<ConsentNotBefore>(&(realm.key.clone(), user_id, imported.client.clone()))?,
     ];
     if revocations.iter().any(Option::is_some) {
-        return reject(NotImportedError("all tokens of the user, the client or the realm were revoked here"));
+        return fail(NotImportedError("all tokens of the user, the client or the realm were revoked here"));
     }
     let now = tx.now().0;
     let expires_ms = if imported.expires_ms == 0 { u64::MAX } else { imported.expires_ms }.min(now + MAX_LIFETIME_MS);
     if expires_ms <= now {
-        return reject(NotImportedError("the token has expired"));
+        return fail(NotImportedError("the token has expired"));
     }
     let grant = Grant {
         client_id: imported.client.to_string(),

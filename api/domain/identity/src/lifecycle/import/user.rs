@@ -12,7 +12,7 @@ use crate::ids::{RealmId, UserId};
 use crate::lifecycle::expiry;
 use crate::realms::realm::Realms;
 use crate::users::user::{self, CreateUserError, NewUser, Provenance, User, UserPatch, UserStatus, Users};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// A user exported from another server. Times are in milliseconds; zero means unknown or never.
 #[derive(Clone, Debug)]
@@ -60,7 +60,7 @@ pub fn create_user(
     realm.row.default_groups.clear();
     let mut new = NewUser { id: imported.id, fields: imported.fields.clone(), provenance: Provenance::Import };
     let factors = imported.factors.filter_usable(&realm.row);
-    if factors.is_empty() && imported.factors.required && !imported.is_suspended() {
+    if factors.is_empty() && imported.factors.mfa_required && !imported.is_suspended() {
         notes.push("suspended: none of their second factors can be used here".to_owned());
         new.fields.active = Some(false);
     }
@@ -80,7 +80,7 @@ pub fn create_user(
     }
     let StoredRecord { key, row, .. } = match created {
         Ok(created) => created,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let now = tx.now().0;
     if let Some(hash) = imported.password.as_ref().filter(|_| imported.is_password_temporary) {
@@ -136,7 +136,7 @@ pub fn diff_user(
         ("active", (row.status()? != UserStatus::Active) != imported.is_suspended()),
         ("end time", row.end_time_ms != imported.end_time_ms),
         ("password", password),
-        ("second factor", factor::get(read, realm, key.1)?.is_empty() == imported.factors.required),
+        ("second factor", factor::get(read, realm, key.1)?.is_empty() == imported.factors.mfa_required),
     ];
     changed.extend(others.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name));
     Ok(Some(changed))

@@ -38,7 +38,7 @@ impl Table for FederationKeys {
 /// An ES256 signing key whose key ID is its thumbprint (RFC 7638).
 #[derive(Debug)]
 pub struct EntityKey {
-    pair: EcdsaKeyPair,
+    key_pair: EcdsaKeyPair,
     kid: String,
     x: String,
     y: String,
@@ -55,11 +55,11 @@ impl EntityKey {
     /// Parses a PKCS#8 key. Returns `None` if it is not a P-256 key.
     #[must_use]
     pub fn parse(pkcs8: &[u8]) -> Option<Self> {
-        let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).ok()?;
-        let (x, y) = pair.public_key().as_ref().get(1..)?.split_at_checked(32)?;
+        let key_pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).ok()?;
+        let (x, y) = key_pair.public_key().as_ref().get(1..)?.split_at_checked(32)?;
         let [x, y] = [x, y].map(|coordinate| BASE64_URL_SAFE_NO_PAD.encode(coordinate));
         let members = format!(r#"{{"crv":"P-256","kty":"EC","x":"{x}","y":"{y}"}}"#);
-        Some(Self { pair, kid: BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, members.as_bytes())), x, y })
+        Some(Self { key_pair, kid: BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, members.as_bytes())), x, y })
     }
 
     /// Returns the public key as a JWK.
@@ -73,7 +73,7 @@ impl EntityKey {
     pub fn sign(&self, typ: &str, claims: &Value) -> Option<String> {
         let header = json!({ "alg": "ES256", "kid": self.kid, "typ": typ });
         let input = [&header, claims].map(|part| BASE64_URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
-        let signature = self.pair.sign(&SystemRandom::new(), input.as_bytes()).ok()?;
+        let signature = self.key_pair.sign(&SystemRandom::new(), input.as_bytes()).ok()?;
         Some(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(signature)))
     }
 }

@@ -37,7 +37,7 @@ pub fn redeem(
     };
     if grant.client_id != pending.client
         || grant.sid != backchannel_logout::client_sid(tx, &client, session.user().key.1, &session.sid())?
-        || code.row.redirect_uri != pending.request.consumer
+        || code.row.redirect_uri != pending.request.acs_url
     {
         return Ok(TxDecision::NoWrite(None));
     }
@@ -74,7 +74,7 @@ fn build_statement(
     let Some((saml, active)) = active.and_then(|active| Some((active.client.row.saml.clone()?, active))) else {
         return Ok(Err(FailureStatus::RequestDenied));
     };
-    if pending.request.force && session.auth_time_ms() < pending.came_ms {
+    if pending.request.force_authn && session.auth_time_ms() < pending.came_ms {
         return Ok(Err(if pending.request.passive { FailureStatus::NoPassive } else { FailureStatus::RequestDenied }));
     }
     let Some(context) = pending.select_authn_context(session.amr()) else {
@@ -82,7 +82,7 @@ fn build_statement(
     };
     let session_index = build_session_index(tx, &session.user().key, &pending.client, &grant.sid)?;
     let claims = token::build_claims_without_token(tx, realm, active, &grant.scopes()?)?;
-    let name_id = build_name_id(&saml, &pending.request.name_format, &claims, &session_index);
+    let name_id = build_name_id(&saml, &pending.request.name_id_format, &claims, &session_index);
     Ok(name_id.ok_or(FailureStatus::InvalidNameIdPolicy).map(|name_id| AssertionContent {
         attributes: build_attributes(&saml, &claims),
         audience: saml.service_provider.entity_id,

@@ -21,7 +21,7 @@ use crate::protocols::oauth::authorize::REQUEST_LIFETIME;
 use crate::realms::realm::{self, Realms};
 use crate::text::hex;
 use crate::tokens::token::pairwise;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// Maximum size of a round in bytes. It is carried in a cookie, which holds 4,096 bytes after encoding, so beyond about
 /// a dozen applications the earliest are not notified.
@@ -89,8 +89,10 @@ enum LogoutDestination {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogoutRound {
     /// The clients still to be notified, each with the user's name ID, its format and the session index.
-    left: Vec<[String; 4]>,
-    end: LogoutDestination,
+    #[serde(rename = "left")]
+    remaining_clients: Vec<[String; 4]>,
+    #[serde(rename = "end")]
+    destination: LogoutDestination,
 }
 
 /// The next redirect of a round.
@@ -107,9 +109,9 @@ impl LogoutRound {
         read: &impl Read,
         user_key: &(RealmId, UserId),
         sid: &str,
-        end: LogoutDestination,
+        destination: LogoutDestination,
     ) -> Result<Self, AbortError> {
-        let mut round = Self { left: Vec::new(), end };
+        let mut round = Self { remaining_clients: Vec::new(), destination };
         for participant in
             backchannel_logout::get(read, user_key)?.into_iter().filter(|participant| participant.sid == sid)
         {
@@ -121,11 +123,11 @@ impl LogoutRound {
             let accepts_redirects = client.row.saml.is_some_and(|saml| !saml.service_provider.logout_url.is_empty());
             if accepts_redirects && client.row.backchannel_logout_uri.is_empty() {
                 let index = build_session_index(read, user_key, &participant.client, participant.client_sid())?;
-                round.left.push([participant.client, name.value, name.format, index]);
+                round.remaining_clients.push([participant.client, name.value, name.format, index]);
             }
         }
-        while round.to_bytes().len() > MAX_ROUND_BYTES && !round.left.is_empty() {
-            round.left.remove(0);
+        while round.to_bytes().len() > MAX_ROUND_BYTES && !round.remaining_clients.is_empty() {
+            round.remaining_clients.remove(0);
         }
         Ok(round)
     }
@@ -137,7 +139,7 @@ impl LogoutRound {
     /// When storage fails.
     pub fn for_ending_session(read: &impl Read, session: &LiveSession, next: &str) -> Result<Option<Self>, AbortError> {
         let round = Self::build(read, &session.user().key, &session.sid(), LogoutDestination::At(next.to_owned()))?;
-        Ok((!round.left.is_empty()).then_some(round))
+        Ok((!round.remaining_clients.is_empty()).then_some(round))
     }
 
     fn to_bytes(&self) -> Vec<u8> {
@@ -173,7 +175,7 @@ impl LogoutRound {
         id: &str,
     ) -> Result<LogoutStep, AbortError> {
         let now = read.now().seconds();
-        while let Some([client, value, format, index]) = self.left.pop() {
+        while let Some([client, value, format, index]) = self.remaining_clients.pop() {
             let Some(StoredRecord { row, .. }) = find_client(read, realm, &client)? else { continue };
             let name = NameId { value, format, ..NameId::default() };
             if let Some(url) = row
@@ -183,7 +185,7 @@ impl LogoutRound {
                 return Ok(LogoutStep::Notify(url, row.client_name, self));
             }
         }
-        Ok(LogoutStep::Finish(match self.end {
+        Ok(LogoutStep::Finish(match self.destination {
             LogoutDestination::At(url) => Some(url),
             LogoutDestination::Response(client, request, relay_state) => {
                 (find_client(read, realm, &client)?.and_then(|client| client.row.saml)).and_then(|saml| {
@@ -225,33 +227,34 @@ pub fn handle_request(
 ) -> TxResult<LogoutRound, SamlRequestError> {
     let client = match find_sender(tx, &realm.key, received)? {
         Ok(client) => client,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
-    let Some(saml) = &client.row.saml else { return reject(SamlRequestError::UnknownIssuer) };
+    let Some(saml) = &client.row.saml else { return fail(SamlRequestError::UnknownIssuer) };
     let request = match idp.single_logout(&saml.service_provider).verify_request(received, tx.now().seconds()) {
         Ok(request) if request.id.len() <= MAX_RELAY_STATE_BYTES => request,
-        Ok(_) => return reject(SamlError::TooLarge("1024 bytes of an ID").into()),
-        Err(failure) => return reject(failure.into()),
+        Ok(_) => return fail(SamlError::TooLarge("1024 bytes of an ID").into()),
+        Err(failure) => return fail(failure.into()),
     };
-    let end = LogoutDestination::Response(client.key.1.to_string(), request.id.clone(), received.relay_state.clone());
+    let destination =
+        LogoutDestination::Response(client.client_id().to_string(), request.id.clone(), received.relay_state.clone());
     if let Some((user, sid)) = find_target_session(tx, &client.key, &request, browser_session)? {
         let user_key = (realm.key.clone(), user);
         let mut participants = backchannel_logout::get(tx, &user_key)?;
         let is_named = |name: &NameId| name.value == request.name_id.value;
         let is_target = |participant: &backchannel_logout::SessionParticipant| {
             (participant.sid == sid || participant.client_sid() == sid)
-                && participant.client == client.key.1.as_str()
+                && participant.client == client.client_id().as_str()
                 && participant.name_id.as_ref().is_some_and(is_named)
         };
         if let Some(position) = participants.iter().position(is_target) {
             let sid = participants.remove(position).sid;
             backchannel_logout::put(tx, &user_key, participants)?;
-            let round = LogoutRound::build(tx, &user_key, &sid, end)?;
+            let round = LogoutRound::build(tx, &user_key, &sid, destination)?;
             session::terminate_for_client(tx, &user_key, &sid, caller)?;
             return Ok(TxDecision::Commit(Ok(round)));
         }
     }
-    Ok(TxDecision::NoWrite(Ok(LogoutRound { left: Vec::new(), end })))
+    Ok(TxDecision::NoWrite(Ok(LogoutRound { remaining_clients: Vec::new(), destination })))
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use woad_saml::{ReceivedMessage, SamlError, VerifiedAuthnRequest};
 
 use super::SSO_PATH;
 use super::provider::endpoint_url_for;
+use crate::RecordKey as _;
 use crate::authentication::continuation::{self, ContinuationKind};
 use crate::authentication::session::{Acr, Amr};
 use crate::clients::client::{self, Clients};
@@ -70,7 +71,7 @@ impl PendingSamlRequest {
     /// Returns the authentication context class under which a login with these methods satisfies the request, or `None`
     /// if it does not.
     pub(super) fn select_authn_context(&self, methods: &[Amr]) -> Option<String> {
-        let requested = &self.request.contexts;
+        let requested = &self.request.authn_contexts;
         let actual = Acr::from_methods(methods);
         let is_satisfied = |class: &&String| match class.strip_prefix(CLASS_PREFIX) {
             Some("unspecified") => true,
@@ -81,7 +82,7 @@ impl PendingSamlRequest {
         let has_password = requested
             .iter()
             .any(|class| class.strip_prefix(CLASS_PREFIX).is_some_and(|value| value.starts_with("Password")));
-        let accepts_actual = requested.is_empty() || (!self.request.exact && has_password);
+        let accepts_actual = requested.is_empty() || (!self.request.exact_context && has_password);
         let actual = actual.map_or_else(|| format!("{CLASS_PREFIX}unspecified"), |acr| acr.name().to_owned());
         requested.iter().find(is_satisfied).cloned().or_else(|| accepts_actual.then_some(actual))
     }
@@ -107,32 +108,34 @@ fn build_authorization_url(
     request: VerifiedAuthnRequest,
     relay_state: &str,
 ) -> Result<Result<String, SamlRequestError>, AbortError> {
-    if !client.row.redirect_uris.contains(&request.consumer) {
+    if !client.row.redirect_uris.contains(&request.acs_url) {
         return Ok(Err(SamlRequestError::UnknownConsumerUrl));
     }
     let pending = PendingSamlRequest {
-        client: client.key.1.to_string(),
+        client: client.client_id().to_string(),
         request,
         relay_state: relay_state.to_owned(),
         came_ms: 0,
     };
     let state = continuation::sign(
         read,
-        &client.key.0,
+        client.realm_id(),
         ContinuationKind::SamlRequest,
         &serde_json::to_vec(&pending).unwrap_or_default(),
     )?;
-    let VerifiedAuthnRequest { consumer, force, passive, contexts, .. } = &pending.request;
-    let needs_mfa =
-        contexts.iter().any(|class| is_mfa_class(class)) && pending.select_authn_context(&[Amr::Password]).is_none();
+    let VerifiedAuthnRequest { acs_url, force_authn, passive, authn_contexts, .. } = &pending.request;
+    let needs_mfa = authn_contexts.iter().any(|class| is_mfa_class(class))
+        && pending.select_authn_context(&[Amr::Password]).is_none();
     let query = Serializer::new(String::new())
         .extend_pairs([
             ("response_type", "code"),
             ("client_id", &pending.client),
-            ("redirect_uri", consumer),
+            ("redirect_uri", acs_url),
             ("state", &state),
         ])
-        .extend_pairs(passive.then_some("none").or_else(|| force.then_some("login")).map(|prompt| ("prompt", prompt)))
+        .extend_pairs(
+            passive.then_some("none").or_else(|| force_authn.then_some("login")).map(|prompt| ("prompt", prompt)),
+        )
         .extend_pairs(needs_mfa.then_some(("acr_values", Acr::MultiFactor.name())))
         .finish();
     Ok(Ok(format!("/authorize?{query}")))
@@ -179,7 +182,7 @@ pub fn begin_idp_initiated_login(
     };
     let Some(saml) = &client.row.saml else { return Ok(None) };
     let request = VerifiedAuthnRequest {
-        consumer: saml.service_provider.default_acs_url.clone(),
+        acs_url: saml.service_provider.default_acs_url.clone(),
         ..VerifiedAuthnRequest::default()
     };
     Ok(build_authorization_url(read, &client, request, relay_state)?.ok())

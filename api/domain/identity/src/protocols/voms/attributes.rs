@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::fqan::Fqan;
 use super::record::Vos;
 use super::select_fqans::{FqanRequest, select};
+use crate::RecordKey as _;
 use crate::ids::UserId;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod, UserBlockedError};
 use crate::users::group;
@@ -105,7 +106,7 @@ pub fn resolve_attributes(
             return Ok(Err(VomsDenial::Suspended { subject, issuer }));
         }
     }
-    let groups = group::effective_groups(read, realm, user.key.1)?;
+    let groups = group::effective_groups(read, realm, user.id())?;
     // Members of a group are members of all its ancestors.
     let Some(root) = groups.iter().find(|group| group.full_name == name.as_str()) else { return unknown_user() };
     let user_fqans: Vec<_> = groups.iter().filter_map(|group| Fqan::from_group(name, &vo.row, group).ok()).collect();
@@ -117,8 +118,8 @@ pub fn resolve_attributes(
         return unknown_user();
     }
     let selected_count = selected.len();
-    if let Some(held) = request.proxy_fqans.as_ref().filter(|_| !vo.row.extendable_proxies) {
-        selected.retain(|fqan| held.contains(fqan));
+    if let Some(held_fqans) = request.proxy_fqans.as_ref().filter(|_| !vo.row.extendable_proxies) {
+        selected.retain(|fqan| held_fqans.contains(fqan));
     }
     if selected.is_empty() {
         return Ok(Err(VomsDenial::NotInProxy));
@@ -157,13 +158,13 @@ pub fn resolve_attributes(
 }
 
 /// Adds items until their total size reaches [`MAX_BYTES`], and returns how many were omitted.
-fn fill_within_limit<T>(into: &mut Vec<T>, items: impl Iterator<Item = T>, size: impl Fn(&T) -> usize) -> usize {
+fn fill_within_limit<T>(target: &mut Vec<T>, items: impl Iterator<Item = T>, size: impl Fn(&T) -> usize) -> usize {
     let mut bytes = 0;
     let mut omitted = 0;
     for item in items {
         bytes += size(&item);
         if bytes <= MAX_BYTES {
-            into.push(item);
+            target.push(item);
         } else {
             omitted += 1;
         }

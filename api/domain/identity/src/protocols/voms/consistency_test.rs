@@ -21,7 +21,7 @@ type GroupSpec = (u8, bool, bool);
 
 #[derive(Clone, Debug)]
 enum Operation {
-    Join { user: u8, group: u8, span: Option<(u64, u64)> },
+    Join { user: u8, group: u8, period: Option<(u64, u64)> },
     Leave { user: u8, group: u8 },
     Suspend { user: u8, active: bool },
     AdvanceTime { seconds: u64 },
@@ -32,7 +32,7 @@ fn any_operation() -> impl Strategy<Value = Operation> {
     let group = 0..=GROUPS;
     let period = proptest::option::weighted(0.4, (0..20_u64, 1..40_u64));
     prop_oneof![
-        6 => (user.clone(), group.clone(), period).prop_map(|(user, group, period)| Operation::Join { user, group, span: period }),
+        6 => (user.clone(), group.clone(), period).prop_map(|(user, group, period)| Operation::Join { user, group, period: period }),
         2 => (user.clone(), group).prop_map(|(user, group)| Operation::Leave { user, group }),
         1 => (user, any::<bool>()).prop_map(|(user, active)| Operation::Suspend { user, active }),
         2 => (1..15_u64).prop_map(|seconds| Operation::AdvanceTime { seconds }),
@@ -46,16 +46,16 @@ const fn group_number(group: u8) -> u8 {
 
 fn perform(fixture: &VoFixture, clock: &mut u64, operation: &Operation) {
     match *operation {
-        Operation::Join { user, group, span: period } => {
+        Operation::Join { user, group, period: period } => {
             let after_seconds = |seconds| START.0 + (*clock + seconds) * 1000;
             let period = period.map(|(from, duration)| MembershipPeriod {
                 starts_ms: after_seconds(from),
                 ends_ms: after_seconds(from + duration),
             });
-            let by = Provenance::Administrator;
+            let provenance = Provenance::Administrator;
             // A membership that could never be in effect is rejected.
             let _ = fixture.transact(|tx| {
-                group::add_member(tx, &realm(), uid(user), gid(group_number(group)), period, by, &root())
+                group::add_member(tx, &realm(), uid(user), gid(group_number(group)), period, provenance, &root())
             });
         }
         Operation::Leave { user, group } => fixture.leave(user, group_number(group)),
@@ -83,9 +83,9 @@ fn token_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTre
             .unwrap();
         format!(" wlcg.groups:/{name}")
     });
-    let plain = groups_for("openid wlcg.groups")?;
+    let default_groups = groups_for("openid wlcg.groups")?;
     let all_groups = groups_for(&format!("openid{}", by_name.collect::<String>()))?;
-    Some((plain.clone(), all_groups.difference(&plain).cloned().collect()))
+    Some((default_groups.clone(), all_groups.difference(&default_groups).cloned().collect()))
 }
 
 /// Returns the same two sets from an attribute certificate, with roles under the names of their groups.
@@ -101,9 +101,9 @@ fn certificate_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>
         let full_names = reported.iter().map(|fqan| format!("/{}", Fqan::parse(fqan).unwrap().full_name().unwrap()));
         Some(full_names.collect::<BTreeSet<_>>())
     };
-    let plain = issued_groups(false)?;
-    let all = issued_groups(true)?;
-    Some((plain.clone(), all.difference(&plain).cloned().collect()))
+    let default_groups = issued_groups(false)?;
+    let all_groups = issued_groups(true)?;
+    Some((default_groups.clone(), all_groups.difference(&default_groups).cloned().collect()))
 }
 
 fn check(fixture: &VoFixture, roles: &BTreeSet<String>) {

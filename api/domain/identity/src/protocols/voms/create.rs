@@ -9,7 +9,7 @@ use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, VoName};
 use crate::realms::realm;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The maximum number of VOs in a cluster. Each node has a listener for every VO.
 pub const MAX_VOS: usize = 64;
@@ -59,22 +59,22 @@ pub fn create(
 ) -> TxResult<StoredRecord<Vos>, CreateVoError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
     if realm::get(tx, realm)?.is_none() {
-        return reject(CreateVoError::RealmNotFound);
+        return fail(CreateVoError::RealmNotFound);
     }
     if super::list(tx)?.len() >= MAX_VOS {
-        return reject(CreateVoError::TooMany);
+        return fail(CreateVoError::TooMany);
     }
     let settings = match settings.validate() {
         Ok(settings) => settings,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     let now = tx.now().0;
     let mut row = Vo { created_ms: now, modified_ms: now, ..Vo::default() };
     settings.write_to(&mut row);
     let key = (realm.clone(), name.clone());
-    if let Err(taken) = tx.insert::<Vos>(key.clone(), row.clone())? {
-        let port = taken.index == VoByPort::NAME;
-        return reject(if port { CreateVoError::PortTaken } else { CreateVoError::AlreadyExists });
+    if let Err(duplicate_error) = tx.insert::<Vos>(key.clone(), row.clone())? {
+        let port = duplicate_error.index == VoByPort::NAME;
+        return fail(if port { CreateVoError::PortTaken } else { CreateVoError::AlreadyExists });
     }
     allowed.record_event(tx, "vo.create", name.as_str(), settings_for_audit(&settings))?;
     Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))))
@@ -89,7 +89,7 @@ pub(super) fn settings_for_audit(settings: &VoSettings) -> Value {
         "short_fqans": settings.short_fqans,
         "role_label": settings.role_label,
         "optional_label": settings.optional_label,
-        "member_list": settings.member_list,
+        "member_list": settings.public_member_list,
         "extendable_proxies": settings.extendable_proxies,
     })
 }

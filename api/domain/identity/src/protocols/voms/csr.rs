@@ -10,7 +10,7 @@ use super::record::{SignerSlot, VoSigner};
 use super::signer::{get_signer, put_signer, unseal_key};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// A newly generated key that belongs to no VO yet.
 #[derive(Clone)]
@@ -49,13 +49,13 @@ pub fn create_csr(
     caller: &Caller,
 ) -> TxResult<String, VoError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
-    let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
+    let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     let corrupt = || AbortError::corrupt("key of a VO");
     let current = get_signer(tx, &vo, SignerSlot::Current)?;
     let signing_key = match (new, get_signer(tx, &vo, SignerSlot::Requested)?.as_ref().or(current.as_ref())) {
         (Some(NewSignerKey(new)), _) => SigningKey::from_pkcs8(new).map_err(|_| corrupt())?,
         (None, Some(stored)) => unseal_key(tx, stored)?,
-        (None, None) => return reject(VoError::NoKey),
+        (None, None) => return fail(VoError::NoKey),
     };
     let subject = match (subject, &current) {
         (Some(subject), _) => subject.clone(),

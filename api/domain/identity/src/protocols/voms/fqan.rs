@@ -136,8 +136,8 @@ impl Fqan {
 
     /// Formats the FQAN for an attribute certificate, in the short or long form.
     #[must_use]
-    pub fn format(&self, short: bool) -> String {
-        match (short, &self.role) {
+    pub fn format(&self, is_short: bool) -> String {
+        match (is_short, &self.role) {
             (true, _) => self.to_string(),
             (false, Some(_)) => format!("{self}{NO_CAPABILITY}"),
             (false, None) => format!("{self}{NO_ROLE}{NO_CAPABILITY}"),

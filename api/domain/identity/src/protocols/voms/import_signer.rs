@@ -14,7 +14,7 @@ use super::signer::{get_signer, put_signer, unseal_key};
 use super::signer_info::SignerInfo;
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// A certificate with its CA chain, in any order, and its private key if that is not already one of the VO's keys.
 #[derive(Clone)]
@@ -64,15 +64,15 @@ pub fn import(
     caller: &Caller,
 ) -> TxResult<SignerImport, VoError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
-    let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
+    let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     let now = tx.now();
     let (new, key_source) = match match_signer(tx, &vo, files)? {
         Ok(found) => found,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let warnings = match new.validate(&vo.row.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX)) {
         Ok(warnings) => warnings,
-        Err(failure) => return reject(failure.into()),
+        Err(failure) => return fail(failure.into()),
     };
     let subject = new.subject().to_openssl();
     let issuer = new.issuer().to_openssl();

@@ -5,6 +5,7 @@ use woad_attribute_certificates::X500Name;
 
 use super::fqan::Fqan;
 use super::record::Vos;
+use crate::RecordKey as _;
 use crate::ids::UserId;
 use crate::realms::realm;
 use crate::users::access_blocker::{self, AccessMethod};
@@ -53,7 +54,7 @@ pub fn list_published_members(
     after: Option<UserId>,
     limit: usize,
 ) -> Result<Result<VoMemberListing, MemberListError>, AbortError> {
-    if vo.row.member_list {
+    if vo.row.public_member_list {
         list_members(view, vo, filter, after, limit)
     } else {
         Ok(Err(MemberListError::NotPublished))
@@ -73,18 +74,18 @@ pub(crate) fn list_members(
     let group = full_name.map(|name| group::find_by_full_name(view, realm, &name)).transpose()?.flatten();
     let Some(group) = group else { return Ok(Err(MemberListError::FqanNotFound)) };
     // The lookup ignores case, and finds a role by the name of its group.
-    let stored_name = group::full_name(view, realm, group.key.1)?.unwrap_or_default();
+    let stored_name = group::full_name(view, realm, group.id())?.unwrap_or_default();
     let group_fqan = Fqan::from_full_name(name, &vo.row, &stored_name, &group.row.labels).ok().map(|(fqan, _)| fqan);
     if group_fqan.is_none() || filter.is_some_and(|filter| group_fqan.as_ref() != Some(filter)) {
         return Ok(Err(MemberListError::FqanNotFound));
     }
     let Some(realm_record) = realm::get(view, realm)? else { return Ok(Err(MemberListError::NotPublished)) };
     let now = view.now();
-    let page = group::list_members(view, realm, group.key.1, after, limit)?;
-    let next = if page.len() < limit { None } else { page.last().map(|last| last.key.1) };
+    let page = group::list_members(view, realm, group.id(), after, limit)?;
+    let next = if page.len() < limit { None } else { page.last().map(|last| last.user_id()) };
     let mut members = Vec::with_capacity(page.len());
     for membership in page.into_iter().filter(|item| item.row.starts_ms <= now.0) {
-        let Some(user) = user::get(view, realm, membership.key.1)? else { continue };
+        let Some(user) = user::get(view, realm, membership.user_id())? else { continue };
         if access_blocker::find_in_realm(view, &realm_record.row, &user, AccessMethod::VoMembers)?.is_some() {
             continue;
         }
@@ -92,7 +93,7 @@ pub(crate) fn list_members(
         let mut subjects: Vec<String> = names.map(|name| name.to_openssl()).collect();
         subjects.sort_unstable();
         subjects.dedup();
-        members.push(VoMemberEntry { user: user.key.1, user_name: user.row.user_name, subjects });
+        members.push(VoMemberEntry { user: user.id(), user_name: user.row.user_name, subjects });
     }
     Ok(Ok(VoMemberListing { members, next }))
 }

@@ -33,17 +33,17 @@ fn belongs_to_vo(certificate: &AttributeCertificate<'_>, vo: &VoName) -> bool {
     certificate.policy_authority.split_once("://").is_some_and(|(name, _)| name.eq_ignore_ascii_case(vo.as_str()))
 }
 
-/// Returns the full names of a user's current groups that are in `held`. If a VO has extendable proxies, any of its
-/// FQANs in `held` allows all of its groups.
+/// Returns the full names of a user's current groups that are in `held_fqans`. If a VO has extendable proxies, any of its
+/// FQANs in `held_fqans` allows all of its groups.
 pub(crate) fn groups_in_proxy(
     read: &impl Read,
     realm: &RealmId,
     user: UserId,
-    held: &BTreeSet<Fqan>,
+    held_fqans: &BTreeSet<Fqan>,
 ) -> Result<Vec<String>, AbortError> {
     let mut names = Vec::new();
     for group in group::effective_groups(read, realm, user)? {
-        if is_in_proxy(read, realm, &group, held)? {
+        if is_in_proxy(read, realm, &group, held_fqans)? {
             names.push(group.full_name);
         }
     }
@@ -54,7 +54,7 @@ fn is_in_proxy(
     read: &impl Read,
     realm: &RealmId,
     group: &EffectiveGroup,
-    held: &BTreeSet<Fqan>,
+    held_fqans: &BTreeSet<Fqan>,
 ) -> Result<bool, AbortError> {
     let top = group.full_name.split('/').next().unwrap_or_default();
     let vo = match VoName::parse(top) {
@@ -62,9 +62,9 @@ fn is_in_proxy(
         Err(_) => None,
     };
     Ok(match vo {
-        Some(vo) if vo.row.extendable_proxies => held.iter().any(|fqan| fqan.is_within(&vo.key.1)),
-        Some(vo) => Fqan::from_group(&vo.key.1, &vo.row, group).is_ok_and(|(fqan, _)| held.contains(&fqan)),
+        Some(vo) if vo.row.extendable_proxies => held_fqans.iter().any(|fqan| fqan.is_within(&vo.key.1)),
+        Some(vo) => Fqan::from_group(&vo.key.1, &vo.row, group).is_ok_and(|(fqan, _)| held_fqans.contains(&fqan)),
         // A VO whose attribute certificates are issued by other servers.
-        None => Fqan::parse(&format!("/{}", group.full_name)).is_ok_and(|fqan| held.contains(&fqan)),
+        None => Fqan::parse(&format!("/{}", group.full_name)).is_ok_and(|fqan| held_fqans.contains(&fqan)),
     })
 }

@@ -31,7 +31,7 @@ pub struct Vo {
     pub optional_label: String,
     /// Whether any host with a certificate may read the list of members.
     #[prost(bool, tag = "7")]
-    pub member_list: bool,
+    pub public_member_list: bool,
     /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "8")]
     pub created_ms: u64,

@@ -32,7 +32,7 @@ pub struct VoSettings {
     /// The label of groups that are included only on request.
     pub optional_label: String,
     /// Whether any host with a certificate may read the list of members.
-    pub member_list: bool,
+    pub public_member_list: bool,
     /// Whether a proxy that already has attribute certificates of the VO can get FQANs that they do not contain.
     pub extendable_proxies: bool,
 }
@@ -58,7 +58,7 @@ impl VoSettings {
             short_fqans: false,
             role_label: "voms.role".to_owned(),
             optional_label: "wlcg.optional-group".to_owned(),
-            member_list: false,
+            public_member_list: false,
             extendable_proxies: false,
         }
     }
@@ -95,7 +95,7 @@ impl VoSettings {
         row.short_fqans = self.short_fqans;
         row.role_label.clone_from(&self.role_label);
         row.optional_label.clone_from(&self.optional_label);
-        row.member_list = self.member_list;
+        row.public_member_list = self.public_member_list;
         row.extendable_proxies = self.extendable_proxies;
     }
 }
@@ -111,7 +111,7 @@ impl Vo {
             short_fqans: self.short_fqans,
             role_label: self.role_label.clone(),
             optional_label: self.optional_label.clone(),
-            member_list: self.member_list,
+            public_member_list: self.public_member_list,
             extendable_proxies: self.extendable_proxies,
         }
     }

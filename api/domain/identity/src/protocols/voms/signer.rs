@@ -8,6 +8,7 @@ use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord, Tx}
 use woad_attribute_certificates::{AttributeCertificateSigner, SigningKey};
 
 use super::record::{SignerSlot, VoSigner, VoSigners, Vos};
+use crate::RecordKey as _;
 use crate::ids::{RealmId, VoName};
 
 /// Returns the record of the signer in one of a VO's slots, or `None` if the slot is empty.
@@ -19,7 +20,7 @@ pub fn get_signer(
     vo: &StoredRecord<Vos>,
     slot: SignerSlot,
 ) -> Result<Option<StoredRecord<VoSigners>>, AbortError> {
-    read.get::<VoSigners>(&(vo.key.0.clone(), vo.key.1.clone(), slot))
+    read.get::<VoSigners>(&(vo.realm_id().clone(), vo.key.1.clone(), slot))
 }
 
 /// Unseals a signer's private key.
@@ -45,7 +46,7 @@ pub(super) fn put_signer(
     key: &SigningKey,
     row: VoSigner,
 ) -> Result<(), AbortError> {
-    let record_key = (vo.key.0.clone(), vo.key.1.clone(), slot);
+    let record_key = (vo.realm_id().clone(), vo.key.1.clone(), slot);
     let key = key.to_pkcs8().map_err(|_| AbortError::corrupt("key of a VO"))?;
     let SealedValue(private_key) = tx.seal::<VoSigners>(&record_key, &key)?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.

@@ -151,15 +151,15 @@ fn cached_signer_matches_the_stored_one() {
 fn signer_that_sites_would_reject_is_not_stored() {
     let cms = VoFixture::migrated();
     let key_pem = keys()[2].serialize_pem();
-    let good = issue_certificate(2, "CA 1", HOST);
-    let elsewhere = issue_certificate(2, "CA 1", "other.example.org");
+    let valid_certificate = issue_certificate(2, "CA 1", HOST);
+    let other_host_certificate = issue_certificate(2, "CA 1", "other.example.org");
     let other_key = SignerError::KeyMismatch(format!("/CN={HOST}"));
     for (certificate, key, error) in [
         ("", None, VoError::InvalidSigner(SignerError::NoCertificate)),
-        (good.as_str(), None, VoError::CertificateKeyMismatch),
+        (valid_certificate.as_str(), None, VoError::CertificateKeyMismatch),
         (&issue_certificate(1, "CA 1", HOST), Some(key_pem.as_str()), VoError::InvalidSigner(other_key)),
         (
-            &elsewhere,
+            &other_host_certificate,
             Some(&key_pem),
             VoError::InvalidSigner(SignerError::HostMismatch { host: HOST.into(), names: "other.example.org".into() }),
         ),

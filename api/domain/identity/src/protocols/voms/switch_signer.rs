@@ -8,7 +8,7 @@ use super::record::{SignerSlot, VoSigner, VoSigners};
 use super::signer::{get_signer, load_signer, put_signer, unseal_key};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Makes the next signer the current one. The previous signer moves to the next slot, so that calling this again
 /// switches back.
@@ -17,12 +17,12 @@ use crate::{TxResult, reject};
 /// Returns [`VoError`] as the inner error, in which case nothing is written.
 pub fn switch_signer(tx: &mut Tx<'_>, realm: &RealmId, name: &VoName, caller: &Caller) -> TxResult<(), VoError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
-    let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
-    let Some(next) = get_signer(tx, &vo, SignerSlot::Next)? else { return reject(VoError::NoNextSigner) };
+    let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
+    let Some(next) = get_signer(tx, &vo, SignerSlot::Next)? else { return fail(VoError::NoNextSigner) };
     let now = tx.now();
     let new = load_signer(tx, &next)?;
     if let Err(error) = new.validate(&vo.row.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX)) {
-        return reject(error.into());
+        return fail(error.into());
     }
     match get_signer(tx, &vo, SignerSlot::Current)? {
         Some(previous) => {

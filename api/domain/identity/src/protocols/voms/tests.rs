@@ -61,8 +61,8 @@ impl VoFixture {
     pub(super) fn add_certificate(&self, user: u8, subject: &str) {
         let identity = CertificateIdentity::from_names(subject, "CN=CA").unwrap();
         let new = NewCertificate { identity, label: String::new(), primary: false };
-        let by = Provenance::Administrator;
-        self.transact(|tx| user::add_certificate(tx, &realm(), uid(user), &new, by, &root())).unwrap();
+        let provenance = Provenance::Administrator;
+        self.transact(|tx| user::add_certificate(tx, &realm(), uid(user), &new, provenance, &root())).unwrap();
     }
 
     pub(super) fn vo(&self) -> StoredRecord<Vos> {
@@ -80,11 +80,11 @@ impl VoFixture {
     }
 
     /// Returns Alice's FQANs in the short form on one line, or the denial message.
-    fn issued_fqans(&self, fqans: &str, all: bool, order: &str) -> String {
+    fn issued_fqans(&self, fqans: &str, requests_all: bool, order: &str) -> String {
         let split = |text: &str| text.split_whitespace().map(str::to_owned).collect();
         match self.request_attributes(
             "CN=Alice,O=Lab",
-            &FqanRequest { fqans: split(fqans), all, order: split(order), proxy_fqans: None },
+            &FqanRequest { fqans: split(fqans), all: requests_all, order: split(order), proxy_fqans: None },
         ) {
             Ok(issued) => issued.fqans.join(" ").replace("/Role=NULL", "").replace("/Capability=NULL", ""),
             Err(denial) => denial.to_string(),
@@ -98,7 +98,7 @@ fn requested_fqans_come_first_and_compulsory_groups_are_always_included() {
     for group in [5, 6] {
         fixture.join(1, group);
     }
-    for (fqans, all, order, issued) in [
+    for (fqans, requests_all, order, issued) in [
         ("", false, "", "/cms /cms/prod"),
         ("/cms", false, "", "/cms /cms/prod"),
         ("/cms/prod", false, "", "/cms/prod /cms"),
@@ -121,7 +121,11 @@ fn requested_fqans_come_first_and_compulsory_groups_are_always_included() {
         ),
         ("/cms/prod/Role=pilot /cms", false, "/cms /cms/prod:pilot", "/cms /cms/prod/Role=pilot /cms/prod"),
     ] {
-        assert_eq!(fixture.issued_fqans(fqans, all, order), issued, "{fqans} all={all} order={order}");
+        assert_eq!(
+            fixture.issued_fqans(fqans, requests_all, order),
+            issued,
+            "{fqans} all={requests_all} order={order}"
+        );
     }
 }
 
@@ -197,23 +201,27 @@ fn proxy_gets_no_fqan_that_it_does_not_already_have() {
     let fixture = VoFixture::new();
     fixture.join(1, 5);
     let alice = CertificateIdentity::from_names("CN=Alice,O=Lab", "CN=CA").unwrap();
-    let fetch = |extendable, held: &[&str], fqans: &[&str], order: &[&str]| {
+    let fetch = |extendable, held_fqans: &[&str], fqans: &[&str], order: &[&str]| {
         let mut vo = fixture.vo();
         vo.row.short_fqans = true;
         vo.row.extendable_proxies = extendable;
         let to_strings = |list: &[&str]| list.iter().map(|text| (*text).to_owned()).collect();
-        let held = Some(held.iter().map(|text| Fqan::parse(text).unwrap()).collect());
-        let request = FqanRequest { fqans: to_strings(fqans), order: to_strings(order), proxy_fqans: held, all: false };
+        let held_fqans = Some(held_fqans.iter().map(|text| Fqan::parse(text).unwrap()).collect());
+        let request =
+            FqanRequest { fqans: to_strings(fqans), order: to_strings(order), proxy_fqans: held_fqans, all: false };
         let issued = fixture.store.with_view(|view| resolve_attributes(view, &vo, &alice, &request)).unwrap();
         issued.map(|issued| (issued.fqans.join(" "), issued.omitted_count, issued.is_order_satisfied))
     };
     let expected_fqans = |fqans: &str, left_out, in_order| Ok((fqans.to_owned(), left_out, in_order));
-    let long = "/cms/prod/Role=pilot/Capability=NULL";
+    let long_form_fqan = "/cms/prod/Role=pilot/Capability=NULL";
     let pilot = "/cms/prod/Role=pilot";
     assert_eq!(fetch(false, &["/cms", "/cms/prod"], &[], &[]), expected_fqans("/cms /cms/prod", 0, true));
     assert_eq!(fetch(false, &["/cms/Role=NULL/Capability=NULL"], &[], &[]), expected_fqans("/cms", 1, true));
     assert_eq!(fetch(false, &["/cms"], &[pilot], &[pilot]), expected_fqans("/cms", 2, false));
-    assert_eq!(fetch(false, &["/cms", long], &[pilot], &[pilot]), expected_fqans("/cms/prod/Role=pilot /cms", 1, true));
+    assert_eq!(
+        fetch(false, &["/cms", long_form_fqan], &[pilot], &[pilot]),
+        expected_fqans("/cms/prod/Role=pilot /cms", 1, true)
+    );
     assert_eq!(fetch(false, &["/cms", "/cms/uscms"], &["/cms/uscms"], &[]), expected_fqans("/cms/uscms /cms", 1, true));
     // An FQAN that the proxy contains, but that the user has lost, is not issued again.
     let lost = "/cms/Role=VO-Admin";
@@ -257,9 +265,9 @@ fn unknown_and_blocked_users_are_denied_with_messages_that_clients_know() {
 #[test]
 fn memberships_apply_from_start_to_expiry() {
     let fixture = VoFixture::new();
-    let by = Provenance::Administrator;
+    let provenance = Provenance::Administrator;
     let period = MembershipPeriod { starts_ms: START.0 + 10_000, ends_ms: START.0 + 20_000 };
-    fixture.transact(|tx| group::add_member(tx, &realm(), uid(1), gid(4), Some(period), by, &root())).unwrap();
+    fixture.transact(|tx| group::add_member(tx, &realm(), uid(1), gid(4), Some(period), provenance, &root())).unwrap();
     for issued in ["/cms", "/cms /cms/prod", "/cms"] {
         assert_eq!(fixture.issued_fqans("", false, ""), issued);
         fixture.advance_seconds(10);
@@ -296,8 +304,9 @@ fn attributes_too_large_for_a_handshake_are_omitted_and_counted() {
         fixture.add_labelled_group(n, &format!("{n}{long}"), Some(1), &[]);
         fixture.join(1, n);
     }
-    let many = (0..60).map(|n| Attribute { name: format!("a{n}"), value: "v".repeat(250), ..Attribute::default() });
-    let patch = UserPatch { attributes: Some(many.collect()), ..UserPatch::default() };
+    let many_attributes =
+        (0..60).map(|n| Attribute { name: format!("a{n}"), value: "v".repeat(250), ..Attribute::default() });
+    let patch = UserPatch { attributes: Some(many_attributes.collect()), ..UserPatch::default() };
     let realm_record = fixture.0.realm();
     fixture
         .transact(|tx| user::update(tx, &realm_record, uid(1), &patch, None, Provenance::Administrator, &root()))
@@ -382,7 +391,7 @@ fn record_encoding_is_stable() {
         short_fqans: true,
         role_label: "r".into(),
         optional_label: "o".into(),
-        member_list: true,
+        public_member_list: true,
         created_ms: 2,
         modified_ms: 3,
         extendable_proxies: true,
@@ -431,15 +440,15 @@ fn members_are_listed_with_subjects_in_grid_map_form() {
     assert_eq!((second.members[0].user_name.as_str(), second.members[0].subjects.len()), ("ben", 0));
     assert!(list_page("", second.next, 1).unwrap().members.is_empty());
     assert_eq!(list_page("/cms/prod/Role=pilot", None, 9).unwrap().members.len(), 1);
-    for none in ["/cms/prod/pilot", "/cms/prod/Role=unknown", "/Role=pilot", "/CMS", "/cms/none", "/atlas"] {
-        assert_eq!(list_page(none, None, 9), Err(MemberListError::FqanNotFound), "{none}");
+    for unknown_fqan in ["/cms/prod/pilot", "/cms/prod/Role=unknown", "/Role=pilot", "/CMS", "/cms/none", "/atlas"] {
+        assert_eq!(list_page(unknown_fqan, None, 9), Err(MemberListError::FqanNotFound), "{unknown_fqan}");
     }
     let mut vo = fixture.vo();
     let list_published = |vo: &StoredRecord<Vos>| {
         fixture.store.with_view(|view| list_published_members(view, vo, None, None, 9)).unwrap().map(drop)
     };
     assert_eq!(list_published(&vo), Err(MemberListError::NotPublished));
-    vo.row.member_list = true;
+    vo.row.public_member_list = true;
     assert_eq!(list_published(&vo), Ok(()));
 }
 

@@ -10,7 +10,7 @@ use super::settings::VoSettings;
 use super::signer::{get_signer, load_signer};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Updates a VO's settings. `edit` receives the settings as of this transaction, so that two operators who concurrently
 /// change different settings both succeed.
@@ -26,9 +26,9 @@ pub fn update(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Vos>, VoError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
-    let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
+    let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     if if_revision.is_some_and(|expected| expected != vo.revision) {
-        return reject(VoError::RevisionMismatch);
+        return fail(VoError::RevisionMismatch);
     }
     let old = vo.row.settings();
     let mut edited = old.clone();
@@ -36,7 +36,7 @@ pub fn update(
     let new = match edited.validate() {
         Ok(new) if new == old => return Ok(TxDecision::NoWrite(Ok(vo))),
         Ok(new) => new,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     let now = tx.now();
     if new.host != old.host
@@ -44,13 +44,13 @@ pub fn update(
         && let Err(error) =
             load_signer(tx, &current)?.validate(&new.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX))
     {
-        return reject(error.into());
+        return fail(error.into());
     }
     let mut row = vo.row.clone();
     new.write_to(&mut row);
     row.modified_ms = now.0;
     if tx.put::<Vos>(vo.key.clone(), row.clone())?.is_err() {
-        return reject(VoError::PortTaken);
+        return fail(VoError::PortTaken);
     }
     let changes = json!({ "from": settings_for_audit(&old), "to": settings_for_audit(&new) });
     allowed.record_event(tx, "vo.update", name.as_str(), changes)?;
@@ -69,9 +69,9 @@ pub fn delete(
     caller: &Caller,
 ) -> TxResult<(), VoError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
-    let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
+    let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     if if_revision.is_some_and(|expected| expected != vo.revision) {
-        return reject(VoError::RevisionMismatch);
+        return fail(VoError::RevisionMismatch);
     }
     for slot in SignerSlot::ALL {
         tx.delete::<VoSigners>(&(realm.clone(), name.clone(), slot))?;

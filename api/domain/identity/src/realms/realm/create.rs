@@ -14,7 +14,7 @@ use crate::ids::RealmId;
 use crate::text::{self, InvalidTextError};
 use crate::tokens::keys::{self, GeneratedKey, KeyState, SigningAlg};
 use crate::tokens::scope_policy;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The maximum number of host names of one realm. Each is an index entry.
 pub const MAX_HOSTS: usize = 32;
@@ -97,13 +97,13 @@ pub fn create(
 ) -> TxResult<Realm, CreateRealmError> {
     let allowed = access::authorize(tx, &new.id, caller, Permission::Operate)?;
     if let Err(error) = validate(new, keys) {
-        return reject(error);
+        return fail(error);
     }
     if new.issuer.has_path() && tx.level() < raft_store_core::ClusterLevel::RELEASE_0_3 {
-        return reject(CreateRealmError::IssuerPathNeedsUpgrade);
+        return fail(CreateRealmError::IssuerPathNeedsUpgrade);
     }
     if let Some(failure) = new.settings.find_level_error(tx.level()) {
-        return reject(CreateRealmError::InvalidSetting(failure));
+        return fail(CreateRealmError::InvalidSetting(failure));
     }
     let mut row = Realm {
         issuer: new.issuer.as_str().to_owned(),
@@ -113,8 +113,8 @@ pub fn create(
         ..Realm::default()
     };
     new.settings.write_to(&mut row);
-    if let Err(taken) = tx.insert::<Realms>(new.id.clone(), row.clone())? {
-        return reject(match taken.index {
+    if let Err(duplicate_error) = tx.insert::<Realms>(new.id.clone(), row.clone())? {
+        return fail(match duplicate_error.index {
             index if index == <RealmByHost as raft_store_core::Index>::NAME => CreateRealmError::HostTaken,
             index if index == <RealmByIssuer as raft_store_core::Index>::NAME => CreateRealmError::IssuerTaken,
             _ => CreateRealmError::AlreadyExists,
@@ -124,7 +124,7 @@ pub fn create(
     scope_policy::seed(tx, &new.id)?;
     for key in keys {
         if keys::store(tx, &new.id, key, KeyState::Active)?.is_err() {
-            return reject(CreateRealmError::InvalidKeys);
+            return fail(CreateRealmError::InvalidKeys);
         }
     }
     let changes = json!({

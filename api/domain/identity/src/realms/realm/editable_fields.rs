@@ -111,10 +111,10 @@ impl EditableFields {
     pub(crate) fn restricted_part(&self, patch: &UserPatch, before: &User) -> UserPatch {
         let mut rest = patch.clone();
         for field in DEFAULT_FIELDS.iter().chain(&self.0) {
-            let mut without = rest.clone();
-            let part = field.take_from(&mut without);
+            let mut remaining_patch = rest.clone();
+            let part = field.take_from(&mut remaining_patch);
             if self.contains(field) || part.is_no_op(before) {
-                rest = without;
+                rest = remaining_patch;
             }
         }
         if rest.attributes.as_ref().is_some_and(|new| self.allows_attribute_changes(&before.attributes, new)) {
@@ -208,8 +208,8 @@ mod tests {
         assert_eq!(restricted("Gender, TITLE", &patch, &empty), name_only);
         assert_eq!(restricted("none", &patch, &empty), patch);
         // Forms also send back unchanged fields.
-        let same = User { gender: "other".into(), ..empty };
-        assert_eq!(restricted("title", &patch, &same), name_only);
+        let user_with_same_gender = User { gender: "other".into(), ..empty };
+        assert_eq!(restricted("title", &patch, &user_with_same_gender), name_only);
         assert!(EditableFields::parse("name surname picture").is_ok(), "INDIGO IAM's field names are accepted");
         for bad in ["user_name", "none name", "attribute:"] {
             assert!(EditableFields::parse(bad).is_err(), "{bad}");

@@ -15,7 +15,7 @@ use crate::ids::RealmId;
 use crate::lifecycle::last_use;
 use crate::references::settings::bind_realm;
 use crate::text::{self, InvalidTextError};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Changes to a realm. Fields that are `None` are unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -100,15 +100,15 @@ pub fn update(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Realms>, UpdateRealmError> {
     let allowed = access::authorize(tx, realm, caller, patch.required_permission())?;
-    let Some(stored) = super::get(tx, realm)? else { return reject(UpdateRealmError::NotFound) };
+    let Some(stored) = super::get(tx, realm)? else { return fail(UpdateRealmError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
-        return reject(UpdateRealmError::RevisionMismatch);
+        return fail(UpdateRealmError::RevisionMismatch);
     }
     let mut row = stored.row.clone();
     let mut changed: Vec<&str> = Vec::new();
     if let Some(name) = &patch.display_name {
         if let Err(failure) = text::validate(name, 0, super::create::MAX_DISPLAY_NAME) {
-            return reject(UpdateRealmError::InvalidDisplayName(failure));
+            return fail(UpdateRealmError::InvalidDisplayName(failure));
         }
         if row.display_name != *name {
             changed.push("display_name");
@@ -117,10 +117,10 @@ pub fn update(
     }
     if let Some(hosts) = &patch.hosts {
         if !is_valid_host_list(hosts) {
-            return reject(UpdateRealmError::InvalidHosts);
+            return fail(UpdateRealmError::InvalidHosts);
         }
         if !Issuer::parse(&row.issuer).is_ok_and(|issuer| hosts.contains(issuer.host())) {
-            return reject(UpdateRealmError::IssuerHostMissing);
+            return fail(UpdateRealmError::IssuerHostMissing);
         }
         let hosts: Vec<String> = hosts.iter().map(|host| host.as_str().to_owned()).collect();
         if row.hosts != hosts {
@@ -131,28 +131,28 @@ pub fn update(
     let old = stored.row.settings()?;
     let settings = match patch.settings.apply_to(old.clone()) {
         Ok(settings) => settings,
-        Err(failure) => return reject(UpdateRealmError::InvalidSetting(failure)),
+        Err(failure) => return fail(UpdateRealmError::InvalidSetting(failure)),
     };
     if let Some(failure) = settings
         .find_limit_error()
         .or_else(|| settings.find_host_error(&row.hosts))
         .or_else(|| settings.find_level_error(tx.level()))
     {
-        return reject(UpdateRealmError::InvalidSetting(failure));
+        return fail(UpdateRealmError::InvalidSetting(failure));
     }
     if settings != old {
         changed.push("settings");
         settings.write_to(&mut row);
         bind_realm(tx, realm, &mut row)?;
         if let Err(error) = check_mfa_rules(tx, &stored, &row)? {
-            return reject(error);
+            return fail(error);
         }
         last_use::record_enabled_settings(tx, realm, &old, &settings)?;
     }
     let logo = match &patch.logo {
         Some(png) => match logo::set(tx, realm, png)? {
             Ok(changed) => changed,
-            Err(failure) => return reject(UpdateRealmError::InvalidLogo(failure)),
+            Err(failure) => return fail(UpdateRealmError::InvalidLogo(failure)),
         },
         None => false,
     };
@@ -164,7 +164,7 @@ pub fn update(
     } else {
         // The issuer is unchanged, so only a host name can conflict.
         if tx.put::<Realms>(realm.clone(), row.clone())?.is_err() {
-            return reject(UpdateRealmError::HostTaken);
+            return fail(UpdateRealmError::HostTaken);
         }
         StoredRecord::uncommitted(realm.clone(), row)
     };

@@ -122,13 +122,13 @@ fn list_of_settings_matches_the_api() {
     assert_eq!(defaults.as_object().unwrap().len(), REALM_SETTINGS.len());
     for setting in REALM_SETTINGS {
         let value = &defaults[setting.name];
-        let fits = match setting.value {
+        let has_expected_type = match setting.value {
             FieldType::Switch => value.is_boolean(),
             FieldType::Number | FieldType::Seconds | FieldType::Milliseconds => value.is_u64(),
             FieldType::Text(_) => value.is_string(),
             FieldType::Texts(_) => value.is_array(),
         };
-        assert!(fits, "{}: {value}", setting.name);
+        assert!(has_expected_type, "{}: {value}", setting.name);
     }
 }
 
@@ -142,29 +142,29 @@ fn realm_that_predates_a_setting_has_its_default() {
 fn settings_outside_their_limits_are_rejected() {
     let fixture = TestRealm::new();
     let before = fixture.revision();
-    let none = SettingsPatch::default;
+    let empty_patch = SettingsPatch::default;
     let cases = [
-        ("access_token_alg", SettingsPatch { access_token_alg: Some("EdDSA".into()), ..none() }),
-        ("grace_ms", SettingsPatch { grace_ms: Some(60_001), ..none() }),
-        ("password_min_length", SettingsPatch { password_min_length: Some(7), ..none() }),
-        ("password_min_length", SettingsPatch { password_min_length: Some(65), ..none() }),
-        ("password_pattern", SettingsPatch { password_pattern: Some("(".into()), ..none() }),
-        ("scim_include", SettingsPatch { scim_include: Some("passwords".into()), ..none() }),
-        ("password_pattern", SettingsPatch { password_pattern: Some("a)|(b".into()), ..none() }),
-        ("password_pattern", SettingsPatch { password_pattern: Some("x".repeat(513)), ..none() }),
-        ("password_pattern", SettingsPatch { password_pattern: Some("((x{100}){100}){100}".into()), ..none() }),
-        ("session_absolute_seconds", SettingsPatch { session_absolute_seconds: Some(0), ..none() }),
-        ("session_idle_seconds", SettingsPatch { session_idle_seconds: Some(0), ..none() }),
-        ("session_idle_seconds", SettingsPatch { session_absolute_seconds: Some(60), ..none() }),
-        ("refresh_token_seconds", SettingsPatch { refresh_token_seconds: Some(34_560_001), ..none() }),
-        ("unused_account_days", SettingsPatch { unused_account_days: Some(29), ..none() }),
-        ("id_token_seconds", SettingsPatch { id_token_seconds: Some(0), ..none() }),
-        ("support_url", SettingsPatch { support_url: Some("javascript:alert(1)".into()), ..none() }),
-        ("support_mail", SettingsPatch { support_mail: Some("invalid".into()), ..none() }),
-        ("registration_scopes", SettingsPatch { registration_scopes: Some("iam:admin.read".into()), ..none() }),
-        ("registration_scopes", SettingsPatch { registration_scopes: Some("openid ssh-keys".into()), ..none() }),
-        ("registration_scopes", SettingsPatch { registration_scopes: Some("storage.read".into()), ..none() }),
-        ("registration_scopes", SettingsPatch { registration_scopes: Some("x ".repeat(2000)), ..none() }),
+        ("access_token_alg", SettingsPatch { access_token_alg: Some("EdDSA".into()), ..empty_patch() }),
+        ("grace_ms", SettingsPatch { grace_ms: Some(60_001), ..empty_patch() }),
+        ("password_min_length", SettingsPatch { password_min_length: Some(7), ..empty_patch() }),
+        ("password_min_length", SettingsPatch { password_min_length: Some(65), ..empty_patch() }),
+        ("password_pattern", SettingsPatch { password_pattern: Some("(".into()), ..empty_patch() }),
+        ("scim_include", SettingsPatch { scim_include: Some("passwords".into()), ..empty_patch() }),
+        ("password_pattern", SettingsPatch { password_pattern: Some("a)|(b".into()), ..empty_patch() }),
+        ("password_pattern", SettingsPatch { password_pattern: Some("x".repeat(513)), ..empty_patch() }),
+        ("password_pattern", SettingsPatch { password_pattern: Some("((x{100}){100}){100}".into()), ..empty_patch() }),
+        ("session_absolute_seconds", SettingsPatch { session_absolute_seconds: Some(0), ..empty_patch() }),
+        ("session_idle_seconds", SettingsPatch { session_idle_seconds: Some(0), ..empty_patch() }),
+        ("session_idle_seconds", SettingsPatch { session_absolute_seconds: Some(60), ..empty_patch() }),
+        ("refresh_token_seconds", SettingsPatch { refresh_token_seconds: Some(34_560_001), ..empty_patch() }),
+        ("unused_account_days", SettingsPatch { unused_account_days: Some(29), ..empty_patch() }),
+        ("id_token_seconds", SettingsPatch { id_token_seconds: Some(0), ..empty_patch() }),
+        ("support_url", SettingsPatch { support_url: Some("javascript:alert(1)".into()), ..empty_patch() }),
+        ("support_mail", SettingsPatch { support_mail: Some("invalid".into()), ..empty_patch() }),
+        ("registration_scopes", SettingsPatch { registration_scopes: Some("iam:admin.read".into()), ..empty_patch() }),
+        ("registration_scopes", SettingsPatch { registration_scopes: Some("openid ssh-keys".into()), ..empty_patch() }),
+        ("registration_scopes", SettingsPatch { registration_scopes: Some("storage.read".into()), ..empty_patch() }),
+        ("registration_scopes", SettingsPatch { registration_scopes: Some("x ".repeat(2000)), ..empty_patch() }),
     ];
     for (name, settings) in cases {
         match patch_realm(&fixture, &settings_patch(settings)) {
@@ -192,12 +192,12 @@ fn a_logo_is_a_small_png() {
     patch_realm(&fixture, &logo_patch(&picture)).unwrap();
     assert_eq!(fixture.revision(), before, "nothing to do");
     let mut large = png(64, 64);
-    let short = &picture[..20];
+    let truncated_picture = &picture[..20];
     large.resize(MAX_LOGO_BYTES + 1, 0);
     for (bad, reason) in [
         (&b"<svg/>"[..], LogoError::NotPng),
         (b"GIF89a", LogoError::NotPng),
-        (short, LogoError::NotPng),
+        (truncated_picture, LogoError::NotPng),
         (&large, LogoError::TooLarge),
         (&png(0, 64), LogoError::InvalidDimensions),
         (&png(64, MAX_LOGO_SIDE + 1), LogoError::InvalidDimensions),

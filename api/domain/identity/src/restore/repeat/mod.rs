@@ -80,8 +80,8 @@ pub(super) fn repeat_revocation_with(
             RevocationTarget::Role(target) => role_fields(target.1.to_string()),
             RevocationTarget::AppRole(target) => role_fields(target.1.to_string()),
             RevocationTarget::Member(target) => {
-                let left: Vec<String> = target.1.iter().map(ToString::to_string).collect();
-                vec![("user", json!(target.0.to_string())), ("left", json!(left))]
+                let left_group_ids: Vec<String> = target.1.iter().map(ToString::to_string).collect();
+                vec![("user", json!(target.0.to_string())), ("left", json!(left_group_ids))]
             }
             RevocationTarget::Manager(target) => vec![("user", json!(target.1.to_string()))],
             RevocationTarget::Owner(target) => vec![("owner", json!(target.0.to_string()))],
@@ -140,11 +140,11 @@ fn repeat_in_realm(
             let key = (realm.clone(), target.0, target.1);
             let end_ms = revocation.end_ms;
             if end_ms > tx.now().0 {
-                let later =
+                let outlasting_grant =
                     tx.get::<RoleGrants>(&key)?.filter(|held| held.row.ends_ms == 0 || end_ms < held.row.ends_ms);
-                let Some(held) = later else { return Ok(false) };
+                let Some(stored_grant) = outlasting_grant else { return Ok(false) };
                 // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-                let _ = tx.put::<RoleGrants>(key, RoleGrant { ends_ms: end_ms, ..held.row })?;
+                let _ = tx.put::<RoleGrants>(key, RoleGrant { ends_ms: end_ms, ..stored_grant.row })?;
                 return Ok(true);
             }
             let deleted = tx.delete::<RoleGrants>(&key)?;
@@ -159,11 +159,11 @@ fn repeat_in_realm(
             if ends_ms <= tx.now().0 {
                 return tx.delete::<RoleAssignments>(&key);
             }
-            let later =
+            let outlasting_assignment =
                 tx.get::<RoleAssignments>(&key)?.filter(|held| held.row.ends_ms == 0 || ends_ms < held.row.ends_ms);
-            let Some(held) = later else { return Ok(false) };
+            let Some(stored_assignment) = outlasting_assignment else { return Ok(false) };
             // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-            let _ = tx.put::<RoleAssignments>(key, RoleAssignment { ends_ms, ..held.row })?;
+            let _ = tx.put::<RoleAssignments>(key, RoleAssignment { ends_ms, ..stored_assignment.row })?;
             Ok(true)
         }
         RevocationTarget::Member(target) => group::remove_memberships(tx, last, realm, target),

@@ -27,33 +27,35 @@ pub(crate) struct StateComparison<'a> {
     /// Revocations that are repeated, or listed as excluded.
     revoked: BTreeSet<(RevocationKind, &'a str, &'a RevocationTarget)>,
     /// The removed memberships among those revocations.
-    left_groups: BTreeSet<(&'a str, UserId, GroupId)>,
+    removed_memberships: BTreeSet<(&'a str, UserId, GroupId)>,
     /// The denials of each realm that exists at the restore point.
     denials: BTreeMap<RealmId, Denials>,
 }
 
 impl<'a> StateComparison<'a> {
     pub(in crate::restore) fn new(
-        past: &'a View<'a>,
+        restore_point_view: &'a View<'a>,
         last: &'a View<'a>,
         revocations: &'a Revocations,
     ) -> Result<Self, AbortError> {
         let mut revoked = BTreeSet::new();
-        let mut left_groups = BTreeSet::new();
+        let mut removed_memberships = BTreeSet::new();
         for revocation in revocations.iter().chain(revocations.excluded()) {
             revoked.insert((revocation.kind, &*revocation.realm, &revocation.target));
             if let RevocationTarget::Member(removal) = &revocation.target {
-                left_groups.extend(removal.1.iter().map(|group| (&*revocation.realm, removal.0, *group)));
+                removed_memberships.extend(removal.1.iter().map(|group| (&*revocation.realm, removal.0, *group)));
             }
         }
-        let denials = realm::list(past)?.into_iter().map(|realm| Ok((realm.key.clone(), Denials::load(past, &realm)?)));
+        let denials = realm::list(restore_point_view)?
+            .into_iter()
+            .map(|realm| Ok((realm.key.clone(), Denials::load(restore_point_view, &realm)?)));
         let has_excluded_author = !revocations.excluded_authors.is_empty();
         Ok(Self {
-            restore_point: past,
+            restore_point: restore_point_view,
             last_state: last,
             has_excluded_author,
             revoked,
-            left_groups,
+            removed_memberships,
             denials: denials.collect::<Result<_, AbortError>>()?,
         })
     }
@@ -65,7 +67,7 @@ impl<'a> StateComparison<'a> {
 
     /// Returns whether the removal of a user from a group is repeated, or listed as excluded.
     pub(super) fn has_left(&self, realm: &RealmId, user: UserId, group: GroupId) -> bool {
-        self.left_groups.contains(&(realm.as_str(), user, group))
+        self.removed_memberships.contains(&(realm.as_str(), user, group))
     }
 
     pub(super) fn denials(&self, realm: &RealmId) -> Option<&Denials> {

@@ -173,16 +173,16 @@ pub(crate) fn compare_request(states: &StateComparison<'_>, change: &RowChange<G
 
 /// Finds changes of role definitions other than deleted roles and removed includes, which are repeated instead.
 pub(crate) fn compare_catalogue(states: &StateComparison<'_>, change: &RowChange<RoleCatalogues>) -> ComparisonResult {
-    let (realm, application) = &change.key;
+    let (realm, client_id) = &change.key;
     let Some(before) = &change.before else { return Ok(None) };
-    if let Ok(client) = ClientId::parse(application)
+    if let Ok(client) = ClientId::parse(client_id)
         && !states.has_client(realm, &client)?
     {
         return Ok(None);
     }
     let mut parts = Vec::new();
     for (name, old) in &before.roles {
-        let role = RoleName::from_stored(application, name);
+        let role = RoleName::from_stored(client_id, name);
         let Some(new) = change
             .after
             .as_ref()

@@ -10,6 +10,7 @@ use raft_store_core::{AbortError, Read as _, View};
 use serde_json::Value;
 
 use super::{AccessReduction, DELETED_HEADING, EXCLUDED_HEADING, ExtractScope, Restriction, StateComparison};
+use crate::RecordKey as _;
 use crate::clients::client;
 use crate::events::event::AuditEventBody;
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
@@ -78,14 +79,14 @@ impl AuditedChange {
     /// Parses an audit event. Returns `None` if the event is of another kind, or if its subject does not exist at the
     /// restore point.
     pub(in crate::restore) fn from_event(
-        past: &View<'_>,
+        restore_point: &View<'_>,
         realm: &RealmId,
         event: &AuditEventBody<'_>,
     ) -> Result<Option<Self>, AbortError> {
         let user_target = |id: &str| UserId::parse(id).ok().map(RevocationTarget::User);
         let client_target = |id: &str| ClientId::parse(id).ok().map(RevocationTarget::Client);
         let object = &*event.object;
-        let (subject, topic, description) = match &*event.what {
+        let (subject, topic, description) = match &*event.event_name {
             "client.update" => (client_target(object), "record", describe_changed_fields(event)),
             "policy_set.save" => (client_target(object), "policies", "Cedar policies changed".to_owned()),
             "app_role.define" => {
@@ -103,7 +104,8 @@ impl AuditedChange {
             // One topic for all groups: a change in one group also changes memberships above or below it.
             event_name @ ("group.add_member" | "group.remove_member") => {
                 let member = event.changes.get("user").and_then(Value::as_str).and_then(user_target);
-                let name = GroupId::parse(object).ok().map(|id| group::full_name(past, realm, id)).transpose()?;
+                let name =
+                    GroupId::parse(object).ok().map(|id| group::full_name(restore_point, realm, id)).transpose()?;
                 let name = name.flatten().unwrap_or_else(|| "a later group".to_owned());
                 let verb = if event_name == "group.remove_member" {
                     "removed from"
@@ -119,8 +121,14 @@ impl AuditedChange {
         };
         let Some(subject) = subject else { return Ok(None) };
         let group = GroupId::parse(object).ok().filter(|_| topic == MEMBERSHIPS_TOPIC);
-        let is_removal = &*event.what == "group.remove_member";
-        Ok(subject_exists(past, realm, &subject)?.then_some(Self { subject, topic, description, group, is_removal }))
+        let is_removal = &*event.event_name == "group.remove_member";
+        Ok(subject_exists(restore_point, realm, &subject)?.then_some(Self {
+            subject,
+            topic,
+            description,
+            group,
+            is_removal,
+        }))
     }
 
     fn extract_scope(
@@ -140,7 +148,7 @@ impl AuditedChange {
         };
         let mut groups = Vec::new();
         for membership in group::list_memberships(states.restore_point, realm, user)? {
-            let member_of = membership.key.2;
+            let member_of = membership.group_id();
             // A group may have been moved before or after the change.
             if may_be_nested(states.restore_point, realm, changed, member_of)?
                 || may_be_nested(states.last_state, realm, changed, member_of)?

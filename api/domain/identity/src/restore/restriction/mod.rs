@@ -191,7 +191,7 @@ pub(super) fn list_distrusted_credentials(
 ) -> Result<Vec<Restriction>, AbortError> {
     const REASON: &str = "a left-out author may have set";
     let distrusted = revocations.iter().filter(|revocation| {
-        revocation.kind != RevocationKind::ClientDeletion && revocations.distrusted.contains(revocation)
+        revocation.kind != RevocationKind::ClientDeletion && revocations.distrusted_credentials.contains(revocation)
     });
     let mut restrictions = Vec::new();
     for (realm, object, kind) in

@@ -1,6 +1,7 @@
 //! Tests for the list of clients with access to a user's data, and for revoking that access.
 
 use super::*;
+use crate::RecordKey as _;
 use crate::clients::client::ClientPatch;
 use crate::ids::UserId;
 use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture, VERIFIER, WEB_QUERY, public_client_query};
@@ -15,7 +16,7 @@ fn list_access(flow: &FlowFixture, user: UserId) -> Vec<ClientAccess> {
 /// Returns the list that Anna sees: the client, whether consent is remembered, and the scopes.
 fn summarise_access(flow: &FlowFixture) -> Vec<(String, bool, String)> {
     let summarize =
-        |access: &ClientAccess| (access.client.key.1.to_string(), access.remembered, access.scopes.to_string());
+        |access: &ClientAccess| (access.client.client_id().to_string(), access.remembered, access.scopes.to_string());
     list_access(flow, ANNA).iter().map(summarize).collect()
 }
 
@@ -31,7 +32,7 @@ fn issue_native_refresh_token(flow: &FlowFixture) -> String {
         presented.redirect_uri = Some(redirect_uri);
         presented.verifier = Some(VERIFIER);
     });
-    redeemed.unwrap().refresh.unwrap().reveal().to_owned()
+    redeemed.unwrap().refresh_token.unwrap().reveal().to_owned()
 }
 
 #[test]
@@ -86,8 +87,8 @@ fn revoked_or_expired_access_is_not_listed() {
     flow.sign_in(ANNA);
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     assert_eq!(summarise_access(&flow).len(), 1);
-    let gone = flow.fixture.transact(|tx| client::delete(tx, &vo(), &id("web"), &root()));
-    assert!(gone.is_ok());
+    let delete_result = flow.fixture.transact(|tx| client::delete(tx, &vo(), &id("web"), &root()));
+    assert!(delete_result.is_ok());
     assert_eq!(summarise_access(&flow), [], "consent to a deleted client grants nothing");
 }
 
@@ -108,13 +109,13 @@ fn list_is_newest_first_and_limited() {
         };
         flow.fixture.add_client(&client, "openid", fields);
         flow.fixture.commit(|tx| {
-            let at = ConsentTarget {
+            let target = ConsentTarget {
                 audiences: &[],
                 user: ANNA,
                 client: &id(&client),
                 redirect_uri: "https://rp.example/cb",
             };
-            remember(tx, &vo(), &at, &ScopeList::parse("openid").unwrap(), ConsentDuration::UntilRevoked).unwrap();
+            remember(tx, &vo(), &target, &ScopeList::parse("openid").unwrap(), ConsentDuration::UntilRevoked).unwrap();
         });
     }
     let access_list = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap();

@@ -1,6 +1,7 @@
 //! Tests for clients that the organisation has approved for all users.
 
 use super::*;
+use crate::RecordKey as _;
 use crate::clients::client::{ClientPatch, ClientSecret, CreateClientError, InvalidClientError, NewClient};
 use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, public_client_query, query_parameter};
 use crate::testing::{id, root, vo};
@@ -14,7 +15,7 @@ fn set_preapproved(flow: &FlowFixture, client: &str, approved: bool) {
 /// Returns the clients that Anna sees, with their scopes.
 fn summarise_access(flow: &FlowFixture) -> Vec<(String, String)> {
     let clients = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap().clients;
-    clients.iter().map(|access| (access.client.key.1.to_string(), access.scopes.to_string())).collect()
+    clients.iter().map(|access| (access.client.client_id().to_string(), access.scopes.to_string())).collect()
 }
 
 #[test]
@@ -27,7 +28,7 @@ fn preapproved_client_skips_consent_and_is_listed() {
     assert_eq!(summarise_access(&flow), []);
     let url = flow.approve(&silent, None).unwrap();
     let redeemed = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap();
-    assert!(redeemed.refresh.is_some(), "pre-approval is sufficient for offline_access");
+    assert!(redeemed.refresh_token.is_some(), "pre-approval is sufficient for offline_access");
     assert_eq!(summarise_access(&flow), [("web".to_owned(), ALL.to_owned())]);
     assert_eq!(
         flow.fixture.store.with_view(|view| count_users(view, &vo(), &id("web"))).unwrap(),
@@ -43,8 +44,12 @@ fn preapproved_client_skips_consent_and_is_listed() {
 fn preapproval_covers_only_the_clients_scopes() {
     let flow = FlowFixture::new();
     set_preapproved(&flow, "web", true);
-    for more in ["phone", "storage.modify%3A%2F", "iam%3Aadmin.read"] {
-        assert_eq!(flow.outcome(&WEB_QUERY.replace("profile", more)), "invalid_scope", "{more}");
+    for disallowed_scope in ["phone", "storage.modify%3A%2F", "iam%3Aadmin.read"] {
+        assert_eq!(
+            flow.outcome(&WEB_QUERY.replace("profile", disallowed_scope)),
+            "invalid_scope",
+            "{disallowed_scope}"
+        );
     }
     assert_eq!(
         flow.outcome(&format!("{WEB_QUERY}&prompt=consent")),

@@ -11,7 +11,7 @@ use crate::clients::client;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::tokens::token::ConsentNotBefore;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The client has no access to the user's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -41,7 +41,7 @@ pub fn revoke(
     let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
     let key = (realm.clone(), user, client.clone());
     if client::get(tx, realm, client)?.is_none() {
-        return reject(AccessNotFoundError);
+        return fail(AccessNotFoundError);
     }
     let families = count_active_families(tx, realm, user, client)?;
     let Consent { approvals, exchange } = tx.get::<Consents>(&key)?.map(|consent| consent.row).unwrap_or_default();

@@ -15,7 +15,7 @@ fn list_entries(flow: &FlowFixture) -> Vec<(String, String)> {
 
 #[test]
 fn consent_is_remembered_for_the_chosen_duration() {
-    for (remember, seconds, then) in [
+    for (remember, seconds, expected_outcome) in [
         (ConsentDuration::Once, 0, "consent"),
         (ConsentDuration::OneHour, 3_599, "grant"),
         (ConsentDuration::OneHour, 3_600, "consent"),
@@ -27,8 +27,8 @@ fn consent_is_remembered_for_the_chosen_duration() {
         assert_eq!(flow.last_event(), "consent.give");
         flow.fixture.advance_seconds(seconds);
         flow.sign_in(ANNA);
-        assert_eq!(flow.outcome(WEB_QUERY), then, "{remember:?} after {seconds} s");
-        assert_eq!(flow.approve(WEB_QUERY, None).is_ok(), then == "grant");
+        assert_eq!(flow.outcome(WEB_QUERY), expected_outcome, "{remember:?} after {seconds} s");
+        assert_eq!(flow.approve(WEB_QUERY, None).is_ok(), expected_outcome == "grant");
     }
 }
 
@@ -40,14 +40,14 @@ fn consent_covers_only_its_scopes_client_and_redirect_uri() {
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     let fewer = WEB_QUERY.replace("%20profile", "");
     assert_eq!(flow.outcome(&fewer), "grant");
-    for more in [
+    for wider_query in [
         WEB_QUERY.replace("profile", "profile%20email"),
         WEB_QUERY.replace("profile", "storage.read%3A%2F"),
         WEB_QUERY.replace("cb", "2"),
         WEB_QUERY.replace("client_id=web", "client_id=other"),
         format!("{WEB_QUERY}&prompt=consent"),
     ] {
-        assert_eq!(flow.outcome(&more), "consent", "{more}");
+        assert_eq!(flow.outcome(&wider_query), "consent", "{wider_query}");
     }
     flow.sign_in(BEN);
     assert_eq!(flow.outcome(WEB_QUERY), "consent", "consent applies only to its own user");
@@ -106,7 +106,7 @@ fn revoking_consent_takes_effect_immediately() {
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
     let access = flow.issue_access_token(&redeemed.permit);
-    let token = redeemed.refresh.unwrap();
+    let token = redeemed.refresh_token.unwrap();
     let code = flow.issue_code(WEB_QUERY);
     let remove = |client| flow.fixture.transact(|tx| revoke(tx, &vo(), ANNA, &id(client), &root()));
     assert_eq!(remove("other"), Err(AccessNotFoundError));

@@ -67,7 +67,7 @@ pub(crate) fn authorize_token(
 ) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
     let subject = if grant.is_exchanged() {
         TokenSubject::Exchanged(ExchangedSubject {
-            delegated: grant.subject()?,
+            subject: grant.subject()?,
             grant_id: Some(id),
             actors: grant.actors.clone(),
             group_limit: requested.group_limit.cloned(),

@@ -46,8 +46,8 @@ fn revocation_conflicts_with_concurrent_issuance() {
     let group = GroupId([7; 16]);
     let new = NewGroup { id: group, name: "cms".into(), ..NewGroup::default() };
     flow.fixture.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
-    let by = Provenance::Administrator;
-    flow.fixture.transact(|tx| group::add_member(tx, &vo(), ANNA, group, None, by, &root())).unwrap();
+    let provenance = Provenance::Administrator;
+    flow.fixture.transact(|tx| group::add_member(tx, &vo(), ANNA, group, None, provenance, &root())).unwrap();
     let deny = PolicyFields { rule: PolicyRule::Deny, ..PolicyFields::permit_all() };
 
     let ends: [NamedWrite<'_>; 9] = [

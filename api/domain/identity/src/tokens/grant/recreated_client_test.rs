@@ -26,7 +26,7 @@ fn recreated_client_inherits_no_code_family_or_token() {
     let flow = FlowFixture::new();
     let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
     let access = flow.issue_access_token(&redeemed.permit);
-    let token = redeemed.refresh.unwrap();
+    let token = redeemed.refresh_token.unwrap();
     let code = flow.issue_code(WEB_QUERY);
     recreate_client(&flow);
     assert!(!flow.fixture.is_active(&access));

@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
 use super::Grant;
+use crate::RecordKey as _;
 use crate::clients::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::realms::realm::RealmNotBefore;
@@ -135,7 +136,7 @@ fn validate_user(
     if is_revoked(read.marker::<UserNotBefore>(&user.key)?) {
         return Ok(Err(InactiveGrantReason::UserRevoked));
     }
-    if is_revoked(read.marker::<ConsentNotBefore>(&(realm.clone(), user.key.1, client.clone()))?) {
+    if is_revoked(read.marker::<ConsentNotBefore>(&(realm.clone(), user.id(), client.clone()))?) {
         return Ok(Err(InactiveGrantReason::ConsentRevoked));
     }
     Ok(Ok(user))
@@ -148,12 +149,12 @@ fn validate_service(
     created: Revision,
     is_revoked: impl Fn(Option<Revision>) -> bool,
 ) -> Result<Result<ClientId, InactiveGrantReason>, AbortError> {
-    let at = (realm.clone(), service);
-    if is_revoked(read.marker::<ClientNotBefore>(&at)?) {
+    let service_key = (realm.clone(), service);
+    if is_revoked(read.marker::<ClientNotBefore>(&service_key)?) {
         return Ok(Err(InactiveGrantReason::ServiceInactive));
     }
-    let service_client = client::get(read, realm, &at.1)?;
+    let service_client = client::get(read, realm, &service_key.1)?;
     let is_active =
         service_client.is_some_and(|client| client.row.active && created.0 > client.row.status_changed_revision);
-    Ok(if is_active { Ok(at.1) } else { Err(InactiveGrantReason::ServiceInactive) })
+    Ok(if is_active { Ok(service_key.1) } else { Err(InactiveGrantReason::ServiceInactive) })
 }

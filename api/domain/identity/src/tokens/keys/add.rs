@@ -11,7 +11,7 @@ use crate::clients::client::IdTokenAlg;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{Kid, RealmId};
 use crate::realms::realm;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The reason no key is added.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -51,23 +51,23 @@ pub fn import(
 ) -> TxResult<(), AddKeyError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
     if let Some(kid) = active_kid.filter(|kid| !keys.iter().any(|key| key.kid == **kid)) {
-        return reject(AddKeyError::SigningKeyNotInFile(kid.clone()));
+        return fail(AddKeyError::SigningKeyNotInFile(kid.clone()));
     }
     for key in keys {
         // This includes retired keys, whose tokens must not become valid again.
         if super::get(tx, realm, &key.kid)?.is_some() {
-            return reject(AddKeyError::AlreadyExists(key.kid.clone()));
+            return fail(AddKeyError::AlreadyExists(key.kid.clone()));
         }
     }
     for key in keys {
         // Cannot fail with `DuplicateKeyError`: the key is not active.
         let _ = store(tx, realm, key, KeyState::Published)?;
         allowed.record_event(tx, "key.import", key.kid.as_str(), json!({ "alg": key.alg.name() }))?;
-        let at = (realm.clone(), key.kid.clone());
-        let stored = tx.get::<SigningKeys>(&at)?.ok_or_else(|| AbortError::corrupt("new key"))?;
+        let record_key = (realm.clone(), key.kid.clone());
+        let stored = tx.get::<SigningKeys>(&record_key)?.ok_or_else(|| AbortError::corrupt("new key"))?;
         if active_kid != Some(&key.kid) {
             let now = tx.now().0;
-            put_key(tx, at, SigningKey { replaced_ms: now, ..stored.row })?;
+            put_key(tx, record_key, SigningKey { replaced_ms: now, ..stored.row })?;
             continue;
         }
         let active = tx.find::<ActiveKey>(&(realm.clone(), key.alg.stored().unsigned_abs()))?;
@@ -89,7 +89,7 @@ pub fn allow_eddsa(
 ) -> TxResult<(), AddKeyError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
     if tx.level() < super::EDDSA_SINCE {
-        return reject(AddKeyError::UpgradeNotFinalised);
+        return fail(AddKeyError::UpgradeNotFinalised);
     }
     if tx.find::<ActiveKey>(&(realm.clone(), SigningAlg::EdDsa.stored().unsigned_abs()))?.is_some() {
         return Ok(TxDecision::NoWrite(Ok(())));

@@ -113,11 +113,19 @@ fn each_client_gets_its_configured_algorithm() {
         let hint =
             fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &token)).unwrap().unwrap();
         assert_eq!(hint.client, id(&name));
-        let at = token.len() - 9;
-        let turned =
-            format!("{}{}{}", &token[..at], if token[at..].starts_with('A') { 'B' } else { 'A' }, &token[at + 1..]);
+        let index = token.len() - 9;
+        let tampered_token = format!(
+            "{}{}{}",
+            &token[..index],
+            if token[index..].starts_with('A') { 'B' } else { 'A' },
+            &token[index + 1..]
+        );
         assert!(
-            fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &turned)).unwrap().is_err()
+            fixture
+                .store
+                .with_view(|view| verify_id_token(view, &realm, &fixture.keys, &tampered_token))
+                .unwrap()
+                .is_err()
         );
     }
     assert_eq!(read_jwks()["keys"].as_array().unwrap().len(), 7);

@@ -13,6 +13,7 @@ use zeroize::Zeroizing;
 use super::cache::{KeyCache, KeyUnavailableError};
 use super::rsa_variant;
 use super::signer::{JwtType, SignError, Signer, encoded_len};
+use crate::RecordKey as _;
 use crate::clients::client::{Clients, IdTokenAlg};
 use crate::realms::realm::Realm;
 
@@ -71,7 +72,7 @@ impl KeyCache {
         alg: IdTokenAlg,
     ) -> Result<Result<IdTokenSigner, KeyUnavailableError>, AbortError> {
         let source = match alg.signing_alg() {
-            Some(key) => self.signer(read, &client.key.0, key)?.map(SigningSource::Key),
+            Some(key) => self.signer(read, client.realm_id(), key)?.map(SigningSource::Key),
             None => {
                 load_client_secret(read, client)?.map(SigningSource::Secret).ok_or(KeyUnavailableError::SecretNotStored)
             }

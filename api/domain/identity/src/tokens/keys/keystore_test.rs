@@ -30,10 +30,10 @@ fn imported_key_becomes_the_active_key() {
     let public: Value = serde_json::from_str(&keys[0].public_jwk).unwrap();
     assert_eq!((&public["n"], &public["e"]), (&keystore()["keys"][0]["n"], &keystore()["keys"][0]["e"]));
     let before = fixture.issue_token("robot");
-    let signs = Kid::parse("ec1").unwrap();
-    fixture.transact(|tx| import(tx, &vo(), &keys, Some(&signs), &root())).unwrap();
+    let signing_kid = Kid::parse("ec1").unwrap();
+    fixture.transact(|tx| import(tx, &vo(), &keys, Some(&signing_kid), &root())).unwrap();
     let token = fixture.issue_token("robot");
-    assert_eq!(crate::tokens::keys::parse_kid(&token, MAX_TOKEN_BYTES).unwrap(), signs);
+    assert_eq!(crate::tokens::keys::parse_kid(&token, MAX_TOKEN_BYTES).unwrap(), signing_kid);
     assert!(fixture.is_active(&token) && fixture.is_active(&before));
     assert_eq!(published_kids(&fixture), ["ec1", "es1", "old", "rsa1"]);
     let again = fixture.transact(|tx| import(tx, &vo(), &keys, None, &root()));

@@ -217,8 +217,8 @@ pub(crate) fn store(
     key: &GeneratedKey,
     state: KeyState,
 ) -> Result<Result<(), DuplicateKeyError>, AbortError> {
-    let at = (realm.clone(), key.kid.clone());
-    let SealedValue(private_key) = tx.seal::<SigningKeys>(&at, &key.private_key)?;
+    let record_key = (realm.clone(), key.kid.clone());
+    let SealedValue(private_key) = tx.seal::<SigningKeys>(&record_key, &key.private_key)?;
     let row = SigningKey {
         alg: key.alg.stored(),
         state: state.stored(),
@@ -228,7 +228,7 @@ pub(crate) fn store(
         activated_ms: 0,
         replaced_ms: 0,
     };
-    tx.insert::<SigningKeys>(at, row)
+    tx.insert::<SigningKeys>(record_key, row)
 }
 
 #[cfg(test)]

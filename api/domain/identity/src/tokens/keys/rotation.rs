@@ -11,7 +11,7 @@ use crate::clients::client::IdTokenAlg;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{Kid, RealmId};
 use crate::realms::realm;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// How long a key signs, in ms: the six months of the WLCG profile.
 pub const LIFETIME_MS: u64 = 180 * DAY_MS;
@@ -177,10 +177,10 @@ pub fn rotate(
             keys.iter().filter(|key| key.row.alg == generated.alg.stored() && key.row.state == state.stored());
         candidates.find(|key| key.row.replaced_ms == 0).cloned()
     };
-    let Some(old) = find(KeyState::Active) else { return reject(RotateError::NoActiveKey) };
+    let Some(old) = find(KeyState::Active) else { return fail(RotateError::NoActiveKey) };
     // Some services already know a pending key, so it is the better choice even in an emergency.
     let next = match find(KeyState::Published) {
-        Some(_) if !immediately => return reject(RotateError::NextKeyPending),
+        Some(_) if !immediately => return fail(RotateError::NextKeyPending),
         Some(pending) => pending,
         None => {
             publish(tx, &allowed, realm, generated)?;
@@ -221,10 +221,10 @@ impl ClassifiedError for RevokeKeyError {
 /// Inner error: see [`RevokeKeyError`]. Outer error: when storage fails.
 pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, kid: &Kid, caller: &Caller) -> TxResult<(), RevokeKeyError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
-    let Some(mut key) = super::get(tx, realm, kid)? else { return reject(RevokeKeyError::NotFound) };
+    let Some(mut key) = super::get(tx, realm, kid)? else { return fail(RevokeKeyError::NotFound) };
     match key.row.state()? {
-        KeyState::Retired => reject(RevokeKeyError::NotFound),
-        KeyState::Active if key.row.alg()? != SigningAlg::EdDsa => reject(RevokeKeyError::StillActive),
+        KeyState::Retired => fail(RevokeKeyError::NotFound),
+        KeyState::Active if key.row.alg()? != SigningAlg::EdDsa => fail(RevokeKeyError::StillActive),
         state => {
             if state == KeyState::Active {
                 key.row = with_state(key.row, KeyState::Published)?;

@@ -33,8 +33,8 @@ fn service_that_fetches_the_key_set_daily_never_rejects_a_token() {
     let mut living: Vec<(u64, String)> = Vec::new();
     for hour in 0..540 * 24_u64 {
         fixture.advance_seconds(HOUR);
-        let due = fixture.store.with_view(|view| find_due_algorithms(view, &vo())).unwrap();
-        if let Some(algs) = due {
+        let due_algorithms = fixture.store.with_view(|view| find_due_algorithms(view, &vo())).unwrap();
+        if let Some(algs) = due_algorithms {
             let wants = algs.contains(&SigningAlg::Es256);
             let keys = if wants { generate_keys(hour) } else { Vec::new() };
             generated_keys += keys.len();
@@ -75,8 +75,8 @@ fn emergency_key_signs_immediately_and_the_old_one_can_be_revoked() {
     revoke_old_key().unwrap();
     assert_eq!(fixture.introspect("robot", &before)["active"], false);
     assert!(!published_kids(&fixture).contains(&old.to_string()));
-    let left = fixture.store.with_view(|view| get(view, &vo(), &old)).unwrap().unwrap().row;
-    assert!(left.private_key.is_empty(), "the key can no longer sign");
+    let revoked_key = fixture.store.with_view(|view| get(view, &vo(), &old)).unwrap().unwrap().row;
+    assert!(revoked_key.private_key.is_empty(), "the key can no longer sign");
     assert_eq!(revoke_old_key(), Err(RevokeKeyError::NotFound));
 }
 

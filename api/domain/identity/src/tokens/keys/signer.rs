@@ -40,7 +40,7 @@ pub struct Signer {
     kid: Kid,
     header: String,
     access_token_header: String,
-    pair: ParsedKeyPair,
+    key_pair: ParsedKeyPair,
     rng: SystemRandom,
 }
 
@@ -61,7 +61,7 @@ impl Signer {
     /// # Errors
     /// When it is not a key for this algorithm.
     pub fn parse(alg: SigningAlg, kid: Kid, pkcs8: &[u8]) -> Result<Self, KeyError> {
-        let pair = match alg {
+        let key_pair = match alg {
             SigningAlg::Es256 => ParsedKeyPair::Ec(
                 EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).map_err(|_| KeyError)?,
             ),
@@ -70,9 +70,9 @@ impl Signer {
         };
         // A key ID contains no character that JSON escapes.
         let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{"kid":"{kid}","alg":"{}"}}"#, alg.name()));
-        let typed = format!(r#"{{"kid":"{kid}","alg":"{}","typ":"{AT_JWT}"}}"#, alg.name());
-        let access_token_header = BASE64_URL_SAFE_NO_PAD.encode(typed);
-        Ok(Self { kid, header, access_token_header, pair, rng: SystemRandom::new() })
+        let header_json = format!(r#"{{"kid":"{kid}","alg":"{}","typ":"{AT_JWT}"}}"#, alg.name());
+        let access_token_header = BASE64_URL_SAFE_NO_PAD.encode(header_json);
+        Ok(Self { kid, header, access_token_header, key_pair, rng: SystemRandom::new() })
     }
 
     /// Returns the key ID.
@@ -84,7 +84,7 @@ impl Signer {
     /// Returns the signing algorithm.
     #[must_use]
     pub const fn alg(&self) -> SigningAlg {
-        match self.pair {
+        match self.key_pair {
             ParsedKeyPair::Ec(_) => SigningAlg::Es256,
             ParsedKeyPair::Rsa(_) => SigningAlg::Rs256,
             ParsedKeyPair::Ed(_) => SigningAlg::EdDsa,
@@ -106,7 +106,7 @@ impl Signer {
 
     /// Returns the length of an encoded signature.
     fn signature_len(&self) -> usize {
-        encoded_len(match &self.pair {
+        encoded_len(match &self.key_pair {
             ParsedKeyPair::Ec(_) | ParsedKeyPair::Ed(_) => SHORT_SIGNATURE_LEN,
             ParsedKeyPair::Rsa(pair) => pair.public_modulus_len(),
         })
@@ -159,7 +159,7 @@ impl Signer {
         BASE64_URL_SAFE_NO_PAD.encode_string(claims_json, &mut token);
         let mut rsa = Vec::new();
         let (ec, ed);
-        let signature = match &self.pair {
+        let signature = match &self.key_pair {
             ParsedKeyPair::Ec(pair) => {
                 let signed = pair.sign(&self.rng, token.as_bytes()).map_err(|_| SignError)?;
                 ec = <[u8; SHORT_SIGNATURE_LEN]>::try_from(signed.as_ref()).map(with_low_s).map_err(|_| SignError)?;
@@ -210,8 +210,8 @@ mod tests {
                 assert_eq!(BASE64_URL_SAFE_NO_PAD.decode(parts[0]).unwrap(), header.as_bytes());
                 assert_eq!(BASE64_URL_SAFE_NO_PAD.decode(parts[1]).unwrap(), claims.as_bytes());
                 assert_eq!(token.len(), signer.jwt_len(JwtType::Absent, claims.len()));
-                let typed = signer.sign_typed_jwt(JwtType::AccessToken, claims.as_bytes()).unwrap();
-                assert_eq!(typed.len(), signer.jwt_len(JwtType::AccessToken, claims.len()));
+                let typed_jwt = signer.sign_typed_jwt(JwtType::AccessToken, claims.as_bytes()).unwrap();
+                assert_eq!(typed_jwt.len(), signer.jwt_len(JwtType::AccessToken, claims.len()));
             }
         }
     }

@@ -58,8 +58,8 @@ fn a_retired_key_leaves_the_set_and_verifies_nothing() {
 fn there_is_never_a_second_active_key_of_an_algorithm() {
     let fixture = TestRealm::new();
     let extra = generate(SigningAlg::Es256, Kid::parse("es2").unwrap()).unwrap();
-    let taken = fixture.store.run(|tx| Ok(TxDecision::NoWrite(store(tx, &vo(), &extra, KeyState::Active)?)));
-    assert!(taken.unwrap().is_err());
+    let store_result = fixture.store.run(|tx| Ok(TxDecision::NoWrite(store(tx, &vo(), &extra, KeyState::Active)?)));
+    assert!(store_result.unwrap().is_err());
     let published = fixture.store.run(|tx| Ok(TxDecision::Commit(store(tx, &vo(), &extra, KeyState::Published)?)));
     assert!(published.unwrap().is_ok());
 }
@@ -101,8 +101,8 @@ fn cached_token_is_verified_as_strictly() {
         assert_eq!(verify(&token, "https://other.example"), Err(TokenVerificationError::Issuer));
         assert_eq!(verify(&format!("{token}="), &issuer), Err(TokenVerificationError::Malformed));
         let (message, signature) = token.rsplit_once('.').unwrap();
-        let turned = format!("{}{}", &signature[4..], &signature[..4]);
-        assert!(verify(&format!("{message}.{turned}"), &issuer).is_err());
+        let rotated_signature = format!("{}{}", &signature[4..], &signature[..4]);
+        assert!(verify(&format!("{message}.{rotated_signature}"), &issuer).is_err());
         let [header, body, signature] = token.split('.').collect::<Vec<_>>().try_into().unwrap();
         assert!(verify(&format!("{header}.{}.{signature}", &body[..body.len() - 4]), &issuer).is_err());
     }

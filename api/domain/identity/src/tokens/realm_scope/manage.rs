@@ -10,7 +10,7 @@ use crate::ids::RealmId;
 use crate::realms::realm;
 use crate::tokens::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
 use crate::tokens::scope::{Scope, canonicalise};
-use crate::{TxResult, reject, text};
+use crate::{RecordKey as _, TxResult, fail, text};
 
 /// Maximum number of custom scopes per realm. The consent page and discovery read all of them.
 pub const MAX_REALM_SCOPES: usize = 200;
@@ -149,16 +149,16 @@ pub fn create(
 ) -> TxResult<RealmScopeId, RealmScopeError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = new.validate() {
-        return reject(error.into());
+        return fail(error.into());
     }
     let others = super::list(tx, realm)?;
     if let Some(existing) = others.iter().find(|other| other.row.value == new.value) {
-        return reject(RealmScopeError::AlreadyExists(existing.key.1));
+        return fail(RealmScopeError::AlreadyExists(existing.id()));
     }
     if others.len() >= MAX_REALM_SCOPES {
-        return reject(RealmScopeError::TooMany);
+        return fail(RealmScopeError::TooMany);
     }
-    let id = RealmScopeId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
+    let id = RealmScopeId(others.last().map_or(0, |last| last.id().0).saturating_add(1));
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RealmScopes>((realm.clone(), id), new.to_row(tx.now().0))?;
     sync_path_scopes(tx, realm)?;
@@ -178,10 +178,10 @@ pub fn replace(
     caller: &Caller,
 ) -> TxResult<(), RealmScopeError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(old) = get(tx, realm, id)? else { return reject(RealmScopeNotFoundError.into()) };
+    let Some(old) = get(tx, realm, id)? else { return fail(RealmScopeNotFoundError.into()) };
     let new = NewRealmScope { value: old.value.clone(), ..new.clone() };
     if let Err(error) = new.validate() {
-        return reject(error.into());
+        return fail(error.into());
     }
     let row = new.to_row(old.created_ms);
     if row == old {
@@ -201,7 +201,7 @@ pub fn replace(
 pub fn upsert(tx: &mut Tx<'_>, realm: &RealmId, new: &NewRealmScope, caller: &Caller) -> TxResult<(), RealmScopeError> {
     access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Some(custom) = super::list(tx, realm)?.into_iter().find(|custom| custom.row.value == new.value) {
-        return replace(tx, realm, custom.key.1, new, caller);
+        return replace(tx, realm, custom.id(), new, caller);
     }
     let system_scope = SYSTEM_SCOPES.iter().find(|system| system.value == new.value);
     let matches_system = system_scope
@@ -223,7 +223,7 @@ pub fn delete(
     caller: &Caller,
 ) -> TxResult<(), RealmScopeNotFoundError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(old) = get(tx, realm, id)? else { return reject(RealmScopeNotFoundError) };
+    let Some(old) = get(tx, realm, id)? else { return fail(RealmScopeNotFoundError) };
     tx.delete::<RealmScopes>(&(realm.clone(), id))?;
     sync_path_scopes(tx, realm)?;
     allowed.record_event(tx, "scope.delete", &id.to_string(), json!({ "scope": old.value }))?;

@@ -111,24 +111,29 @@ impl<'a> HeldScopes<'a> {
             .iter()
             .filter_map(|candidate| Some((candidate, classify(candidate.as_str(), self.path_scopes).ok()?)))
             .collect();
-        let covers_any =
-            |held: &&(&Scope, ScopeKind<'_>)| requested.iter().any(|(candidate, kind)| covers(held, candidate, kind));
+        let covers_any = |held_scope: &&(&Scope, ScopeKind<'_>)| {
+            requested.iter().any(|(candidate, kind)| covers(held_scope, candidate, kind))
+        };
         self.all.iter().filter(covers_any).map(|(scope, _)| (*scope).clone()).collect()
     }
 }
 
-fn covers((held, held_kind): &(&Scope, ScopeKind<'_>), requested: &Scope, requested_kind: &ScopeKind<'_>) -> bool {
+fn covers(
+    (held_scope, held_kind): &(&Scope, ScopeKind<'_>),
+    requested: &Scope,
+    requested_kind: &ScopeKind<'_>,
+) -> bool {
     match (held_kind, requested_kind) {
         (ScopeKind::Equal, ScopeKind::Equal) => {
-            *held == requested
-                || (held.as_str() == CAPABILITY_SET && capability_set_group(requested).is_some())
-                || self_service_scope(held.as_str()) == Some(requested.as_str())
-                || parse_single_claim(requested.as_str()).is_some_and(|(_, parent)| parent == held.as_str())
+            *held_scope == requested
+                || (held_scope.as_str() == CAPABILITY_SET && capability_set_group(requested).is_some())
+                || self_service_scope(held_scope.as_str()) == Some(requested.as_str())
+                || parse_single_claim(requested.as_str()).is_some_and(|(_, parent)| parent == held_scope.as_str())
         }
         (ScopeKind::Path(held_prefix, held), ScopeKind::Path(requested_prefix, requested)) => {
             held_prefix == requested_prefix && held.contains(requested)
         }
-        (ScopeKind::Groups, ScopeKind::Groups) => *held == requested || held.as_str() == WLCG_GROUPS,
+        (ScopeKind::Groups, ScopeKind::Groups) => *held_scope == requested || held_scope.as_str() == WLCG_GROUPS,
         _ => false,
     }
 }
@@ -143,7 +148,7 @@ mod tests {
 
     #[test]
     fn held_scope_covers_requested_scope() {
-        for (held, requested, expected) in [
+        for (held_scope, requested, expected) in [
             ("openid", "openid", true),
             ("openid", "OpenID", false),
             ("openid", "openid2", false),
@@ -189,8 +194,8 @@ mod tests {
                 assert!(!expected);
                 continue;
             };
-            let list = ScopeList::parse(held).unwrap();
-            assert_eq!(HeldScopes::new(&list, &[]).allows(&asked_scope), expected, "{held} {requested}");
+            let list = ScopeList::parse(held_scope).unwrap();
+            assert_eq!(HeldScopes::new(&list, &[]).allows(&asked_scope), expected, "{held_scope} {requested}");
         }
     }
 

@@ -29,19 +29,23 @@ pub type CheckedScope = (Scope, Result<(), ScopeRequestError>);
 /// the realm, which must be requested explicitly. Malformed held scopes, which an import may leave behind, are omitted.
 /// `path_scopes` lists the realm's custom path scopes.
 #[must_use]
-pub fn check_requested(held: &ScopeList, requested: Option<&ScopeList>, path_scopes: &[String]) -> Vec<CheckedScope> {
+pub fn check_requested(
+    client_scopes: &ScopeList,
+    requested: Option<&ScopeList>,
+    path_scopes: &[String],
+) -> Vec<CheckedScope> {
     let Some(requested) = requested.filter(|list| !list.is_empty()) else {
-        let unprivileged = held
+        let unprivileged = client_scopes
             .iter()
             .filter(|held| ScopePrivilege::from_scope(held.as_str()) == ScopePrivilege::None)
             .flat_map(|held| canonicalise(held, path_scopes));
         return unprivileged.collect::<ScopeList>().iter().map(|scope| (scope.clone(), Ok(()))).collect();
     };
-    let held = HeldScopes::new(held, path_scopes);
+    let held_scopes = HeldScopes::new(client_scopes, path_scopes);
     let mut seen_scopes = BTreeSet::new();
     let checked = requested.iter().map(|candidate| match canonicalise(candidate, path_scopes) {
         Err(error) => (candidate.clone(), Err(error.into())),
-        Ok(candidate) if held.allows(&candidate) => (candidate, Ok(())),
+        Ok(candidate) if held_scopes.allows(&candidate) => (candidate, Ok(())),
         Ok(candidate) => (candidate.clone(), Err(ScopeRequestError::NotAllowed(candidate))),
     });
     checked.filter(|(scope, _)| seen_scopes.insert(scope.clone())).collect()
@@ -84,19 +88,19 @@ mod tests {
     }
 
     /// Returns all requested scopes, or the first error.
-    fn grant(held: &ScopeList, requested: Option<&ScopeList>) -> Result<ScopeList, ScopeRequestError> {
-        check_requested(held, requested, &[]).into_iter().map(|(scope, held)| held.map(|()| scope)).collect()
+    fn grant(client_scopes: &ScopeList, requested: Option<&ScopeList>) -> Result<ScopeList, ScopeRequestError> {
+        check_requested(client_scopes, requested, &[]).into_iter().map(|(scope, held)| held.map(|()| scope)).collect()
     }
 
-    fn granted(held: &str, candidate: &str) -> Result<String, ScopeRequestError> {
-        grant(&list(held), Some(&list(candidate))).map(|list| list.to_string())
+    fn granted(client_scopes: &str, candidate: &str) -> Result<String, ScopeRequestError> {
+        grant(&list(client_scopes), Some(&list(candidate))).map(|list| list.to_string())
     }
 
     #[test]
     fn request_order_is_preserved() {
-        let held = "wlcg.groups storage.read:/ openid";
+        let client_scopes = "wlcg.groups storage.read:/ openid";
         let candidate = "storage.read:/b/ wlcg.groups:/x openid storage.read:/a storage.read:/b";
-        assert_eq!(granted(held, candidate).unwrap(), "storage.read:/b wlcg.groups:/x openid storage.read:/a");
+        assert_eq!(granted(client_scopes, candidate).unwrap(), "storage.read:/b wlcg.groups:/x openid storage.read:/a");
     }
 
     #[test]
@@ -110,10 +114,11 @@ mod tests {
 
     #[test]
     fn privileged_scopes_must_be_requested_explicitly() {
-        let held = list("openid scim scim:read iam:admin.read registration:write proxy:generate storage.read:/");
-        assert_eq!(grant(&held, None).unwrap().to_string(), "openid storage.read:/");
-        assert_eq!(grant(&held, Some(&ScopeList::default())).unwrap().to_string(), "openid storage.read:/");
-        assert_eq!(grant(&held, Some(&list("scim:read"))).unwrap().to_string(), "scim:read");
+        let client_scopes =
+            list("openid scim scim:read iam:admin.read registration:write proxy:generate storage.read:/");
+        assert_eq!(grant(&client_scopes, None).unwrap().to_string(), "openid storage.read:/");
+        assert_eq!(grant(&client_scopes, Some(&ScopeList::default())).unwrap().to_string(), "openid storage.read:/");
+        assert_eq!(grant(&client_scopes, Some(&list("scim:read"))).unwrap().to_string(), "scim:read");
     }
 
     proptest! {

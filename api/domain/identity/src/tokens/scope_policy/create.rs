@@ -11,7 +11,7 @@ use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::users::{group, user};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The reason a scope policy is not created.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -63,13 +63,13 @@ pub fn create(
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     let others = super::list(tx, realm)?;
     if others.len() >= MAX_POLICIES {
-        return reject(CreatePolicyError::TooMany);
+        return fail(CreatePolicyError::TooMany);
     }
     let fields = match validate(tx, realm, fields, &others)? {
         Ok(fields) => fields,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
-    let id = PolicyId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
+    let id = PolicyId(others.last().map_or(0, |last| last.id().0).saturating_add(1));
     let row = write_policy(tx, realm, id, &fields, tx.now().0)?;
     allowed.record_event(tx, "scope_policy.create", &id.to_string(), to_audit_json(&fields))?;
     Ok(TxDecision::Commit(Ok((id, row))))
@@ -114,7 +114,7 @@ pub(super) fn validate(
     for other in others {
         let other_fields = other.row.to_fields()?;
         if other_fields.is_equivalent_to(&fields) {
-            return Ok(Err(CreatePolicyError::Duplicate(other.key.1)));
+            return Ok(Err(CreatePolicyError::Duplicate(other.id())));
         }
         patterns += other_fields.pattern_count();
     }

@@ -7,7 +7,7 @@ use super::record::{PolicyId, RealmPolicies, ScopePolicies};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The reason a scope policy is not deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -42,9 +42,9 @@ pub fn delete(
     caller: &Caller,
 ) -> TxResult<(), DeletePolicyError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(old) = super::get(tx, realm, id)? else { return reject(DeletePolicyError::NotFound) };
+    let Some(old) = super::get(tx, realm, id)? else { return fail(DeletePolicyError::NotFound) };
     if if_revision.is_some_and(|expected| expected != old.revision) {
-        return reject(DeletePolicyError::RevisionMismatch);
+        return fail(DeletePolicyError::RevisionMismatch);
     }
     tx.delete::<ScopePolicies>(&(realm.clone(), id))?;
     allowed.record_event(tx, "scope_policy.delete", &id.to_string(), to_audit_json(&old.row.to_fields()?))?;

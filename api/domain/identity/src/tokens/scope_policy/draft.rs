@@ -8,6 +8,7 @@ use super::fields::PolicyFields;
 use super::matcher::ScopeMatcher;
 use super::record::{PolicyId, ScopePolicies, ScopePolicy};
 use super::update::UpdatePolicyError;
+use crate::RecordKey as _;
 use crate::access::{self, Caller, Permission};
 use crate::ids::RealmId;
 use crate::tokens::scope::{Scope, ScopeList, governing_scope};
@@ -18,7 +19,7 @@ pub struct ScopePolicyDraft {
     pub(crate) before: Vec<StoredRecord<ScopePolicies>>,
     pub(crate) after: Vec<StoredRecord<ScopePolicies>>,
     /// The removed policy and the added policy, where present.
-    changed: Vec<ScopePolicy>,
+    changed_policies: Vec<ScopePolicy>,
 }
 
 /// Lists the scopes that a policy names explicitly. A policy with regular expressions names none.
@@ -43,28 +44,28 @@ impl ScopePolicyDraft {
         access::authorize(read, realm, caller, Permission::ReadRealm)?;
         let before = super::list(read, realm)?;
         let (removed, mut after): (Vec<_>, Vec<_>) =
-            before.iter().cloned().partition(|policy| Some(policy.key.1) == old);
+            before.iter().cloned().partition(|policy| Some(policy.id()) == old);
         if old.is_some() && removed.is_empty() {
             return Ok(Err(UpdatePolicyError::NotFound));
         }
-        let mut changed: Vec<ScopePolicy> = removed.into_iter().map(|policy| policy.row).collect();
+        let mut changed_policies: Vec<ScopePolicy> = removed.into_iter().map(|policy| policy.row).collect();
         if let Some(new) = new {
             let mut row = ScopePolicy::default();
             match validate(read, realm, new, &after)? {
                 Ok(fields) => fields.write_to(&mut row),
                 Err(error) => return Ok(Err(error.into())),
             }
-            changed.push(row.clone());
+            changed_policies.push(row.clone());
             after.push(StoredRecord::uncommitted((realm.clone(), old.unwrap_or(PolicyId(u64::MAX))), row));
         }
-        Ok(Ok(Self { before, after, changed }))
+        Ok(Ok(Self { before, after, changed_policies }))
     }
 
     /// Returns the scopes that the changed policy names, and those of `others` that it matches.
     pub(crate) fn affected_scopes(&self, others: Vec<Scope>) -> Result<ScopeList, AbortError> {
         let mut scopes = others;
         let mut matchers = Vec::new();
-        for row in &self.changed {
+        for row in &self.changed_policies {
             scopes.extend(list_named_scopes(row)?);
             matchers.push((ScopeMatcher::from_policy(row)?, row.rule()?));
         }
@@ -74,6 +75,6 @@ impl ScopePolicyDraft {
 
     /// Returns whether the changed policy applies to this user, before or after the change.
     pub(crate) fn applies_to(&self, user: UserFacts<'_>) -> Result<bool, AbortError> {
-        self.changed.iter().try_fold(false, |applies, row| Ok(applies || find_level(row, user)?.is_some()))
+        self.changed_policies.iter().try_fold(false, |applies, row| Ok(applies || find_level(row, user)?.is_some()))
     }
 }

@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, StoredRecord};
 use super::kinds::{PolicyRule, UserSelector};
 use super::matcher::ScopeMatcher;
 use super::record::{PolicyId, ScopePolicies, ScopePolicy};
+use crate::RecordKey as _;
 use crate::ids::{GroupId, UserId};
 use crate::tokens::scope::{Scope, ScopeList};
 use crate::users::user::{Attribute, Provenance};
@@ -104,7 +105,7 @@ impl ApplicablePolicies {
             let rule = stored.row.rule()?;
             let matcher = ScopeMatcher::from_policy(&stored.row)?;
             let group = if let UserSelector::Group(group) = stored.row.selector()? { Some(group) } else { None };
-            policies.push(CompiledPolicy { level, group, id: stored.key.1, rule, matcher });
+            policies.push(CompiledPolicy { level, group, id: stored.id(), rule, matcher });
         }
         Ok(Self(policies))
     }

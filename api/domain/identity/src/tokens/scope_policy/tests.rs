@@ -3,6 +3,7 @@ use raft_store_core::Revision;
 
 use super::record::ScopePolicy;
 use super::*;
+use crate::RecordKey as _;
 use crate::testing::{root, vo};
 use crate::tokens::scope::{InvalidScopeError, Scope};
 use crate::tokens::token::testing::{TokenFixture, gid, uid};
@@ -28,7 +29,7 @@ fn fields(rule: PolicyRule, matching: MatchingPolicy, scopes: &[&str]) -> Policy
 
 fn stored_policies(fixture: &TokenFixture) -> Vec<(u64, PolicyFields)> {
     let policies = fixture.store.with_view(|view| list(view, &vo())).unwrap();
-    policies.into_iter().map(|policy| (policy.key.1.0, policy.row.to_fields().unwrap())).collect()
+    policies.into_iter().map(|policy| (policy.id().0, policy.row.to_fields().unwrap())).collect()
 }
 
 /// Returns whether a policy with these scopes matches the scope `requested`.
@@ -48,15 +49,15 @@ fn invalid_policies_are_rejected_with_the_reason() {
     use MatchingPolicy::{Equal, Path, Regexp};
     let fixture = setup();
     let long = "x".repeat(MAX_POLICY_SCOPE_BYTES + 1);
-    let many: Vec<String> = (0..=MAX_POLICY_SCOPES).map(|n| format!("s{n}")).collect();
-    let many: Vec<&str> = many.iter().map(String::as_str).collect();
+    let too_many_scopes: Vec<String> = (0..=MAX_POLICY_SCOPES).map(|n| format!("s{n}")).collect();
+    let too_many_scopes: Vec<&str> = too_many_scopes.iter().map(String::as_str).collect();
     let deep = "(".repeat(60) + "a" + &")".repeat(60);
     let scope_error = |index, error| InvalidPolicyError::Scope { index, error };
     for (matching, scopes, reason) in [
         (Equal, Some(&[][..]), InvalidPolicyError::EmptyScopes),
         (Path, None, InvalidPolicyError::ScopesRequired(Path)),
         (Regexp, None, InvalidPolicyError::ScopesRequired(Regexp)),
-        (Equal, Some(&many[..]), InvalidPolicyError::TooManyScopes),
+        (Equal, Some(&too_many_scopes[..]), InvalidPolicyError::TooManyScopes),
         (Equal, Some(&["ok", ""]), scope_error(1, PolicyScopeError::Empty)),
         (Equal, Some(&["ok", &long]), scope_error(1, PolicyScopeError::TooLong)),
         (Equal, Some(&["a b"]), scope_error(0, InvalidScopeError::Character.into())),

@@ -2,8 +2,8 @@
 
 use serde_json::{Map, Value, json};
 
-use super::groups::TokenGroup;
 use super::user_claims::ASSURANCE;
+use super::wlcg_groups::TokenGroup;
 use crate::ids::UserId;
 use crate::realms::realm::Realm;
 use crate::tokens::scope::ScopeList;

@@ -25,7 +25,7 @@ pub(super) fn build_claim(actors: &[String]) -> Option<Value> {
 /// Returns a token's actors, latest first.
 #[must_use]
 pub fn parse_actors(claims: &AccessClaims) -> Vec<String> {
-    let first = claims.rest.get(ACT);
+    let first = claims.other_claims.get(ACT);
     let chain = std::iter::successors(first, |act| act.get(ACT)).take(MAX_ACTORS + 1);
     chain.filter_map(|act| act.get("sub")?.as_str().map(str::to_owned)).collect()
 }

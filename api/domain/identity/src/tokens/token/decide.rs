@@ -8,6 +8,7 @@ use super::jti::GrantId;
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
 use super::user_claims::TokenUser;
+use crate::RecordKey as _;
 use crate::access;
 use crate::authentication::session::{Acr, Amr};
 use crate::clients::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
@@ -68,7 +69,7 @@ impl std::fmt::Display for DelegatedSubject {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExchangedSubject {
     /// The user or service that is the subject.
-    pub delegated: DelegatedSubject,
+    pub subject: DelegatedSubject,
     /// The grant that the token is issued under. Revoking it revokes the token.
     pub grant_id: Option<GrantId>,
     /// The actors, latest first, for the `act` claim (RFC 8693 §4.1).
@@ -141,7 +142,7 @@ pub struct TokenPermit {
     pub(super) issuer: String,
     pub(super) client: ClientId,
     pub(super) login: Option<UserLogin>,
-    pub(super) exchanged: Option<ExchangedSubject>,
+    pub(super) exchanged_subject: Option<ExchangedSubject>,
     pub(super) grant_id: Option<GrantId>,
     pub(super) group_limit: Option<GroupLimit>,
     /// The user's roles in the audience and, for the ID token, in the client.
@@ -151,7 +152,7 @@ pub struct TokenPermit {
     pub(super) lifetime: u32,
     pub(super) profile: JwtProfile,
     pub(super) nbf_offset: Option<u32>,
-    pub(super) authn_info: bool,
+    pub(super) include_authn_info: bool,
     pub(super) id_token_lifetime: u32,
     pub(super) require_auth_time: bool,
     /// Whether the access token follows RFC 9068.
@@ -180,7 +181,7 @@ impl TokenSubject {
     const fn user(&self) -> Option<UserId> {
         match self {
             Self::User(subject) => Some(subject.user),
-            Self::Exchanged(ExchangedSubject { delegated: DelegatedSubject::User(user), .. }) => Some(*user),
+            Self::Exchanged(ExchangedSubject { subject: DelegatedSubject::User(user), .. }) => Some(*user),
             Self::Client | Self::Exchanged(_) => None,
         }
     }
@@ -348,7 +349,7 @@ pub(super) fn decide_with(
         group_limit: request.subject.group_limit(),
         exchanged: exchanged.is_some(),
         service: exchanged
-            .and_then(|subject| if let DelegatedSubject::Service(id) = &subject.delegated { Some(id) } else { None }),
+            .and_then(|subject| if let DelegatedSubject::Service(id) = &subject.subject { Some(id) } else { None }),
         grant_type: request.grant_type,
         scopes: match request.subject {
             TokenSubject::Client => ScopeSource::Request(request.scopes),
@@ -371,7 +372,8 @@ pub(super) fn decide_with(
     {
         return Ok(Err(IssueTokenError::SecondFactorRequired));
     }
-    let applications = request.audience.values().iter().map(String::as_str).chain([request.client.key.1.as_str()]);
+    let applications =
+        request.audience.values().iter().map(String::as_str).chain([request.client.client_id().as_str()]);
     let roles = signed_in
         .as_ref()
         .map(|login| TokenRoles::load(read, request.client, &login.user, evaluation.profile, applications));
@@ -386,10 +388,10 @@ pub(super) fn decide_with(
     let nbf = evaluation.profile.has_nbf(settings.include_nbf);
     Ok(Ok(TokenPermit {
         issuer: settings.issuer.clone(),
-        client: request.client.key.1.clone(),
+        client: request.client.client_id().clone(),
         login: signed_in,
         grant_id: request.subject.grant_id(),
-        exchanged: exchanged.cloned(),
+        exchanged_subject: exchanged.cloned(),
         group_limit: request.subject.group_limit().cloned(),
         scopes,
         audience: request.audience.clone(),
@@ -397,7 +399,7 @@ pub(super) fn decide_with(
         lifetime: compute_lifetime(client, settings, request.expires_in).min(roles_seconds_left),
         profile: evaluation.profile,
         nbf_offset: nbf.then_some(settings.nbf_offset_seconds),
-        authn_info: settings.include_authn_info,
+        include_authn_info: settings.include_authn_info,
         id_token_lifetime: match client.id_token_validity_seconds {
             0 => settings.id_token_seconds.min(roles_seconds_left),
             seconds => seconds.min(roles_seconds_left),

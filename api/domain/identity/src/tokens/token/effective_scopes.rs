@@ -20,7 +20,7 @@ impl AccessClaims {
 
     /// Returns the strings of an array claim, or nothing if the claim is of another type.
     pub(super) fn string_array(&self, claim: &str) -> Vec<String> {
-        let values = self.rest.get(claim).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+        let values = self.other_claims.get(claim).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
         values.iter().filter_map(Value::as_str).map(str::to_owned).collect()
     }
 }
@@ -28,7 +28,7 @@ impl AccessClaims {
 impl JwtProfile {
     /// Returns the profile that a token was issued with.
     pub(super) fn from_claims(claims: &AccessClaims) -> Self {
-        let has_claim = |claim| claims.rest.contains_key(claim);
+        let has_claim = |claim| claims.other_claims.contains_key(claim);
         if has_claim(WLCG_VERSION_CLAIM) {
             Self::Wlcg
         } else if has_claim(VOPERSON_ID) {

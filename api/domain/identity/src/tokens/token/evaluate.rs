@@ -134,14 +134,14 @@ pub(super) fn evaluate(
     realm: &StoredRecord<Realms>,
     input: &EvaluationInput<'_>,
 ) -> Result<TokenEvaluation, AbortError> {
-    let held = input.client.row.scopes()?;
+    let client_scopes = input.client.row.scopes()?;
     let path_scopes = realm.row.path_scopes.as_slice();
-    let profile = JwtProfile::choose(&held, realm.row.default_profile()?);
+    let profile = JwtProfile::choose(&client_scopes, realm.row.default_profile()?);
     let (token_user, user_error) = load_user(read, realm, input)?;
     let mut error = check_client(input).or(user_error);
     let scopes = match (input.user, &token_user) {
         (None, _) => {
-            let mut verdicts = evaluate_scopes(&held, path_scopes, input.scopes, |_| ScopeVerdict::HELD);
+            let mut verdicts = evaluate_scopes(&client_scopes, path_scopes, input.scopes, |_| ScopeVerdict::HELD);
             let service = input.service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
             let subject = service.as_ref().unwrap_or(input.client);
             // The owners are not present, just like a user whose token is refreshed.
@@ -152,13 +152,13 @@ pub(super) fn evaluate(
         }
         (Some(_), Some(token_user)) => {
             let policies = token_user.load_policies(read, realm)?;
-            let roles = load_roles(read, realm, token_user, &held)?;
+            let roles = load_roles(read, realm, token_user, &client_scopes)?;
             let evaluate_held = |scope: &Scope| evaluate_for_user(&policies, token_user, &roles, scope);
-            let verdicts = evaluate_scopes(&held, path_scopes, input.scopes, evaluate_held);
+            let verdicts = evaluate_scopes(&client_scopes, path_scopes, input.scopes, evaluate_held);
             // A grant holds the scopes that its user saw, and nothing is added later.
             if matches!(input.scopes, ScopeSource::Request(_)) {
                 let verdicts =
-                    expand_capability_sets(verdicts, token_user, &policies, &held, path_scopes, evaluate_held);
+                    expand_capability_sets(verdicts, token_user, &policies, &client_scopes, path_scopes, evaluate_held);
                 add_self_service_scopes(verdicts, evaluate_held)?
             } else {
                 verdicts
@@ -178,10 +178,10 @@ pub(super) fn current_user_scopes(
     token_user: &TokenUser,
     scopes: &ScopeList,
 ) -> Result<ScopeList, AbortError> {
-    let held = client.row.scopes()?;
+    let client_scopes = client.row.scopes()?;
     let policies = token_user.load_policies(read, realm)?;
-    let roles = load_roles(read, realm, token_user, &held)?;
-    let verdicts = evaluate_scopes(&held, &realm.row.path_scopes, ScopeSource::Grant(scopes), |scope| {
+    let roles = load_roles(read, realm, token_user, &client_scopes)?;
+    let verdicts = evaluate_scopes(&client_scopes, &realm.row.path_scopes, ScopeSource::Grant(scopes), |scope| {
         evaluate_for_user(&policies, token_user, &roles, scope)
     });
     let granted = verdicts.into_iter().filter(|(_, verdict)| verdict.is_granted());
@@ -197,9 +197,9 @@ pub(super) fn current_client_scopes(
     service: Option<&ClientId>,
     scopes: &ScopeList,
 ) -> Result<ScopeList, AbortError> {
-    let held = client.row.scopes()?;
-    let held = HeldScopes::new(&held, &realm.row.path_scopes);
-    let scopes = scopes.iter().filter(|scope| held.allows(scope)).cloned().collect();
+    let client_scopes = client.row.scopes()?;
+    let held_scopes = HeldScopes::new(&client_scopes, &realm.row.path_scopes);
+    let scopes = scopes.iter().filter(|scope| held_scopes.allows(scope)).cloned().collect();
     let service = service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
     owner_limits::remaining_scopes(read, realm, service.as_ref().unwrap_or(client), scopes)
 }
@@ -244,16 +244,16 @@ fn load_user(
 }
 
 fn evaluate_scopes(
-    held: &ScopeList,
+    client_scopes: &ScopeList,
     path_scopes: &[String],
     source: ScopeSource<'_>,
     evaluate_held: impl Fn(&Scope) -> ScopeVerdict,
 ) -> Vec<(Scope, ScopeVerdict)> {
     let checked = match source {
-        ScopeSource::Request(requested) => check_requested(held, requested, path_scopes),
+        ScopeSource::Request(requested) => check_requested(client_scopes, requested, path_scopes),
         // An empty list means that no scope was left in the grant, not that all are requested.
         ScopeSource::Grant(scopes) if scopes.is_empty() => Vec::new(),
-        ScopeSource::Grant(scopes) => check_requested(held, Some(scopes), path_scopes),
+        ScopeSource::Grant(scopes) => check_requested(client_scopes, Some(scopes), path_scopes),
     };
     let decide_scope = |scope: &Scope, error: Result<(), ScopeRequestError>| match (error, source) {
         (Ok(()), _) => evaluate_held(scope),
@@ -275,7 +275,7 @@ fn expand_capability_sets(
     mut verdicts: Vec<(Scope, ScopeVerdict)>,
     token_user: &TokenUser,
     policies: &ApplicablePolicies,
-    held: &ScopeList,
+    client_scopes: &ScopeList,
     path_scopes: &[String],
     evaluate_held: impl Fn(&Scope) -> ScopeVerdict,
 ) -> Vec<(Scope, ScopeVerdict)> {
@@ -286,13 +286,14 @@ fn expand_capability_sets(
             *verdict = ScopeVerdict::Rejected(ScopeRequestError::NotMember(scope.clone()));
             continue;
         };
-        let permitted = policies.scopes_permitted_to(group, held);
-        let held = HeldScopes::new(held, path_scopes);
+        let permitted = policies.scopes_permitted_to(group, client_scopes);
+        let held_scopes = HeldScopes::new(client_scopes, path_scopes);
         additional.extend(
             permitted
                 .iter()
                 .filter(|candidate| {
-                    held.allows(candidate) && ScopePrivilege::from_scope(candidate.as_str()) == ScopePrivilege::None
+                    held_scopes.allows(candidate)
+                        && ScopePrivilege::from_scope(candidate.as_str()) == ScopePrivilege::None
                 })
                 .cloned(),
         );
@@ -327,12 +328,12 @@ pub(super) fn load_roles(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     token_user: &TokenUser,
-    held: &ScopeList,
+    client_scopes: &ScopeList,
 ) -> Result<Vec<Role>, AbortError> {
     let needs_role = |scope: &Scope| {
         !matches!(ScopePrivilege::from_scope(scope.as_str()), ScopePrivilege::None | ScopePrivilege::OwnAccount)
     };
-    if token_user.is_limited() || !held.iter().any(needs_role) {
+    if token_user.is_limited() || !client_scopes.iter().any(needs_role) {
         return Ok(Vec::new());
     }
     let mut roles: Vec<Role> = admin_role::in_user_record(token_user.row()).collect();

@@ -75,9 +75,9 @@ impl TestRng {
 
 fn random_fixture(rng: &mut TestRng) -> TokenFixture {
     let sample_scopes = |rng: &mut TestRng| {
-        let mut held = rng.sample(&HELD_SCOPES, 10);
-        held.push("openid");
-        scope_list(&held.join(" ")).to_string()
+        let mut client_scopes = rng.sample(&HELD_SCOPES, 10);
+        client_scopes.push("openid");
+        scope_list(&client_scopes.join(" ")).to_string()
     };
     let fixture = TokenFixture::new(&new_realm("vo"), &sample_scopes(rng));
     fixture.add_user(2, "bob");
@@ -181,19 +181,19 @@ fn an_explanation_equals_what_is_issued() {
     let mut dropped = 0;
     for fixture_index in 0..FIXTURES {
         let fixture = random_fixture(&mut rng);
-        for case in 0..CASES {
+        for case_index in 0..CASES {
             let user = [None, Some(1), Some(1), Some(2), Some(3), Some(77)][rng.below(6)];
             // Use the wrong client in one case of nine: `robot` gets no user tokens, and `app` gets no token for
             // itself.
             let app = if (rng.below(9) == 0) == user.is_some() { "robot" } else { "app" };
             let requested = scope_list(&rng.sample(&REQUESTED_SCOPES, 5).join(" "));
             let reported = explain_request(&fixture, app, user, &requested);
-            let real = issue_through_endpoints(&fixture, app, user, &requested);
-            let context = format!("world {fixture_index} case {case}: {app} {user:?} {requested}");
-            assert_eq!(reported.outcome, real.clone().map(|(scopes, _)| scopes), "{context}");
-            assert_eq!(reported.groups, real.map(|(_, groups)| groups).unwrap_or_default(), "{context}");
+            let issue_result = issue_through_endpoints(&fixture, app, user, &requested);
+            let context = format!("world {fixture_index} case {case_index}: {app} {user:?} {requested}");
+            assert_eq!(reported.outcome, issue_result.clone().map(|(scopes, _)| scopes), "{context}");
+            assert_eq!(reported.groups, issue_result.map(|(_, groups)| groups).unwrap_or_default(), "{context}");
 
-            let held = fixture
+            let client_scopes = fixture
                 .store
                 .with_view(|view| client::get(view, &vo(), &id(app)))
                 .unwrap()
@@ -204,8 +204,8 @@ fn an_explanation_equals_what_is_issued() {
             match &reported.outcome {
                 Err(_) => rejected_count += 1,
                 Ok(scopes) => {
-                    let held = crate::tokens::scope::HeldScopes::new(&held, &[]);
-                    assert!(scopes.iter().all(|scope| held.allows(scope)), "{context}");
+                    let held_scopes = crate::tokens::scope::HeldScopes::new(&client_scopes, &[]);
+                    assert!(scopes.iter().all(|scope| held_scopes.allows(scope)), "{context}");
                     let verdicts =
                         reported.scopes.iter().filter(|scope| matches!(scope.verdict, ScopeVerdict::Granted(_)));
                     let listed: ScopeList = verdicts.map(|item| item.scope.clone()).collect();

@@ -267,8 +267,9 @@ fn realms_with_the_same_key_reject_each_others_tokens() {
     assert_eq!(result.unwrap_err(), TokenVerificationError::Issuer);
     let proof = client::ClientProof::Secret(crate::testing::SECRET, client::AuthMethod::ClientSecretBasic);
     let presented = client::PresentedCredentials { client_id: "robot", proof };
-    let elsewhere = fixture.store.with_view(|view| client::authenticate(view, &atlas.key, &presented)).unwrap();
-    assert_eq!(elsewhere.unwrap_err(), client::ClientAuthError::UnknownClient);
+    let other_realm_result =
+        fixture.store.with_view(|view| client::authenticate(view, &atlas.key, &presented)).unwrap();
+    assert_eq!(other_realm_result.unwrap_err(), client::ClientAuthError::UnknownClient);
     // Revoking all tokens of the other realm does not revoke ours either.
     fixture.store.run(|tx| revoke_all(tx, &atlas.key, &crate::testing::root())).unwrap();
     assert!(fixture.is_active(&token));

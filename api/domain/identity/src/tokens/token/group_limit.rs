@@ -1,7 +1,7 @@
 //! Limits a token to some of its user's groups, because the proxy certificate that it was issued for has only those.
 
-use super::groups::TokenGroup;
 use super::verify::AccessClaims;
+use super::wlcg_groups::TokenGroup;
 
 /// The claim that lists these groups. Token exchange and introspection reveal no others.
 pub(super) const PROXY_GROUPS: &str = "proxy_groups";
@@ -18,7 +18,7 @@ impl GroupLimit {
 
     /// Returns the limit of an issued token, or `None` if it may include all groups.
     pub(super) fn from_claims(claims: &AccessClaims) -> Option<Self> {
-        claims.rest.contains_key(PROXY_GROUPS).then(|| Self(claims.string_array(PROXY_GROUPS)))
+        claims.other_claims.contains_key(PROXY_GROUPS).then(|| Self(claims.string_array(PROXY_GROUPS)))
     }
 
     pub(super) fn contains(&self, group: &TokenGroup) -> bool {

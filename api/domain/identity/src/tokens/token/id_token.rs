@@ -80,7 +80,7 @@ struct IdTokenPayload<'a> {
     #[serde(skip_serializing_if = "str::is_empty")]
     sid: &'a str,
     #[serde(flatten)]
-    personal: Map<String, Value>,
+    user_claims: Map<String, Value>,
 }
 
 /// Builds and signs the ID token for a permit. `random` must be fresh random bytes.
@@ -138,9 +138,9 @@ pub(super) fn build_claims(
     let login = permit.login.as_ref().filter(|_| permit.has_id_token()).ok_or(IdTokenError::NotPermitted)?;
     let iat = permit.now.seconds();
     let wlcg = permit.profile == JwtProfile::Wlcg;
-    let mut personal = build_user_claims(permit, &login.user);
-    permit.add_wlcg_groups(&mut personal);
-    personal.extend(permit.roles.to_claims(permit.profile, &[permit.client.as_str()]));
+    let mut user_claims = build_user_claims(permit, &login.user);
+    permit.add_wlcg_groups(&mut user_claims);
+    user_claims.extend(permit.roles.to_claims(permit.profile, &[permit.client.as_str()]));
     let claims = IdTokenPayload {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),
@@ -157,7 +157,7 @@ pub(super) fn build_claims(
         acr: login.acr(),
         amr: login.amr(),
         sid: &permit.sid,
-        personal,
+        user_claims,
     };
     // Claims contain only strings, numbers and objects of these, so serialisation cannot fail.
     serde_json::to_vec(&claims).map_err(|_| IdTokenError::TooLarge)
@@ -185,7 +185,7 @@ struct HintPayload {
     iat: u64,
     exp: u64,
     #[serde(flatten, deserialize_with = "deserialize_unique_members")]
-    rest: Map<String, Value>,
+    other_claims: Map<String, Value>,
 }
 
 /// Verifies the signature, issuer and format of an ID token of this realm. Access tokens are rejected.
@@ -219,10 +219,10 @@ pub fn verify_id_token(
         Ok(claims) => claims,
         Err(error) => return Ok(Err(error)),
     };
-    let is_own = claims.kid == kid && !FOREIGN_CLAIMS.iter().any(|name| claims.rest.contains_key(*name));
+    let is_own = claims.kid == kid && !FOREIGN_CLAIMS.iter().any(|name| claims.other_claims.contains_key(*name));
     let (true, Ok(subject), Ok(client)) = (is_own, UserId::parse(&claims.sub), ClientId::parse(&claims.aud)) else {
         return Ok(Err(TokenVerificationError::Malformed));
     };
-    let user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.rest), subject)?;
+    let user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.other_claims), subject)?;
     Ok(Ok(IdTokenClaims { user, client, iat: claims.iat, exp: claims.exp }))
 }

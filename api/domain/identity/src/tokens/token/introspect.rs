@@ -5,11 +5,12 @@ use serde_json::{Map, Value, json};
 
 use super::active::{ActiveToken, InactiveTokenReason, check_active};
 use super::evaluate::{current_client_scopes, current_user_scopes};
-use super::groups::retain_current;
 use super::profile::JwtProfile;
 use super::roles;
 use super::user_claims::{ROLES, TokenUser, WLCG_GROUPS, is_user_claim};
 use super::verify::{AccessClaims, VerifiedToken, verify};
+use super::wlcg_groups::retain_current;
+use crate::RecordKey as _;
 use crate::clients::client::AuthenticatedClient;
 use crate::protocols::oauth::refresh::{self, ActiveRefreshToken, RefreshTokenError};
 use crate::realms::realm::Realms;
@@ -170,7 +171,7 @@ fn introspect_refresh_token(
     if !scopes.is_empty() {
         out.insert("scope".into(), scopes.to_string().into());
     }
-    out.insert("client_id".into(), client.key.1.as_str().into());
+    out.insert("client_id".into(), client.client_id().as_str().into());
     out.insert("exp".into(), Timestamp(family.row.expires_ms).seconds().into());
     out.insert("iat".into(), Timestamp(family.row.created_ms).seconds().into());
     out.insert("sub".into(), sub.into());
@@ -219,7 +220,7 @@ fn build_fields(
     out.insert("iss".into(), claims.iss.into());
     out.insert("jti".into(), claims.jti.into());
     out.append(&mut user_claims);
-    for (name, value) in claims.rest {
+    for (name, value) in claims.other_claims {
         if !is_user_claim(&name) {
             out.entry(name).or_insert(value);
         }
@@ -232,9 +233,9 @@ fn build_fields(
 fn build_user_claims(claims: &AccessClaims, scopes: &ScopeList, token_user: &TokenUser) -> Map<String, Value> {
     let profile = JwtProfile::from_claims(claims);
     let mut out = token_user.token_claims(scopes, profile);
-    out.retain(|name, _| claims.rest.contains_key(name) || (profile == JwtProfile::Iam && name != "attr"));
+    out.retain(|name, _| claims.other_claims.contains_key(name) || (profile == JwtProfile::Iam && name != "attr"));
     for claim in ["groups", ROLES, WLCG_GROUPS] {
-        if claims.rest.contains_key(claim) && (claim != ROLES || profile == JwtProfile::Kc) {
+        if claims.other_claims.contains_key(claim) && (claim != ROLES || profile == JwtProfile::Kc) {
             out.remove(claim);
             let groups = retain_current(&claims.string_array(claim), token_user.groups());
             if !groups.is_empty() {

@@ -5,6 +5,7 @@
 //! gives the reasons for a decision.
 
 mod aarc_claims;
+mod access_token;
 mod act;
 mod active;
 mod decide;
@@ -12,10 +13,8 @@ mod effective_scopes;
 mod evaluate;
 mod explain;
 mod group_limit;
-mod groups;
 mod id_token;
 mod introspect;
-mod issue;
 pub mod jti;
 mod owner_limits;
 pub(crate) mod pairwise;
@@ -31,6 +30,7 @@ mod size;
 mod user_claims;
 mod userinfo;
 mod verify;
+mod wlcg_groups;
 
 #[cfg(test)]
 mod capability_set_test;
@@ -50,6 +50,7 @@ mod user_test;
 mod userinfo_test;
 
 pub(crate) use aarc_claims::CLAIMS as AFFILIATION_CLAIMS;
+pub use access_token::{PreparedToken, issue};
 pub use act::{MAX_ACTORS, parse_actors};
 pub use active::{ActiveToken, ConsentNotBefore, InactiveTokenReason, check_active};
 pub use decide::{
@@ -63,7 +64,6 @@ pub use group_limit::GroupLimit;
 pub(crate) use id_token::MAX_ID_TOKEN_BYTES;
 pub use id_token::{IdTokenClaims, IdTokenError, IdTokenRequest, issue_id_token, verify_id_token};
 pub use introspect::{Introspection, IntrospectionDenial, IntrospectionInactiveReason, introspect};
-pub use issue::{PreparedToken, issue};
 pub use jti::{GrantId, Jti};
 pub(crate) use owner_limits::list_blocked_owners;
 pub use preview::{TokenPreview, preview_tokens};

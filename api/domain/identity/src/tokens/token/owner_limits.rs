@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::evaluate::{ScopeDropReason, ScopeVerdict, evaluate_for_user, load_roles};
 use super::user_claims::TokenUser;
 use super::verify::AccessClaims;
+use crate::RecordKey as _;
 use crate::clients::client::{Clients, GrantType, registration};
 use crate::ids::{RealmId, UserId};
 use crate::realms::realm::{self, Realms};
@@ -110,7 +111,7 @@ pub(super) fn is_token_blocked(
     if subject.row.owner_scope.is_empty() || load_active_owners(read, subject, AccessMethod::AccessToken)?.is_some() {
         return Ok(false);
     }
-    let realm = realm::get(read, &subject.key.0)?.ok_or_else(|| AbortError::corrupt("realm of a client"))?;
+    let realm = realm::get(read, subject.realm_id())?.ok_or_else(|| AbortError::corrupt("realm of a client"))?;
     let scopes = claims.scopes();
     Ok(scopes.is_empty() || remaining_scopes(read, &realm, subject, scopes.clone())? != scopes)
 }

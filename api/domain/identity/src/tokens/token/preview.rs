@@ -12,7 +12,7 @@ use super::explain::{PreviewRequest, TokenExplanation, explain};
 use super::id_token::ResponseBinding;
 use super::jti::{GrantId, Jti};
 use super::verify::AccessClaims;
-use super::{id_token, issue, userinfo};
+use super::{access_token, id_token, userinfo};
 use crate::access::{self, Caller, Permission};
 use crate::authentication::session::LiveSession;
 use crate::clients::client::{self, AuthMethod, Client, Clients, GrantType, registration};
@@ -131,7 +131,7 @@ fn parse_object(json: &[u8]) -> Result<Map<String, Value>, AbortError> {
 impl TokenPreview {
     fn fill(&mut self, permit: &TokenPermit) -> Result<(), AbortError> {
         let jti = Jti { revision: permit.revision, grant_id: None, random: [0; 16] };
-        let claims = match issue::build_claims(permit, &jti) {
+        let claims = match access_token::build_claims(permit, &jti) {
             Ok((_, claims)) => claims,
             Err(error) => {
                 self.explanation.outcome = Err(error);
@@ -198,11 +198,11 @@ mod tests {
             preview_tokens(view, &realm, Some(&id("app")), Some(&requested), &session, &caller).map(Result::unwrap)
         });
         let preview = preview.unwrap();
-        let real = fixture.issue_access_token("openid profile");
-        assert_eq!(Value::Object(preview.userinfo), fixture.userinfo(&real).unwrap());
-        let mut real = fixture.claims(&fixture.permit("openid profile"));
-        real.as_object_mut().unwrap().remove("jti");
-        assert_eq!(Value::Object(preview.access_token), real);
+        let issued_token = fixture.issue_access_token("openid profile");
+        assert_eq!(Value::Object(preview.userinfo), fixture.userinfo(&issued_token).unwrap());
+        let mut issued_claims = fixture.claims(&fixture.permit("openid profile"));
+        issued_claims.as_object_mut().unwrap().remove("jti");
+        assert_eq!(Value::Object(preview.access_token), issued_claims);
         assert_eq!(preview.id_token["aud"], "app");
         assert!(!preview.id_token.contains_key("at_hash") && !preview.id_token.contains_key("jti"));
     }

@@ -19,6 +19,7 @@ use super::active::ConsentNotBefore;
 use super::pairwise;
 use super::revoked_grant::{RevokedGrant, RevokedGrants};
 use super::revoked_token::{RevokedTokens, SKEW_SECONDS};
+use crate::RecordKey as _;
 use crate::clients::client::{AuthenticatedClient, ClientNotBefore, Clients};
 use crate::events::audit;
 use crate::ids::{RealmId, UserId};
@@ -58,10 +59,10 @@ impl Table for ErasedSubjects {
 
 /// Keeps a user on the revocation list when their marker is about to be erased.
 pub(crate) fn record_erased_user(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), AbortError> {
-    let at = (realm.clone(), pairwise::to_subject(tx, realm, ERASED_SECTOR, user)?);
+    let subject_key = (realm.clone(), pairwise::to_subject(tx, realm, ERASED_SECTOR, user)?);
     let expires_ms = tx.now().plus_ms(RETENTION_MS).0;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    tx.put::<ErasedSubjects>(at, RevokedGrant { expires_ms }).map(drop)
+    tx.put::<ErasedSubjects>(subject_key, RevokedGrant { expires_ms }).map(drop)
 }
 
 /// The reason a page of the revocation list is not returned.
@@ -134,7 +135,7 @@ impl PageBuilder<'_> {
             }
             1 => {
                 for grant in self.scan_records::<RevokedGrants>()? {
-                    self.add(&format!("grant {}", BASE64_URL_SAFE_NO_PAD.encode(grant.key.1.0)), grant.revision.0);
+                    self.add(&format!("grant {}", BASE64_URL_SAFE_NO_PAD.encode(grant.id().0)), grant.revision.0);
                 }
             }
             2 => {
@@ -149,23 +150,23 @@ impl PageBuilder<'_> {
                 }
             }
             3 => {
-                for ((_, client), at) in self.scan_markers::<ClientNotBefore>()? {
-                    self.add(&format!("client {client}"), at.0);
+                for ((_, client), not_before) in self.scan_markers::<ClientNotBefore>()? {
+                    self.add(&format!("client {client}"), not_before.0);
                 }
             }
             4 => {
-                for ((_, user), at) in self.scan_markers::<UserNotBefore>()? {
-                    self.add(&format!("subject {}", self.subject(user)?), at.0);
+                for ((_, user), not_before) in self.scan_markers::<UserNotBefore>()? {
+                    self.add(&format!("subject {}", self.subject(user)?), not_before.0);
                 }
             }
             5 => {
-                for ((_, user, client), at) in self.scan_markers::<ConsentNotBefore>()? {
-                    self.add(&format!("consent {} {client}", self.subject(user)?), at.0);
+                for ((_, user, client), not_before) in self.scan_markers::<ConsentNotBefore>()? {
+                    self.add(&format!("consent {} {client}", self.subject(user)?), not_before.0);
                 }
             }
             6 if self.view.level() >= ErasedSubjects::SINCE => {
                 for erased in self.scan_records::<ErasedSubjects>()? {
-                    let user = pairwise::to_user_id(self.view, self.realm, ERASED_SECTOR, erased.key.1)?;
+                    let user = pairwise::to_user_id(self.view, self.realm, ERASED_SECTOR, erased.user_id())?;
                     self.add(&format!("subject {}", self.subject(user)?), erased.revision.0);
                 }
             }
@@ -209,8 +210,8 @@ pub fn build_revocation_page(
         remaining: RECORDS_PER_PAGE,
         entries,
     };
-    if let Some(at) = view.marker::<RealmNotBefore>(&realm.key)? {
-        builder.add("realm", at.0);
+    if let Some(not_before) = view.marker::<RealmNotBefore>(&realm.key)? {
+        builder.add("realm", not_before.0);
     }
     while builder.scan_kind(kind)? && builder.after.is_none() {
         kind += 1;
@@ -218,11 +219,11 @@ pub fn build_revocation_page(
     let next = builder.after.map(|key| BASE64_URL_SAFE_NO_PAD.encode([vec![kind], key].concat()));
     let mut lost = Vec::new();
     for incarnation in 0..crate::restore::incarnation_of(view.revision()) {
-        let past = (view.level() >= PastIncarnations::SINCE)
+        let past_incarnation = (view.level() >= PastIncarnations::SINCE)
             .then(|| view.get::<PastIncarnations>(&incarnation))
             .transpose()?
             .flatten();
-        lost.extend(past.map(|past| crate::restore::lost_revision_range(incarnation, &past.row)));
+        lost.extend(past_incarnation.map(|past| crate::restore::lost_revision_range(incarnation, &past.row)));
     }
     let claims = json!({
         "iss": realm.row.issuer, "aud": caller.id().as_str(), "iat": view.now().seconds(), "sector": sector,

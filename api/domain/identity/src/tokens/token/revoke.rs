@@ -14,7 +14,7 @@ use crate::ids::RealmId;
 use crate::protocols::oauth::refresh::{self, RefreshRevocationOutcome};
 use crate::realms::realm::{RealmNotBefore, Realms, Settings};
 use crate::tokens::keys::{KeyCache, TokenVerificationError};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The outcome of a revocation. The client gets a success response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,7 +106,7 @@ impl ClassifiedError for TokenNotFoundError {
 pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> TxResult<(), TokenNotFoundError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     if !Jti::parse(id).is_ok_and(|jti| jti.revision <= tx.revision()) {
-        return reject(TokenNotFoundError);
+        return fail(TokenNotFoundError);
     }
     let key = (realm.clone(), id.to_owned());
     if tx.get::<RevokedTokens>(&key)?.is_some() {

@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use super::profile::JwtProfile;
 use super::user_claims::{REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF, TokenUser};
 use super::verify::AccessClaims;
+use crate::RecordKey as _;
 use crate::access;
 use crate::clients::client::Clients;
 use crate::ids::ClientId;
@@ -33,7 +34,7 @@ impl TokenRoles {
         profile: JwtProfile,
         applications: impl IntoIterator<Item = &'a str>,
     ) -> Result<Self, AbortError> {
-        let mut catalogues = CatalogueCache::new(read, &client.key.0);
+        let mut catalogues = CatalogueCache::new(read, client.realm_id());
         let mut relevant = Vec::new();
         let clients =
             applications.into_iter().filter(|id| access::can_carry_roles(client, id) && ClientId::parse(id).is_ok());
@@ -55,7 +56,9 @@ impl TokenRoles {
     /// Returns the seconds until the first role expires, at least one. A role that the user holds in several ways lasts
     /// until the last of them expires.
     pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
-        let effective_expiry = |held: &EffectiveAppRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
+        let effective_expiry = |effective_role: &EffectiveAppRole| {
+            if effective_role.ends_ms == 0 { u64::MAX } else { effective_role.ends_ms }
+        };
         let expiries = self
             .0
             .chunk_by(|left, right| left.role == right.role)
@@ -103,7 +106,7 @@ pub(super) fn current_role_claims(
     token_user: &TokenUser,
     claims: &AccessClaims,
 ) -> Result<Map<String, Value>, AbortError> {
-    if ![ROLES_OF, REALM_ACCESS, RESOURCE_ACCESS].iter().any(|claim| claims.rest.contains_key(*claim)) {
+    if ![ROLES_OF, REALM_ACCESS, RESOURCE_ACCESS].iter().any(|claim| claims.other_claims.contains_key(*claim)) {
         return Ok(Map::new());
     }
     let profile = JwtProfile::from_claims(claims);
@@ -114,7 +117,7 @@ pub(super) fn current_role_claims(
     }
     let mut now = TokenRoles::load(read, client, token_user, profile, applications.iter().copied())?
         .to_claims(profile, &applications);
-    retain_common(&mut now, &claims.rest);
+    retain_common(&mut now, &claims.other_claims);
     Ok(now)
 }
 

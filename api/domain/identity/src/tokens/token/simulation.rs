@@ -6,6 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 
 use super::evaluate::{ScopeGrantReason, ScopeVerdict, evaluate_for_user, load_roles};
 use super::user_claims::TokenUser;
+use crate::RecordKey as _;
 use crate::clients::client;
 use crate::realms::realm::Realms;
 use crate::tokens::realm_scope;
@@ -27,7 +28,7 @@ pub fn list_scopes_in_use(view: &View<'_>, realm: &StoredRecord<Realms>) -> Resu
     loop {
         let clients = client::list(view, &realm.key, after.as_ref(), client::MAX_PAGE)?;
         let Some(last) = clients.last() else { break };
-        after = Some(last.key.1.clone());
+        after = Some(last.client_id().clone());
         scope_names.extend(clients.iter().flat_map(|client| client.row.scope.split_whitespace()).map(str::to_owned));
     }
     Ok(scope_names.iter().filter_map(|scope| Scope::parse(scope).ok()).collect())
@@ -103,8 +104,9 @@ impl ScopePolicySimulation {
         };
         let before = granted_scopes(&self.draft.before)?;
         let after = granted_scopes(&self.draft.after)?;
-        let difference =
-            |some: &[Scope], others: &[Scope]| some.iter().filter(|item| !others.contains(item)).cloned().collect();
+        let difference = |candidate_scopes: &[Scope], others: &[Scope]| {
+            candidate_scopes.iter().filter(|item| !others.contains(item)).cloned().collect()
+        };
         Ok([difference(&after, &before), difference(&before, &after)])
     }
 }

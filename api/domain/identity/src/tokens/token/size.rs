@@ -2,9 +2,9 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
+use super::access_token;
 use super::decide::{DecisionInput, TokenSubject, UserSubject, decide_with};
 use super::explain::{PreviewRequest, preview_scopes};
-use super::issue;
 use super::jti::{GrantId, Jti};
 use crate::authentication::session::Amr;
 use crate::realms::realm::Realms;
@@ -53,7 +53,7 @@ pub fn estimate_size(
     };
     let Ok(permit) = decide_with(read, realm, &input)? else { return Ok(None) };
     let jti = Jti { revision: permit.revision, grant_id: Some(grant), random: [0; 16] };
-    Ok(issue::build_claims(&permit, &jti).ok().map(|(_, claims)| TokenSizeEstimate {
+    Ok(access_token::build_claims(&permit, &jti).ok().map(|(_, claims)| TokenSizeEstimate {
         roles: permit.roles.names().into_iter().collect(),
         bytes: claims.len().div_ceil(3) * 4 + JWT_OVERHEAD_BYTES,
     }))

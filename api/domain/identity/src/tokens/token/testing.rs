@@ -112,8 +112,9 @@ impl TokenFixture {
     }
 
     pub(crate) fn join(&self, user: u8, group_number: u8) {
-        let by = Provenance::Administrator;
-        self.transact(|tx| group::add_member(tx, &vo(), uid(user), gid(group_number), None, by, &root())).unwrap();
+        let provenance = Provenance::Administrator;
+        self.transact(|tx| group::add_member(tx, &vo(), uid(user), gid(group_number), None, provenance, &root()))
+            .unwrap();
     }
 
     pub(crate) fn leave(&self, user: u8, group_number: u8) {
@@ -169,7 +170,7 @@ impl TokenFixture {
         app: &str,
         user: u8,
         scopes: &ScopeList,
-        by: GrantType,
+        grant: GrantType,
     ) -> Result<TokenPermit, IssueTokenError> {
         let realm = self.realm();
         let client = self.login(app).unwrap();
@@ -183,7 +184,7 @@ impl TokenFixture {
         let request = IssueTokenRequest {
             client: &client,
             subject: TokenSubject::User(subject),
-            grant_type: by,
+            grant_type: grant,
             scopes: Some(scopes),
             audience: &Audience::default(),
             expires_in: None,

@@ -100,8 +100,11 @@ fn client_can_get_rfc_9068_access_tokens() {
 fn a_token_too_large_to_introspect_is_not_issued() {
     let fixture = setup();
     let robot = fixture.login("robot").unwrap();
-    let many: Vec<String> = (0..200).map(|i| format!("storage.read:/a-rather-long-folder-name/{i}")).collect();
-    assert_eq!(fixture.prepare_token(&robot, Some(&many.join(" ")), &[], None).unwrap_err(), IssueTokenError::TooLarge);
+    let many_scopes: Vec<String> = (0..200).map(|i| format!("storage.read:/a-rather-long-folder-name/{i}")).collect();
+    assert_eq!(
+        fixture.prepare_token(&robot, Some(&many_scopes.join(" ")), &[], None).unwrap_err(),
+        IssueTokenError::TooLarge
+    );
 }
 
 #[test]
@@ -311,9 +314,9 @@ fn forged_and_foreign_tokens_are_rejected() {
         assert_eq!(verification_error(&fixture, &bad), reason, "{bad:.80}");
         assert_eq!(fixture.introspect("storage", &bad), json!({"active": false}));
     }
-    for cut in 1..=40 {
-        let short = &token[..token.len() - cut];
-        assert!(!fixture.is_active(short), "cut {cut}");
+    for removed_bytes in 1..=40 {
+        let truncated_token = &token[..token.len() - removed_bytes];
+        assert!(!fixture.is_active(truncated_token), "cut {removed_bytes}");
     }
     for joined in [format!("{token}{token}"), format!("{token}="), format!(" {token}"), token.to_uppercase()] {
         assert!(!fixture.is_active(&joined), "{joined:.80}");
@@ -331,9 +334,9 @@ fn signed_claims_of_the_wrong_type_are_rejected() {
         missing.as_object_mut().unwrap().remove(claim);
         assert!(!fixture.is_active(&sign(&missing)), "{claim} missing");
         for value in [json!(null), json!([]), json!(-1), json!(1.5), json!({}), json!(true)] {
-            let mut wrong = claims(&prepared);
-            wrong[claim] = value.clone();
-            assert!(!fixture.is_active(&sign(&wrong)), "{claim} = {value}");
+            let mut altered_claims = claims(&prepared);
+            altered_claims[claim] = value.clone();
+            assert!(!fixture.is_active(&sign(&altered_claims)), "{claim} = {value}");
         }
     }
     for (claim, number) in [("exp", "1e400"), ("exp", "1e12"), ("exp", "99999999999999999999"), ("iat", "\"0\"")] {

@@ -6,10 +6,11 @@ use serde_json::{Map, Value, json};
 
 use super::aarc_claims::{self, Affiliation, VOPERSON_ID};
 use super::group_limit::{GroupLimit, PROXY_GROUPS};
-use super::groups::{self, TokenGroup};
 use super::pairwise;
 use super::profile::JwtProfile;
 use super::verify::AccessClaims;
+use super::wlcg_groups::{self, TokenGroup};
+use crate::RecordKey as _;
 use crate::ids::{GroupId, UserId};
 use crate::realms::realm::Realms;
 use crate::tokens::scope::{ScopeList, parse_single_claim};
@@ -104,7 +105,7 @@ impl TokenUser {
         realm: &StoredRecord<Realms>,
         user: StoredRecord<Users>,
     ) -> Result<Self, AbortError> {
-        let id = user.key.1;
+        let id = user.id();
         let mut token_user = Self {
             id,
             subject: id,
@@ -130,7 +131,7 @@ impl TokenUser {
         claims: &AccessClaims,
     ) -> Result<Self, AbortError> {
         let token_user = Self::load(read, realm, user)?.limit_groups(GroupLimit::from_claims(claims).as_ref());
-        token_user.in_sector(read, realm, pairwise::sector_from_claims(&claims.rest))
+        token_user.in_sector(read, realm, pairwise::sector_from_claims(&claims.other_claims))
     }
 
     /// Gives the user their pairwise subject in a sector, or their real ID if `sector` is empty.
@@ -305,7 +306,7 @@ impl TokenUser {
     /// in the token. Empty for `iam`.
     pub(super) fn token_group_names(&self, scopes: &ScopeList, profile: JwtProfile) -> Vec<String> {
         match profile {
-            JwtProfile::Wlcg => groups::select(scopes, &self.groups),
+            JwtProfile::Wlcg => wlcg_groups::select(scopes, &self.groups),
             JwtProfile::Aarc if aarc_claims::has_entitlement_scope(scopes) => {
                 self.affiliation.format_entitlements(&self.groups)
             }

@@ -34,8 +34,8 @@ fn fixture_with_authn_info(profile: JwtProfile) -> TokenFixture {
     TokenFixture::new(&realm_with(settings), ALL)
 }
 
-fn issue_error(fixture: &TokenFixture, user: u8, by: GrantType) -> IssueTokenError {
-    fixture.redeem("app", user, &scope_list("openid"), by).unwrap_err()
+fn issue_error(fixture: &TokenFixture, user: u8, grant_type: GrantType) -> IssueTokenError {
+    fixture.redeem("app", user, &scope_list("openid"), grant_type).unwrap_err()
 }
 
 fn decode_claims(token: &str) -> Value {
@@ -110,11 +110,11 @@ fn group_that_the_user_left_disappears_from_issued_tokens() {
     assert_eq!(fixture.userinfo(&token).unwrap()["wlcg.groups"], json!(["/cms/ALARM", "/cms"]));
     fixture.leave(1, 1);
     assert_eq!(fixture.introspect("storage", &token)["wlcg.groups"], Value::Null);
-    let telling = fixture_with_authn_info(JwtProfile::Iam);
-    let token = telling.issue_access_token("openid profile");
-    telling.leave(1, 2);
-    assert_eq!(telling.introspect("storage", &token)["groups"], json!(["cms", "cms/ALARM"]));
-    assert_eq!(telling.userinfo(&token).unwrap()["groups"], json!(["cms", "cms/ALARM"]));
+    let authn_info_fixture = fixture_with_authn_info(JwtProfile::Iam);
+    let token = authn_info_fixture.issue_access_token("openid profile");
+    authn_info_fixture.leave(1, 2);
+    assert_eq!(authn_info_fixture.introspect("storage", &token)["groups"], json!(["cms", "cms/ALARM"]));
+    assert_eq!(authn_info_fixture.userinfo(&token).unwrap()["groups"], json!(["cms", "cms/ALARM"]));
 }
 
 #[test]
@@ -201,8 +201,8 @@ fn inactive_user_gets_no_token() {
     let fixture = TokenFixture::with_default_realm(ALL);
     assert_eq!(issue_error(&fixture, 77, GrantType::AuthorizationCode), IssueTokenError::UserNotFound);
     fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), false, &root())).unwrap();
-    for by in [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::RefreshToken] {
-        let reason = issue_error(&fixture, 1, by);
+    for grant_type in [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::RefreshToken] {
+        let reason = issue_error(&fixture, 1, grant_type);
         assert_eq!(reason.to_string(), "User alice is not active.");
     }
 }
@@ -210,11 +210,11 @@ fn inactive_user_gets_no_token() {
 #[test]
 fn only_user_grant_types_issue_user_tokens() {
     let fixture = TokenFixture::with_default_realm(ALL);
-    for by in GrantType::ALL.iter().copied() {
-        let permitted = fixture.redeem("app", 1, &scope_list("openid"), by);
+    for grant_type in GrantType::ALL.iter().copied() {
+        let permitted = fixture.redeem("app", 1, &scope_list("openid"), grant_type);
         let user_grant_types = [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::RefreshToken];
-        let served = user_grant_types.contains(&by);
-        assert_eq!(permitted.err(), (!served).then_some(IssueTokenError::GrantTypeNotAllowed(by)));
+        let served = user_grant_types.contains(&grant_type);
+        assert_eq!(permitted.err(), (!served).then_some(IssueTokenError::GrantTypeNotAllowed(grant_type)));
     }
     let codes = ClientPatch {
         grant_types: Some(vec!["authorization_code".into()]),
@@ -337,9 +337,9 @@ fn id_token_has_the_user_auth_time_and_methods() {
     assert_eq!(claims["kid"], "es1");
     assert_eq!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap(), 600);
     assert_eq!(claims["groups"], json!(["cms", "cms/ALARM", "cms/uscms"]));
-    let plain = decode_claims(&fixture.issue_id_token(&permit, None, false));
+    let plain_claims = decode_claims(&fixture.issue_id_token(&permit, None, false));
     for absent in ["nonce", "auth_time", "azp", "scope", "client_id", "email"] {
-        assert_eq!(plain[absent], Value::Null, "{absent}");
+        assert_eq!(plain_claims[absent], Value::Null, "{absent}");
     }
     let realm = fixture.realm();
     let patch = ClientPatch { require_auth_time: Some(true), ..ClientPatch::default() };
@@ -348,8 +348,9 @@ fn id_token_has_the_user_auth_time_and_methods() {
     assert_eq!(requested["auth_time"], START.0 / 1000 - 5);
 
     let request = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: "x" };
-    let without = issue_id_token(&fixture.permit("profile"), &request, &fixture.id_token_signer(), [1; 16]);
-    assert_eq!(without, Err(IdTokenError::NotPermitted));
+    let result_without_openid =
+        issue_id_token(&fixture.permit("profile"), &request, &fixture.id_token_signer(), [1; 16]);
+    assert_eq!(result_without_openid, Err(IdTokenError::NotPermitted));
 }
 
 /// This access token and hash are from OpenID Connect Core §A.3.
@@ -465,14 +466,14 @@ fn a_refresh_token_is_introspected_and_revoked_with_its_grant() {
 #[test]
 fn user_with_the_maximum_number_of_groups_can_sign_in() {
     let fixture = TokenFixture::with_default_realm(ALL);
-    let more = u16::try_from(group::MAX_MEMBERSHIPS - 3).unwrap();
-    let by = Provenance::Administrator;
-    for n in 0..more {
+    let extra_group_count = u16::try_from(group::MAX_MEMBERSHIPS - 3).unwrap();
+    let provenance = Provenance::Administrator;
+    for n in 0..extra_group_count {
         let mut id = GroupId([7; 16]);
         id.0[..2].copy_from_slice(&n.to_be_bytes());
         let new = NewGroup { id, name: format!("{n}-{}", "a-very-long-name-".repeat(8)), ..NewGroup::default() };
         fixture.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
-        fixture.transact(|tx| group::add_member(tx, &vo(), uid(1), id, None, by, &root())).unwrap();
+        fixture.transact(|tx| group::add_member(tx, &vo(), uid(1), id, None, provenance, &root())).unwrap();
     }
     let token = fixture.issue_id_token(&fixture.permit("openid profile"), None, false);
     assert!(token.len() > crate::tokens::keys::MAX_TOKEN_BYTES);
@@ -519,8 +520,8 @@ fn each_profile_has_its_own_groups_claim() {
     let (before, after) = claims_for_profile(JwtProfile::Aarc, "openid entitlements");
     for (before, after) in before.iter().zip(&after) {
         assert_eq!(before["entitlements"].as_array().unwrap().len(), 3, "{before}");
-        let left = ["urn:geant:vo.example.org:group:cms", "urn:geant:vo.example.org:group:cms:ALARM"];
-        assert_eq!(after["entitlements"], json!(left));
+        let remaining_entitlements = ["urn:geant:vo.example.org:group:cms", "urn:geant:vo.example.org:group:cms:ALARM"];
+        assert_eq!(after["entitlements"], json!(remaining_entitlements));
         assert_eq!(before["voperson_id"], json!(format!("{}@vo.example.org", uid(1))));
     }
 }

@@ -5,11 +5,12 @@ use serde_json::{Map, Value};
 
 use super::active::{InactiveTokenReason, check_active};
 use super::evaluate::{OPENID, current_user_scopes};
-use super::groups::retain_current;
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
 use super::user_claims::{TokenUser, WLCG_GROUPS};
 use super::verify::{AUTHENTICATION_CLAIMS, AccessClaims, VerifiedToken};
+use super::wlcg_groups::retain_current;
+use crate::RecordKey as _;
 use crate::access;
 use crate::authentication::session::Amr;
 use crate::realms::realm::Realms;
@@ -84,11 +85,11 @@ pub fn build_userinfo(
     let mut out = Map::new();
     if signer.is_some() {
         out.insert("iss".into(), realm.row.issuer.as_str().into());
-        out.insert("aud".into(), active.client.key.1.as_str().into());
+        out.insert("aud".into(), active.client.client_id().as_str().into());
     }
     out.extend(build_claims(&token_user, &scopes, &token.claims));
     let profile = JwtProfile::from_claims(&token.claims);
-    let client_ids = [active.client.key.1.as_str()];
+    let client_ids = [active.client.client_id().as_str()];
     let roles = TokenRoles::load(read, &active.client, &token_user, profile, client_ids)?;
     if !roles.is_empty()
         && (Amr::is_multi_factor(&token.authentication().1)
@@ -123,7 +124,7 @@ pub(super) fn build_claims(token_user: &TokenUser, scopes: &ScopeList, claims: &
     out.insert("sub".into(), claims.sub.clone().into());
     out.extend(token_user.userinfo_claims(scopes, JwtProfile::from_claims(claims)));
     for name in AUTHENTICATION_CLAIMS {
-        if let Some(value) = claims.rest.get(name) {
+        if let Some(value) = claims.other_claims.get(name) {
             out.insert(name.into(), value.clone());
         }
     }

@@ -70,7 +70,7 @@ pub struct AccessClaims {
     pub scope: Option<String>,
     /// All other claims.
     #[serde(flatten, deserialize_with = "deserialize_unique_members")]
-    pub rest: Map<String, Value>,
+    pub other_claims: Map<String, Value>,
 }
 
 /// Rejects `null` for an optional claim: if it were read as absent, it would disable the check of that claim.
@@ -124,7 +124,7 @@ impl VerifiedToken {
     /// Returns whether the token has a pairwise subject, which hides the user's real ID from the client.
     #[must_use]
     pub fn is_pairwise(&self) -> bool {
-        self.claims.rest.contains_key(pairwise::SECTOR)
+        self.claims.other_claims.contains_key(pairwise::SECTOR)
     }
 
     /// Returns the only groups of the user that the token may include; `None` means all.
@@ -136,7 +136,7 @@ impl VerifiedToken {
     /// Returns when the user authenticated, in ms of cluster time, and by which methods, as far as the token states
     /// them.
     pub(crate) fn authentication(&self) -> (Option<u64>, Vec<Amr>) {
-        let auth_time = self.claims.rest.get(AUTH_TIME).and_then(Value::as_u64);
+        let auth_time = self.claims.other_claims.get(AUTH_TIME).and_then(Value::as_u64);
         let methods = self.claims.string_array(AMR);
         (auth_time.map(|at| at.saturating_mul(1000)), methods.iter().filter_map(|name| Amr::from_name(name)).collect())
     }
@@ -166,14 +166,14 @@ pub fn verify(
     };
     // No client has a user's ID, and only an exchanged token has another client as its subject.
     let service = match ClientId::parse(&claims.sub) {
-        Ok(other) if claims.sub != claims.client_id && claims.rest.contains_key(ACT) => {
+        Ok(other) if claims.sub != claims.client_id && claims.other_claims.contains_key(ACT) => {
             client::get(read, &realm.key, &other)?.map(|_| other)
         }
         _ => None,
     };
     let mut token = parse_verified(claims, service);
     if let Ok(VerifiedToken { user: Some(user), claims, .. }) = &mut token {
-        *user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.rest), *user)?;
+        *user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.other_claims), *user)?;
     }
     Ok(token)
 }
@@ -186,7 +186,7 @@ fn parse_verified(claims: AccessClaims, service: Option<ClientId>) -> Result<Ver
     } else {
         Some(UserId::parse(&claims.sub).map_err(|_| TokenVerificationError::Malformed)?)
     };
-    let confirmation = claims.rest.get("cnf").map(Confirmation::deserialize).transpose();
+    let confirmation = claims.other_claims.get("cnf").map(Confirmation::deserialize).transpose();
     let confirmation = confirmation.map_err(|_| TokenVerificationError::Malformed)?;
     Ok(VerifiedToken { claims, jti, client, user, service, confirmation })
 }

@@ -13,6 +13,7 @@ use std::fmt;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
+use crate::RecordKey as _;
 use crate::authentication::session::Amr;
 use crate::authentication::{factor, password};
 use crate::lifecycle::expiry;
@@ -130,22 +131,22 @@ impl AccessBlocker {
             Self::Suspended => user.row.status != UserStatus::Active.to_stored(),
             Self::Expired => user::has_expired(&user.row, read.now()) && !expiry::is_in_grace_period(read, user)?,
             Self::Unconfirmed => identity_source::is_unconfirmed(read, user)?,
-            Self::TemporaryPassword => password::is_temporary(read, &user.key.0, user.key.1)?,
-            Self::FactorNotVerified => !factor::get(read, &user.key.0, user.key.1)?.is_empty(),
+            Self::TemporaryPassword => password::is_temporary(read, user.realm_id(), user.id())?,
+            Self::FactorNotVerified => !factor::get(read, user.realm_id(), user.id())?.is_empty(),
             Self::FactorMissing => {
                 let is_required = match realm {
                     Some(realm) => factor::is_required(read, realm, user)?,
-                    None => match realm::get(read, &user.key.0)? {
+                    None => match realm::get(read, user.realm_id())? {
                         Some(realm) => factor::is_required(read, &realm.row, user)?,
                         None => false,
                     },
                 };
-                is_required && factor::get(read, &user.key.0, user.key.1)?.is_empty()
+                is_required && factor::get(read, user.realm_id(), user.id())?.is_empty()
             }
             Self::AupUnsigned => {
                 let aup = match realm {
                     Some(realm) => realm.rules,
-                    None => realm::get(read, &user.key.0)?.and_then(|realm| realm.row.rules),
+                    None => realm::get(read, user.realm_id())?.and_then(|realm| realm.row.rules),
                 };
                 aup.is_some_and(|aup| aup.is_blocked(&user.row, read.now()))
             }
@@ -153,7 +154,7 @@ impl AccessBlocker {
                 let lacks_profile_fields = |realm: &Realm| !realm.profile_fields().missing(&user.row).is_empty();
                 let is_incomplete = match realm {
                     Some(realm) => lacks_profile_fields(realm),
-                    None => realm::get(read, &user.key.0)?.is_some_and(|realm| lacks_profile_fields(&realm.row)),
+                    None => realm::get(read, user.realm_id())?.is_some_and(|realm| lacks_profile_fields(&realm.row)),
                 };
                 is_incomplete && !user.row.service_account
             }

@@ -45,7 +45,7 @@ const VERIFIED_PROOF: PasswordProof = PasswordProof { verified: true, rehash: No
 /// A realm with the user Anna, who has a password and a certificate and is in the VO `cms`. The client `web` may use
 /// every grant, and `other` may exchange its tokens.
 struct Fixture {
-    devices: DeviceFixture,
+    device_fixture: DeviceFixture,
     certificate: CertificateIdentity,
     vo: VoName,
 }
@@ -53,7 +53,7 @@ struct Fixture {
 impl Fixture {
     fn new() -> Self {
         let certificate = CertificateIdentity::from_names("CN=Anna,O=Lab", "CN=CA").unwrap();
-        let fixture = Self { devices: DeviceFixture::new(), certificate, vo: VoName::parse("cms").unwrap() };
+        let fixture = Self { device_fixture: DeviceFixture::new(), certificate, vo: VoName::parse("cms").unwrap() };
         let world = fixture.test_realm();
         for client in ["web", "other"] {
             let grants = GrantType::ALL.iter().filter(|grant| **grant != GrantType::Implicit);
@@ -62,20 +62,20 @@ impl Fixture {
         }
         let rule = PolicyRule::Permit;
         let description = String::new();
-        let any = ExchangePolicyFields {
+        let permissive_policy = ExchangePolicyFields {
             description,
             rule,
             origin: ClientSelector::Any,
             destination: ClientSelector::Any,
             scopes: Vec::new(),
         };
-        world.transact(|tx| policy::create(tx, &vo(), &any, &root())).unwrap();
+        world.transact(|tx| policy::create(tx, &vo(), &permissive_policy, &root())).unwrap();
         let new = NewCertificate { identity: fixture.certificate.clone(), label: String::new(), primary: false };
-        let by = Provenance::Administrator;
-        world.transact(|tx| user::add_certificate(tx, &vo(), ANNA, &new, by, &root())).unwrap();
+        let provenance = Provenance::Administrator;
+        world.transact(|tx| user::add_certificate(tx, &vo(), ANNA, &new, provenance, &root())).unwrap();
         let group = NewGroup { id: GroupId([1; 16]), name: "cms".into(), ..NewGroup::default() };
         world.transact(|tx| group::create(tx, &vo(), &group, &root())).unwrap();
-        world.transact(|tx| group::add_member(tx, &vo(), ANNA, group.id, None, by, &root())).unwrap();
+        world.transact(|tx| group::add_member(tx, &vo(), ANNA, group.id, None, provenance, &root())).unwrap();
         let settings = VoSettings::new("voms.example.org", 15000);
         world.transact(|tx| voms::create(tx, &vo(), &fixture.vo, &settings, &root())).unwrap();
         // Setting the password terminates her existing session.
@@ -87,7 +87,7 @@ impl Fixture {
     }
 
     fn flow(&self) -> &FlowFixture {
-        &self.devices.flow
+        &self.device_fixture.flow
     }
 
     fn test_realm(&self) -> &TestRealm {
@@ -96,11 +96,11 @@ impl Fixture {
 
     /// Makes a blocker apply to Anna, without revoking anything that she has.
     fn add_blocker(&self, blocker: AccessBlocker) {
-        let at = (vo(), ANNA);
+        let user_key = (vo(), ANNA);
         let update_user = |change: &dyn Fn(&mut User)| {
             let mut row = self.test_realm().store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap().row;
             change(&mut row);
-            self.test_realm().commit(|tx| tx.put::<Users>(at.clone(), row.clone()).unwrap().unwrap());
+            self.test_realm().commit(|tx| tx.put::<Users>(user_key.clone(), row.clone()).unwrap().unwrap());
         };
         match blocker {
             AccessBlocker::Suspended => update_user(&|row| row.status = UserStatus::Suspended.to_stored()),
@@ -110,9 +110,9 @@ impl Fixture {
                     Some(Box::new(user::SourceLink { manager: "gone".into(), ..user::SourceLink::default() }));
             }),
             AccessBlocker::TemporaryPassword => self.test_realm().commit(|tx| {
-                let row = tx.get::<Passwords>(&at).unwrap().unwrap().row;
+                let row = tx.get::<Passwords>(&user_key).unwrap().unwrap().row;
                 tx.put::<Passwords>(
-                    at.clone(),
+                    user_key.clone(),
                     crate::authentication::password::PasswordRecord { temporary: true, ..row },
                 )
                 .unwrap()
@@ -176,11 +176,11 @@ impl Fixture {
             AccessMethod::Provider => Box::new(move || {
                 let realm = fixture.realm();
                 let new = self.new_session(Amr::External);
-                let by = crate::SourceId::parse("lab").unwrap();
+                let source_id = crate::SourceId::parse("lab").unwrap();
                 let anonymous = Caller::anonymous(None, "");
                 let outcome = fixture.transact(|tx| {
                     let anna = user::get(tx, &vo(), ANNA)?.unwrap();
-                    crate::authentication::signin::with_provider(tx, &realm, anna, &by, &new, None, &anonymous)
+                    crate::authentication::signin::with_provider(tx, &realm, anna, &source_id, &new, None, &anonymous)
                 });
                 matches!(outcome, Ok(SignInProgress::SignedIn(_)))
             }),
@@ -249,8 +249,8 @@ impl Fixture {
                 Box::new(move || flow.redeem(&code).is_ok())
             }
             AccessMethod::DeviceCode => {
-                let approved = self.devices.request_and_approve("web");
-                Box::new(move || self.devices.poll("web", &approved).is_ok())
+                let approved = self.device_fixture.request_and_approve("web");
+                Box::new(move || self.device_fixture.poll("web", &approved).is_ok())
             }
             AccessMethod::AccessToken => {
                 let token = self.access_token();

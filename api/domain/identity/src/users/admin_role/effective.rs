@@ -6,6 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Table, View};
 
 use super::kind::{Role, RoleHolder};
 use super::record::{ManagerGrantsOfGroup, RoleGrants, RolesOfAllGroups, RolesOfHolder};
+use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::group;
 use crate::users::user::{User, Users};
@@ -79,12 +80,12 @@ pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
     let now = read.now();
     let memberships = group::list_memberships(read, realm, user)?;
     let started = memberships.iter().filter(|item| item.row.starts_ms <= now.0);
-    let ends: BTreeMap<GroupId, u64> = started.map(|item| (item.key.2, item.row.ends_ms)).collect();
+    let ends: BTreeMap<GroupId, u64> = started.map(|item| (item.group_id(), item.row.ends_ms)).collect();
     for (group, role) in group_grants {
         let Some(ends_ms) = ends.get(&group) else { continue };
         // A membership is in effect only while the user is also in all ancestor groups.
         let ancestry = group::load_ancestry(read, realm, group)?.unwrap_or_default();
-        if !ancestry.is_empty() && ancestry.iter().all(|ancestor| ends.contains_key(&ancestor.key.1)) {
+        if !ancestry.is_empty() && ancestry.iter().all(|ancestor| ends.contains_key(&ancestor.id())) {
             let earliest = [role.ends_ms, *ends_ms].into_iter().filter(|end| *end != 0).min();
             grants.push(EffectiveRole { ends_ms: earliest.unwrap_or_default(), via_group: Some(group), ..role });
         }
@@ -103,7 +104,7 @@ pub(crate) fn current_and_future_grants(
     let group_grants = list_group_grants(read, realm)?;
     if !group_grants.is_empty() {
         let user_groups: BTreeSet<GroupId> =
-            group::list_memberships(read, realm, user)?.into_iter().map(|item| item.key.2).collect();
+            group::list_memberships(read, realm, user)?.into_iter().map(|item| item.group_id()).collect();
         roles.extend(
             group_grants.into_iter().filter(|(group, _)| user_groups.contains(group)).map(|(_, grant)| grant.role),
         );
@@ -128,7 +129,7 @@ pub fn list_for_user(
     realm: &RealmId,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<EffectiveRole>, AbortError> {
-    let id = user.key.1;
+    let id = user.id();
     let managed = group::list_managed_by(read, realm, id)?.into_iter().map(Role::Manager);
     let mut roles: Vec<EffectiveRole> =
         in_user_record(&user.row).chain(managed).map(EffectiveRole::permanent).collect();

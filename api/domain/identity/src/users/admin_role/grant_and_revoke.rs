@@ -13,7 +13,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::group::{self, GroupManagerError};
 use crate::users::user::{self, Authority, UserStatusError};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The maximum number of roles of one user or group, not counting those in a user's own record and the groups that they
 /// manage permanently.
@@ -148,11 +148,11 @@ pub fn grant(
 ) -> TxResult<(), RoleError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
-        return reject(error);
+        return fail(error);
     }
     if access::extends_own_role(tx, realm, caller, &AnyRole::Administrative(role), holder, ends_ms.unwrap_or_default())?
     {
-        return reject(RoleError::ExtendsOwnRole);
+        return fail(RoleError::ExtendsOwnRole);
     }
     if let (RoleHolder::User(user), Some(storage)) = (holder, role.legacy_storage()) {
         match (storage, ends_ms) {
@@ -162,15 +162,15 @@ pub fn grant(
             (LegacyStorage::GroupManagers(group), None) => {
                 return into_role_result(group::add_manager(tx, realm, group, user, caller));
             }
-            (_, Some(_)) if has_permanently(tx, realm, role, user)? => return reject(RoleError::HeldPermanently),
+            (_, Some(_)) if has_permanently(tx, realm, role, user)? => return fail(RoleError::HeldPermanently),
             (_, Some(_)) => {}
         }
     }
     if tx.level() < RoleGrants::SINCE {
-        return reject(RoleError::UpgradeNotFinalised);
+        return fail(RoleError::UpgradeNotFinalised);
     }
     if ends_ms.is_some_and(|end| end <= tx.now().0) {
-        return reject(RoleError::AlreadyExpired);
+        return fail(RoleError::AlreadyExpired);
     }
     let key = (realm.clone(), holder, role);
     let ends_ms = ends_ms.unwrap_or_default();
@@ -181,7 +181,7 @@ pub fn grant(
     if old.is_none()
         && let Err(error) = check_limits(tx, realm, role, holder)?
     {
-        return reject(error);
+        return fail(error);
     }
     let since_ms = old.map_or(tx.now().0, |old| old.row.since_ms);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
@@ -214,14 +214,14 @@ pub fn revoke(
 ) -> TxResult<(), RoleError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
-        return reject(error);
+        return fail(error);
     }
     let is_granted = direct_grants(tx, realm, holder)?.iter().any(|grant| grant.role == role);
     if let RoleHolder::User(user) = holder {
         let is_permanent = has_permanently(tx, realm, role, user)?;
         if !is_permanent && !is_granted {
             let via_group = effective::effective_grants(tx, realm, user)?.into_iter().find(|grant| grant.role == role);
-            return reject(
+            return fail(
                 via_group.and_then(|grant| grant.via_group).map_or(RoleError::NotHeld, RoleError::HeldThroughGroup),
             );
         }
@@ -236,7 +236,7 @@ pub fn revoke(
             None => {}
         }
     } else if !is_granted {
-        return reject(RoleError::NotHeld);
+        return fail(RoleError::NotHeld);
     }
     delete_grant(tx, realm, role, holder, &allowed)?;
     Ok(TxDecision::Commit(Ok(())))

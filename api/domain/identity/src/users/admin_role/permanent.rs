@@ -6,7 +6,7 @@ use super::grant_and_revoke::{RoleError, grant, has_permanently, revoke};
 use super::kind::{Role, RoleHolder};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Grants a role permanently to a user who does not yet have it permanently.
 ///
@@ -22,7 +22,7 @@ pub fn grant_permanently(
 ) -> TxResult<(), RoleError> {
     access::authorize(tx, realm, caller, Permission::Administer)?;
     if has_permanently(tx, realm, role, user)? {
-        return reject(RoleError::HeldPermanently);
+        return fail(RoleError::HeldPermanently);
     }
     grant(tx, realm, role, RoleHolder::User(user), None, caller)
 }

@@ -15,11 +15,11 @@ const TEAM: GroupId = gid(4);
 
 /// Creates Alice and Ben, and the group `team` with the subgroup `team/night` (5).
 fn fixture() -> TokenFixture {
-    let scene = TokenFixture::with_default_realm("openid");
-    scene.add_user(2, "ben");
-    scene.add_group(4, "team", None, false);
-    scene.add_group(5, "night", Some(4), false);
-    scene
+    let token_fixture = TokenFixture::with_default_realm("openid");
+    token_fixture.add_user(2, "ben");
+    token_fixture.add_group(4, "team", None, false);
+    token_fixture.add_group(5, "night", Some(4), false);
+    token_fixture
 }
 
 fn grant_role(fixture: &TestRealm, role: Role, holder: RoleHolder, ends_ms: Option<u64>) -> Result<(), RoleError> {
@@ -41,86 +41,92 @@ fn count_grants(fixture: &TestRealm) -> usize {
 
 #[test]
 fn permanent_role_is_stored_where_earlier_releases_read_it() {
-    let scene = fixture();
+    let token_fixture = fixture();
     let ben = RoleHolder::User(BEN);
     for role in [Role::Administrator, Role::Reader, Role::Manager(TEAM)] {
-        grant_role(&scene, role, ben, None).unwrap();
+        grant_role(&token_fixture, role, ben, None).unwrap();
     }
-    assert_eq!(count_grants(&scene), 0);
-    let (row, managed) = scene
+    assert_eq!(count_grants(&token_fixture), 0);
+    let (row, managed) = token_fixture
         .store
         .with_view(|view| Ok((user::get(view, &vo(), BEN)?.unwrap().row, group::list_managed_by(view, &vo(), BEN)?)))
         .unwrap();
     assert_eq!((row.administrator, row.reader, managed), (true, true, vec![TEAM]));
-    assert_eq!(grant_role(&scene, Role::Reader, ben, Some(START.0 + 9_000)), Err(RoleError::HeldPermanently));
+    assert_eq!(grant_role(&token_fixture, Role::Reader, ben, Some(START.0 + 9_000)), Err(RoleError::HeldPermanently));
     assert_eq!(
-        revoke_role(&scene, Role::Administrator, ben),
+        revoke_role(&token_fixture, Role::Administrator, ben),
         Err(RoleError::Status(UserStatusError::LastAdministrator))
     );
     for role in [Role::Reader, Role::Manager(TEAM)] {
-        revoke_role(&scene, role, ben).unwrap();
-        assert_eq!(revoke_role(&scene, role, ben), Err(RoleError::NotHeld));
+        revoke_role(&token_fixture, role, ben).unwrap();
+        assert_eq!(revoke_role(&token_fixture, role, ben), Err(RoleError::NotHeld));
     }
-    assert_eq!(roles_of(&scene, BEN), [(Role::Administrator, 0, None)]);
+    assert_eq!(roles_of(&token_fixture, BEN), [(Role::Administrator, 0, None)]);
 }
 
 #[test]
 fn roles_can_expire_and_be_held_through_groups() {
-    let scene = fixture();
-    let soon = START.0 + 5_000;
-    grant_role(&scene, Role::Reader, RoleHolder::User(BEN), Some(soon)).unwrap();
-    grant_role(&scene, Role::Auditor, RoleHolder::Group(TEAM), None).unwrap();
-    grant_role(&scene, Role::Manager(gid(1)), RoleHolder::Group(gid(5)), Some(soon)).unwrap();
-    assert_eq!(roles_of(&scene, BEN), [(Role::Reader, soon, None)]);
-    scene.join(2, 5);
-    let expected =
-        [(Role::Reader, soon, None), (Role::Auditor, 0, Some(TEAM)), (Role::Manager(gid(1)), soon, Some(gid(5)))];
-    assert_eq!(roles_of(&scene, BEN), expected);
-    assert_eq!(revoke_role(&scene, Role::Auditor, RoleHolder::User(BEN)), Err(RoleError::HeldThroughGroup(TEAM)));
-    scene.advance_seconds(6);
-    assert_eq!(roles_of(&scene, BEN), [(Role::Auditor, 0, Some(TEAM))]);
-    scene.leave(2, 4);
-    assert_eq!(roles_of(&scene, BEN), []);
+    let token_fixture = fixture();
+    let expiry_ms = START.0 + 5_000;
+    grant_role(&token_fixture, Role::Reader, RoleHolder::User(BEN), Some(expiry_ms)).unwrap();
+    grant_role(&token_fixture, Role::Auditor, RoleHolder::Group(TEAM), None).unwrap();
+    grant_role(&token_fixture, Role::Manager(gid(1)), RoleHolder::Group(gid(5)), Some(expiry_ms)).unwrap();
+    assert_eq!(roles_of(&token_fixture, BEN), [(Role::Reader, expiry_ms, None)]);
+    token_fixture.join(2, 5);
+    let expected = [
+        (Role::Reader, expiry_ms, None),
+        (Role::Auditor, 0, Some(TEAM)),
+        (Role::Manager(gid(1)), expiry_ms, Some(gid(5))),
+    ];
+    assert_eq!(roles_of(&token_fixture, BEN), expected);
+    assert_eq!(
+        revoke_role(&token_fixture, Role::Auditor, RoleHolder::User(BEN)),
+        Err(RoleError::HeldThroughGroup(TEAM))
+    );
+    token_fixture.advance_seconds(6);
+    assert_eq!(roles_of(&token_fixture, BEN), [(Role::Auditor, 0, Some(TEAM))]);
+    token_fixture.leave(2, 4);
+    assert_eq!(roles_of(&token_fixture, BEN), []);
 }
 
 /// INDIGO IAM's authorities, `woadctl user revoke` and `manager remove` also revoke a temporary role.
 #[test]
 fn revoking_a_permanent_role_also_revokes_a_temporary_one() {
-    let scene = fixture();
-    let soon = Some(START.0 + 5_000);
+    let token_fixture = fixture();
+    let expiry_ms = Some(START.0 + 5_000);
     for role in [Role::Administrator, Role::Manager(TEAM)] {
-        grant_role(&scene, role, RoleHolder::User(BEN), soon).unwrap();
+        grant_role(&token_fixture, role, RoleHolder::User(BEN), expiry_ms).unwrap();
     }
-    assert_eq!(count_grants(&scene), 2);
+    assert_eq!(count_grants(&token_fixture), 2);
     let revoke_administrator =
         |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), BEN, Authority::Administrator, false, &root());
-    scene.transact(revoke_administrator).unwrap();
-    scene.transact(|tx| group::remove_manager(tx, &vo(), TEAM, BEN, &root())).unwrap();
-    assert_eq!(count_grants(&scene), 0);
+    token_fixture.transact(revoke_administrator).unwrap();
+    token_fixture.transact(|tx| group::remove_manager(tx, &vo(), TEAM, BEN, &root())).unwrap();
+    assert_eq!(count_grants(&token_fixture), 0);
 }
 
 #[test]
 fn roles_are_deleted_with_their_holder_or_managed_group() {
-    let scene = fixture();
+    let token_fixture = fixture();
     for (role, holder) in [
         (Role::Auditor, RoleHolder::Group(gid(5))),
         (Role::Manager(gid(5)), RoleHolder::Group(TEAM)),
         (Role::Auditor, RoleHolder::User(BEN)),
     ] {
-        grant_role(&scene, role, holder, None).unwrap();
+        grant_role(&token_fixture, role, holder, None).unwrap();
     }
-    scene.transact(|tx| group::delete(tx, &vo(), gid(5), &root())).unwrap();
-    assert_eq!(count_grants(&scene), 1);
-    scene.transact(|tx| user::delete(tx, &vo(), BEN, &root())).unwrap();
-    while scene.store.run(|tx| user::purge_step(tx, &vo(), BEN)).unwrap() == PurgeProgress::More {}
-    assert_eq!(count_grants(&scene), 0);
+    token_fixture.transact(|tx| group::delete(tx, &vo(), gid(5), &root())).unwrap();
+    assert_eq!(count_grants(&token_fixture), 1);
+    token_fixture.transact(|tx| user::delete(tx, &vo(), BEN, &root())).unwrap();
+    while token_fixture.store.run(|tx| user::purge_step(tx, &vo(), BEN)).unwrap() == PurgeProgress::More {}
+    assert_eq!(count_grants(&token_fixture), 0);
     let new = NewGroup { id: gid(5), name: "night".into(), parent: Some(TEAM), ..NewGroup::default() };
-    scene.transact(|tx| group::create(tx, &vo(), &new, &root())).expect("the deleted group's ID can be reused");
+    token_fixture.transact(|tx| group::create(tx, &vo(), &new, &root())).expect("the deleted group's ID can be reused");
 }
 
 #[test]
 fn invalid_grants_are_rejected() {
-    let scene = fixture();
+    let token_fixture = fixture();
     let ben = RoleHolder::User(BEN);
     let team = RoleHolder::Group(TEAM);
     for (role, holder, ends_ms, expected) in [
@@ -130,16 +136,16 @@ fn invalid_grants_are_rejected() {
         (Role::Auditor, ben, Some(START.0), RoleError::AlreadyExpired),
         (Role::Auditor, ben, Some(0), RoleError::AlreadyExpired),
     ] {
-        assert_eq!(grant_role(&scene, role, holder, ends_ms), Err(expected), "{role}");
+        assert_eq!(grant_role(&token_fixture, role, holder, ends_ms), Err(expected), "{role}");
     }
     for n in 0..MAX_ROLES_PER_HOLDER {
         let n = u8::try_from(100 + n).unwrap();
-        scene.add_group(n, &format!("g{n}"), None, false);
-        grant_role(&scene, Role::Manager(gid(n)), team, None).unwrap();
+        token_fixture.add_group(n, &format!("g{n}"), None, false);
+        grant_role(&token_fixture, Role::Manager(gid(n)), team, None).unwrap();
     }
-    assert_eq!(grant_role(&scene, Role::Auditor, team, None), Err(RoleError::TooManyHolderRoles));
+    assert_eq!(grant_role(&token_fixture, Role::Auditor, team, None), Err(RoleError::TooManyHolderRoles));
     assert_eq!(
-        grant_role(&scene, Role::Manager(gid(100)), team, Some(START.0 + 9)),
+        grant_role(&token_fixture, Role::Manager(gid(100)), team, Some(START.0 + 9)),
         Ok(()),
         "a role that the group already has can be granted again at the limit"
     );
@@ -148,21 +154,25 @@ fn invalid_grants_are_rejected() {
 /// Nodes of 0.2 would not enforce the new roles.
 #[test]
 fn only_old_roles_are_available_until_the_upgrade_is_finalised() {
-    let scene = fixture();
+    let token_fixture = fixture();
     let level = ClusterLevel(2);
-    let at = scene.store.with_view(|view| Ok(view.position())).unwrap();
-    scene.store.kv().write(Batch { writes: vec![ApplyPosition { level, ..at }.to_write_op()] }).unwrap();
+    let store_position = token_fixture.store.with_view(|view| Ok(view.position())).unwrap();
+    token_fixture
+        .store
+        .kv()
+        .write(Batch { writes: vec![ApplyPosition { level, ..store_position }.to_write_op()] })
+        .unwrap();
     let ben = RoleHolder::User(BEN);
-    let soon = Some(START.0 + 9_000);
+    let expiry_ms = Some(START.0 + 9_000);
     for (role, holder, ends_ms) in [
         (Role::Auditor, ben, None),
         (Role::UserAdministrator, ben, None),
         (Role::ClientAdministrator, ben, None),
-        (Role::Reader, ben, soon),
+        (Role::Reader, ben, expiry_ms),
         (Role::Reader, RoleHolder::Group(TEAM), None),
         (Role::Manager(TEAM), RoleHolder::Group(TEAM), None),
     ] {
-        assert_eq!(grant_role(&scene, role, holder, ends_ms), Err(RoleError::UpgradeNotFinalised), "{role}");
+        assert_eq!(grant_role(&token_fixture, role, holder, ends_ms), Err(RoleError::UpgradeNotFinalised), "{role}");
     }
     for role in [Role::Administrator, Role::Reader, Role::Manager(TEAM)] {
         // Nothing is committed, because the in-memory store continues at its own level.
@@ -176,7 +186,7 @@ fn only_old_roles_are_available_until_the_upgrade_is_finalised() {
         } else {
             Ok(())
         };
-        assert_eq!(scene.store.run(try_grant).unwrap(), expected, "{role}");
+        assert_eq!(token_fixture.store.run(try_grant).unwrap(), expected, "{role}");
     }
 }
 

@@ -16,7 +16,7 @@ const MAX_NAME_CHARS: usize = 128;
 /// realm role, which bundles roles of several applications.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RoleName {
-    application: String,
+    client_id: String,
     name: String,
 }
 
@@ -41,7 +41,7 @@ impl RoleName {
     /// See [`InvalidRoleNameError`].
     pub fn parse(text: &str) -> Result<Self, InvalidRoleNameError> {
         let text = text::trim(text);
-        let (application, name) = match text.rsplit_once('/') {
+        let (client_id, name) = match text.rsplit_once('/') {
             Some((application, name)) => {
                 (ClientId::parse(application).map_err(|_| InvalidRoleNameError)?.to_string(), name)
             }
@@ -49,19 +49,19 @@ impl RoleName {
         };
         let name: String = text::trim(name).nfc().collect();
         text::validate(&name, 1, MAX_NAME_CHARS).map_err(|_| InvalidRoleNameError)?;
-        Ok(Self { application, name })
+        Ok(Self { client_id, name })
     }
 
     /// Builds the name of a role that is stored under `name` in a [`RoleCatalogue`](super::RoleCatalogue).
     #[must_use]
     pub fn from_stored(application: &str, name: &str) -> Self {
-        Self { application: application.to_owned(), name: name.to_owned() }
+        Self { client_id: application.to_owned(), name: name.to_owned() }
     }
 
     /// Returns the client ID, which is empty for a realm role.
     #[must_use]
     pub fn application(&self) -> &str {
-        &self.application
+        &self.client_id
     }
 
     /// Returns the role's name within its application.
@@ -73,21 +73,17 @@ impl RoleName {
 
 impl fmt::Display for RoleName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.application.is_empty() {
-            f.write_str(&self.name)
-        } else {
-            write!(f, "{}/{}", self.application, self.name)
-        }
+        if self.client_id.is_empty() { f.write_str(&self.name) } else { write!(f, "{}/{}", self.client_id, self.name) }
     }
 }
 
 impl Key for RoleName {
     fn write(&self, to: &mut KeyWriter) {
-        self.application.write(to);
+        self.client_id.write(to);
         self.name.write(to);
     }
 
     fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
-        Ok(Self { application: String::read(from)?, name: String::read(from)? })
+        Ok(Self { client_id: String::read(from)?, name: String::read(from)? })
     }
 }

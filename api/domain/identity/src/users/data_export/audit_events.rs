@@ -45,9 +45,9 @@ pub fn export_audit_events(
         let is_own = body.actor.kind == "user" && body.actor.id == id.to_string();
         let fields = [
             ("at", format_timestamp(event.timestamp)),
-            ("what", json!(body.what)),
+            ("what", json!(body.event_name)),
             ("by", json!(if is_own { "yourself" } else { &body.actor.kind })),
-            ("address", if is_own { json!(body.address) } else { Value::Null }),
+            ("address", if is_own { json!(body.ip) } else { Value::Null }),
             ("details", if is_own { body.changes.clone() } else { Value::Null }),
         ];
         Some(object(fields))

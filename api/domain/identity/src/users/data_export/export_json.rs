@@ -15,7 +15,7 @@ use crate::events::schedule::ScheduledEvent;
 use crate::lifecycle::group_request::GroupRequest;
 use crate::lifecycle::registration::{ProfileFieldValue, RegistrationRequest};
 use crate::protocols::oauth::refresh::RefreshFamily;
-use crate::restore::HeldEndDate;
+use crate::restore::HeldEndTime;
 use crate::tokens::consent::{Consent, ConsentEntry, ExchangeRecord};
 use crate::tokens::grant::Grant;
 use crate::tokens::scope_policy::ScopePolicy;
@@ -57,8 +57,8 @@ pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> 
 }
 
 /// Formats a timestamp according to RFC 3339.
-pub(super) fn format_timestamp(at: Timestamp) -> Value {
-    let seconds = i64::try_from(at.seconds()).unwrap_or(i64::MAX);
+pub(super) fn format_timestamp(timestamp: Timestamp) -> Value {
+    let seconds = i64::try_from(timestamp.seconds()).unwrap_or(i64::MAX);
     let text = OffsetDateTime::from_unix_timestamp(seconds).ok().and_then(|at| at.format(&Rfc3339).ok());
     // A time beyond the last representable year is treated as never.
     text.map_or_else(|| json!("never"), Value::String)
@@ -205,7 +205,7 @@ to_export_json! {
         description, attribute_name, attribute_value, scopes, all_scopes, block_parents, created_ms, modified_ms,
         - rule matching account group
     }
-    HeldEndDate { end_ms, held_ms, - extended_ms inherited_ms }
+    HeldEndTime { end_ms, held_ms, - extended_ms inherited_ms }
     RoleGrant { since_ms, ends_ms, }
     ScheduledEvent { due_ms, - created_revision }
     RoleAssignment { since_ms, starts_ms, ends_ms, - created_revision }

@@ -4,6 +4,7 @@ use raft_store_core::{AbortError, Read, RecordSet, StoredRecord, TableId, View};
 use serde_json::{Value, json};
 
 use super::export_json::{ToExportJson, format_timestamp, object};
+use crate::RecordKey as _;
 use crate::authentication::factor;
 use crate::authentication::password::Passwords;
 use crate::authentication::session::SessionsOfUser;
@@ -37,34 +38,34 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         Ok(view.get::<Passwords>(&user.key)?.map_or(Value::Null, |item| item.row.to_export_json()))
     }),
     (tables::SECOND_FACTORS, "second_factors", |view, user| {
-        Ok(factor::get(view, &user.key.0, user.key.1)?.to_export_json())
+        Ok(factor::get(view, user.realm_id(), user.id())?.to_export_json())
     }),
     (tables::MEMBERSHIPS, "groups", |view, user| {
         export_set::<GroupsOfUser>(view, &user.key, |item| {
-            Ok(group_fields(view, &item.key.0, item.key.2)?.merge_with(&item.row))
+            Ok(group_fields(view, item.realm_id(), item.group_id())?.merge_with(&item.row))
         })
     }),
     (tables::GROUP_MANAGERS, "managed_groups", |view, user| {
         export_set::<GroupsManagedBy>(view, &user.key, |item| {
-            Ok(group_fields(view, &item.key.0, item.key.1)?.merge_with(&item.row))
+            Ok(group_fields(view, item.realm_id(), item.group_id())?.merge_with(&item.row))
         })
     }),
     (tables::GRANTED_ROLES, "roles", |view, user| {
-        let holder = RoleHolder::User(user.key.1);
-        export_set::<RolesOfHolder>(view, &(user.key.0.clone(), holder), |item| {
+        let holder = RoleHolder::User(user.id());
+        export_set::<RolesOfHolder>(view, &(user.realm_id().clone(), holder), |item| {
             Ok(KeyFields(vec![("role", json!(item.key.2.to_string()))]).merge_with(&item.row))
         })
     }),
     (tables::ROLE_ASSIGNMENTS, "roles_in_applications", |view, user| {
-        export_set::<AssignmentsOfHolder>(view, &(user.key.0.clone(), RoleHolder::User(user.key.1)), |item| {
+        export_set::<AssignmentsOfHolder>(view, &(user.realm_id().clone(), RoleHolder::User(user.id())), |item| {
             Ok(KeyFields(vec![("role", json!(item.key.2.to_string()))]).merge_with(&item.row))
         })
     }),
     (tables::LAST_LOGINS, "last_sign_in", |view, user| {
-        Ok(last_login(view, &user.key.0, user.key.1)?.map_or(Value::Null, format_timestamp))
+        Ok(last_login(view, user.realm_id(), user.id())?.map_or(Value::Null, format_timestamp))
     }),
     (tables::LAST_USES, "last_use", |view, user| {
-        let used = view.get::<LastUses>(&(user.key.0.clone(), TimestampKey::Used(user.key.1)))?;
+        let used = view.get::<LastUses>(&(user.realm_id().clone(), TimestampKey::Used(user.id())))?;
         Ok(used.map_or(Value::Null, |used| object([("at_ms", json!(used.row.at_ms))])))
     }),
     (tables::SESSIONS, "sessions", |view, user| {
@@ -72,7 +73,7 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     }),
     (tables::CONSENTS, "approvals", |view, user| {
         export_set::<ConsentsOfUser>(view, &user.key, |item| {
-            Ok(KeyFields(vec![("client_id", json!(item.key.2.as_str()))]).merge_with(&item.row))
+            Ok(KeyFields(vec![("client_id", json!(item.client_id().as_str()))]).merge_with(&item.row))
         })
     }),
     (tables::REFRESH_FAMILIES, "refresh_tokens", |view, user| {
@@ -80,29 +81,30 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     }),
     (tables::CLIENT_OWNERS, "clients", |view, user| {
         export_set::<ClientsOfOwner>(view, &user.key, |item| {
-            Ok(KeyFields(vec![("client_id", json!(item.key.1.as_str()))]).merge_with(&item.row))
+            Ok(KeyFields(vec![("client_id", json!(item.client_id().as_str()))]).merge_with(&item.row))
         })
     }),
     (tables::SCOPE_POLICIES, "scope_policies", |view, user| {
-        let mut policies = view.all::<RealmPolicies>(&user.key.0)?;
-        policies.retain(|policy| policy.row.account == user.key.1.0);
+        let mut policies = view.all::<RealmPolicies>(user.realm_id())?;
+        policies.retain(|policy| policy.row.account == user.id().0);
         Ok(policies.iter().map(|policy| policy.row.to_export_json()).collect())
     }),
-    (tables::HELD_END_DATES, "held_end_dates", |view, user| {
+    (tables::HELD_END_TIMES, "held_end_dates", |view, user| {
         export_set::<HeldDatesOfUser>(view, &user.key, |item| {
-            Ok(group_fields(view, &item.key.0, item.key.2)?.merge_with(&item.row))
+            Ok(group_fields(view, item.realm_id(), item.group_id())?.merge_with(&item.row))
         })
     }),
     (tables::SCHEDULED_EVENTS, "scheduled_events", |view, user| {
         let events =
-            view.scan::<ScheduledEvents>(&(user.key.0.clone(), RoleHolder::User(user.key.1)), None, usize::MAX)?;
+            view.scan::<ScheduledEvents>(&(user.realm_id().clone(), RoleHolder::User(user.id())), None, usize::MAX)?;
         Ok(events
             .iter()
             .map(|item| KeyFields(vec![("event", json!(item.key.2.to_string()))]).merge_with(&item.row))
             .collect())
     }),
     (tables::EXPIRIES, "end", |view, user| {
-        let Some(expiry) = view.get::<ExpiryStates>(&(user.key.0.clone(), LifecycleSubject::User(user.key.1)))? else {
+        let Some(expiry) = view.get::<ExpiryStates>(&(user.realm_id().clone(), LifecycleSubject::User(user.id())))?
+        else {
             return Ok(Value::Null);
         };
         let stage = expiry.row.stage().ok().map(ExpiryStage::name);
@@ -150,7 +152,7 @@ fn group_fields(view: &View<'_>, realm: &RealmId, id: GroupId) -> Result<KeyFiel
 
 #[expect(clippy::unnecessary_wraps, reason = "all exporters have the same signature")]
 fn export_user(_: &View<'_>, user: &StoredRecord<Users>) -> Result<Value, AbortError> {
-    Ok(KeyFields(vec![("id", json!(user.key.1.to_string()))]).merge_with(&user.row))
+    Ok(KeyFields(vec![("id", json!(user.id().to_string()))]).merge_with(&user.row))
 }
 
 /// Exports the records of a set. A set that requires a higher cluster level is treated as empty.
@@ -173,13 +175,15 @@ fn export_messages(view: &View<'_>, user: &StoredRecord<Users>) -> Result<Value,
     for email in &user.row.emails {
         // A user who enters another's address must not learn what was sent to it.
         let is_trusted = email.verified || email.provenance != Provenance::SelfService.to_stored();
-        if is_trusted && user::find_by_email(view, &user.key.0, &email.value)?.iter().all(|item| item.key == user.key) {
+        if is_trusted
+            && user::find_by_email(view, user.realm_id(), &email.value)?.iter().all(|item| item.key == user.key)
+        {
             addresses.push(&email.value);
         }
     }
     let is_own_address = |to: &str| addresses.iter().any(|address| address.eq_ignore_ascii_case(to));
     let mut messages = Vec::new();
-    for message in view.scan::<Outbox>(&user.key.0, None, usize::MAX)? {
+    for message in view.scan::<Outbox>(user.realm_id(), None, usize::MAX)? {
         if is_own_address(&message.row.to) {
             messages.push(
                 KeyFields(vec![("state", json!(message.row.state().ok().map(MessageState::name)))])

@@ -97,7 +97,7 @@ fn entering_another_users_address_does_not_reveal_its_emails() {
         let content =
             MessageContent::Email(EmailContent { to: to.into(), subject: "Hello".into(), ..EmailContent::default() });
         let new =
-            NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
+            NewMessage { purpose: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
         fixture.transact(|tx| outbox::enqueue(tx, Some(&vo()), &new, [random; 10])).unwrap();
     }
     let count_messages = || {

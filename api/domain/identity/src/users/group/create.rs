@@ -15,7 +15,7 @@ use crate::ids::{GroupId, RealmId, SourceId};
 use crate::references::{self, GroupNameError};
 use crate::text::fold;
 use crate::users::user::{Attribute, Label, check_labels};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// A group to create.
 #[derive(Clone, Debug)]
@@ -122,25 +122,25 @@ pub fn create(
     let allowed = access::authorize(tx, realm, caller, permission)?;
     let name = match validate(new, tx.level()) {
         Ok(name) => name,
-        Err(invalid) => return reject(invalid.into()),
+        Err(invalid) => return fail(invalid.into()),
     };
     let key = (realm.clone(), new.id);
     // The root's ID means "no parent" in keys.
     if new.id == ROOT || tx.get::<Groups>(&key)?.is_some() {
-        return reject(CreateGroupError::IdInUse);
+        return fail(CreateGroupError::IdInUse);
     }
     if tx.get::<DeletedGroups>(&key)?.is_some() {
-        return reject(CreateGroupError::BeingRemoved);
+        return fail(CreateGroupError::BeingRemoved);
     }
     if let Some(parent) = new.parent {
         let Some(ancestors) = load_ancestry(tx, realm, parent)? else {
-            return reject(CreateGroupError::ParentNotFound);
+            return fail(CreateGroupError::ParentNotFound);
         };
         if ancestors.len() >= MAX_DEPTH {
-            return reject(CreateGroupError::TooDeep);
+            return fail(CreateGroupError::TooDeep);
         }
         if join_names(&ancestors).chars().count() + 1 + name.as_str().chars().count() > MAX_FULL_NAME {
-            return reject(CreateGroupError::NameTooLong);
+            return fail(CreateGroupError::NameTooLong);
         }
     }
     let now = tx.now().0;
@@ -158,16 +158,16 @@ pub fn create(
     if references::is_reserved(tx, realm, &row, caller)?
         && tx.find::<GroupByName>(&(realm.clone(), new.parent.unwrap_or(ROOT), fold::group_name(&row.name)))?.is_none()
     {
-        return reject(CreateGroupError::NameConflict(GroupNameError::Reserved));
+        return fail(CreateGroupError::NameConflict(GroupNameError::Reserved));
     }
     if references::is_other_groups_id(tx, realm, new.id, &row)?
         || tx.find::<GroupByName>(&(realm.clone(), ROOT, fold::group_name(&new.id.to_string())))?.is_some()
     {
-        return reject(CreateGroupError::NameConflict(GroupNameError::SameAsId));
+        return fail(CreateGroupError::NameConflict(GroupNameError::SameAsId));
     }
     // The ID was checked above, and the only unique index is the one on names.
     if tx.insert::<Groups>(key.clone(), row.clone())?.is_err() {
-        return reject(CreateGroupError::NameTaken);
+        return fail(CreateGroupError::NameTaken);
     }
     let changes = json!({ "name": row.name, "parent": new.parent.map(|parent| parent.to_string()) });
     allowed.record_event(tx, "group.create", &new.id.to_string(), changes)?;

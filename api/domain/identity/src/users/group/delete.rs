@@ -12,7 +12,7 @@ use crate::references::cascade::remove_references;
 use crate::references::find::list_blockers;
 use crate::references::{ReferenceTarget, Referrers};
 use crate::users::{admin_role, app_role, organisation, user};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The maximum number of membership rows searched for a user who is not being deleted. Each takes one of the 1024
 /// guards that a transaction may hold. A group with more rows is treated as not empty; the job that deletes users soon
@@ -49,11 +49,11 @@ impl ClassifiedError for DeleteGroupError {
 /// Returns [`DeleteGroupError`] as the inner error, in which case nothing is written.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) -> TxResult<(), DeleteGroupError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(id))?;
-    let Some(stored) = get(tx, realm, id)? else { return reject(DeleteGroupError::NotFound) };
+    let Some(stored) = get(tx, realm, id)? else { return fail(DeleteGroupError::NotFound) };
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&[id]))?;
     let key = (realm.clone(), id);
     if !tx.all::<Subgroups>(&key)?.is_empty() || has_members(tx, realm, id)? {
-        return reject(DeleteGroupError::NotEmpty);
+        return fail(DeleteGroupError::NotEmpty);
     }
     remove(tx, &stored, caller, &allowed)
 }
@@ -65,12 +65,12 @@ pub(super) fn remove(
     caller: &Caller,
     allowed: &WriteAccess<'_>,
 ) -> TxResult<(), DeleteGroupError> {
-    let realm = &stored.key.0;
-    let id = stored.key.1;
+    let realm = stored.realm_id();
+    let id = stored.id();
     if !access::can_delete_referenced_group(caller, &stored.row)
         && let Some(referrers) = list_blockers(tx, realm, &ReferenceTarget::Group(id))?
     {
-        return reject(DeleteGroupError::InUse(referrers));
+        return fail(DeleteGroupError::InUse(referrers));
     }
     remove_references(tx, realm, &ReferenceTarget::Group(id), caller)?;
     for manager in tx.all::<ManagersOfGroup>(&stored.key)? {
@@ -90,7 +90,7 @@ fn has_members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortE
         return Ok(true);
     }
     for member in members {
-        if user::get(tx, realm, member.key.1)?.is_some() {
+        if user::get(tx, realm, member.user_id())?.is_some() {
             return Ok(true);
         }
     }

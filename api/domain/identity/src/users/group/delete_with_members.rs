@@ -8,7 +8,7 @@ use super::record::{MembersOfGroup, Memberships, Subgroups};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::ids::{GroupId, RealmId};
 use crate::users::user::PurgeProgress;
-use crate::{TxResult, reject, tables};
+use crate::{TxResult, fail, tables};
 
 /// The number of memberships that one step removes. Each takes four of the 1024 mutations that a transaction may hold.
 const BATCH_SIZE: usize = 100;
@@ -45,14 +45,14 @@ pub fn delete_with_members(
     caller: &Caller,
 ) -> TxResult<(), DeleteGroupError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(id))?;
-    let Some(stored) = get(tx, realm, id)? else { return reject(DeleteGroupError::NotFound) };
+    let Some(stored) = get(tx, realm, id)? else { return fail(DeleteGroupError::NotFound) };
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&[id]))?;
     let key = (realm.clone(), id);
     if !tx.all::<Subgroups>(&key)?.is_empty() {
-        return reject(DeleteGroupError::NotEmpty);
+        return fail(DeleteGroupError::NotEmpty);
     }
     if let Err(error) = remove(tx, &stored, caller, &allowed)?.into_inner() {
-        return reject(error);
+        return fail(error);
     }
     if !tx.all::<MembersOfGroup>(&key)?.is_empty() {
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
@@ -119,8 +119,8 @@ mod tests {
             let new = NewUser { id: *id, fields, provenance: Provenance::Administrator };
             let realm = fixture.realm();
             fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
-            let by = Provenance::Administrator;
-            fixture.transact(|tx| add_member(tx, &vo(), *id, GROUP, None, by, &root())).unwrap();
+            let member_provenance = Provenance::Administrator;
+            fixture.transact(|tx| add_member(tx, &vo(), *id, GROUP, None, member_provenance, &root())).unwrap();
             if n < MAX_MANAGERS {
                 fixture.transact(|tx| add_manager(tx, &vo(), GROUP, *id, &root())).unwrap();
             }

@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::lookup::{find_by_full_name, get};
 use super::name::{GroupName, MAX_DEPTH, MAX_FULL_NAME};
 use super::record::Groups;
+use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId};
 use crate::realms::realm::{self, Realm};
 
@@ -87,7 +88,7 @@ impl Realm {
 pub(crate) fn is_registration_group(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
     let Some(stored) = realm::get(read, realm)? else { return Ok(false) };
     let (groups, _) = stored.row.registration_groups().resolve(read, realm)?;
-    Ok(groups.iter().any(|group| group.key.1 == id))
+    Ok(groups.iter().any(|group| group.id() == id))
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use raft_store_core::{AbortError, Read};
 
 use super::lookup::{list_managed_by, load_ancestry};
 use super::record::GroupManagers;
+use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::admin_role::{self, Role};
 
@@ -15,12 +16,12 @@ use crate::users::admin_role::{self, Role};
 pub fn is_manager(read: &impl Read, realm: &RealmId, user: UserId, group: GroupId) -> Result<bool, AbortError> {
     let ancestry = load_ancestry(read, realm, group)?.unwrap_or_default();
     for group in &ancestry {
-        if read.get::<GroupManagers>(&(realm.clone(), group.key.1, user))?.is_some() {
+        if read.get::<GroupManagers>(&(realm.clone(), group.id(), user))?.is_some() {
             return Ok(true);
         }
     }
     let covers_group =
-        |role: Role| role.group().is_some_and(|managed| ancestry.iter().any(|group| group.key.1 == managed));
+        |role: Role| role.group().is_some_and(|managed| ancestry.iter().any(|group| group.id() == managed));
     Ok(!ancestry.is_empty()
         && admin_role::effective_grants(read, realm, user)?.iter().any(|grant| covers_group(grant.role)))
 }

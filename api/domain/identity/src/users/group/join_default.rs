@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, StoredRecord, Tx};
 use super::lookup::load_ancestry;
 use super::member::{MembershipPeriod, plan_join};
 use super::record::Groups;
+use crate::RecordKey as _;
 use crate::access::WriteAccess;
 use crate::ids::{RealmId, UserId};
 use crate::users::user::Provenance;
@@ -23,7 +24,7 @@ pub(crate) fn join_default_groups(
     allowed: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
     for group in groups {
-        let id = group.key.1;
+        let id = group.id();
         let ancestry = load_ancestry(tx, realm, id)?.unwrap_or_default();
         // No subgroup membership needs shortening, because all these memberships are permanent.
         let Ok(plan) = plan_join(tx, realm, user, &ancestry, MembershipPeriod::PERMANENT, provenance, |_| Ok(false))?

@@ -8,7 +8,7 @@ use super::update::{GroupPatch, UpdateGroupError, update};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{GroupId, RealmId};
 use crate::users::user::{Attribute, Label};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Adds a label, or replaces the one with the same prefix and name.
 ///
@@ -93,6 +93,6 @@ fn apply_patch(
     patch: impl FnOnce(Group) -> GroupPatch,
 ) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
     access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(stored) = get(tx, realm, id)? else { return reject(UpdateGroupError::NotFound) };
+    let Some(stored) = get(tx, realm, id)? else { return fail(UpdateGroupError::NotFound) };
     update(tx, realm, id, &patch(stored.row), None, caller)
 }

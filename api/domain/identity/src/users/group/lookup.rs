@@ -9,6 +9,7 @@ use super::record::{
     Group, GroupByExternalId, GroupByName, GroupManagers, Groups, GroupsManagedBy, GroupsOfUser, ManagersOfGroup,
     MembersByGroup, Membership, Memberships, ROOT, Subgroups,
 };
+use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::text::fold;
 use crate::users::user::{self, Label};
@@ -35,7 +36,7 @@ pub fn find_by_full_name(
         if depth == MAX_DEPTH {
             return Ok(None);
         }
-        let parent = current.map_or(ROOT, |group| group.key.1);
+        let parent = current.map_or(ROOT, |group| group.id());
         current = read.find::<GroupByName>(&(realm.clone(), parent, fold::group_name(leaf)))?;
         if current.is_none() {
             return Ok(None);
@@ -144,7 +145,7 @@ pub fn list_members(
         let page = view.page_index::<MembersByGroup>(&(realm.clone(), group), from, remaining)?;
         let is_last_page = page.len() < remaining;
         for member in page {
-            let user = member.key.1;
+            let user = member.user_id();
             after = Some(cursor_for(user));
             if user::get(view, realm, user)?.is_some() {
                 out.push(member);
@@ -196,7 +197,7 @@ pub fn effective_groups(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
     let started: BTreeMap<GroupId, u64> = list_memberships(read, realm, user)?
         .into_iter()
         .filter(|membership| has_started(&membership.row))
-        .map(|membership| (membership.key.2, membership.row.ends_ms))
+        .map(|membership| (membership.group_id(), membership.row.ends_ms))
         .collect();
     let mut groups: BTreeMap<GroupId, Group> = BTreeMap::new();
     for id in started.keys() {
@@ -250,5 +251,5 @@ pub fn list_managers(
 /// When storage fails.
 pub fn list_managed_by(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupId>, AbortError> {
     let managed = read.all::<GroupsManagedBy>(&(realm.clone(), user))?;
-    Ok(managed.into_iter().map(|stored| stored.key.1).collect())
+    Ok(managed.into_iter().map(|stored| stored.group_id()).collect())
 }

@@ -10,7 +10,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::admin_role::{self, Role, RoleHolder};
 use crate::users::user;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The maximum number of managers of a group. They are deleted with the group, in one transaction.
 pub const MAX_MANAGERS: usize = 100;
@@ -52,7 +52,7 @@ pub fn add_manager(
 ) -> TxResult<(), GroupManagerError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_group_and_user_exist(tx, realm, group, user)? {
-        return reject(error);
+        return fail(error);
     }
     let key = (realm.clone(), group, user);
     if tx.get::<GroupManagers>(&key)?.is_some() {
@@ -60,7 +60,7 @@ pub fn add_manager(
     }
     access::authorize_permanent_grant(tx, realm, caller, Role::Manager(group), user)?;
     if list_managers(tx, realm, group)?.len() >= MAX_MANAGERS {
-        return reject(GroupManagerError::TooMany);
+        return fail(GroupManagerError::TooMany);
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupManagers>(key, GroupManager { created_ms: tx.now().0 })?;
@@ -82,7 +82,7 @@ pub fn remove_manager(
 ) -> TxResult<(), GroupManagerError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_group_and_user_exist(tx, realm, group, user)? {
-        return reject(error);
+        return fail(error);
     }
     let revoked = admin_role::delete_grant(tx, realm, Role::Manager(group), RoleHolder::User(user), &allowed)?;
     if !tx.delete::<GroupManagers>(&(realm.clone(), group, user))? {

@@ -14,7 +14,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::restore::{self, InheritedEnd};
 use crate::users::user::{self, Provenance};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The maximum number of groups that a user can be in. Leaving a group also leaves all its descendants in one
 /// transaction, which may hold 1024 mutations and needs three for each group. Tokens also list the groups.
@@ -92,7 +92,7 @@ pub(super) struct JoinPlan {
     /// The period of the membership in the group being joined.
     period: MembershipPeriod,
     /// The changes that only propagate the expiry of a membership in a parent group.
-    inherited_ends: Vec<InheritedEnd>,
+    inherited_expiries: Vec<InheritedEnd>,
     /// The groups that the user was not in before.
     pub(super) new_groups: Vec<GroupId>,
 }
@@ -145,7 +145,7 @@ impl JoinPlan {
         for (id, row) in &self.changes {
             write(tx, realm, user, *id, row, now)?;
         }
-        restore::keep_held_dates(tx, realm, user, &self.inherited_ends)?;
+        restore::keep_held_dates(tx, realm, user, &self.inherited_expiries)?;
         let changes = json!({
             "user": user.to_string(),
             "joined": self.new_groups.iter().map(ToString::to_string).collect::<Vec<_>>(),
@@ -176,9 +176,9 @@ pub fn add_member(
 ) -> TxResult<StoredRecord<Memberships>, MembershipError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
     if user::get(tx, realm, user)?.is_none() {
-        return reject(MembershipError::UserNotFound);
+        return fail(MembershipError::UserNotFound);
     }
-    let Some(ancestry) = load_ancestry(tx, realm, group)? else { return reject(MembershipError::GroupNotFound) };
+    let Some(ancestry) = load_ancestry(tx, realm, group)? else { return fail(MembershipError::GroupNotFound) };
     let key = (realm.clone(), user, group);
     if period.is_none()
         && let Some(stored) = tx.get::<Memberships>(&key)?
@@ -189,7 +189,7 @@ pub fn add_member(
     let is_descendant = |id| descendants.contains(tx, realm, id);
     let plan = match plan_join(tx, realm, user, &ancestry, period.unwrap_or_default(), provenance, is_descendant)? {
         Ok(plan) => plan,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     // Specifying the expiry that a membership has already inherited changes no row, but it replaces a date that a
     // restore has put on hold.
@@ -251,10 +251,10 @@ pub(super) fn plan_join(
     mut is_descendant: impl FnMut(GroupId) -> Result<bool, AbortError>,
 ) -> Result<Result<JoinPlan, MembershipError>, AbortError> {
     let memberships: BTreeMap<GroupId, Membership> =
-        list_memberships(read, realm, user)?.into_iter().map(|stored| (stored.key.2, stored.row)).collect();
+        list_memberships(read, realm, user)?.into_iter().map(|stored| (stored.group_id(), stored.row)).collect();
     let now = read.now();
     let new_groups: Vec<GroupId> =
-        ancestry.iter().map(|group| group.key.1).filter(|id| !memberships.contains_key(id)).collect();
+        ancestry.iter().map(|group| group.id()).filter(|id| !memberships.contains_key(id)).collect();
     if memberships.len() + new_groups.len() > MAX_MEMBERSHIPS {
         return Ok(Err(MembershipError::TooMany));
     }
@@ -262,7 +262,7 @@ pub(super) fn plan_join(
     let mut allowed = MembershipPeriod::PERMANENT;
     let mut changes: Vec<(GroupId, Membership)> = Vec::new();
     for (height, ancestor) in ancestry.iter().enumerate().rev() {
-        let id = ancestor.key.1;
+        let id = ancestor.id();
         let existing = memberships.get(&id);
         let target = match existing {
             Some(row) if height > 0 => MembershipPeriod::from_membership(row),
@@ -279,7 +279,7 @@ pub(super) fn plan_join(
     }
     if !changes.is_empty() {
         // Clamp memberships in descendant groups to the period of this one.
-        for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|item| item.key.1 != **id)) {
+        for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|item| item.id() != **id)) {
             let clamped = MembershipPeriod::from_membership(row).intersect(allowed);
             if clamped != MembershipPeriod::from_membership(row) && is_descendant(*id)? {
                 changes
@@ -287,15 +287,15 @@ pub(super) fn plan_join(
             }
         }
     }
-    let joined = ancestry.first().map(|group| group.key.1);
+    let joined = ancestry.first().map(|group| group.id());
     let inherited_end = |(group, row): &(GroupId, Membership)| {
         let old_ms = memberships.get(group)?.ends_ms;
         // A period without an expiry inherits the parent's. A group move passes the old period.
         let is_requested = Some(*group) == joined && period.ends_ms != 0 && period.ends_ms != old_ms;
         (row.ends_ms != old_ms && !is_requested).then_some(InheritedEnd { group: *group, old_ms, new_ms: row.ends_ms })
     };
-    let inherited_ends = changes.iter().filter_map(inherited_end).collect();
-    Ok(Ok(JoinPlan { changes, period: allowed, inherited_ends, new_groups }))
+    let inherited_expiries = changes.iter().filter_map(inherited_end).collect();
+    Ok(Ok(JoinPlan { changes, period: allowed, inherited_expiries, new_groups }))
 }
 
 /// Builds the membership row for this period.
@@ -398,26 +398,26 @@ pub fn remove_member(
     caller: &Caller,
 ) -> TxResult<(), MembershipError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
-    let Some(user_id) = user::get(tx, realm, user)? else { return reject(MembershipError::UserNotFound) };
+    let Some(user_id) = user::get(tx, realm, user)? else { return fail(MembershipError::UserNotFound) };
     if super::get(tx, realm, group)?.is_none() {
-        return reject(MembershipError::GroupNotFound);
+        return fail(MembershipError::GroupNotFound);
     }
     if user::managed_fields::is_managed_by_other(&user_id.row, caller) {
         let membership = tx.get::<Memberships>(&(realm.clone(), user, group))?;
         if membership.is_some_and(|item| item.row.provenance == Provenance::IdentitySource.to_stored()) {
-            return reject(MembershipError::ManagedBySource);
+            return fail(MembershipError::ManagedBySource);
         }
     }
-    let left = memberships_within(tx, realm, user, group)?;
-    for id in &left {
+    let left_groups = memberships_within(tx, realm, user, group)?;
+    for id in &left_groups {
         tx.delete::<Memberships>(&(realm.clone(), user, *id))?;
     }
-    if left.is_empty() {
+    if left_groups.is_empty() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&left))?;
-    let left: Vec<String> = left.iter().map(GroupId::to_string).collect();
-    let changes = json!({ "user": user.to_string(), "left": left });
+    access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&left_groups))?;
+    let left_group_ids: Vec<String> = left_groups.iter().map(GroupId::to_string).collect();
+    let changes = json!({ "user": user.to_string(), "left": left_group_ids });
     allowed.record_event(tx, "group.remove_member", &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

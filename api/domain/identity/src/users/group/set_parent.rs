@@ -14,7 +14,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::references::{self, GroupNameError};
 use crate::users::user::{self, Provenance};
-use crate::{TxResult, reject, restore};
+use crate::{RecordKey as _, TxResult, fail, restore};
 
 /// The maximum number of members of a group that is moved. Reading each member's groups takes two of the 1024 guards
 /// that a transaction may hold.
@@ -95,7 +95,7 @@ pub fn set_parent(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Groups>, MoveGroupError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Provision)?;
-    let Some(stored) = get(tx, realm, id)? else { return reject(MoveGroupError::NotFound) };
+    let Some(stored) = get(tx, realm, id)? else { return fail(MoveGroupError::NotFound) };
     if stored.row.parent() == parent {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
@@ -103,34 +103,34 @@ pub fn set_parent(
         None => Vec::new(),
         Some(parent) => match load_ancestry(tx, realm, parent)? {
             Some(ancestors) => ancestors,
-            None => return reject(MoveGroupError::ParentNotFound),
+            None => return fail(MoveGroupError::ParentNotFound),
         },
     };
-    if ancestors.iter().any(|group| group.key.1 == id) {
-        return reject(MoveGroupError::Cycle);
+    if ancestors.iter().any(|group| group.id() == id) {
+        return fail(MoveGroupError::Cycle);
     }
     let length = if ancestors.is_empty() { 0 } else { join_names(&ancestors).chars().count() + 1 };
-    let below = match check_subtree_fits(tx, realm, &stored, ancestors.len(), length)? {
+    let descendant_ids = match check_subtree_fits(tx, realm, &stored, ancestors.len(), length)? {
         Ok(below) => below,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     // Members join the new ancestors, and memberships in a group that has a role may take effect only under the new
     // parent.
     let affected: Vec<GroupId> =
-        ancestors.iter().map(|group| group.key.1).chain([id]).chain(below.iter().copied()).collect();
+        ancestors.iter().map(|group| group.id()).chain([id]).chain(descendant_ids.iter().copied()).collect();
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&affected))?;
-    let Some(members) = load_members(tx, realm, id)? else { return reject(MoveGroupError::TooManyMembers) };
+    let Some(members) = load_members(tx, realm, id)? else { return fail(MoveGroupError::TooManyMembers) };
     let own_roles =
         access::CurrentRoles::load_if_caller_among(tx, realm, caller, members.iter().map(|(user, _)| *user))?;
     let mut row = stored.row.clone();
     row.parent = parent.map(|parent| parent.0.to_vec()).unwrap_or_default();
     row.modified_ms = tx.now().0;
     if let Err(error) = references::prepare_rename(tx, &stored, &row, caller)? {
-        return reject(MoveGroupError::NameConflict(error));
+        return fail(MoveGroupError::NameConflict(error));
     }
     // The only unique index is the one on names.
     if tx.put::<Groups>(stored.key.clone(), row.clone())?.is_err() {
-        return reject(MoveGroupError::NameTaken);
+        return fail(MoveGroupError::NameTaken);
     }
     let changes = json!({
         "parent": parent.map(|parent| parent.to_string()),
@@ -139,7 +139,7 @@ pub fn set_parent(
     allowed.record_event(tx, "group.move", &id.to_string(), changes)?;
     let moved = StoredRecord::uncommitted(stored.key, row);
     ancestors.insert(0, moved.clone());
-    match plan_joins(tx, realm, &ancestors, &below, members)? {
+    match plan_joins(tx, realm, &ancestors, &descendant_ids, members)? {
         Ok(plans) => {
             for (user, plan) in plans {
                 if let Some(roles) = own_roles.as_ref().filter(|_| caller.user_id() == Some(user)) {
@@ -150,7 +150,7 @@ pub fn set_parent(
             }
             Ok(TxDecision::Commit(Ok(moved)))
         }
-        Err(error) => reject(error),
+        Err(error) => fail(error),
     }
 }
 
@@ -159,7 +159,7 @@ fn plan_joins(
     tx: &Tx<'_>,
     realm: &RealmId,
     ancestry: &[StoredRecord<Groups>],
-    below: &BTreeSet<GroupId>,
+    descendant_ids: &BTreeSet<GroupId>,
     members: Vec<(UserId, Membership)>,
 ) -> Result<Result<Vec<(UserId, JoinPlan)>, MoveGroupError>, AbortError> {
     let mut out = Vec::new();
@@ -167,7 +167,7 @@ fn plan_joins(
     for (user, row) in members {
         let period = MembershipPeriod { starts_ms: row.starts_ms, ends_ms: row.ends_ms };
         let provenance = Provenance::from_stored(row.provenance)?;
-        match plan_join(tx, realm, user, ancestry, period, provenance, |id| Ok(below.contains(&id)))? {
+        match plan_join(tx, realm, user, ancestry, period, provenance, |id| Ok(descendant_ids.contains(&id)))? {
             Ok(plan) if plan.len() == 0 => {}
             Ok(plan) => {
                 writes += plan.len();
@@ -187,8 +187,8 @@ fn load_members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Vec<
     }
     let mut out = Vec::new();
     for member in memberships {
-        if user::get(tx, realm, member.key.1)?.is_some() {
-            out.push((member.key.1, member.row));
+        if user::get(tx, realm, member.user_id())?.is_some() {
+            out.push((member.user_id(), member.row));
         }
     }
     Ok(Some(out))
@@ -204,7 +204,7 @@ fn check_subtree_fits(
     length: usize,
 ) -> Result<Result<BTreeSet<GroupId>, MoveGroupError>, AbortError> {
     let mut descendant_ids = BTreeSet::new();
-    let mut pending = vec![(group.key.1, depth + 1, length + group.row.name.chars().count())];
+    let mut pending = vec![(group.id(), depth + 1, length + group.row.name.chars().count())];
     while let Some((id, depth, length)) = pending.pop() {
         if depth > MAX_DEPTH {
             return Ok(Err(MoveGroupError::TooDeep));
@@ -212,12 +212,12 @@ fn check_subtree_fits(
         if length > MAX_FULL_NAME {
             return Ok(Err(MoveGroupError::NameTooLong));
         }
-        for below in tx.all::<Subgroups>(&(realm.clone(), id))? {
-            descendant_ids.insert(below.key.1);
+        for subgroup in tx.all::<Subgroups>(&(realm.clone(), id))? {
+            descendant_ids.insert(subgroup.id());
             if descendant_ids.len() > MAX_DESCENDANTS {
                 return Ok(Err(MoveGroupError::TooManyDescendants));
             }
-            pending.push((below.key.1, depth + 1, length + 1 + below.row.name.chars().count()));
+            pending.push((subgroup.id(), depth + 1, length + 1 + subgroup.row.name.chars().count()));
         }
     }
     Ok(Ok(descendant_ids))
@@ -255,8 +255,8 @@ mod tests {
 
     fn join_group(fixture: &TestRealm, user: UserId, n: u8, period: MembershipPeriod) {
         let group = GroupId([n; 16]);
-        let by = Provenance::Administrator;
-        fixture.transact(|tx| add_member(tx, &vo(), user, group, Some(period), by, &root())).unwrap();
+        let provenance = Provenance::Administrator;
+        fixture.transact(|tx| add_member(tx, &vo(), user, group, Some(period), provenance, &root())).unwrap();
     }
 
     #[test]
@@ -292,7 +292,7 @@ mod tests {
         join_group(&fixture, user, 2, MembershipPeriod { starts_ms: 0, ends_ms: START.0 + 5_000 });
         move_group(&fixture, 2, Some(1)).unwrap();
         let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), user)).unwrap();
-        let ends: Vec<(GroupId, u64)> = memberships.iter().map(|item| (item.key.2, item.row.ends_ms)).collect();
+        let ends: Vec<(GroupId, u64)> = memberships.iter().map(|item| (item.group_id(), item.row.ends_ms)).collect();
         assert_eq!(ends, [(GroupId([1; 16]), START.0 + 5_000), (GroupId([2; 16]), START.0 + 5_000)]);
     }
 
@@ -301,13 +301,13 @@ mod tests {
     fn move_too_large_for_one_transaction_is_rejected() {
         let members = MAX_MOVED_MEMBERS;
         let depth = MAX_MOVED_MEMBERSHIPS / members;
-        for below in [0, MAX_DESCENDANTS] {
+        for descendant_count in [0, MAX_DESCENDANTS] {
             let fixture = TestRealm::new();
             for n in 1..=15 {
                 create_group(&fixture, n, &format!("g{n}"), (n > 1).then(|| n - 1));
             }
             create_group(&fixture, 100, "moved", None);
-            for n in 0..below {
+            for n in 0..descendant_count {
                 create_group(&fixture, u8::try_from(101 + n).unwrap(), &format!("g{n}"), Some(100));
             }
             for n in 0..members {
@@ -352,8 +352,8 @@ mod tests {
             }
             assert_eq!(move_group(&fixture, 100, Some(1)), outcome, "{groups}");
             let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([2; 16]))).unwrap();
-            let cut = memberships.iter().filter(|item| item.row.ends_ms == ends.ends_ms).count();
-            assert_eq!(cut, if outcome.is_ok() { usize::from(groups) + 2 } else { 1 });
+            let shortened_count = memberships.iter().filter(|item| item.row.ends_ms == ends.ends_ms).count();
+            assert_eq!(shortened_count, if outcome.is_ok() { usize::from(groups) + 2 } else { 1 });
         }
     }
 }

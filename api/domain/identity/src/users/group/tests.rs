@@ -1,6 +1,7 @@
 use raft_store_core::{Revision, StoredRecord};
 
 use super::*;
+use crate::RecordKey as _;
 use crate::ids::{GroupId, UserId};
 use crate::testing::{START, TestRealm, root, vo};
 use crate::users::user::{self, Label, NewUser, Provenance, UserPatch};
@@ -56,7 +57,7 @@ fn count_memberships(fixture: &TestRealm, user: u8) -> usize {
 }
 
 fn find_by_name(fixture: &TestRealm, name: &str) -> Option<u8> {
-    fixture.store.with_view(|view| find_by_full_name(view, &vo(), name)).unwrap().map(|group| group.key.1.0[0])
+    fixture.store.with_view(|view| find_by_full_name(view, &vo(), name)).unwrap().map(|group| group.id().0[0])
 }
 
 fn patch_group(fixture: &TestRealm, n: u8, patch: &GroupPatch) -> Result<Group, UpdateGroupError> {
@@ -293,8 +294,8 @@ fn membership_that_would_never_be_in_effect_is_rejected() {
         assert_eq!(join(&world, 1, 1, Some(period)), Err(MembershipError::EmptyPeriod), "{period:?}");
     }
     join(&world, 1, 1, Some(until(1_000))).unwrap();
-    let later = MembershipPeriod { starts_ms: START.0 + 1_000, ends_ms: 0 };
-    assert_eq!(join(&world, 1, 2, Some(later)), Err(MembershipError::EmptyPeriod));
+    let future_period = MembershipPeriod { starts_ms: START.0 + 1_000, ends_ms: 0 };
+    assert_eq!(join(&world, 1, 2, Some(future_period)), Err(MembershipError::EmptyPeriod));
     // If the parent membership now starts after the subgroup membership expires, the latter is deleted.
     join(&world, 1, 2, Some(until(500))).unwrap();
     join(&world, 1, 1, Some(MembershipPeriod { starts_ms: START.0 + 600, ends_ms: 0 })).unwrap();
@@ -324,9 +325,13 @@ fn joining_conflicts_with_deleting_the_group() {
     };
     assert!(world.has_conflict(|tx| delete(tx, &vo(), gid(5), &root()), add));
     assert!(world.has_conflict(add, |tx| delete(tx, &vo(), gid(5), &root())));
-    let below = NewGroup { id: gid(9), name: "x".into(), parent: Some(gid(5)), ..NewGroup::default() };
-    assert!(world.has_conflict(|tx| delete(tx, &vo(), gid(5), &root()), |tx| create(tx, &vo(), &below, &root())));
-    assert!(world.has_conflict(|tx| create(tx, &vo(), &below, &root()), |tx| delete(tx, &vo(), gid(5), &root())));
+    let new_subgroup = NewGroup { id: gid(9), name: "x".into(), parent: Some(gid(5)), ..NewGroup::default() };
+    assert!(
+        world.has_conflict(|tx| delete(tx, &vo(), gid(5), &root()), |tx| create(tx, &vo(), &new_subgroup, &root()))
+    );
+    assert!(
+        world.has_conflict(|tx| create(tx, &vo(), &new_subgroup, &root()), |tx| delete(tx, &vo(), gid(5), &root()))
+    );
     assert!(world.has_conflict(|tx| user::delete(tx, &vo(), uid(1), &root()), add));
 }
 
@@ -378,7 +383,7 @@ fn member_pages_skip_users_being_deleted() {
     world.transact(|tx| user::delete(tx, &vo(), uid(2), &root())).unwrap();
     let list_page = |group, after, limit| -> Vec<u8> {
         let members = world.store.with_view(|view| list_members(view, &vo(), gid(group), after, limit)).unwrap();
-        members.into_iter().map(|member| member.key.1.0[0]).collect()
+        members.into_iter().map(|member| member.user_id().0[0]).collect()
     };
     assert_eq!(list_page(2, None, 3), [1, 3, 4]);
     assert_eq!(list_page(2, Some(uid(4)), 3), [5, 6]);

@@ -6,6 +6,7 @@ use proptest::prelude::*;
 
 use super::tests::{create_group, create_user, gid, group_names, join, leave, uid};
 use super::*;
+use crate::RecordKey as _;
 use crate::testing::{START, TestRealm, root, vo};
 use crate::users::user;
 
@@ -17,7 +18,7 @@ enum Operation {
     CreateGroup { group: u8, parent: Option<u8>, name: u8 },
     DeleteGroup { group: u8 },
     Rename { group: u8, name: u8 },
-    Join { user: u8, group: u8, ends: Option<u64> },
+    Join { user: u8, group: u8, expires_in: Option<u64> },
     Leave { user: u8, group: u8 },
     AddManager { user: u8, group: u8 },
     DeleteUser { user: u8 },
@@ -28,13 +29,13 @@ fn any_operation() -> impl Strategy<Value = Operation> {
     let group = 1..=GROUPS;
     let user = 1..=USERS;
     let name = 0..4_u8;
-    let ends = proptest::option::weighted(0.3, 1..60_u64);
+    let expires_in = proptest::option::weighted(0.3, 1..60_u64);
     prop_oneof![
         4 => (group.clone(), proptest::option::of(group.clone()), name.clone())
             .prop_map(|(group, parent, name)| Operation::CreateGroup { group, parent, name }),
         2 => group.clone().prop_map(|group| Operation::DeleteGroup { group }),
         1 => (group.clone(), name).prop_map(|(group, name)| Operation::Rename { group, name }),
-        6 => (user.clone(), group.clone(), ends).prop_map(|(user, group, ends)| Operation::Join { user, group, ends }),
+        6 => (user.clone(), group.clone(), expires_in).prop_map(|(user, group, expires_in)| Operation::Join { user, group, expires_in }),
         3 => (user.clone(), group.clone()).prop_map(|(user, group)| Operation::Leave { user, group }),
         1 => (user.clone(), group).prop_map(|(user, group)| Operation::AddManager { user, group }),
         1 => user.prop_map(|user| Operation::DeleteUser { user }),
@@ -65,7 +66,7 @@ impl Model {
 
 fn current_groups(fixture: &TestRealm, user: u8) -> BTreeSet<u8> {
     let rows = fixture.store.with_view(|view| list_memberships(view, &vo(), uid(user))).unwrap();
-    rows.into_iter().map(|row| row.key.2.0[0]).collect()
+    rows.into_iter().map(|row| row.group_id().0[0]).collect()
 }
 
 fn perform(fixture: &TestRealm, model: &mut Model, operation: &Operation) {
@@ -97,9 +98,9 @@ fn perform(fixture: &TestRealm, model: &mut Model, operation: &Operation) {
             let patch = GroupPatch { name: Some(format!("n{name}")), ..GroupPatch::default() };
             let _ = fixture.transact(|tx| update(tx, &vo(), gid(group), &patch, None, &root()));
         }
-        Operation::Join { user, group, ends } => {
-            let period =
-                ends.map(|ends| MembershipPeriod { starts_ms: 0, ends_ms: START.0 + (model.clock + ends) * 1000 });
+        Operation::Join { user, group, expires_in } => {
+            let period = expires_in
+                .map(|ends| MembershipPeriod { starts_ms: 0, ends_ms: START.0 + (model.clock + ends) * 1000 });
             if join(fixture, user, group, period).is_ok() {
                 let now = current_groups(fixture, user);
                 assert!(now.contains(&group) && model.ancestors(group).iter().all(|ancestor| now.contains(ancestor)));
@@ -139,7 +140,7 @@ fn check(fixture: &TestRealm, model: &Model) {
         let name = fixture.store.with_view(|view| full_name(view, &vo(), gid(*group))).unwrap().unwrap();
         assert_eq!(name.split('/').count(), model.ancestors(*group).len() + 1);
         let stored = fixture.store.with_view(|view| find_by_full_name(view, &vo(), &name)).unwrap().unwrap();
-        assert_eq!((stored.key.1, stored.row.parent()), (gid(*group), parent.map(gid)));
+        assert_eq!((stored.id(), stored.row.parent()), (gid(*group), parent.map(gid)));
         assert!(names.insert(name), "full names are unique");
     }
     for user in 1..=USERS {

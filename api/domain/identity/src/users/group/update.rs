@@ -13,7 +13,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId};
 use crate::references::{self, GroupNameError};
 use crate::users::user::{Attribute, Label, check_labels};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The maximum number of descendants of a group that gets a longer name. Checking each one's full name takes one of the
 /// 1024 guards of a transaction.
@@ -91,13 +91,13 @@ pub fn update(
 ) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
     let stored = get(tx, realm, id)?;
     let allowed = access::authorize(tx, realm, caller, patch.required_permission(id, stored.as_ref()))?;
-    let Some(stored) = stored else { return reject(UpdateGroupError::NotFound) };
+    let Some(stored) = stored else { return fail(UpdateGroupError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
-        return reject(UpdateGroupError::RevisionMismatch);
+        return fail(UpdateGroupError::RevisionMismatch);
     }
     let mut row = stored.row.clone();
     if let Err(invalid) = patch.apply(&mut row, tx.level()) {
-        return reject(invalid.into());
+        return fail(invalid.into());
     }
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(stored)));
@@ -109,18 +109,18 @@ pub fn update(
     if name_length(&row) > name_length(&stored.row) {
         let longer_by = name_length(&row) - name_length(&stored.row);
         if let Err(error) = check_subtree_fits(tx, realm, id, longer_by)? {
-            return reject(error);
+            return fail(error);
         }
     }
     if row.name != stored.row.name
         && let Err(error) = references::prepare_rename(tx, &stored, &row, caller)?
     {
-        return reject(UpdateGroupError::NameConflict(error));
+        return fail(UpdateGroupError::NameConflict(error));
     }
     let changes = audit_changes(&stored.row, &row);
     row.modified_ms = tx.now().0;
     if tx.put::<Groups>(stored.key.clone(), row.clone())?.is_err() {
-        return reject(UpdateGroupError::NameTaken);
+        return fail(UpdateGroupError::NameTaken);
     }
     allowed.record_event(tx, "group.update", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(stored.key, row))))
@@ -187,7 +187,7 @@ fn check_subtree_fits(
             if checked > MAX_DESCENDANTS {
                 return Ok(Err(UpdateGroupError::TooManyDescendants));
             }
-            pending.push((child.key.1, length + 1 + child.row.name.chars().count()));
+            pending.push((child.id(), length + 1 + child.row.name.chars().count()));
         }
     }
     Ok(Ok(()))

@@ -21,6 +21,7 @@ pub use saml_idp::{SamlIdpRecord, SamlIdps};
 pub use scim_key::{ScimKey, ScimKeys, ScimKeysOfSource, find_valid_key, is_key_valid};
 pub use sync_state::{MetadataFeed, SyncReport, SyncState, SyncStates};
 
+use crate::RecordKey as _;
 use crate::ids::{RealmId, SourceId};
 use crate::users::user::Users;
 
@@ -55,7 +56,7 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Identi
 /// When storage fails.
 pub fn password_source(read: &impl Read, user: &StoredRecord<Users>) -> Result<Option<SourceId>, AbortError> {
     let Some(id) = user.row.source_id()? else { return Ok(None) };
-    Ok(get(read, &user.key.0, &id)?.is_some_and(|source| source.row.checks_passwords).then_some(id))
+    Ok(get(read, user.realm_id(), &id)?.is_some_and(|source| source.row.checks_passwords).then_some(id))
 }
 
 /// Returns whether a user's identity source is deleted, no longer lists them, or last authenticated them too long ago.
@@ -64,7 +65,7 @@ pub(crate) fn is_unconfirmed(read: &impl Read, user: &StoredRecord<Users>) -> Re
     if managed.missing {
         return Ok(true);
     }
-    Ok(match get(read, &user.key.0, &id)?.map(|source| source.row.login_validity_ms) {
+    Ok(match get(read, user.realm_id(), &id)?.map(|source| source.row.login_validity_ms) {
         None => true,
         Some(0) => false,
         Some(validity_ms) => managed.vouched_ms.saturating_add(validity_ms) <= read.now().0,

@@ -25,7 +25,8 @@ pub struct SyncReport {
     pub dry_run: bool,
     /// The error that stopped the run; empty if there was none.
     #[prost(string, tag = "5")]
-    pub fault: String,
+    #[serde(rename = "fault")]
+    pub error: String,
     /// The number of users that the directory listed.
     #[prost(uint64, tag = "6")]
     pub read: u64,
@@ -43,16 +44,19 @@ pub struct SyncReport {
     pub suspended: u64,
     /// The number of users for whom no account was created.
     #[prost(uint64, tag = "11")]
-    pub left_out: u64,
+    #[serde(rename = "left_out")]
+    pub skipped: u64,
     /// The number of users whose suspension awaits approval, because there are so many.
     #[prost(uint64, tag = "12")]
-    pub waiting: u64,
+    #[serde(rename = "waiting")]
+    pub pending_suspensions: u64,
     /// Notes on the first entries that could not be imported unchanged.
     #[prost(string, repeated, tag = "13")]
     pub notes: Vec<String>,
     /// The number of further notes that were omitted.
     #[prost(uint64, tag = "14")]
-    pub more_notes: u64,
+    #[serde(rename = "more_notes")]
+    pub omitted_notes: u64,
     /// The number of identity providers that are no longer in the metadata.
     #[prost(uint64, tag = "15")]
     pub removed: u64,
@@ -67,13 +71,15 @@ pub struct MetadataFeed {
     pub url: String,
     /// The number of identity providers in the last valid document; zero if there has been none.
     #[prost(uint64, tag = "2")]
-    pub institutes: u64,
+    #[serde(rename = "institutes")]
+    pub idp_count: u64,
     /// When that document expires, in ms; zero means never.
     #[prost(uint64, tag = "3")]
     pub valid_until_ms: u64,
     /// The error of the last attempt; empty if it succeeded.
     #[prost(string, tag = "4")]
-    pub fault: String,
+    #[serde(rename = "fault")]
+    pub last_error: String,
 }
 
 /// The synchronisation state of an identity source. All times are cluster time in ms; zero means never.
@@ -82,19 +88,24 @@ pub struct MetadataFeed {
 pub struct SyncState {
     /// The number of runs that have been requested.
     #[prost(uint64, tag = "1")]
-    pub asked: u64,
+    #[serde(rename = "asked")]
+    pub requested_runs: u64,
     /// The number of requested runs that have finished.
     #[prost(uint64, tag = "2")]
-    pub answered: u64,
+    #[serde(rename = "answered")]
+    pub completed_runs: u64,
     /// Whether the last requested run is a dry run.
     #[prost(bool, tag = "3")]
-    pub dry_run_asked: bool,
+    #[serde(rename = "dry_run_asked")]
+    pub dry_run_requested: bool,
     /// The number of users that the requested run is approved to suspend, even if that exceeds the usual limit.
     #[prost(uint64, tag = "4")]
-    pub agreed: u64,
+    #[serde(rename = "agreed")]
+    pub approved_suspensions: u64,
     /// The report of the last run.
     #[prost(message, optional, tag = "5")]
-    pub last: Option<SyncReport>,
+    #[serde(rename = "last")]
+    pub last_report: Option<SyncReport>,
     /// When the last successful run started.
     #[prost(uint64, tag = "6")]
     pub succeeded_ms: u64,
@@ -103,7 +114,8 @@ pub struct SyncState {
     pub full_ms: u64,
     /// The number of users whose suspension awaits approval after that sync.
     #[prost(uint64, tag = "8")]
-    pub waiting: u64,
+    #[serde(rename = "waiting")]
+    pub pending_suspensions: u64,
     /// The server that the last successful run read from.
     #[prost(string, tag = "9")]
     pub server: String,

@@ -157,7 +157,7 @@ mod tests {
         use CertificateError::{InvalidName, NotPem, TooLarge};
         let huge = PEM.repeat(100);
         let body: Vec<&str> = PEM.lines().collect();
-        let cut = format!("{}\n{}\n{}\n", body[0], body[1], body[body.len() - 1]);
+        let truncated_pem = format!("{}\n{}\n{}\n", body[0], body[1], body[body.len() - 1]);
         for (bad, reason) in [
             ("", NotPem),
             ("CN=a", NotPem),
@@ -165,7 +165,7 @@ mod tests {
             (&format!("{PEM}{PEM}"), NotPem),
             (&format!("{PEM}x"), NotPem),
             (&format!("x\n{PEM}"), NotPem),
-            (&cut, NotPem),
+            (&truncated_pem, NotPem),
             (&PEM.replacen("MII", "MIJ", 1), NotPem),
             (&huge, TooLarge),
         ] {

@@ -16,7 +16,7 @@ use crate::lifecycle::erasure::{self, ErasureStatus};
 use crate::realms::realm::Realms;
 use crate::text::fold;
 use crate::users::group;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The user to create.
 #[derive(Clone, Debug)]
@@ -91,10 +91,10 @@ pub fn create(
     let key = (realm.key.clone(), new.id);
     match tx.get::<Users>(&key)? {
         Some(existing) if existing.row.status()? == UserStatus::Deleting => {
-            return reject(CreateUserError::BeingRemoved);
+            return fail(CreateUserError::BeingRemoved);
         }
         None if !is_client(tx, &realm.key, new.id)? => {}
-        _ => return reject(CreateUserError::IdInUse),
+        _ => return fail(CreateUserError::IdInUse),
     }
     let now = tx.now().0;
     let active = new.fields.active.unwrap_or(true);
@@ -106,25 +106,25 @@ pub fn create(
         ..User::default()
     };
     if let Err(invalid) = new.fields.apply(&mut row, new.provenance) {
-        return reject(invalid.into());
+        return fail(invalid.into());
     }
     if row.user_name.is_empty() {
-        return reject(InvalidUserError { field: "userName", reason: "is required" }.into());
+        return fail(InvalidUserError { field: "userName", reason: "is required" }.into());
     }
     match find_conflict(tx, realm, new.id, None, &row)? {
-        Some(TakenValue::Name) => return reject(CreateUserError::NameTaken),
-        Some(TakenValue::Email) => return reject(CreateUserError::EmailTaken),
+        Some(TakenValue::Name) => return fail(CreateUserError::NameTaken),
+        Some(TakenValue::Email) => return fail(CreateUserError::EmailTaken),
         None => {}
     }
     match erasure::erasure_status(tx, &realm.key, new.id, &row)? {
-        ErasureStatus::Erased => return reject(CreateUserError::Erased),
+        ErasureStatus::Erased => return fail(CreateUserError::Erased),
         // Anything issued to the user before the erasure must not become valid again.
         ErasureStatus::Readmitted => tx.touch::<UserNotBefore>(&key),
         ErasureStatus::NotErased => {}
     }
     // Only the user name can conflict: the other unique index is on linked identities, which are added later.
     if tx.insert::<Users>(key.clone(), row.clone())?.is_err() {
-        return reject(CreateUserError::NameTaken);
+        return fail(CreateUserError::NameTaken);
     }
     if let Some(hash) = password {
         password::put(tx, &realm.key, new.id, hash, now)?;
@@ -172,7 +172,7 @@ pub(super) fn find_conflict(
     if before.is_none_or(|before| fold::user_name(&before.user_name) != fold::user_name(name)) {
         let with_email = if name.contains('@') { with_email(name)? } else { Vec::new() };
         let with_id = UserId::parse(name).map_or(Ok(None), |id| tx.get::<Users>(&(realm.key.clone(), id)))?;
-        if find_by_name(name)?.iter().chain(&with_email).chain(&with_id).any(|other| other.key.1 != id) {
+        if find_by_name(name)?.iter().chain(&with_email).chain(&with_id).any(|other| other.id() != id) {
             return Ok(Some(TakenValue::Name));
         }
     }
@@ -182,7 +182,7 @@ pub(super) fn find_conflict(
         row.emails.iter().map(|email| &email.value).filter(|email| !previous_emails.contains(&fold::email(email)))
     {
         let with_email = if realm.row.email_unique { with_email(email)? } else { Vec::new() };
-        if find_by_name(email)?.iter().chain(&with_email).any(|other| other.key.1 != id) {
+        if find_by_name(email)?.iter().chain(&with_email).any(|other| other.id() != id) {
             return Ok(Some(TakenValue::Email));
         }
     }

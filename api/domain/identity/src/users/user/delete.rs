@@ -11,7 +11,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure;
 use crate::tables::{PERSONAL_DATA, PersonalData};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The number of rows that one step removes. Each takes about four of the 1024 mutations that a transaction may hold.
 const BATCH_SIZE: usize = 100;
@@ -52,9 +52,9 @@ pub enum PurgeProgress {
 /// Returns [`DeleteUserError`] as the inner error, in which case nothing is written.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> TxResult<(), DeleteUserError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(DeleteUserError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(DeleteUserError::NotFound) };
     if administrators::is_last_administrator(tx, realm, &stored)? {
-        return reject(DeleteUserError::LastAdministrator);
+        return fail(DeleteUserError::LastAdministrator);
     }
     let mut tombstone = User { created_ms: stored.row.created_ms, modified_ms: tx.now().0, ..User::default() };
     status::transition(tx, realm, id, &mut tombstone, UserStatus::Deleting, &allowed)?;

@@ -336,10 +336,10 @@ mod tests {
             [&b"\x30\x08\x31\x06\x30\x04\x06\x00\x05\x00"[..], b"\x30\x0b\x31\x09\x30\x07\x06\x03\x55\x04\x03\x05\x00"]
         {
             let (_, parsed) = X509Name::from_der(name).unwrap();
-            let known = name.contains(&0x55);
+            let is_known = name.contains(&0x55);
             assert_eq!(
                 DistinguishedName::from_x509(&parsed).map(|name| name.0).ok().as_deref(),
-                known.then_some("CN=#0500")
+                is_known.then_some("CN=#0500")
             );
         }
     }

@@ -25,7 +25,7 @@ use crate::lifecycle::last_use::{self, TimestampKey};
 use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
 use crate::opaque_token::TokenHash;
 use crate::protocols::oauth::refresh::{RefreshFamilies, RefreshFamily};
-use crate::restore::{HeldEndDate, HeldEndDates};
+use crate::restore::{HeldEndTime, HeldEndTimes};
 use crate::tables::{EXCHANGED_BY_USER, PERSONAL_DATA, PersonalData};
 use crate::testing::{START, TestRealm, id, root, vo};
 use crate::tokens::consent::{Consent, ConsentEntry, Consents};
@@ -75,13 +75,13 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
         )
         .unwrap();
     let _ = tx
-        .put::<HeldEndDates>((realm(), user_id, GROUP), HeldEndDate { end_ms: 1, held_ms: 1, ..Default::default() })
+        .put::<HeldEndTimes>((realm(), user_id, GROUP), HeldEndTime { end_ms: 1, held_ms: 1, ..Default::default() })
         .unwrap();
     let request = GroupRequest { user: user.clone(), group: GROUP.0.to_vec(), state: 1, ..GroupRequest::default() };
     let _ = tx.put::<GroupRequests>((realm(), RequestId([5; 16])), request).unwrap();
     let registration = RegistrationRequest { account: user.clone(), ..RegistrationRequest::default() };
     let _ = tx.put::<RegistrationRequests>((realm(), RequestId([6; 16])), registration).unwrap();
-    let expiry = ExpiryState::new(ExpiryStage::Announced, ExpiryCause::EndDate, 1);
+    let expiry = ExpiryState::new(ExpiryStage::Announced, ExpiryCause::EndTime, 1);
     let _ = tx.put::<ExpiryStates>((realm(), LifecycleSubject::User(user_id)), expiry).unwrap();
     last_use::record(tx, &vo(), TimestampKey::Used(user_id)).unwrap();
     // Only recovery codes, so that the user can still sign in with a password.
@@ -135,8 +135,8 @@ fn deletion_leaves_only_what_the_tables_declare() {
     fixture.transact(|tx| delete(tx, &vo(), anna, &root())).unwrap();
     while fixture.store.run(|tx| purge_step(tx, &vo(), anna)).unwrap() == PurgeProgress::More {}
     let stays = tables_matching(|name| matches!(name, PersonalData::Retained));
-    let left: Vec<_> = tables_referring_to(&fixture, anna).difference(&stays).copied().collect();
-    assert_eq!(left, []);
+    let remaining_tables: Vec<_> = tables_referring_to(&fixture, anna).difference(&stays).copied().collect();
+    assert_eq!(remaining_tables, []);
     assert!(!fixture.state_contains(b"s3cret-anna"), "the user name is not stored anywhere, including the audit log");
     let registered = fixture
         .store
@@ -178,10 +178,11 @@ fn a_deletion_does_not_wait_for_the_index_of_exchanged_tokens_and_uses_it_once_i
         fixture.commit(|tx| tx.put::<RefreshFamilies>((vo(), GrantId([n; 16])), family.clone()).unwrap().unwrap());
         uid(n)
     });
-    let began = layout::row_key(Backfills::ID, &0_u16.to_bytes());
+    let backfill_key = layout::row_key(Backfills::ID, &0_u16.to_bytes());
     let index = layout::index_key(EXCHANGED_BY_USER, &[]);
-    let later = fixture.store.kv().dump().into_iter().filter(|(_, key, _)| *key == began || key.starts_with(&index));
-    let writes: Vec<WriteOp> = later.map(|(space, key, _)| WriteOp::Set(space, key, None)).collect();
+    let index_records =
+        fixture.store.kv().dump().into_iter().filter(|(_, key, _)| *key == backfill_key || key.starts_with(&index));
+    let writes: Vec<WriteOp> = index_records.map(|(space, key, _)| WriteOp::Set(space, key, None)).collect();
     assert_eq!(writes.len(), 3);
     fixture.store.kv().write(Batch { writes }).unwrap();
 
@@ -191,8 +192,8 @@ fn a_deletion_does_not_wait_for_the_index_of_exchanged_tokens_and_uses_it_once_i
         fixture.store.with_view(|view| view.scan::<RefreshFamilies>(&vo(), None, 9)).unwrap().len()
     };
     assert_eq!(purge_and_count_families(users[0]), 2, "the token family is left to expire");
-    for late in crate::late_indexes() {
-        while fixture.store.run(|tx| backfill::run_step(tx, &late).map(TxDecision::Commit)).unwrap()
+    for late_index in crate::late_indexes() {
+        while fixture.store.run(|tx| backfill::run_step(tx, &late_index).map(TxDecision::Commit)).unwrap()
             != BackfillProgress::Complete
         {}
     }

@@ -16,7 +16,7 @@ use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The kind of an identity that can be linked to a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -148,9 +148,9 @@ pub fn add_certificate(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let allowed = access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     if let Err(invalid) = validation::check_text("certificates.display", &new.label, limits::IDENTITY_LABEL) {
-        return reject(invalid.into());
+        return fail(invalid.into());
     }
     let mut row = stored.row.clone();
     let now = tx.now().0;
@@ -203,9 +203,9 @@ pub fn add_ssh_key(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     if let Err(invalid) = validation::check_text("sshKeys.display", &new.label, limits::IDENTITY_LABEL) {
-        return reject(invalid.into());
+        return fail(invalid.into());
     }
     let mut row = stored.row.clone();
     let now = tx.now().0;
@@ -254,16 +254,16 @@ pub fn link_identity(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     let Some(kind) = IdentityKind::from_linked_kind(new.kind) else {
-        return reject(InvalidUserError { field: "linked.kind", reason: "must be oidc or saml" }.into());
+        return fail(InvalidUserError { field: "linked.kind", reason: "must be oidc or saml" }.into());
     };
     for (field, value) in [("linked.issuer", &new.issuer), ("linked.subject", &new.subject)] {
         if let Err(invalid) = validation::check_text(field, value, limits::IDENTITY) {
-            return reject(invalid.into());
+            return fail(invalid.into());
         }
         if value.is_empty() {
-            return reject(InvalidUserError { field, reason: "must not be empty" }.into());
+            return fail(InvalidUserError { field, reason: "must not be empty" }.into());
         }
     }
     let mut row = stored.row.clone();
@@ -287,14 +287,14 @@ fn commit_link(
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
     if count > limits::IDENTITIES {
-        return reject(LinkIdentityError::TooMany(kind));
+        return fail(LinkIdentityError::TooMany(kind));
     }
     let (realm, id) = &stored.key;
     let before = UserByLinkedIdentity::keys(&stored.key, &stored.row);
     let now = UserByLinkedIdentity::keys(&stored.key, &row);
     for (_, kind_byte, first, second) in now.into_iter().filter(|key| !before.contains(key)) {
         if erasure::is_identity_of_erased(tx, realm, &(kind_byte, first, second))? {
-            return reject(LinkIdentityError::Erased(kind));
+            return fail(LinkIdentityError::Erased(kind));
         }
     }
     let id = *id;
@@ -304,7 +304,7 @@ fn commit_link(
             allowed.record_event(tx, "user.link_identity", &id.to_string(), changes)?;
             Ok(TxDecision::Commit(Ok(stored)))
         }
-        None => reject(LinkIdentityError::Taken(kind)),
+        None => fail(LinkIdentityError::Taken(kind)),
     }
 }
 
@@ -377,11 +377,11 @@ fn unlink_with(
     remove: impl FnOnce(&mut User),
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UnlinkIdentityError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UnlinkIdentityError::NotFound) };
     let mut row = stored.row.clone();
     remove(&mut row);
     if row == stored.row {
-        return reject(UnlinkIdentityError::NotLinked);
+        return fail(UnlinkIdentityError::NotLinked);
     }
     allowed.record_event(tx, "user.unlink_identity", &id.to_string(), json!({ "kind": kind.name() }))?;
     match write(tx, stored.key, row)? {

@@ -1,5 +1,6 @@
 use super::tests::{create_user, find_user, new_user, uid};
 use super::*;
+use crate::RecordKey as _;
 use crate::testing::{TestRealm, root, vo};
 
 const ED25519: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
@@ -43,21 +44,25 @@ fn entry(subject: &str, label: &str, primary: bool) -> (String, String, bool) {
 fn one_certificate_is_primary_at_any_time() {
     let world = fixture();
     assert_eq!(add(&world, 1, &certificate("CN=a", "one", false)).unwrap(), [entry("CN=a", "one", true)]);
-    let two = add(&world, 1, &certificate("CN=b", "two", true)).unwrap();
+    let two_entries = add(&world, 1, &certificate("CN=b", "two", true)).unwrap();
     assert_eq!(
-        two,
+        two_entries,
         [entry("CN=a", "one", false), entry("CN=b", "two", true)],
         "a new primary certificate replaces the previous one as primary"
     );
-    let three = add(&world, 1, &certificate("CN=c", "three", false)).unwrap();
-    assert_eq!(three.iter().filter(|one| one.2).count(), 1);
-    let again = add(&world, 1, &certificate("cn = a", "again", true)).unwrap();
-    assert_eq!(again[0], entry("CN=a", "again", true), "another spelling of the subject matches the same certificate");
+    let three_entries = add(&world, 1, &certificate("CN=c", "three", false)).unwrap();
+    assert_eq!(three_entries.iter().filter(|one| one.2).count(), 1);
+    let updated_entries = add(&world, 1, &certificate("cn = a", "again", true)).unwrap();
+    assert_eq!(
+        updated_entries[0],
+        entry("CN=a", "again", true),
+        "another spelling of the subject matches the same certificate"
+    );
     let identity = CertificateIdentity::from_names("CN=a", "CN=CA, O=Example").unwrap();
-    let left = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root())).unwrap();
-    assert_eq!(certificate_entries(&left.row), [entry("CN=b", "two", true), entry("CN=c", "three", false)]);
-    let gone = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root()));
-    assert_eq!(gone, Err(UnlinkIdentityError::NotLinked));
+    let updated_user = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root())).unwrap();
+    assert_eq!(certificate_entries(&updated_user.row), [entry("CN=b", "two", true), entry("CN=c", "three", false)]);
+    let second_removal = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root()));
+    assert_eq!(second_removal, Err(UnlinkIdentityError::NotLinked));
 }
 
 #[test]
@@ -126,8 +131,8 @@ fn keys_and_certificates_per_user_are_limited() {
     for n in 0..limits::IDENTITIES {
         add(&world, 1, &certificate(&format!("CN=a{n}"), "", false)).unwrap();
     }
-    let more = add(&world, 1, &certificate("CN=b", "", false));
-    assert_eq!(more, Err(LinkIdentityError::TooMany(IdentityKind::Certificate)));
+    let over_limit_result = add(&world, 1, &certificate("CN=b", "", false));
+    assert_eq!(over_limit_result, Err(LinkIdentityError::TooMany(IdentityKind::Certificate)));
     add(&world, 1, &certificate("CN=a0", "again", false)).unwrap();
     let label = "x".repeat(limits::IDENTITY_LABEL + 1);
     assert!(matches!(add(&world, 2, &certificate("CN=c", &label, false)), Err(LinkIdentityError::Invalid(_))));
@@ -143,8 +148,8 @@ fn one_ssh_key_is_primary_at_any_time() {
     let fingerprint = row.ssh_keys[1].fingerprint.clone();
     let row = world.transact(|tx| remove_ssh_key(tx, &vo(), uid(1), &fingerprint, &root())).unwrap().row;
     assert_eq!(row.ssh_keys.iter().map(|key| key.primary).collect::<Vec<_>>(), [true]);
-    let gone = world.transact(|tx| remove_ssh_key(tx, &vo(), uid(1), &fingerprint, &root()));
-    assert_eq!(gone, Err(UnlinkIdentityError::NotLinked));
+    let second_removal = world.transact(|tx| remove_ssh_key(tx, &vo(), uid(1), &fingerprint, &root()));
+    assert_eq!(second_removal, Err(UnlinkIdentityError::NotLinked));
 }
 
 #[test]
@@ -153,7 +158,7 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
     let identity_for = |subject: &str| CertificateIdentity::from_names(subject, "/C=DE/CN=CA").unwrap();
     let find_holder = |identity: &CertificateIdentity| {
         let found = world.store.with_view(|view| find_by_certificate(view, &vo(), identity)).unwrap();
-        found.map(|user| user.key.1)
+        found.map(|user| user.id())
     };
     // The same subject as it appears in the certificate, with a postal code in a PrintableString.
     let presented = CertificateIdentity {
@@ -171,9 +176,11 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
         let new = NewCertificate { identity: identity_for(spelling), label: String::new(), primary: false };
         assert_eq!(add(&world, 1, &new).unwrap().len(), 1);
         assert_eq!(find_holder(&presented), Some(uid(1)), "{spelling}");
-        for again in spellings {
+        for other_spelling in spellings {
             assert_eq!(
-                add(&world, 1, &NewCertificate { identity: identity_for(again), ..new.clone() }).unwrap().len(),
+                add(&world, 1, &NewCertificate { identity: identity_for(other_spelling), ..new.clone() })
+                    .unwrap()
+                    .len(),
                 1
             );
         }

@@ -8,6 +8,7 @@ use super::parts::CERTIFICATE;
 use super::record::{
     User, UserByExternalId, UserByLinkedIdentity, UserByName, UserStatus, Users, UsersWithEmail, email_key,
 };
+use crate::RecordKey as _;
 use crate::ids::{RealmId, UserId};
 use crate::text::fold;
 
@@ -117,7 +118,7 @@ pub fn find_by_subject(
             out.extend(
                 identities
                     .filter(|item| item.subject.normalised() == subject.normalised())
-                    .map(|item| (user.key.1, item)),
+                    .map(|item| (user.id(), item)),
             );
         }
     }

@@ -11,7 +11,7 @@ use super::record::{User, Users};
 use super::update::write;
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 fn is_issued_by(issuer: &DistinguishedName, certificate: &Certificate) -> bool {
     DistinguishedName::parse(&certificate.issuer)
@@ -39,7 +39,7 @@ pub fn move_issuer(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     let mut row = stored.row.clone();
     let now = raft_store_core::Read::now(tx).0;
     let mut certificates: Vec<Certificate> = Vec::with_capacity(row.certificates.len());
@@ -70,6 +70,6 @@ pub fn move_issuer(
             allowed.record_event(tx, "user.move_certificates", &id.to_string(), changes)?;
             Ok(TxDecision::Commit(Ok(stored)))
         }
-        None => reject(LinkIdentityError::Taken(IdentityKind::Certificate)),
+        None => fail(LinkIdentityError::Taken(IdentityKind::Certificate)),
     }
 }

@@ -13,7 +13,7 @@ use super::update::write;
 use crate::access::Caller;
 use crate::authentication::password;
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from a user unlinking one of their own identities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -60,7 +60,7 @@ pub fn unlink_own_certificate(
     let others =
         stored.iter().flat_map(|stored| &stored.row.certificates).filter(|item| !identity.matches(item)).count();
     if others == 0 && password::load_hash(tx, realm, id)?.is_none() {
-        return reject(UnlinkOwnIdentityError::LastSignInMethod);
+        return fail(UnlinkOwnIdentityError::LastSignInMethod);
     }
     Ok(remove_certificate(tx, realm, id, identity, caller)?.map(|result| result.map_err(UnlinkOwnIdentityError::from)))
 }

@@ -10,7 +10,7 @@ use super::record::Users;
 use crate::access::Caller;
 use crate::authentication::password;
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Unlinks an account at another provider, unless it is the user's only way to sign in. For a SAML IdP, all of the
 /// user's identifiers there are unlinked, because a remaining one would bring the others back.
@@ -33,7 +33,7 @@ pub fn unlink_own_identity(
         && other_identities().all(|item| is_sibling(&item))
         && password::load_hash(tx, realm, id)?.is_none()
     {
-        return reject(UnlinkOwnIdentityError::LastSignInMethod);
+        return fail(UnlinkOwnIdentityError::LastSignInMethod);
     }
     // If `login` is not linked to the user, nothing is committed.
     for sibling in other_identities().filter(is_sibling) {

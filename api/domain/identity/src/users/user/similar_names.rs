@@ -19,21 +19,22 @@ const MAX_WORDS: usize = 4;
 /// Splits a name into words without accents or case. Characters that Unicode has not assigned yet are omitted, because
 /// their folded form may change, and the index with it.
 fn normalised_words(name: &str) -> Vec<String> {
-    let plain: String = fold::word(name).nfd().filter(|c| !is_combining_mark(*c)).collect();
-    let words = plain.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty() && is_assigned(word));
+    let unaccented_name: String = fold::word(name).nfd().filter(|c| !is_combining_mark(*c)).collect();
+    let words =
+        unaccented_name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty() && is_assigned(word));
     words.map(str::to_owned).collect()
 }
 
 /// Returns the keys that similar names share: the first word of the given name and one word of the family name, in
 /// either order. So `Mira Vogt`, `Vogt, Mira`, `Mira Anna VOGT` and `Mira Vogt-Lund` are similar.
 fn similarity_keys(name: &NameParts) -> BTreeSet<String> {
-    let mut given = normalised_words(&name.given);
+    let mut given_words = normalised_words(&name.given);
     let mut family = normalised_words(&name.family);
-    if given.is_empty() && family.is_empty() {
-        given = normalised_words(&name.formatted);
-        family = given.split_off(given.len().min(1)).pop().into_iter().collect();
+    if given_words.is_empty() && family.is_empty() {
+        given_words = normalised_words(&name.formatted);
+        family = given_words.split_off(given_words.len().min(1)).pop().into_iter().collect();
     }
-    let Some(first) = given.first() else { return BTreeSet::new() };
+    let Some(first) = given_words.first() else { return BTreeSet::new() };
     let format_pair = |last: &String| if first < last { format!("{first} {last}") } else { format!("{last} {first}") };
     family.iter().take(MAX_WORDS).map(format_pair).collect()
 }

@@ -283,27 +283,27 @@ mod tests {
 
     #[test]
     fn invalid_keys_are_rejected() {
-        let good = key("ssh-ed25519", &[&[7; 32]]);
-        let encoded = good.split(' ').nth(1).unwrap();
-        let huge = format!("{good} {}", "x".repeat(1_000_000));
+        let valid_key = key("ssh-ed25519", &[&[7; 32]]);
+        let encoded = valid_key.split(' ').nth(1).unwrap();
+        let huge = format!("{valid_key} {}", "x".repeat(1_000_000));
         for (bad, expected) in [
             (String::new(), SshKeyError::InvalidFormat),
             ("ssh-ed25519".into(), SshKeyError::InvalidFormat),
             (encoded.into(), SshKeyError::InvalidFormat),
-            (format!(" {good}"), SshKeyError::InvalidFormat),
-            (format!("{good}\n"), SshKeyError::InvalidFormat),
-            (format!("{good}\n{good}"), SshKeyError::InvalidFormat),
-            (format!("{good} {good}"), SshKeyError::InvalidFormat),
-            (format!("command=\"sh\" {good}"), SshKeyError::InvalidFormat),
-            (format!("no-pty {good}"), SshKeyError::InvalidFormat),
-            (format!("{good}="), SshKeyError::InvalidFormat),
+            (format!(" {valid_key}"), SshKeyError::InvalidFormat),
+            (format!("{valid_key}\n"), SshKeyError::InvalidFormat),
+            (format!("{valid_key}\n{valid_key}"), SshKeyError::InvalidFormat),
+            (format!("{valid_key} {valid_key}"), SshKeyError::InvalidFormat),
+            (format!("command=\"sh\" {valid_key}"), SshKeyError::InvalidFormat),
+            (format!("no-pty {valid_key}"), SshKeyError::InvalidFormat),
+            (format!("{valid_key}="), SshKeyError::InvalidFormat),
             (format!("ssh-ed25519  {encoded}"), SshKeyError::InvalidFormat),
             (huge, SshKeyError::TooLarge),
             (key("ssh-dss", &[&[1]]), SshKeyError::UnsupportedType),
             (key("ssh-ed25519-cert-v01@openssh.com", &[&[1]]), SshKeyError::UnsupportedType),
             (key("ssh-ed25519", &[&[7; 31]]), SshKeyError::Malformed),
             (key("ssh-ed25519", &[&[7; 32], &[]]), SshKeyError::Malformed),
-            (good.replace("ssh-ed25519 ", "ssh-rsa "), SshKeyError::Malformed),
+            (valid_key.replace("ssh-ed25519 ", "ssh-rsa "), SshKeyError::Malformed),
             (key("ecdsa-sha2-nistp256", &[b"nistp384", &point(48)]), SshKeyError::Malformed),
             (key("ecdsa-sha2-nistp256", &[b"nistp256", &[2; 33]]), SshKeyError::Malformed),
             (key("sk-ssh-ed25519@openssh.com", &[&[7; 32]]), SshKeyError::Malformed),

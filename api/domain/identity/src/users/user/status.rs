@@ -12,7 +12,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::expiry;
 use crate::users::admin_role::{self, Role, RoleHolder};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from changing a user's status, end time or authority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -60,11 +60,11 @@ pub fn set_status(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UserStatusError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
     let new_status = match managed_fields::resolve_status(&mut row, active, caller) {
         Ok(new_status) => new_status,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     if row == stored.row && row.status()? == new_status {
         return Ok(TxDecision::NoWrite(Ok(stored)));
@@ -77,7 +77,7 @@ pub fn set_status(
         return commit(tx, stored.key, row);
     }
     if !active && administrators::is_last_administrator(tx, realm, &stored)? {
-        return reject(UserStatusError::LastAdministrator);
+        return fail(UserStatusError::LastAdministrator);
     }
     transition(tx, realm, id, &mut row, new_status, &allowed)?;
     commit(tx, stored.key, row)
@@ -120,7 +120,7 @@ pub fn set_end_time(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
     let allowed = access::authorize(tx, realm, caller, Permission::SetExpiry(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UserStatusError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
     // In the record, zero means "never". So an end time of zero is stored as 1, which has passed as well.
     let end_time_ms = end_ms.map_or(0, |end| end.max(1));
     // Provisioning services send the same value every night, which must not restart a grace period.
@@ -130,7 +130,7 @@ pub fn set_end_time(
     let mut row = User { end_time_ms, ..stored.row.clone() };
     let earlier = end_time_ms != 0 && (stored.row.end_time_ms == 0 || end_time_ms < stored.row.end_time_ms);
     if earlier && administrators::is_last_administrator(tx, realm, &stored)? {
-        return reject(UserStatusError::LastAdministrator);
+        return fail(UserStatusError::LastAdministrator);
     }
     let was_blocked = lookup::has_expired(&stored.row, tx.now()) && !expiry::is_in_grace_period(tx, &stored)?;
     let in_grace_period = expiry::restart(tx, &stored.key, &mut row)?;
@@ -155,7 +155,7 @@ pub fn set_authority(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UserStatusError::NotFound) };
+    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
     let (flag, name, role) = match authority {
         Authority::Administrator => (&mut row.administrator, "ROLE_ADMIN", Role::Administrator),
@@ -171,7 +171,7 @@ pub fn set_authority(
         access::authorize_permanent_grant(tx, realm, caller, role, id)?;
     } else {
         if authority == Authority::Administrator && administrators::is_last_administrator(tx, realm, &stored)? {
-            return reject(UserStatusError::LastAdministrator);
+            return fail(UserStatusError::LastAdministrator);
         }
         revoke_access(tx, &stored.key)?;
     }

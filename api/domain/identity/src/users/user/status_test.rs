@@ -41,8 +41,8 @@ fn suspension_revokes_access_and_resuming_revives_nothing() {
     create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
     assert_eq!(last_revocation(&fixture, 1), None);
     assert_eq!(suspend(&fixture, 1).unwrap().status().unwrap(), UserStatus::Suspended);
-    let at = last_revocation(&fixture, 1);
-    assert_eq!(at, Some(fixture.revision()));
+    let revocation_revision = last_revocation(&fixture, 1);
+    assert_eq!(revocation_revision, Some(fixture.revision()));
     assert!(!is_active(&find_user(&fixture, 1).unwrap().row, START));
 
     let before = fixture.revision();
@@ -51,7 +51,7 @@ fn suspension_revokes_access_and_resuming_revives_nothing() {
 
     let restored = fixture.transact(|tx| set_status(tx, &vo(), uid(1), true, &root())).unwrap();
     assert!(is_active(&restored.row, START));
-    assert_eq!(last_revocation(&fixture, 1), at);
+    assert_eq!(last_revocation(&fixture, 1), revocation_revision);
     let events: Vec<String> = fixture.events().iter().map(|event| event["what"].to_string()).collect();
     assert_eq!(events[2..], ["\"user.suspend\"", "\"user.restore\""]);
 }
@@ -85,9 +85,9 @@ fn end_time_takes_effect_when_reached() {
     assert!(!is_active(&row, Timestamp(START.0 + 1000)));
     let row = set_end(&fixture, 1, None).unwrap();
     assert!(is_active(&row, Timestamp(u64::MAX)));
-    for past in [0, 1, START.0] {
-        let row = set_end(&fixture, 1, Some(past)).unwrap();
-        assert!(!is_active(&row, START), "{past}");
+    for past_end_ms in [0, 1, START.0] {
+        let row = set_end(&fixture, 1, Some(past_end_ms)).unwrap();
+        assert!(!is_active(&row, START), "{past_end_ms}");
         assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()));
         set_end(&fixture, 1, None).unwrap();
     }
@@ -95,14 +95,14 @@ fn end_time_takes_effect_when_reached() {
 
 #[test]
 fn postponing_a_past_end_time_revives_nothing() {
-    for later in [None, Some(START.0 + 3_600_000)] {
+    for new_end_ms in [None, Some(START.0 + 3_600_000)] {
         let fixture = TestRealm::new();
         create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
         set_end(&fixture, 1, Some(START.0 + 1000)).unwrap();
         fixture.advance_seconds(1);
         assert_eq!(last_revocation(&fixture, 1), None, "nothing was written when the time passed");
-        set_end(&fixture, 1, later).unwrap();
-        assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()), "{later:?}");
+        set_end(&fixture, 1, new_end_ms).unwrap();
+        assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()), "{new_end_ms:?}");
     }
 }
 
@@ -119,15 +119,15 @@ fn new_password_revokes_access_and_is_sealed() {
     assert_eq!((stored, revision), (hash.clone(), fixture.revision()));
 
     let stronger = password::hash(HashParams { passes: 2, ..params }, [4; 16], "tea-pot at 5").unwrap();
-    let at = last_revocation(&fixture, 1);
+    let revocation_revision = last_revocation(&fixture, 1);
     fixture.commit(|tx| password::rehash(tx, &vo(), uid(1), &stronger).unwrap());
-    assert_eq!(last_revocation(&fixture, 1), at, "rehashing a password revokes nothing");
+    assert_eq!(last_revocation(&fixture, 1), revocation_revision, "rehashing a password revokes nothing");
     assert_eq!(fixture.store.with_view(|view| password::load_hash(view, &vo(), uid(1))).unwrap().unwrap().0, stronger);
 
     fixture.transact(|tx| password::remove(tx, &vo(), uid(1), &root())).unwrap();
     assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()));
-    let none = fixture.transact(|tx| password::remove(tx, &vo(), uid(1), &root()));
-    assert_eq!(none, Err(password::RemovePasswordError::PasswordNotSet));
+    let second_removal = fixture.transact(|tx| password::remove(tx, &vo(), uid(1), &root()));
+    assert_eq!(second_removal, Err(password::RemovePasswordError::PasswordNotSet));
     let unknown = fixture.transact(|tx| password::set(tx, &vo(), uid(9), &hash, &root()));
     assert_eq!(unknown, Err(password::SetPasswordError::UserNotFound));
     let events = serde_json::to_string(&fixture.events()).unwrap();
@@ -186,17 +186,17 @@ fn of_two_administrators_who_remove_each_other_one_stays() {
     let fixture = TestRealm::new();
     create_administrator(&fixture, 1, None);
     create_administrator(&fixture, 2, None);
-    for case in [0, 1, 2, 3] {
+    for case_index in [0, 1, 2, 3] {
         let conflicts = fixture.has_conflict(
             |tx| set_status(tx, &vo(), uid(1), false, &root()).map(discard_value),
-            |tx| match case {
+            |tx| match case_index {
                 0 => set_status(tx, &vo(), uid(2), false, &root()).map(discard_value),
                 1 => delete(tx, &vo(), uid(2), &root()).map(discard_value),
                 2 => set_end_time(tx, &vo(), uid(2), Some(START.0 + 9), &root()).map(discard_value),
                 _ => set_authority(tx, &vo(), uid(2), Authority::Administrator, false, &root()).map(discard_value),
             },
         );
-        assert!(conflicts, "{case}");
+        assert!(conflicts, "{case_index}");
     }
 }
 

@@ -1,6 +1,7 @@
 use raft_store_core::{Read, Revision, StoredRecord, TxDecision};
 
 use super::*;
+use crate::RecordKey as _;
 use crate::clients::client::{ClientPatch, CreateClientError};
 use crate::ids::{ClientId, UserId};
 use crate::realms::realm::{self, RealmPatch, SettingsPatch};
@@ -294,8 +295,9 @@ fn update_without_changes_writes_nothing() {
     let events = fixture.events().len();
     let stored = find_user(&fixture, 1).unwrap();
     let realm = fixture.realm();
-    let same = UserPatch { active: Some(true), ..rename_patch("alice") };
-    let response = fixture.transact(|tx| update(tx, &realm, uid(1), &same, None, Provenance::Administrator, &root()));
+    let unchanged_patch = UserPatch { active: Some(true), ..rename_patch("alice") };
+    let response =
+        fixture.transact(|tx| update(tx, &realm, uid(1), &unchanged_patch, None, Provenance::Administrator, &root()));
     assert_eq!(response.unwrap(), stored, "an update without changes keeps the revision");
     assert_eq!((fixture.revision(), fixture.events().len()), (before, events));
 }
@@ -361,8 +363,8 @@ fn single_attribute_or_label_can_be_set_and_removed() {
     assert_eq!(set.row.labels, [label]);
     let other = fixture.transact(|tx| remove_label(tx, &realm, uid(1), "", "status", &root())).unwrap();
     assert_eq!(other.row.labels.len(), 1, "a label with a different prefix is not removed");
-    let gone = fixture.transact(|tx| remove_label(tx, &realm, uid(1), "hr.cern", "status", &root())).unwrap();
-    assert_eq!(gone.row.labels, []);
+    let updated_user = fixture.transact(|tx| remove_label(tx, &realm, uid(1), "hr.cern", "status", &root())).unwrap();
+    assert_eq!(updated_user.row.labels, []);
 }
 
 #[test]
@@ -374,7 +376,7 @@ fn user_pages_skip_users_being_deleted() {
     fixture.transact(|tx| delete(tx, &vo(), uid(2), &root())).unwrap();
     let list_page = |after, limit| {
         let users = fixture.store.with_view(|view| list(view, &vo(), after, limit)).unwrap();
-        users.into_iter().map(|user| user.key.1.0[0]).collect::<Vec<_>>()
+        users.into_iter().map(|user| user.id().0[0]).collect::<Vec<_>>()
     };
     assert_eq!(list_page(None, 2), [1, 3]);
     assert_eq!(list_page(Some(uid(3)), 2), [4, 5]);

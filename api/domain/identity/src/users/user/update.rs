@@ -16,7 +16,7 @@ use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure;
 use crate::realms::realm::Realms;
 use crate::text::fold;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from updating a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -82,13 +82,13 @@ pub fn update(
     let stored = lookup::get(tx, &realm.key, id)?;
     let before = stored.as_ref().map(|stored| &stored.row);
     let allowed = access::authorize(tx, &realm.key, caller, patch.required_permission(id, &realm.row, before))?;
-    let Some(stored) = stored else { return reject(UpdateUserError::NotFound) };
+    let Some(stored) = stored else { return fail(UpdateUserError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
-        return reject(UpdateUserError::RevisionMismatch);
+        return fail(UpdateUserError::RevisionMismatch);
     }
     let mut row = stored.row.clone();
     if let Err(invalid) = patch.apply(&mut row, provenance) {
-        return reject(invalid.into());
+        return fail(invalid.into());
     }
     // A service account is exempt from the AUP and from some MFA rules.
     if row.service_account && !stored.row.service_account && caller.user_id() == Some(id) {
@@ -97,16 +97,16 @@ pub fn update(
     if let Err(error) =
         managed_fields::check_source_fields(&stored.row, &row, &changed_fields(&stored.row, &row), caller)
     {
-        return reject(error.into());
+        return fail(error.into());
     }
     match find_conflict(tx, realm, id, Some(&stored.row), &row)? {
-        Some(TakenValue::Name) => return reject(UpdateUserError::NameTaken),
-        Some(TakenValue::Email) => return reject(UpdateUserError::EmailTaken),
+        Some(TakenValue::Name) => return fail(UpdateUserError::NameTaken),
+        Some(TakenValue::Email) => return fail(UpdateUserError::EmailTaken),
         None => {}
     }
     let is_renamed = fold::user_name(&row.user_name) != fold::user_name(&stored.row.user_name);
     if is_renamed && erasure::is_name_of_erased(tx, &realm.key, &row.user_name)? {
-        return reject(UpdateUserError::Erased);
+        return fail(UpdateUserError::Erased);
     }
     let old = stored.row.status()?;
     // Clients send back the status that they have read, which is not a request to suspend or resume.
@@ -115,11 +115,11 @@ pub fn update(
     let requested = patch.active.filter(|active| !is_echo(active));
     let new = match requested.map_or(Ok(old), |active| managed_fields::resolve_status(&mut row, active, caller)) {
         Ok(new) => new,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     if new != old {
         if new == UserStatus::Suspended && administrators::is_last_administrator(tx, &realm.key, &stored)? {
-            return reject(UpdateUserError::LastAdministrator);
+            return fail(UpdateUserError::LastAdministrator);
         }
         status::transition(tx, &realm.key, id, &mut row, new, &allowed)?;
     }
@@ -138,7 +138,7 @@ pub fn update(
             Ok(TxDecision::Commit(Ok(changed)))
         }
         // No linked identity changed, so only the user name can be taken.
-        None => reject(UpdateUserError::NameTaken),
+        None => fail(UpdateUserError::NameTaken),
     }
 }
 
@@ -175,7 +175,7 @@ pub fn set_attribute(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UpdateUserError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
-    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return reject(UpdateUserError::NotFound) };
+    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return fail(UpdateUserError::NotFound) };
     let mut attributes = stored.row.attributes;
     match attributes.iter_mut().find(|existing| existing.name == attribute.name) {
         Some(existing) => existing.clone_from(attribute),
@@ -197,7 +197,7 @@ pub fn remove_attribute(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UpdateUserError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
-    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return reject(UpdateUserError::NotFound) };
+    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return fail(UpdateUserError::NotFound) };
     let mut attributes = stored.row.attributes;
     attributes.retain(|existing| existing.name != name);
     let patch = UserPatch { attributes: Some(attributes), ..UserPatch::default() };
@@ -216,7 +216,7 @@ pub fn set_label(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UpdateUserError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
-    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return reject(UpdateUserError::NotFound) };
+    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return fail(UpdateUserError::NotFound) };
     let mut labels = stored.row.labels;
     match labels.iter_mut().find(|existing| existing.prefix == label.prefix && existing.name == label.name) {
         Some(existing) => existing.clone_from(label),
@@ -239,7 +239,7 @@ pub fn remove_label(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UpdateUserError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
-    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return reject(UpdateUserError::NotFound) };
+    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return fail(UpdateUserError::NotFound) };
     let mut labels = stored.row.labels;
     labels.retain(|existing| existing.prefix != prefix || existing.name != name);
     let patch = UserPatch { labels: Some(labels), ..UserPatch::default() };

@@ -114,8 +114,8 @@ pub(crate) fn check_url(field: &'static str, value: &str) -> Result<(), InvalidU
 /// omitted.
 pub(super) fn check_birthdate(value: &str) -> Result<(), InvalidUserError> {
     let parse_digits = |text: &str, digits: usize| {
-        let fits = text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit());
-        if fits { text.parse::<u16>().ok() } else { None }
+        let is_valid_number = text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit());
+        if is_valid_number { text.parse::<u16>().ok() } else { None }
     };
     let is_date = match value.split('-').collect::<Vec<_>>().as_slice() {
         [""] => true,

@@ -9,6 +9,7 @@ use woad_admin_api::Secret;
 use woad_admin_api::configuration::ItemFields;
 use woad_http::Problem;
 use woad_identity::ClientId;
+use woad_identity::RecordKey as _;
 use woad_identity::clients::client::{
     self, ClientPatch, ClientSecret, MAX_PAGE, MIN_SECRET_CHARS, NewClient, RevocationScope,
 };
@@ -45,9 +46,9 @@ pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option
     let names = page
         .iter()
         .filter(|stored_client| !stored_client.row.dynamically_registered)
-        .map(|stored_client| stored_client.key.1.to_string())
+        .map(|stored_client| stored_client.client_id().to_string())
         .collect();
-    Ok((names, page.last().filter(|_| page.len() == MAX_PAGE).map(|last| last.key.1.to_string())))
+    Ok((names, page.last().filter(|_| page.len() == MAX_PAGE).map(|last| last.client_id().to_string())))
 }
 
 pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
@@ -68,29 +69,29 @@ fn build_patch(
     old: Option<&StoredItem>,
     metadata: Option<&Secret>,
 ) -> Result<ClientPatch, Problem> {
-    let mut all = desired.clone();
+    let mut patch_fields = desired.clone();
     let stored = old.map(|old| old.fields.clone()).unwrap_or_default();
-    if let Some(field) = [SECRET, METADATA].into_iter().find(|field| all.contains_key(*field)) {
+    if let Some(field) = [SECRET, METADATA].into_iter().find(|field| patch_fields.contains_key(*field)) {
         return Err(bad_request(format!(
             "{field}: must be given by reference, as {{file: PATH}} or {{env: VARIABLE}}"
         )));
     }
-    if let Some(field) = OWNER_FIELDS.into_iter().find(|field| all.contains_key(*field)) {
+    if let Some(field) = OWNER_FIELDS.into_iter().find(|field| patch_fields.contains_key(*field)) {
         return Err(bad_request(format!("{field}: a file cannot set it; use woadctl client update")));
     }
-    all.entry(AUTH_METHOD).or_insert_with(|| "client_secret_basic".into());
+    patch_fields.entry(AUTH_METHOD).or_insert_with(|| "client_secret_basic".into());
     // A new client would get the realm's default scopes, and lose them at the next apply.
-    all.entry("scope").or_insert_with(|| "".into());
+    patch_fields.entry("scope").or_insert_with(|| "".into());
     let follows_metadata =
         |name: &str| metadata.is_some() && matches!(name, "redirect_uris" | "backchannel_logout_uri");
     for (name, value) in stored.iter().filter(|(name, _)| !follows_metadata(name)) {
-        all.entry(name).or_insert_with(|| zero_value(value));
+        patch_fields.entry(name).or_insert_with(|| zero_value(value));
     }
-    all.retain(|name, value| name != DISABLED && stored.get(name) != Some(value));
+    patch_fields.retain(|name, value| name != DISABLED && stored.get(name) != Some(value));
     Ok(ClientPatch {
         saml_metadata: metadata.map(|text| text.0.to_string()),
         allows_forward_references: true,
-        ..parse_fields(&all)?
+        ..parse_fields(&patch_fields)?
     })
 }
 

@@ -8,6 +8,7 @@ use woad_admin_api::configuration::ItemFields;
 use woad_admin_api::{JsonObject, user as wire};
 use woad_http::Problem;
 use woad_identity::GroupId;
+use woad_identity::RecordKey as _;
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::group::{self, GroupPatch, NewGroup};
 
@@ -35,15 +36,15 @@ pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option
     let page = access.groups(after, PAGE_SIZE)?;
     let mut names = Vec::new();
     for group in page.iter().filter(|group| group.row.source.is_empty()) {
-        names.extend(access.full_name(group.key.1)?);
+        names.extend(access.full_name(group.id())?);
     }
-    Ok((names, page.last().filter(|_| page.len() == PAGE_SIZE).map(|last| last.key.1.to_string())))
+    Ok((names, page.last().filter(|_| page.len() == PAGE_SIZE).map(|last| last.id().to_string())))
 }
 
 pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let access = context.authorize_read(read)?;
     let Some(stored) = access.group_by_full_name(name)? else { return Ok(None) };
-    let id = stored.key.1;
+    let id = stored.id();
     let row = stored.row;
     if access.full_name(id)?.is_some_and(|stored_name| stored_name != name) {
         return Ok(None);
@@ -74,7 +75,7 @@ pub(super) fn read_renamed(
     let Some(old_name) = parse_fields::<GroupConfig>(desired)?.renamed_from else { return Ok(None) };
     let access = context.authorize_read(state)?;
     let Some(stored) = access.group_by_full_name(old_name.trim_start_matches('/'))? else { return Ok(None) };
-    let name = access.full_name(stored.key.1)?.unwrap_or_default();
+    let name = access.full_name(stored.id())?.unwrap_or_default();
     Ok(read(state, context, &name)?.map(|mut item| {
         item.fields.insert(GROUP_NAME.to_owned(), name.into());
         item
@@ -96,8 +97,7 @@ fn split_full_name<'a>(
 /// under the other.
 fn validate_spelling(tx: &Tx<'_>, context: &ConfigContext, name: &str) -> ConfigResult<()> {
     let access = context.authorize_read(tx)?;
-    let stored_name =
-        access.group_by_full_name(name)?.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
+    let stored_name = access.group_by_full_name(name)?.map(|group| access.full_name(group.id())).transpose()?.flatten();
     stored_name.filter(|stored_name| stored_name != name).map_or(Ok(()), |stored_name| {
         Err(bad_request(format!("This group's name must be written as {stored_name}")).into())
     })

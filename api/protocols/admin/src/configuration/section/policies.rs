@@ -13,7 +13,7 @@ use woad_http::{Problem, run_blocking};
 use woad_identity::protocols::oauth::exchange;
 use woad_identity::tokens::scope_policy;
 use woad_identity::transaction_step::{HandlerError, TransactionStep as _};
-use woad_identity::{ClientId, DomainError, GroupId, UserId};
+use woad_identity::{ClientId, DomainError, GroupId, RecordKey as _, UserId};
 
 use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_all_fields};
 use crate::exchange_policies::ExchangePolicyView;
@@ -76,7 +76,7 @@ pub(super) fn write_scope_policies(tx: &mut Tx<'_>, context: &ConfigContext, des
     let mut missing = list.iter().map(resolve).collect::<Result<Vec<_>, _>>()?;
     for stored in access.policies()? {
         if !remove_first(&mut missing, &stored.row.to_fields()?) {
-            scope_policy::delete(tx, &context.realm, stored.key.1, None, &context.caller).into_result()?;
+            scope_policy::delete(tx, &context.realm, stored.id(), None, &context.caller).into_result()?;
         }
     }
     for fields in missing {
@@ -101,7 +101,7 @@ pub(super) fn write_exchange_policies(
     let mut missing = list.iter().map(crate::exchange_policies::parse_fields).collect::<Result<Vec<_>, _>>()?;
     for stored in context.authorize_read(tx)?.exchange_policies()? {
         if !remove_first(&mut missing, &stored.row.to_fields()?) {
-            exchange::policy::delete(tx, &context.realm, stored.key.1, &context.caller).into_result()?;
+            exchange::policy::delete(tx, &context.realm, stored.id(), &context.caller).into_result()?;
         }
     }
     for fields in missing {
@@ -138,7 +138,7 @@ pub(super) fn write_application_policies(
 ) -> ConfigResult<()> {
     let files =
         parse_fields::<BTreeMap<String, String>>(desired)?.into_iter().map(|(name, text)| (name, Some(text))).collect();
-    let change = PolicyChange { files, only: true, ..PolicyChange::default() };
+    let change = PolicyChange { files, remove_unlisted: true, ..PolicyChange::default() };
     let before = PolicySetFiles::read_for_change(tx, &context.realm, name, &change, &context.caller)?;
     let checked = run_blocking(|| change.validate(before)).map_err(|error| Problem::from(DomainError::from(error)))?;
     cedar::save(tx, &context.realm, name, &checked, &context.caller)?;

@@ -3,6 +3,7 @@
 use raft_store_core::{Read, StoredRecord, Tx};
 use serde::{Deserialize, Serialize};
 use woad_admin_api::configuration::ItemFields;
+use woad_identity::RecordKey as _;
 use woad_identity::tokens::realm_scope::{self, NewRealmScope, RealmScopes};
 use woad_identity::transaction_step::TransactionStep as _;
 
@@ -41,12 +42,12 @@ pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desire
     let ScopeConfig { description, restricted, default, path } = parse_fields(desired)?;
     let new = NewRealmScope { value: name.to_owned(), description, restricted, default, path };
     match find(tx, context, name)? {
-        Some(old) => Ok(realm_scope::replace(tx, &context.realm, old.key.1, &new, &context.caller).into_result()?),
+        Some(old) => Ok(realm_scope::replace(tx, &context.realm, old.id(), &new, &context.caller).into_result()?),
         None => Ok(realm_scope::create(tx, &context.realm, &new, &context.caller).into_result().map(drop)?),
     }
 }
 
 pub(super) fn delete(tx: &mut Tx<'_>, context: &ConfigContext, name: &str) -> ConfigResult<()> {
     let Some(old) = find(tx, context, name)? else { return Ok(()) };
-    Ok(realm_scope::delete(tx, &context.realm, old.key.1, &context.caller).into_result()?)
+    Ok(realm_scope::delete(tx, &context.realm, old.id(), &context.caller).into_result()?)
 }

@@ -5,7 +5,7 @@ use serde_json::Value;
 use woad_http::IamError;
 use woad_identity::access::Permission;
 use woad_identity::listing::SearchResults;
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 
 use super::parse_group_id;
 use crate::objects::{GroupObject, ObjectRenderer, ResourceReference};
@@ -48,7 +48,7 @@ pub(super) async fn list_members(call: IamCall<(), IdPath>) -> ListResult<Resour
         |access, lists| {
             let id = id.clone()?;
             access.group(id)?.ok_or_else(|| super::group_not_found(&id.to_string()))?;
-            let members = access.members(id, None, usize::MAX)?.into_iter().map(|member| member.key.1.0);
+            let members = access.members(id, None, usize::MAX)?.into_iter().map(|member| member.user_id().0);
             Ok(lists.search_users_among(&members.collect::<Vec<_>>(), "", page.range()))
         },
         |access, renderer, id| Ok(access.user(UserId(id))?.map(|user| renderer.user_reference(&user))),
@@ -68,7 +68,7 @@ pub(super) async fn list_subgroups(call: IamCall<(), IdPath>) -> ListResult<Reso
         let (total, children) = page.slice(access.subgroups(Some(id))?);
         let renderer = ObjectRenderer::new(access, &call.realm.row);
         Ok(page
-            .to_response(total, load_each(children, |group| renderer.find_group_reference(group.key.1))?)
+            .to_response(total, load_each(children, |group| renderer.find_group_reference(group.id()))?)
             .with_scim_schema())
     });
     list.await.map(|list| ScimResponse(Json(list)))

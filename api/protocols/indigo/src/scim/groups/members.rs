@@ -77,8 +77,11 @@ fn add_member(
     group: GroupId,
     user: UserId,
 ) -> Result<(), HandlerError<IamError>> {
-    let by = Provenance::Provisioning;
-    map_member_result(group::add_member(tx, call.realm_id(), user, group, None, by, &call.caller)?.into_inner(), user)
+    let provenance = Provenance::Provisioning;
+    map_member_result(
+        group::add_member(tx, call.realm_id(), user, group, None, provenance, &call.caller)?.into_inner(),
+        user,
+    )
 }
 
 fn remove_member(

@@ -9,7 +9,7 @@ use woad_identity::users::user::{
     self, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey, Provenance, SshKey,
     SshPublicKey, User, Users,
 };
-use woad_identity::{Caller, DomainError, RealmId, UserId};
+use woad_identity::{Caller, DomainError, RealmId, RecordKey as _, UserId};
 
 use super::input::{CertificateInput, OidcIdInput, SamlIdInput, SshKeyInput, UserExtensionInput};
 
@@ -125,9 +125,9 @@ impl UserIdentities {
         id: UserId,
         caller: &Caller,
     ) -> Result<(), HandlerError<IamError>> {
-        let by = Provenance::Provisioning;
+        let provenance = Provenance::Provisioning;
         for new in self.certificates.iter().flatten() {
-            let added = user::add_certificate(tx, realm, id, new, by, caller)?.into_inner();
+            let added = user::add_certificate(tx, realm, id, new, provenance, caller)?.into_inner();
             map_link_result(added, || {
                 format!(
                     "X509 certificate with subject '{}' is already bound to another user",
@@ -136,11 +136,11 @@ impl UserIdentities {
             })?;
         }
         for key in self.ssh_keys.iter().flatten() {
-            let added = user::add_ssh_key(tx, realm, id, &key.ssh_key, by, caller)?.into_inner();
+            let added = user::add_ssh_key(tx, realm, id, &key.ssh_key, provenance, caller)?.into_inner();
             map_link_result(added, || format!("SSH key '{}' already bound to another user", key.raw))?;
         }
         for new in &self.linked_accounts {
-            let added = user::link_identity(tx, realm, id, new, by, caller)?.into_inner();
+            let added = user::link_identity(tx, realm, id, new, provenance, caller)?.into_inner();
             map_link_result(added, || {
                 let issuer = &new.issuer;
                 let subject = &new.subject;
@@ -158,8 +158,8 @@ impl UserIdentities {
         user: &StoredRecord<Users>,
         caller: &Caller,
     ) -> Result<(), HandlerError<IamError>> {
-        let realm = &user.key.0;
-        let id = user.key.1;
+        let realm = user.realm_id();
+        let id = user.id();
         if let Some(retained) = &self.certificates {
             for old in user.row.certificates.iter().filter(|old| !retained.iter().any(|new| new.identity.matches(old)))
             {

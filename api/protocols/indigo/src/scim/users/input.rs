@@ -28,7 +28,7 @@ pub(super) struct UserInput {
     indigo: Option<UserExtensionInput>,
     /// The extension's members at the top level, where some clients send them.
     #[serde(flatten)]
-    beside: UserExtensionInput,
+    top_level_extension: UserExtensionInput,
 }
 
 /// A password, which is never logged.
@@ -38,8 +38,8 @@ pub(super) struct UserInput {
 pub(super) struct PasswordInput(#[schemars(with = "String")] pub(super) Zeroizing<String>);
 
 impl From<String> for PasswordInput {
-    fn from(plain: String) -> Self {
-        Self(Zeroizing::new(plain))
+    fn from(plaintext: String) -> Self {
+        Self(Zeroizing::new(plaintext))
     }
 }
 
@@ -167,7 +167,7 @@ fn validate_name(field: &str, text: &str) -> Result<String, IamError> {
 impl UserInput {
     /// Returns INDIGO IAM's extension, whether it was sent nested or at the top level.
     pub(super) fn extension(&self) -> &UserExtensionInput {
-        self.indigo.as_ref().unwrap_or(&self.beside)
+        self.indigo.as_ref().unwrap_or(&self.top_level_extension)
     }
 
     /// Checks that the fields required for a complete user are present.

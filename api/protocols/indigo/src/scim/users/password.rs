@@ -3,6 +3,7 @@
 use raft_store_core::{Freshness, StoredRecord, Tx};
 use woad_http::IamError;
 use woad_identity::DomainError;
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::authentication::password::{self, PasswordHash, check_policy};
 use woad_identity::realms::realm::Realms;
@@ -25,12 +26,12 @@ impl NewPassword {
         call: &AuthenticatedCall,
         input: Option<&PasswordInput>,
     ) -> Result<Option<Self>, IamError> {
-        let Some(PasswordInput(plain)) = input else { return Ok(None) };
+        let Some(PasswordInput(plaintext)) = input else { return Ok(None) };
         call.view(Freshness::Local, |view| Ok(call.authorize(view, Permission::Provision).map(drop)?)).await?;
         let random = call.services.random()?;
-        let hashed = call.services.passwords.hash(plain.clone(), random).await?;
+        let hashed = call.services.password_pool.hash(plaintext.clone(), random).await?;
         let hash = hashed.map_err(|error| IamError::bad_request(error.to_string()))?;
-        Ok(Some(Self { plain: plain.clone(), hash }))
+        Ok(Some(Self { plain: plaintext.clone(), hash }))
     }
 
     /// Validates the password against the realm's password policy for this user.
@@ -47,6 +48,6 @@ impl NewPassword {
         user: &StoredRecord<Users>,
     ) -> Result<(), HandlerError<IamError>> {
         self.validate(realm, user)?;
-        Ok(password::set(tx, &user.key.0, user.key.1, &self.hash, &call.caller).into_result()?)
+        Ok(password::set(tx, user.realm_id(), user.id(), &self.hash, &call.caller).into_result()?)
     }
 }

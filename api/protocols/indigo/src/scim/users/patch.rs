@@ -9,7 +9,7 @@ use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::transaction_step::HandlerError;
 use woad_identity::users::user::{self, Provenance, UpdateUserError, User, UserPatch, Users};
-use woad_identity::{DomainError, UserId};
+use woad_identity::{DomainError, RecordKey as _, UserId};
 use woad_scim_resources::limits::MAX_OPERATIONS;
 
 use super::identities::{self, UserIdentities};
@@ -180,8 +180,8 @@ pub(super) fn set_fields(
     fields: &UserPatch,
     messages: ConflictMessages,
 ) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
-    let by = if call.caller.user_id() == Some(id) { Provenance::SelfService } else { Provenance::Provisioning };
-    match user::update(tx, realm, id, fields, None, by, &call.caller)?.into_inner() {
+    let provenance = if call.caller.user_id() == Some(id) { Provenance::SelfService } else { Provenance::Provisioning };
+    match user::update(tx, realm, id, fields, None, provenance, &call.caller)?.into_inner() {
         Ok(changed) => Ok(changed),
         Err(UpdateUserError::NotFound) => Err(user_not_found(&id.to_string()).into()),
         Err(UpdateUserError::NameTaken) => Err(IamError::conflict(messages.name_taken).into()),
@@ -246,7 +246,7 @@ impl PreparedOperation {
         realm: &StoredRecord<Realms>,
         user: &StoredRecord<Users>,
     ) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
-        let id = user.key.1;
+        let id = user.id();
         if self.op == PatchOp::Remove {
             identities::remove(tx, &realm.key, id, &user.row, self.value.extension(), &call.caller)?;
             if self.value.photos.is_some() {

@@ -9,7 +9,7 @@ use woad_enrolment::membership_expiry::{ExtendMembershipError, extend, list_expi
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 use woad_identity::text::trim;
-use woad_identity::{GroupId, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::menu::MenuSection;
@@ -37,7 +37,7 @@ struct ExpiringMembershipsPage {
     layout: PageLayout,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     group: String,
     group_name: String,
     notice: Option<String>,
@@ -46,8 +46,8 @@ struct ExpiringMembershipsPage {
     count: String,
     lines: Vec<ExpiringMemberRow>,
     /// Whether there are more members than the page shows.
-    more: bool,
-    ends: FormInput,
+    has_more: bool,
+    end_time_input: FormInput,
 }
 
 /// An expiring membership, as the page shows it.
@@ -57,7 +57,7 @@ struct ExpiringMemberRow {
     user_name: String,
     /// The last day of the membership.
     until: FormattedTime,
-    ticked: bool,
+    selected: bool,
 }
 
 #[derive(Default)]
@@ -96,18 +96,18 @@ fn build_page(
         return Ok(None);
     };
     let rows = expiring.members.into_iter().map(|(expiry_ms, user)| ExpiringMemberRow {
-        id: user.key.1.to_string(),
+        id: user.id().to_string(),
         name: display_name(&user.row),
         // An expiry at midnight is shown as the day before.
         until: time_format::format_date(lang, expiry_ms.saturating_sub(1)),
-        ticked: form.has(&format!("{USER_FIELD_PREFIX}{}", user.key.1)),
+        selected: form.has(&format!("{USER_FIELD_PREFIX}{}", user.id())),
         user_name: user.row.user_name,
     });
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(Some(ExpiringMembershipsPage {
         tabs: build_tabs(request, view, None)?,
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         layout,
         group: group.to_string(),
         group_name: expiring.group_name,
@@ -116,12 +116,12 @@ fn build_page(
         errors: FormErrors::empty(),
         count: lang.with("group-ends-count", "count", expiring.count),
         lines: rows.collect(),
-        more: expiring.count > PAGE_SIZE,
-        ends: FormInput {
+        has_more: expiring.count > PAGE_SIZE,
+        end_time_input: FormInput {
             value: form.get(EXPIRY_FIELD).unwrap_or_default().to_owned(),
             hint: lang.text("group-requests-ends-hint"),
             required: false,
-            max: 20,
+            max_length: 20,
             ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-ends-new"), "off")
         },
     }))

@@ -42,10 +42,10 @@ struct GroupRequestsPage {
     layout: PageLayout,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     /// The outcome of each request that was just decided; `went_well` is set if all succeeded.
     outcomes: Vec<Safe<String>>,
-    went_well: bool,
+    all_succeeded: bool,
     error: Option<String>,
     errors: FormErrors,
     count: String,
@@ -53,8 +53,8 @@ struct GroupRequestsPage {
     search: Option<String>,
     lines: Vec<GroupRequestRow>,
     /// Whether there are more requests than the page shows.
-    more: bool,
-    ends: FormInput,
+    has_more: bool,
+    end_time_input: FormInput,
     reason: FormInput,
 }
 
@@ -66,8 +66,8 @@ struct GroupRequestRow {
     email: String,
     group: String,
     notes: String,
-    waits: String,
-    ticked: bool,
+    waiting_time: String,
+    selected: bool,
 }
 
 /// The HTTP status and the messages shown with the list.
@@ -89,8 +89,8 @@ impl GroupRequestRow {
             user_name: request.user.row.user_name,
             group: request.group_name,
             notes: request.row.notes,
-            waits: page_request.lang.with("requests-waits", "duration", duration),
-            ticked: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", request.id)),
+            waiting_time: page_request.lang.with("requests-waits", "duration", duration),
+            selected: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", request.id)),
         }
     }
 
@@ -129,7 +129,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
     let caller = &request.caller;
     let realm = &page_request.call.realm;
     let mut outcomes = Vec::new();
-    let mut went_well = true;
+    let mut all_succeeded = true;
     for id in decided_ids(page_request) {
         let (text, decided) = match find_request(view, &realm.key, id, caller) {
             Ok(Some(group_request)) => describe_outcome(lang, &group_request),
@@ -140,7 +140,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
             }
             Err(abort) => return Err(abort),
         };
-        went_well &= decided;
+        all_succeeded &= decided;
         outcomes.push(text);
     }
     let now = view.now().0;
@@ -159,37 +159,37 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
     }
     let count =
         lang.with(if search.is_empty() { "group-requests-count" } else { "group-requests-found" }, "count", rows.len());
-    let more = rows.len() > PAGE_SIZE;
+    let has_more = rows.len() > PAGE_SIZE;
     rows.truncate(PAGE_SIZE);
     let field_value = |name: &str| page_request.call.form.get(name).unwrap_or_default().to_owned();
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(GroupRequestsPage {
         tabs: build_tabs(request, view, Some(RequestsTab::Groups))?,
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         layout,
         outcomes,
-        went_well,
+        all_succeeded,
         error: None,
         errors: FormErrors::empty(),
         count,
         search: (total > 10 || !search.is_empty()).then_some(search),
         lines: rows,
-        more,
-        ends: FormInput {
+        has_more,
+        end_time_input: FormInput {
             value: field_value(EXPIRY_FIELD),
             hint: lang.text("group-requests-ends-hint"),
             required: false,
-            max: 20,
+            max_length: 20,
             ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
         },
         reason: FormInput {
             value: field_value(REASON),
-            typed: InputKind::TextArea,
+            kind: InputKind::TextArea,
             hint: lang.text("group-requests-reason-hint"),
             // Not required, because the same form also approves.
             required: false,
-            max: 1_000,
+            max_length: 1_000,
             ..FormInput::single_line(REASON, lang.text("requests-reason"), "off")
         },
     })

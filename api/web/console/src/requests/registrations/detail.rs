@@ -40,33 +40,33 @@ const ORIGINAL_EMAIL_FIELD: &str = "before";
 struct RegistrationDetailPage {
     layout: PageLayout,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     id: String,
     outcomes: Vec<Safe<String>>,
-    went_well: bool,
+    all_succeeded: bool,
     notice: Option<String>,
     error: Option<String>,
     errors: FormErrors,
     name: String,
     state: String,
     /// The details that the applicant entered, as pairs of label and value.
-    facts: Vec<(String, String)>,
+    details: Vec<(String, String)>,
     since: FormattedTime,
     groups: Vec<String>,
     notes: String,
     /// The possible duplicates: a description, the member's ID, and whether the applicant was asked about that account.
-    alike: Vec<(Safe<String>, String, bool)>,
+    possible_duplicates: Vec<(Safe<String>, String, bool)>,
     /// The description of the applicant's invitation, if there was one.
-    invited: Option<Safe<String>>,
+    invitation: Option<Safe<String>>,
     /// The delivery problem of the last email, if any.
-    trouble: Option<String>,
+    delivery_problem: Option<String>,
     is_open: bool,
     /// The rejection reason that was entered.
     reason: String,
     /// Whether the applicant can be asked about another account.
     can_ask: bool,
     /// The input for the address to resend the email to, and the address to which it was sent.
-    again: Option<(FormInput, String)>,
+    resend_form: Option<(FormInput, String)>,
 }
 
 #[derive(Default)]
@@ -120,12 +120,12 @@ fn build_page(
     let response = row.matching_user()?;
     let duplicates =
         if status.is_open() { list_possible_duplicates(page_request, view, row, caller)? } else { Vec::new() };
-    let (outcomes, went_well) = outcome::describe_outcomes(page_request, view, caller)?;
+    let (outcomes, all_succeeded) = outcome::describe_outcomes(page_request, view, caller)?;
     let resend = match status {
         RequestStatus::New => {
             let input = FormInput {
                 value: page_request.call.form.get(EMAIL).unwrap_or(&row.email).to_owned(),
-                typed: InputKind::SingleLine("email"),
+                kind: InputKind::SingleLine("email"),
                 ..FormInput::single_line(EMAIL, lang.text("register-email"), "off")
             };
             Some((input, row.email.clone()))
@@ -135,11 +135,11 @@ fn build_page(
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(Some(RegistrationDetailPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         layout,
         id: id.to_string(),
         outcomes,
-        went_well,
+        all_succeeded,
         notice: None,
         error: None,
         errors: FormErrors::empty(),
@@ -150,15 +150,15 @@ fn build_page(
             RequestStatus::Approved => "requests-state-approved",
             RequestStatus::Rejected => "requests-state-rejected",
         }),
-        facts: list_details(lang, &item),
+        details: list_details(lang, &item),
         since: time_format::format_date_time(lang, row.created_ms),
         notes: row.notes.clone(),
-        alike: duplicates
+        possible_duplicates: duplicates
             .iter()
             .map(|item| (describe_duplicate(lang, item), item.id.to_string(), response == Some(item.id)))
             .collect(),
-        invited: if status.is_open() { describe_invitation(page_request, view, row)? } else { None },
-        trouble: item
+        invitation: if status.is_open() { describe_invitation(page_request, view, row)? } else { None },
+        delivery_problem: item
             .last_email
             .as_ref()
             .filter(|_| !row.proved || !status.is_open())
@@ -166,7 +166,7 @@ fn build_page(
         is_open: status.is_open(),
         reason: request.form().get("reason").unwrap_or_default().to_owned(),
         can_ask: status == RequestStatus::Confirmed,
-        again: resend,
+        resend_form: resend,
         groups: item.groups,
     }))
 }

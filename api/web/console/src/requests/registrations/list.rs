@@ -32,9 +32,9 @@ struct RegistrationListPage {
     layout: PageLayout,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
-    by: String,
+    signed_in_user_id: String,
     outcomes: Vec<Safe<String>>,
-    went_well: bool,
+    all_succeeded: bool,
     error: Option<String>,
     count: String,
     /// The search text; `None` if there are too few requests to show a search field.
@@ -62,7 +62,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
     let page_request = &request.page;
     let caller = &request.caller;
     let realm = &page_request.call.realm;
-    let (outcomes, went_well) = outcome::describe_outcomes(page_request, view, caller)?;
+    let (outcomes, all_succeeded) = outcome::describe_outcomes(page_request, view, caller)?;
     let mut pending = registration::list_pending(view, realm, caller)?;
     let total = pending.len();
     let search = request.query_param(SEARCH).to_owned();
@@ -90,10 +90,10 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
         lines: rows.collect::<Result<_, _>>()?,
         tabs: build_tabs(request, view, Some(RequestsTab::Registrations))?,
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: request.user_id().to_string(),
+        signed_in_user_id: request.user_id().to_string(),
         layout,
         outcomes,
-        went_well,
+        all_succeeded,
         error: None,
         count,
         search: (total > SEARCH_THRESHOLD || !search.is_empty()).then_some(search),

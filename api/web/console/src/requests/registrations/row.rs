@@ -25,13 +25,13 @@ pub(super) struct RegistrationRow {
     pub(super) name: String,
     pub(super) email: String,
     /// Whether the applicant has verified the email address.
-    pub(super) proved: bool,
+    pub(super) email_verified: bool,
     /// How long the request has been waiting, as text.
-    pub(super) waits: String,
+    pub(super) waiting_time: String,
     pub(super) groups: Vec<String>,
     pub(super) notes: String,
     /// Whether it was selected in a form that is being redisplayed.
-    pub(super) ticked: bool,
+    pub(super) selected: bool,
     /// Warnings for the approver: possible duplicates, and email delivery problems.
     pub(super) warnings: Vec<Safe<String>>,
 }
@@ -126,10 +126,10 @@ impl RegistrationRow {
         let duration = time_format::format_duration(lang, view.now().0.saturating_sub(row.created_ms) / 1000);
         Ok(Self {
             id: item.request.key.1.to_string(),
-            ticked: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", item.request.key.1)),
+            selected: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", item.request.key.1)),
             name: row.full_name(),
-            proved: row.proved,
-            waits: lang.with("requests-waits", "duration", duration),
+            email_verified: row.proved,
+            waiting_time: lang.with("requests-waits", "duration", duration),
             groups: item.groups,
             warnings,
             email: row.email,

@@ -64,7 +64,7 @@ pub(super) struct BulkActionSummary {
     /// The users' previous memberships.
     before: MembershipUndo,
     rejected: Vec<(ResourceId, SkipReason)>,
-    last: Option<UserId>,
+    last_processed: Option<UserId>,
 }
 
 async fn apply_to_user(
@@ -114,9 +114,9 @@ pub(super) async fn apply_to_all(
 ) -> Result<BulkActionSummary, PageError> {
     let started = Instant::now();
     let mut done = BulkActionSummary::default();
-    for some in ids.chunks(CONCURRENCY) {
-        let outcomes = join_all(some.iter().map(|id| apply_to_user(request, *id, action))).await;
-        for (id, outcome) in some.iter().zip(outcomes) {
+    for chunk in ids.chunks(CONCURRENCY) {
+        let outcomes = join_all(chunk.iter().map(|id| apply_to_user(request, *id, action))).await;
+        for (id, outcome) in chunk.iter().zip(outcomes) {
             match outcome? {
                 Ok(ActionEffect::Unchanged) => {}
                 Ok(ActionEffect::Account(return_to)) => done.changed.push((*id, Some(return_to))),
@@ -127,7 +127,7 @@ pub(super) async fn apply_to_all(
                 Err(reason) => done.rejected.push((*id, reason)),
             }
         }
-        done.last = some.last().copied().map(UserId);
+        done.last_processed = chunk.last().copied().map(UserId);
         if started.elapsed() >= TIME_LIMIT {
             break;
         }
@@ -136,20 +136,20 @@ pub(super) async fn apply_to_all(
 }
 
 const fn result_keys(kind: BulkActionKind) -> MessageKeys {
-    let (one, several) = match kind {
+    let (singular_key, plural_key) = match kind {
         BulkActionKind::Suspend => ("users-done-suspend-one", "users-done-suspend"),
         BulkActionKind::Resume => ("users-done-resume-one", "users-done-resume"),
         BulkActionKind::AddToGroup => ("users-done-join-one", "users-done-join"),
         BulkActionKind::RemoveFromGroup => ("users-done-leave-one", "users-done-leave"),
         BulkActionKind::SetExpiry => ("users-done-end-one", "users-done-end"),
     };
-    MessageKeys { one, several }
+    MessageKeys { one: singular_key, several: plural_key }
 }
 
 impl BulkActionSummary {
     /// Returns the last user for whom the action was attempted.
     pub(super) const fn last(&self) -> Option<UserId> {
-        self.last
+        self.last_processed
     }
 
     /// Builds the outcome: the number of changed users and the names of the skipped ones. It has an undo button if the

@@ -20,12 +20,12 @@ use super::submit::{BulkTargets, MAX_LISTED_NAMES, ReturnTarget, UserSelection};
 pub(super) struct BulkPrompt {
     pub(super) kind: BulkActionKind,
     pub(super) selection: UserSelection,
-    pub(super) back: ReturnTarget,
-    pub(super) found: BulkTargets,
+    pub(super) return_target: ReturnTarget,
+    pub(super) targets: BulkTargets,
     /// The last user already processed.
     pub(super) after: Option<UserId>,
     /// The value of [`BulkAction::argument`](super::action::BulkAction::argument); `None` if the page asks for it.
-    pub(super) about: Option<String>,
+    pub(super) argument: Option<String>,
     pub(super) inputs: Vec<FormInput>,
     pub(super) errors: FormErrors,
     /// The outcome messages for the users already processed.
@@ -58,14 +58,14 @@ pub(super) fn format_for_users(lang: Lang, keys: MessageKeys, names: &[String], 
 }
 
 const fn title_keys(kind: BulkActionKind) -> MessageKeys {
-    let (one, several) = match kind {
+    let (singular_key, plural_key) = match kind {
         BulkActionKind::Suspend => ("users-ask-suspend-one", "users-ask-suspend"),
         BulkActionKind::Resume => ("users-ask-resume-one", "users-ask-resume"),
         BulkActionKind::AddToGroup => ("users-ask-join-one", "users-ask-join"),
         BulkActionKind::RemoveFromGroup => ("users-ask-leave-one", "users-ask-leave"),
         BulkActionKind::SetExpiry => ("users-ask-end-one", "users-ask-end"),
     };
-    MessageKeys { one, several }
+    MessageKeys { one: singular_key, several: plural_key }
 }
 
 /// Returns the message key for an action's button.
@@ -81,7 +81,7 @@ pub(crate) const fn label_key(kind: BulkActionKind) -> &'static str {
 
 /// Describes the affected users, by name or by the list's filter.
 fn describe_selection(lang: Lang, prompt: &BulkPrompt) -> Option<Safe<String>> {
-    let BulkTargets { ids, names } = &prompt.found;
+    let BulkTargets { ids, names } = &prompt.targets;
     match &prompt.selection {
         _ if ids.len() == 1 => None,
         UserSelection::Matching(filter) => {
@@ -98,7 +98,7 @@ fn describe_selection(lang: Lang, prompt: &BulkPrompt) -> Option<Safe<String>> {
 /// Describes the action's effects on the users.
 async fn describe_effects(request: &AuthenticatedRequest, prompt: &BulkPrompt) -> Result<Vec<String>, PageError> {
     let lang = request.lang();
-    let single_user = match prompt.found.ids.as_slice() {
+    let single_user = match prompt.targets.ids.as_slice() {
         [id] => Some(UserId(*id)),
         _ => None,
     };
@@ -132,7 +132,7 @@ async fn describe_effects(request: &AuthenticatedRequest, prompt: &BulkPrompt) -
 /// Renders the confirmation page.
 pub(super) async fn render(request: &AuthenticatedRequest, prompt: BulkPrompt) -> Result<Response, PageError> {
     let lang = request.lang();
-    let count = prompt.found.ids.len();
+    let count = prompt.targets.ids.len();
     let mut paragraphs: Vec<Safe<String>> = prompt.progress.iter().map(|line| plain(line)).collect();
     if !prompt.progress.is_empty() {
         paragraphs.push(plain(&lang.text("users-ask-left")));
@@ -143,21 +143,21 @@ pub(super) async fn render(request: &AuthenticatedRequest, prompt: BulkPrompt) -
     paragraphs.extend(describe_effects(request, &prompt).await?.iter().map(|line| plain(line)));
     let mut fields = vec![("act".to_owned(), prompt.kind.name().to_owned())];
     fields.extend(prompt.selection.fields());
-    fields.extend(prompt.back.fields());
+    fields.extend(prompt.return_target.fields());
     fields.extend(prompt.after.map(|id| ("from".to_owned(), id.to_string())));
     fields.extend(
-        prompt.about.map(|argument| ("about".to_owned(), argument)).filter(|(_, argument)| !argument.is_empty()),
+        prompt.argument.map(|argument| ("about".to_owned(), argument)).filter(|(_, argument)| !argument.is_empty()),
     );
     let page = ConfirmationPrompt {
-        title: format_for_users(lang, title_keys(prompt.kind), &prompt.found.names, count),
+        title: format_for_users(lang, title_keys(prompt.kind), &prompt.targets.names, count),
         text: paragraphs,
         inputs: prompt.inputs,
         errors: prompt.errors,
         submit: lang.text(label_key(prompt.kind)),
         action: "/people".to_owned(),
         fields,
-        sure: prompt.found.confirmation_token(prompt.kind),
-        back: prompt.back.href(),
+        confirmation_value: prompt.targets.confirmation_token(prompt.kind),
+        back_url: prompt.return_target.href(),
     };
     request.render_confirmation(MenuSection::Users, page).await
 }

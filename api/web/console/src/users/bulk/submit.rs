@@ -86,8 +86,8 @@ impl ReturnTarget {
 
     pub(super) fn fields(&self) -> Vec<(String, String)> {
         let user = self.user.map(|id| id.to_string()).unwrap_or_default();
-        let all = self.filter.fields().into_iter().chain([("page", user.as_str())]);
-        all.filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
+        let pairs = self.filter.fields().into_iter().chain([("page", user.as_str())]);
+        pairs.filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
 }
 
@@ -200,7 +200,7 @@ async fn build_inputs(request: &AuthenticatedRequest, kind: BulkActionKind) -> R
         BulkActionKind::SetExpiry => {
             let field = FormInput::single_line(DAY, lang.text("users-last-day"), "off");
             let hint = lang.text("users-last-day-hint");
-            Ok(vec![FormInput { hint, required: false, max: 32, ..field }.with_submitted(request.form())])
+            Ok(vec![FormInput { hint, required: false, max_length: 32, ..field }.with_submitted(request.form())])
         }
         BulkActionKind::Suspend | BulkActionKind::Resume => Ok(Vec::new()),
     }
@@ -246,10 +246,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 BulkPrompt {
                     kind,
                     selection,
-                    back: return_target,
-                    found: targets,
+                    return_target,
+                    targets,
                     after,
-                    about: argument,
+                    argument,
                     inputs,
                     errors,
                     progress: result,
@@ -272,10 +272,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let prompt = BulkPrompt {
                 kind,
                 selection,
-                back: return_target,
-                found: targets,
+                return_target,
+                targets,
                 after: last,
-                about: argument,
+                argument,
                 inputs,
                 errors,
                 progress: result,

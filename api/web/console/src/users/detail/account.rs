@@ -1,6 +1,7 @@
 //! The account sections of a user's page: expiry, AUP signature, attributes and labels, and suspension and deletion.
 
 use raft_store_core::{AbortError, StoredRecord, View};
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::lifecycle::aup;
 use woad_identity::users::user::{UserStatus, Users};
@@ -20,7 +21,7 @@ pub(super) fn aup_row(
     user: &StoredRecord<Users>,
 ) -> Result<Option<SectionRow>, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let Some(aup) = aup::get(view, request.realm())?.filter(|_| !user.row.service_account) else {
         return Ok(None);
     };
@@ -50,7 +51,7 @@ pub(super) fn attribute_sections(
     user: &StoredRecord<Users>,
 ) -> Result<[UserSection; 2], AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let is_administrator = request.has_permission(view, Permission::Administer)?;
     let build_row = |(name, value): (String, &str), step| {
         let text = lang.with("user-remove-note", "name", name.as_str());
@@ -81,7 +82,7 @@ pub(super) fn extra_buttons(
     user: &StoredRecord<Users>,
 ) -> Result<Vec<SectionButton>, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let is_administrator = request.has_permission(view, Permission::Administer)?;
     let can_edit = is_allowed(request, view, Permission::UpdateUser(id))?;
     let can_link = is_allowed(request, view, Permission::ManageLinks(id))?;
@@ -106,7 +107,7 @@ pub(super) fn account_section(
     aup: Option<SectionRow>,
 ) -> Result<UserSection, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let row = &user.row;
     let can_edit = is_allowed(request, view, Permission::UpdateUser(id))?;
     let ends = (row.end_time_ms != 0).then(|| time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text);

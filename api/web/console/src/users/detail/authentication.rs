@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_enrolment::forgotten_password;
 use woad_identity::access::Permission;
 use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users};
-use woad_identity::{ClientId, UserId};
+use woad_identity::{ClientId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::time_format;
@@ -44,7 +44,7 @@ pub(super) fn credentials_section(
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let row = &user.row;
     let now = view.now();
     let reader = request.authorize_read(view, Permission::ReadUser(id))?;
@@ -125,7 +125,7 @@ pub(super) fn sessions_row(
     user: &StoredRecord<Users>,
 ) -> Result<Option<SectionRow>, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     if !request.has_permission(view, Permission::ReadOwned(id))? {
         return Ok(None);
     }
@@ -154,7 +154,7 @@ pub(super) fn clients_section(
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let mut lines = Vec::new();
     if request.has_permission(view, Permission::ReadOwned(id))? {
         let reader = request.authorize_read(view, Permission::ReadOwned(id))?;
@@ -163,7 +163,7 @@ pub(super) fn clients_section(
         let client_href = |client: &ClientId| can_read_clients.then(|| crate::clients::href(client, ""));
         for access in reader.client_access(id)?.clients {
             let item_label = client_summary::display_name(&access.client).to_owned();
-            let client = &access.client.key.1;
+            let client = access.client.client_id();
             let label = lang.with("user-revoke-access", "application", item_label.as_str());
             let revoke =
                 || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
@@ -179,7 +179,7 @@ pub(super) fn clients_section(
             let Some(client) = reader.client(&client)? else { continue };
             lines.push(SectionRow {
                 label: client_summary::display_name(&client).to_owned(),
-                href: client_href(&client.key.1),
+                href: client_href(client.client_id()),
                 details: vec![lang.text("user-application-own")],
                 buttons: Vec::new(),
             });

@@ -1,6 +1,7 @@
 //! The page shown before an action on one user, which asks for confirmation or for the value to add.
 
 use raft_store_core::{AbortError, StoredRecord, View};
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::users::admin_role::Role;
 use woad_identity::users::user::{LinkedIdentity, Users};
@@ -81,7 +82,7 @@ fn deletion_counts(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<(&'static str, usize)>, AbortError> {
-    let id = user.key.1;
+    let id = user.id();
     let row = &user.row;
     let groups = request.authorize_read(view, Permission::ReadUserGroups(id))?.user_memberships(id)?.len();
     let identities = row.certificates.len() + row.ssh_keys.len() + row.linked.len();
@@ -102,7 +103,7 @@ fn usage_counts(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<(&'static str, usize)>, AbortError> {
-    let id = user.key.1;
+    let id = user.id();
     if !request.has_permission(view, Permission::ReadOwned(id))? {
         return Ok(Vec::new());
     }
@@ -129,44 +130,48 @@ fn role_input(lang: Lang) -> FormInput {
         ..InputChoice::new(MANAGER, lang.text("user-role-managing"))
     };
     let choices = roles::REALM_ROLES.iter().map(to_choice).chain([manager]).collect();
-    FormInput { typed: InputKind::Radio(choices), ..text_input(lang, ROLE, "user-role") }
+    FormInput { kind: InputKind::Radio(choices), ..text_input(lang, ROLE, "user-role") }
 }
 
 async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Result<Vec<FormInput>, PageError> {
     let lang = request.lang();
-    let date_input = |key, hint| make_optional(FormInput { max: 32, ..text_input(lang, DAY, key) }, lang.text(hint));
+    let date_input =
+        |key, hint| make_optional(FormInput { max_length: 32, ..text_input(lang, DAY, key) }, lang.text(hint));
     let mut form_inputs = match action {
         UserAction::AddCertificate => vec![
             make_optional(
                 FormInput {
-                    typed: InputKind::TextArea,
-                    max: 16_384,
+                    kind: InputKind::TextArea,
+                    max_length: 16_384,
                     ..text_input(lang, CERTIFICATE, "user-certificate")
                 },
                 lang.text("user-certificate-hint"),
             ),
             make_optional(
-                FormInput { max: 1024, ..text_input(lang, SUBJECT, "certificate-subject") },
+                FormInput { max_length: 1024, ..text_input(lang, SUBJECT, "certificate-subject") },
                 lang.text("user-names-hint"),
             ),
-            make_optional(FormInput { max: 1024, ..text_input(lang, ISSUER, "certificate-issuer") }, String::new()),
+            make_optional(
+                FormInput { max_length: 1024, ..text_input(lang, ISSUER, "certificate-issuer") },
+                String::new(),
+            ),
         ],
         UserAction::AddKey => {
             let hint = lang.text("user-key-hint");
-            vec![FormInput { typed: InputKind::TextArea, max: 16_384, hint, ..text_input(lang, KEY, "user-key") }]
+            vec![FormInput { kind: InputKind::TextArea, max_length: 16_384, hint, ..text_input(lang, KEY, "user-key") }]
         }
         UserAction::AddLogin => {
             let kinds = [(LinkedIdentity::OIDC, "OpenID Connect"), (LinkedIdentity::SAML, "SAML")];
             let kinds = kinds.map(|(kind, name)| InputChoice::new(kind.to_string(), name));
             vec![
-                FormInput { typed: InputKind::Radio(kinds.into()), ..text_input(lang, KIND, "user-login-kind") },
+                FormInput { kind: InputKind::Radio(kinds.into()), ..text_input(lang, KIND, "user-login-kind") },
                 FormInput {
-                    max: 1024,
+                    max_length: 1024,
                     hint: lang.text("user-login-issuer-hint"),
                     ..text_input(lang, ISSUER, "user-login-issuer")
                 },
                 FormInput {
-                    max: 1024,
+                    max_length: 1024,
                     hint: lang.text("user-login-subject-hint"),
                     ..text_input(lang, SUBJECT, "user-login-subject")
                 },
@@ -176,13 +181,17 @@ async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Res
         UserAction::RecordAupSignature => vec![date_input("user-signed-on", "user-signed-on-hint")],
         UserAction::SetAttribute => {
             vec![
-                FormInput { max: 64, ..text_input(lang, NAME, "user-note-name") },
+                FormInput { max_length: 64, ..text_input(lang, NAME, "user-note-name") },
                 make_optional(text_input(lang, VALUE, "user-note-value"), String::new()),
             ]
         }
         UserAction::SetLabel => vec![
-            FormInput { max: 321, hint: lang.text("user-label-hint"), ..text_input(lang, NAME, "user-note-name") },
-            make_optional(FormInput { max: 64, ..text_input(lang, VALUE, "user-note-value") }, String::new()),
+            FormInput {
+                max_length: 321,
+                hint: lang.text("user-label-hint"),
+                ..text_input(lang, NAME, "user-note-name")
+            },
+            make_optional(FormInput { max_length: 64, ..text_input(lang, VALUE, "user-note-value") }, String::new()),
         ],
         _ => Vec::new(),
     };
@@ -194,7 +203,7 @@ async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Res
     }
     for input in &mut form_inputs {
         // A radio group always has a selection.
-        if let (true, InputKind::Radio(choices)) = (input.value.is_empty(), &input.typed)
+        if let (true, InputKind::Radio(choices)) = (input.value.is_empty(), &input.kind)
             && let Some(first) = choices.first()
         {
             input.value.clone_from(&first.value);
@@ -215,7 +224,7 @@ pub(super) async fn build(
     action: UserAction,
 ) -> Result<Option<ConfirmationPrompt>, PageError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let Some((title, submit)) = title_and_submit_keys(action) else { return Ok(None) };
     let counts = request.read(|view| match action {
         UserAction::Delete | UserAction::Erase => deletion_counts(request, view, user),
@@ -225,9 +234,10 @@ pub(super) async fn build(
     let counts = counts.await?;
     let effect = effect_key(action).map(|key| lang.text(key));
     let lines = counts.iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.with(key, "count", *count));
-    let typed = build_inputs(request, action).await?;
-    let is_typed =
-        |name: &str| ["csrf", "sure", "by", "kept"].contains(&name) || typed.iter().any(|input| input.id == name);
+    let action_inputs = build_inputs(request, action).await?;
+    let is_typed = |name: &str| {
+        ["csrf", "sure", "by", "kept"].contains(&name) || action_inputs.iter().any(|input| input.id == name)
+    };
     let fields = request.form().parameters().iter().filter(|(name, _)| !is_typed(name)).cloned().collect();
     Ok(Some(ConfirmationPrompt {
         title: lang.with(title, "name", user_label(user)),
@@ -235,9 +245,9 @@ pub(super) async fn build(
         submit: lang.text(submit),
         action: href(id),
         fields,
-        sure: confirmation_token(action, &counts),
-        back: href(id),
-        inputs: typed,
+        confirmation_value: confirmation_token(action, &counts),
+        back_url: href(id),
+        inputs: action_inputs,
         ..ConfirmationPrompt::default()
     }))
 }

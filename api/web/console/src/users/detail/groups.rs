@@ -1,6 +1,7 @@
 //! The groups and roles sections of a user's page.
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
+use woad_identity::RecordKey as _;
 use woad_identity::access::{self, Permission};
 use woad_identity::users::user::Users;
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -22,12 +23,12 @@ pub(super) fn groups_section(
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let now_ms = view.now().0;
     let reader = request.authorize_read(view, Permission::ReadUserGroups(id))?;
     let mut memberships = Vec::new();
     for item in reader.user_memberships(id)? {
-        memberships.extend(reader.full_name(item.key.2)?.map(|name| (name, item.key.2, item.row)));
+        memberships.extend(reader.full_name(item.group_id())?.map(|name| (name, item.group_id(), item.row)));
     }
     memberships.sort_by(|(item, ..), (other, ..)| item.cmp(other));
     let check = |permission: fn(woad_identity::GroupId) -> Permission| {
@@ -59,7 +60,7 @@ pub(super) fn groups_section(
         });
     }
     let mut section = UserSection::new(lang, "groups", "user-groups", lines);
-    section.none = lang.text("user-groups-none");
+    section.empty_message = lang.text("user-groups-none");
     if request.has_permission(view, Permission::CreateSubgroups)? {
         section.buttons.push(SectionButton::bulk_action(lang.text("users-join"), id, BulkActionKind::AddToGroup, ""));
         section
@@ -78,7 +79,7 @@ pub(super) fn roles_section(
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let reader = request.authorize_read(view, Permission::ReadAccount(id))?;
     let is_administrator = request.has_permission(view, Permission::Administer)?;
     let mut lines = Vec::new();
@@ -87,18 +88,22 @@ pub(super) fn roles_section(
             assignment.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
         let item_label =
             roles::label(lang, assignment.role).unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
-        let by = assignment.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
+        let via_group_name = assignment.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
         let until = (assignment.ends_ms != 0)
             .then(|| time_format::format_date(lang, assignment.ends_ms.saturating_sub(1)).text);
         let until = until.map(|day| lang.with("user-group-until", "day", day));
-        let is_direct = by.is_none();
+        let is_direct = via_group_name.is_none();
         let revoke = || {
             let label = lang.with("user-revoke-role", "role", item_label.as_str());
             SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &assignment.role.to_string())])
         };
         lines.push(SectionRow {
             buttons: (is_administrator && is_direct).then(revoke).into_iter().collect(),
-            details: by.map(|group| lang.with("user-role-by", "group", group)).into_iter().chain(until).collect(),
+            details: via_group_name
+                .map(|group| lang.with("user-role-by", "group", group))
+                .into_iter()
+                .chain(until)
+                .collect(),
             href: assignment.role.group().map(|group| format!("/groups/{group}")),
             label: item_label,
         });

@@ -49,7 +49,7 @@ pub(in crate::users) async fn show(
         let kind = LinkKind::SetPassword;
         let created = one_time_link::create(tx, &realm.key, id, kind, token.hash(), MAX_LIFETIME, &request.caller)?;
         let url = email::absolute_url(&realm.row, &format!("/link/{}", token.reveal()));
-        Ok(created.map(|created| created.map(|created| (url, created.expires.0))))
+        Ok(created.map(|created| created.map(|created| (url, created.expires_at.0))))
     });
     let (link, ends_ms) = match created.await? {
         Ok(created) => created,

@@ -31,8 +31,8 @@ impl SectionButton {
 
     /// Builds a button for an action that exists only for a single user.
     pub(super) fn user_action(label: String, id: UserId, action: UserAction, fields: &[(&str, &str)]) -> Self {
-        let all = [("act", action.name())].into_iter().chain(fields.iter().copied());
-        let fields = all.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+        let pairs = [("act", action.name())].into_iter().chain(fields.iter().copied());
+        let fields = pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
         Self { text: label, action: href(id), fields }
     }
 }
@@ -54,25 +54,35 @@ pub(super) struct UserSection {
     pub(super) title: String,
     pub(super) lines: Vec<SectionRow>,
     /// The text shown in place of the rows until they are expanded; `None` if the section is not collapsed.
-    pub(super) folded: Option<String>,
+    pub(super) collapsed_summary: Option<String>,
     /// The text shown if there are no rows.
-    pub(super) none: String,
+    pub(super) empty_message: String,
     pub(super) buttons: Vec<SectionButton>,
 }
 
 impl UserSection {
     pub(super) fn new(lang: Lang, id: &'static str, title: &str, lines: Vec<SectionRow>) -> Self {
-        Self { id, title: lang.text(title), lines, folded: None, none: String::new(), buttons: Vec::new() }
+        Self {
+            id,
+            title: lang.text(title),
+            lines,
+            collapsed_summary: None,
+            empty_message: String::new(),
+            buttons: Vec::new(),
+        }
     }
 
     /// Collapses the section if it is long.
     pub(super) fn collapse(self, lang: Lang) -> Self {
         let count = self.lines.len();
-        Self { folded: (count > MAX_EXPANDED_ROWS).then(|| lang.with("user-folded", "count", count)), ..self }
+        Self {
+            collapsed_summary: (count > MAX_EXPANDED_ROWS).then(|| lang.with("user-folded", "count", count)),
+            ..self
+        }
     }
 
     /// Returns whether the section has nothing to show.
     pub(super) fn is_empty(&self) -> bool {
-        self.lines.is_empty() && self.none.is_empty() && self.buttons.is_empty()
+        self.lines.is_empty() && self.empty_message.is_empty() && self.buttons.is_empty()
     }
 }

@@ -6,6 +6,7 @@ use http::StatusCode;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
+use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::authentication::session::Amr;
 use woad_identity::users::access_blocker::{self, AccessBlocker};
@@ -30,12 +31,12 @@ struct UserPage {
     name: String,
     /// The reason the user cannot sign in, and a button that resolves it.
     notice: Option<(String, Option<SectionButton>)>,
-    facts: Vec<(String, String)>,
+    details: Vec<(String, String)>,
     /// The URL for editing the user's profile.
-    edit: Option<String>,
+    edit_url: Option<String>,
     sections: Vec<UserSection>,
-    more: Vec<SectionButton>,
-    history: Option<String>,
+    collapsed_buttons: Vec<SectionButton>,
+    audit_log_url: Option<String>,
 }
 
 /// Describes the access blocker that keeps a user from signing in, if there is one.
@@ -45,7 +46,7 @@ fn blocker_notice(
     user: &StoredRecord<Users>,
 ) -> Result<Option<(String, Option<SectionButton>)>, AbortError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let format_day = |ms: u64| time_format::format_date(lang, ms).text;
     Ok(match access_blocker::find_after_proof(view, user, &[Amr::Password, Amr::OneTimePassword])? {
         None | Some(AccessBlocker::FactorNotVerified) => None,
@@ -92,10 +93,10 @@ fn build_page(
 ) -> Result<UserPage, AbortError> {
     let lang = request.lang();
     let layout = request.layout(view, MenuSection::Users)?;
-    let id = user.key.1;
+    let id = user.id();
     let can_read = request.has_permission(view, Permission::ReadUsers)?;
     let mut sections = vec![groups::groups_section(request, view, user)?];
-    let mut more = Vec::new();
+    let mut additional_buttons = Vec::new();
     let mut blocker = None;
     // Group managers select users by name and may see nothing else about them.
     if can_read {
@@ -106,7 +107,7 @@ fn build_page(
         sections.extend(account::attribute_sections(request, view, user)?);
         let aup = account::aup_row(request, view, user)?;
         sections.push(account::account_section(request, view, user, aup)?);
-        more = account::extra_buttons(request, view, user)?;
+        additional_buttons = account::extra_buttons(request, view, user)?;
         blocker = blocker_notice(request, view, user)?;
     }
     Ok(UserPage {
@@ -114,15 +115,15 @@ fn build_page(
         layout,
         name: user_label(user),
         notice: blocker,
-        facts: profile_facts(request, user, can_read),
-        edit: is_allowed(request, view, Permission::UpdateUser(id))?.then(|| format!("{}/profile", href(id))),
+        details: profile_facts(request, user, can_read),
+        edit_url: is_allowed(request, view, Permission::UpdateUser(id))?.then(|| format!("{}/profile", href(id))),
         sections: sections
             .into_iter()
             .filter(|section| !section.is_empty())
             .map(|section| section.collapse(lang))
             .collect(),
-        more,
-        history: request.has_permission(view, Permission::ReadAudit)?.then(|| format!("/history?person={id}")),
+        collapsed_buttons: additional_buttons,
+        audit_log_url: request.has_permission(view, Permission::ReadAudit)?.then(|| format!("/history?person={id}")),
     })
 }
 

@@ -17,7 +17,7 @@ use woad_identity::users::user::{
     self, Attribute, CertificateIdentity, Label, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey,
     Provenance, SshPublicKey, Users,
 };
-use woad_identity::{ClientId, DomainError, GroupId, UserId};
+use woad_identity::{ClientId, DomainError, GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -145,7 +145,7 @@ async fn grant_role(
 ) -> Result<Result<Result<(), DomainError>, FormErrors>, PageError> {
     let lang = request.lang();
     let form = request.form();
-    let id = user.key.1;
+    let id = user.id();
     let role_name = form.get(ROLE).unwrap_or_default();
     let group = if role_name == MANAGER {
         match picker::parse_selection(request, GROUP, &GroupScope::managed(request).await?).await? {
@@ -189,7 +189,7 @@ async fn update_attribute_or_label(
 ) -> Result<Result<FlashMessage, DomainError>, PageError> {
     let lang = request.lang();
     let form = request.form();
-    let id = user.key.1;
+    let id = user.id();
     let caller = &request.caller;
     let field_value = |field| trim(form.get(field).unwrap_or_default()).to_owned();
     let name = field_value(NAME);
@@ -238,7 +238,7 @@ async fn send_link(
     action: UserAction,
 ) -> Result<UserActionOutcome, PageError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let error = if action == UserAction::ShowLink {
         match super::password_link::show(request, id, &user_label(user)).await? {
             Ok(response) => return Ok(UserActionOutcome::Page(response)),
@@ -270,7 +270,7 @@ async fn remove_user(
     action: UserAction,
 ) -> Result<UserActionOutcome, PageError> {
     let lang = request.lang();
-    let id = user.key.1;
+    let id = user.id();
     let caller = &request.caller;
     let pseudonym = UserId::from_random(request.page.random()?);
     let result = run_in_transaction(request, |tx, realm| {
@@ -295,7 +295,7 @@ async fn execute(
 ) -> Result<UserActionOutcome, PageError> {
     let lang = request.lang();
     let form = request.form();
-    let id = user.key.1;
+    let id = user.id();
     let caller = &request.caller;
     // The field on which to report an error, and the message key for success.
     let (field, key, result) = match action {
@@ -390,10 +390,12 @@ pub(in crate::users) async fn submit(
     let user = load_user(&request, &path).await?;
     let action = UserAction::from_form(request.form()).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
     let mut prompt = confirm::build(&request, &user, action).await?;
-    if let Some(prompt) = prompt.take_if(|prompt| request.is_redisplay() || !request.has_confirmed(&prompt.sure)) {
+    if let Some(prompt) =
+        prompt.take_if(|prompt| request.is_redisplay() || !request.has_confirmed(&prompt.confirmation_value))
+    {
         return request.render_confirmation(MenuSection::Users, prompt).await;
     }
-    let user_url = href(user.key.1);
+    let user_url = href(user.id());
     if request.is_redisplay() {
         return Ok(page::see_other(&user_url));
     }

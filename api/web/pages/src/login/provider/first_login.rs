@@ -51,7 +51,7 @@ pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<R
         ),
         Safe(format!("{} {}", escape_text(&lang.text("register-member")), link.0)),
     ];
-    let can_register = identity.may_apply && !matches!(realm.row.registration(), Ok(RegistrationMode::Off) | Err(_));
+    let can_register = identity.can_register && !matches!(realm.row.registration(), Ok(RegistrationMode::Off) | Err(_));
     if !can_register {
         paragraphs.push(support::contact_message(
             lang,

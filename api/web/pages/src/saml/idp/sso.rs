@@ -117,7 +117,7 @@ pub(super) async fn send_response(services: Services, call: PageCall) -> Result<
             let fields = [("SAMLResponse".to_owned(), response), (RELAY_STATE.to_owned(), pending.relay_state)];
             let fields = fields.into_iter().filter(|(_, value)| !value.is_empty()).collect();
             Ok(DefaultPageRenderer
-                .render_form_post(&page_request.call, &FormPostResponse { action: pending.request.consumer, fields }))
+                .render_form_post(&page_request.call, &FormPostResponse { action: pending.request.acs_url, fields }))
         }
         Err(error) => reject(&page_request, &error.into()).await,
     }

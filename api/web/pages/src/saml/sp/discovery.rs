@@ -44,12 +44,12 @@ struct IdpDiscoveryPage {
     layout: PageLayout,
     action: String,
     /// The hidden fields that the form passes on.
-    carried: Vec<(&'static str, String)>,
-    question: String,
-    last: Option<IdpOption>,
+    hidden_fields: Vec<(&'static str, String)>,
+    query: String,
+    last_used: Option<IdpOption>,
     status: String,
-    found: Vec<IdpOption>,
-    back: String,
+    results: Vec<IdpOption>,
+    back_url: String,
 }
 
 /// Returns the cookie that remembers the IdP at which the user signed in.
@@ -117,16 +117,16 @@ pub(crate) async fn show_discovery(
     let template = IdpDiscoveryPage {
         layout,
         action: format!("{}/institutes", start_path(source)),
-        carried: ["continue", LINK]
+        hidden_fields: ["continue", LINK]
             .into_iter()
             .map(|name| (name, param(name).to_owned()))
             .filter(|(_, value)| !value.is_empty())
             .collect(),
-        question: search_text.to_owned(),
-        last: last.map(|entry| to_option(&IdpSummary::from_idp(&entry))),
+        query: search_text.to_owned(),
+        last_used: last.map(|entry| to_option(&IdpSummary::from_idp(&entry))),
         status,
-        found: options,
-        back: urls::build("/login", &[("continue", continuation)]),
+        results: options,
+        back_url: urls::build("/login", &[("continue", continuation)]),
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -11,7 +11,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::opaque_token::OpaqueToken;
 use crate::users::user;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from adding an owner to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -58,11 +58,11 @@ pub fn add_owner(
 ) -> TxResult<(), OwnerError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     if !are_tables_available(tx) {
-        return reject(OwnerError::UpgradeNotFinalised);
+        return fail(OwnerError::UpgradeNotFinalised);
     }
-    let Some(client) = client::get(tx, realm, id)? else { return reject(ClientNotFoundError.into()) };
+    let Some(client) = client::get(tx, realm, id)? else { return fail(ClientNotFoundError.into()) };
     if user::get(tx, realm, user_id)?.is_none() {
-        return reject(OwnerError::UserNotFound);
+        return fail(OwnerError::UserNotFound);
     }
     let owners = owner::list_owners(tx, realm, id)?;
     if owner::list_accountable_owners(tx, realm, id)?.contains(&user_id) {
@@ -70,10 +70,10 @@ pub fn add_owner(
     }
     let is_new = !owners.contains(&user_id);
     if is_new && owners.len() >= MAX_OWNERS {
-        return reject(OwnerError::TooManyOwners);
+        return fail(OwnerError::TooManyOwners);
     }
     if is_new && owner::is_at_client_limit(tx, realm, user_id)? {
-        return reject(OwnerError::TooManyClients);
+        return fail(OwnerError::TooManyClients);
     }
     owner::add(tx, realm, id, user_id)?;
     if load_registration(tx, realm, id)?.is_some_and(|row| row.registered_by.is_empty()) {
@@ -97,7 +97,7 @@ pub fn remove_owner(
 ) -> TxResult<(), ClientNotFoundError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     if client::get(tx, realm, id)?.is_none() {
-        return reject(ClientNotFoundError);
+        return fail(ClientNotFoundError);
     }
     if !owner::list_owners(tx, realm, id)?.contains(&user_id) {
         return Ok(TxDecision::NoWrite(Ok(())));
@@ -119,7 +119,7 @@ pub fn set_token(
     caller: &Caller,
 ) -> TxResult<Client, ClientNotFoundError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    let Some(stored) = client::get(tx, realm, id)? else { return reject(ClientNotFoundError) };
+    let Some(stored) = client::get(tx, realm, id)? else { return fail(ClientNotFoundError) };
     let row = Client {
         registration_access_token_hash: token.map(|token| token.hash().as_bytes().to_vec()).unwrap_or_default(),
         previous_registration_token_hash: Vec::new(),

@@ -23,8 +23,8 @@ impl TestRealm {
     fn expire_clients(&self) -> usize {
         let mut deleted = 0;
         loop {
-            let due: Vec<(RealmId, _)> = self.store.with_view(list_expired).unwrap();
-            match self.store.run(|tx| expire(tx, &due, &crate::access::Caller::system())).unwrap() {
+            let expired_clients: Vec<(RealmId, _)> = self.store.with_view(list_expired).unwrap();
+            match self.store.run(|tx| expire(tx, &expired_clients, &crate::access::Caller::system())).unwrap() {
                 0 => return deleted,
                 count => deleted += count,
             }
@@ -51,8 +51,8 @@ fn an_unused_client_expires_after_a_day_and_a_used_one_is_kept() {
     assert_eq!(fixture.expire_clients(), 0);
     fixture.advance_seconds(1);
     assert_eq!(fixture.expire_clients(), 49);
-    let left: Vec<usize> = (0..50).filter(|n| fixture.client_exists(&clients[*n])).collect();
-    assert_eq!(left, [7]);
+    let remaining_indexes: Vec<usize> = (0..50).filter(|n| fixture.client_exists(&clients[*n])).collect();
+    assert_eq!(remaining_indexes, [7]);
     let event = fixture.events().pop().unwrap();
     assert_eq!(
         (event["what"].as_str(), event["changes"]["clients"].as_array().unwrap().len()),
@@ -115,14 +115,14 @@ fn a_deleted_client_leaves_no_records() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
     let client = register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).unwrap();
     fixture.transact(|tx| client::delete(tx, &vo(), &client.id, &root())).unwrap();
-    let left = fixture.store.with_view(|view| {
+    let remaining_records = fixture.store.with_view(|view| {
         Ok((
             list_owners(view, &vo(), &client.id)?,
             list_owned_clients(view, &vo(), ANNA)?,
             load_registration(view, &vo(), &client.id)?,
         ))
     });
-    assert_eq!(left.unwrap(), (vec![], vec![], None));
+    assert_eq!(remaining_records.unwrap(), (vec![], vec![], None));
 }
 
 /// An administrator assigns an owner to an ownerless client, and removes the owner again.

@@ -18,7 +18,7 @@ use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::Realms;
 use crate::tokens::realm_scope;
 use crate::tokens::scope::ScopeList;
-use crate::{TxResult, reject, unchecked};
+use crate::{TxResult, fail, unchecked};
 
 /// Time before its expiry at which a chain is resolved again, so that a chain about to expire does not cut access
 /// tokens short.
@@ -118,32 +118,32 @@ pub fn register_member(
     let explicit = member.request_id.is_some();
     let old = client::get(tx, &realm.key, id)?.map(|stored| stored.row);
     match &old {
-        Some(old) if old.trust.is_none() => return reject(CLIENT_ID_TAKEN.into()),
-        Some(old) if !old.active => return reject(RegistrationError::Suspended),
+        Some(old) if old.trust.is_none() => return fail(CLIENT_ID_TAKEN.into()),
+        Some(old) if !old.active => return fail(RegistrationError::Suspended),
         // Any caller can send a request in a member's name, and it must not undo the member's own explicit
         // registration.
-        Some(_) if !explicit && !is_chain_due(tx, &realm.key, id)? => return reject(CLIENT_ID_TAKEN.into()),
+        Some(_) if !explicit && !is_chain_due(tx, &realm.key, id)? => return fail(CLIENT_ID_TAKEN.into()),
         _ => {}
     }
     if let Err(seconds) = rate_limit::consume(tx, &realm.key, caller.ip)? {
-        return reject(RegistrationError::RateLimited { retry_after_seconds: seconds });
+        return fail(RegistrationError::RateLimited { retry_after_seconds: seconds });
     }
     // A member's removal from its federation is noticed within a day, whatever its old chain says.
     let ends_ms = member.expires_at.saturating_mul(1000).min(now.0 + if explicit { 366 * DAY_MS } else { DAY_MS });
     if let Some(request) = &member.request_id
         && !unchecked::mark_used(tx, &realm.key, id.as_str(), request, now.plus_ms(DAY_MS))?
     {
-        return reject(
+        return fail(
             InvalidClientError { field: "iat", reason: "this request was already sent: send a new one" }.into(),
         );
     }
     let is_new = old.is_none();
     let mut row = match apply_metadata(tx, realm, member, old.as_ref(), new_secret)? {
         Ok(row) => row,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if let Err(invalid) = sector::enforce(tx, &realm.key, id, old.as_ref(), &row) {
-        return reject(invalid.into());
+        return fail(invalid.into());
     }
     let with_secret = explicit && row.auth_method()?.needs_secret();
     if with_secret {

@@ -15,7 +15,7 @@ use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
 use crate::tokens::realm_scope;
 use crate::tokens::scope::ScopeList;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The client that a caller wants to manage, and the token that authorizes them.
 #[derive(Clone, Copy)]
@@ -148,14 +148,14 @@ pub fn replace(
 ) -> TxResult<RegisteredClient, RegistrationError> {
     let stored = match load_authorized(tx, &realm.key, request, caller)? {
         Ok(stored) => stored,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty() && id != request.id.as_str()) {
-        return reject(InvalidClientError { field: "client_id", reason: "cannot be changed" }.into());
+        return fail(InvalidClientError { field: "client_id", reason: "cannot be changed" }.into());
     }
     let (mut client, rejected_scopes) = match apply_metadata(tx, realm, &stored, request, metadata, caller)? {
         Ok(updated) => updated,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let with_secret = client.auth_method()?.needs_secret() && client.secrets.is_empty();
     if with_secret {
@@ -164,7 +164,7 @@ pub fn replace(
     if let Some(token) = request.token {
         // An update writes an audit event, so it is rate-limited like a registration.
         if let Err(seconds) = rate_limit::consume(tx, &realm.key, caller.ip)? {
-            return reject(RegistrationError::RateLimited { retry_after_seconds: seconds });
+            return fail(RegistrationError::RateLimited { retry_after_seconds: seconds });
         }
         // A caller who presents the previous token never received the current one, so the previous token stays valid.
         if matches_hash(&client.registration_access_token_hash, token) {
@@ -174,7 +174,7 @@ pub fn replace(
     }
     let by_user = request.token.is_none().then_some(caller);
     if let Err(invalid) = access::check_privileged_update(tx, &realm.key, by_user, &stored.row, &client)? {
-        return reject(invalid.into());
+        return fail(invalid.into());
     }
     // The organisation approved the client only in its previous form.
     if client.approved_for_everybody
@@ -209,8 +209,8 @@ pub fn remove(
     match load_authorized(tx, realm, request, caller)? {
         Ok(client)
             if access::can_delete_own_client(tx, realm, request.token.is_none().then_some(caller), &client.row)? => {}
-        Ok(_) => return reject(RegistrationError::Privileged),
-        Err(error) => return reject(error),
+        Ok(_) => return fail(RegistrationError::Privileged),
+        Err(error) => return fail(error),
     }
     access::authorize_dependant_deletion(tx, realm, caller, request.id)?;
     let acting_caller = audit_actor(request, caller);
@@ -234,14 +234,14 @@ pub fn redeem(
     request: ManagementRequest<'_>,
     caller: &Caller,
 ) -> TxResult<ClientObject, RegistrationError> {
-    let Some(user_id) = caller.user_id() else { return reject(RegistrationError::LoginRequired) };
+    let Some(user_id) = caller.user_id() else { return fail(RegistrationError::LoginRequired) };
     let by_user = access::authorize(tx, realm, caller, Permission::OwnClients)?;
     if request.token.is_none() {
-        return reject(RegistrationError::InvalidToken);
+        return fail(RegistrationError::InvalidToken);
     }
     let stored = match load_authorized(tx, realm, request, caller)? {
         Ok(stored) => stored,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let client = client::to_object(request.id, &stored.row)?;
     let owners = owner::list_owners(tx, realm, request.id)?;
@@ -249,14 +249,14 @@ pub fn redeem(
         return Ok(TxDecision::NoWrite(Ok(client)));
     }
     if !access::can_claim_client(&stored.row)? {
-        return reject(RegistrationError::Privileged);
+        return fail(RegistrationError::Privileged);
     }
     let is_new = !owners.contains(&user_id);
     if is_new && owners.len() >= MAX_OWNERS {
-        return reject(RegistrationError::TooManyOwners);
+        return fail(RegistrationError::TooManyOwners);
     }
     if is_new && owner::is_at_client_limit(tx, realm, user_id)? {
-        return reject(RegistrationError::TooManyClients);
+        return fail(RegistrationError::TooManyClients);
     }
     owner::add(tx, realm, request.id, user_id)?;
     owner::set_registrant(tx, &stored, user_id)?;

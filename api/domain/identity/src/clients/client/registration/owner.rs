@@ -7,6 +7,7 @@ use super::record::{
     ClientOwner, ClientOwners, ClientRegistration, ClientsOfOwner, OwnersOfClient, Registrations, are_tables_available,
     load_registration,
 };
+use crate::RecordKey as _;
 use crate::clients::client::Clients;
 use crate::ids::{ClientId, RealmId, UserId};
 
@@ -20,7 +21,7 @@ pub(crate) fn list_owners(read: &impl Read, realm: &RealmId, client: &ClientId) 
         return Ok(Vec::new());
     }
     let owners = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
-    Ok(owners.into_iter().map(|owner| owner.key.2).collect())
+    Ok(owners.into_iter().map(|owner| owner.user_id()).collect())
 }
 
 /// Returns the owners on whose behalf a client may get tokens for itself: all except those who became owners only by

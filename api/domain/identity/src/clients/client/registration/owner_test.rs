@@ -83,7 +83,7 @@ impl OwnedClientFixture {
     /// Anna's update; the error is the field that was rejected.
     fn update(&self, metadata: &Value) -> Result<ClientObject, &'static str> {
         match update_client(&self.base, &self.id, None, &web_with(metadata), &session_caller(&self.base, ANNA)) {
-            Ok(changed) => Ok(changed.registered.client),
+            Ok(changed) => Ok(changed.registration.client),
             Err(RegistrationError::Invalid(invalid)) => Err(invalid.field),
             Err(other) => panic!("{other}"),
         }
@@ -206,10 +206,10 @@ fn an_owners_update_keeps_what_an_administrator_set() {
 
 #[test]
 fn an_owner_cannot_restore_a_grant_type_that_an_administrator_removed() {
-    let both = json!({"grant_types": ["authorization_code", "client_credentials"], "scope": DATA_SCOPE});
-    let client = OwnedClientFixture::registered(&both);
+    let two_grants_metadata = json!({"grant_types": ["authorization_code", "client_credentials"], "scope": DATA_SCOPE});
+    let client = OwnedClientFixture::registered(&two_grants_metadata);
     client.administer(json!({"grant_types": ["authorization_code"]}));
-    assert_eq!(client.update(&both).unwrap().grant_types, ["authorization_code"]);
+    assert_eq!(client.update(&two_grants_metadata).unwrap().grant_types, ["authorization_code"]);
 }
 
 #[test]

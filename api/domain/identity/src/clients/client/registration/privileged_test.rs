@@ -60,11 +60,11 @@ fn an_owners_token_cannot_change_the_redirect_uris_of_a_privileged_public_client
         })
     };
     let alice = session_caller(&fixture, uid(1));
-    let application = application_caller(&fixture);
-    let here = public_metadata("https://page.example/cb");
-    assert_eq!(update_client(&fixture, "sync", &here, &alice), Ok(()));
-    assert_eq!(update_client(&fixture, "sync", &here, &application), Ok(()));
-    assert!(update_client(&fixture, "sync", &public_metadata("https://elsewhere.example/cb"), &application).is_err());
+    let client_caller = application_caller(&fixture);
+    let original_metadata = public_metadata("https://page.example/cb");
+    assert_eq!(update_client(&fixture, "sync", &original_metadata, &alice), Ok(()));
+    assert_eq!(update_client(&fixture, "sync", &original_metadata, &client_caller), Ok(()));
+    assert!(update_client(&fixture, "sync", &public_metadata("https://elsewhere.example/cb"), &client_caller).is_err());
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn an_owners_token_cannot_take_over_a_privileged_client() {
     for (name, _) in SCOPES {
         for takes_over in [&by_key, &json!({"token_endpoint_auth_method": "client_secret_jwt"})] {
             let fixture = setup();
-            let application = application_caller(&fixture);
+            let client_caller = application_caller(&fixture);
             let alice = session_caller(&fixture, uid(1));
             let expected = if name == "jobs" {
                 Ok(())
@@ -85,11 +85,11 @@ fn an_owners_token_cannot_take_over_a_privileged_client() {
                 Err(StoreError::Denied(PermissionDenial::MissingPermission("iam:admin.write")))
             };
             assert_eq!(
-                update_client(&fixture, name, &json!({"client_description": "New"}), &application),
+                update_client(&fixture, name, &json!({"client_description": "New"}), &client_caller),
                 Ok(()),
                 "{name}"
             );
-            assert_eq!(update_client(&fixture, name, takes_over, &application), expected, "{name}: {takes_over}");
+            assert_eq!(update_client(&fixture, name, takes_over, &client_caller), expected, "{name}: {takes_over}");
             assert_eq!(update_client(&fixture, name, takes_over, &alice), Ok(()), "{name}: in a browser");
         }
     }
@@ -107,9 +107,9 @@ fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
     };
     let realm = fixture.realm();
     let alice = session_caller(&fixture, uid(1));
-    let here = "https://page.example/cb";
-    let elsewhere = "https://elsewhere.example/cb";
-    assert_eq!(update_client(&fixture, "jobs", &page_metadata(here, ""), &alice), Ok(()));
+    let original_uri = "https://page.example/cb";
+    let other_uri = "https://elsewhere.example/cb";
+    assert_eq!(update_client(&fixture, "jobs", &page_metadata(original_uri, ""), &alice), Ok(()));
     let preapprove = ClientPatch { approved_for_everybody: Some(true), ..ClientPatch::default() };
     fixture.transact(|tx| crate::clients::client::update(tx, &realm, &id("jobs"), &preapprove, &root())).unwrap();
     let is_approved_after = |redirect_uri: &str, description: &str| {
@@ -118,21 +118,21 @@ fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
             fixture.store.with_view(|view| crate::clients::client::get(view, &vo(), &id("jobs"))).unwrap().unwrap();
         stored.row.approved_for_everybody
     };
-    assert!(is_approved_after(here, "Words change nothing"));
-    assert!(!is_approved_after(elsewhere, ""));
+    assert!(is_approved_after(original_uri, "Words change nothing"));
+    assert!(!is_approved_after(other_uri, ""));
 }
 
 #[test]
 fn an_owners_token_cannot_rotate_the_secret_of_a_privileged_client() {
     let fixture = setup();
-    let application = application_caller(&fixture);
+    let client_caller = application_caller(&fixture);
     let alice = session_caller(&fixture, uid(1));
     let renew = |name: &str, caller: &Caller| {
         let secret = ClientSecret::from_random(&[9; 64]);
         fixture.store.run(|tx| renew_secret(tx, &vo(), &id(name), &secret, caller)).map(|result| drop(result.unwrap()))
     };
     for (name, _) in SCOPES {
-        assert_eq!(renew(name, &application).is_ok(), name == "jobs", "{name}");
+        assert_eq!(renew(name, &client_caller).is_ok(), name == "jobs", "{name}");
         assert_eq!(renew(name, &alice), Ok(()), "{name}: in a browser");
     }
 }

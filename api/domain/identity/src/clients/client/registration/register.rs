@@ -18,7 +18,7 @@ use crate::opaque_token::OpaqueToken;
 use crate::realms::realm::{ClientRegistrationPolicy, Realms};
 use crate::tokens::realm_scope;
 use crate::tokens::scope::ScopeList;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from registering a client or managing a registered one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -97,10 +97,10 @@ pub fn register(
 ) -> TxResult<RegisteredClient, RegistrationError> {
     let user_id = match authorize_registrant(tx, realm, caller)? {
         Ok(user_id) => user_id,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty()) {
-        return reject(
+        return fail(
             InvalidClientError { field: "client_id", reason: "must be omitted: it is assigned by the server" }.into(),
         );
     }
@@ -108,7 +108,7 @@ pub fn register(
     let fields = metadata.to_patch(&realm.row, &known_scopes, &Client::default(), user_id.is_some(), tx.level())?;
     let (mut fields, rejected_scopes) = match fields {
         Ok(fields) => fields,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     // Users need a name for the client.
     fields.client_name.get_or_insert_with(|| id.to_string());
@@ -116,13 +116,13 @@ pub fn register(
     let CreatedClient { mut client, uses_secret: with_secret } =
         match create_unchecked(tx, realm, &new, &credentials.secret)? {
             Ok(created) => created,
-            Err(CreateClientError::Invalid(invalid)) => return reject(invalid.into()),
+            Err(CreateClientError::Invalid(invalid)) => return fail(invalid.into()),
             Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
                 return Err(AbortError::corrupt("a random client id is taken"));
             }
         };
     if let Err(invalid) = sector::enforce(tx, &realm.key, id, None, &client) {
-        return reject(invalid.into());
+        return fail(invalid.into());
     }
     if tx.level() >= provenance::SINCE {
         client.owner_scope.clone_from(&client.scope);

@@ -8,7 +8,7 @@ use super::register::RegistrationError;
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::clients::client::{self, ClientObject, ClientSecret, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Replaces the secret of a client that the caller owns with `secret`, which must be fresh. The old secret stops
 /// working immediately.
@@ -24,11 +24,11 @@ pub fn renew_secret(
 ) -> TxResult<ClientObject, RegistrationError> {
     let stored = match load_authorized(tx, realm, ManagementRequest { id, token: None }, caller)? {
         Ok(stored) => stored,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if !stored.row.auth_method()?.needs_secret() {
         let reason = "must be a method that uses a secret";
-        return reject(InvalidClientError { field: "token_endpoint_auth_method", reason }.into());
+        return fail(InvalidClientError { field: "token_endpoint_auth_method", reason }.into());
     }
     if access::is_privileged_client(&stored.row)? {
         access::authorize(tx, realm, caller, Permission::ChangeClientCredentials)?;

@@ -62,7 +62,7 @@ pub(super) fn web_metadata() -> Value {
 pub(super) struct TestClient {
     pub(super) id: ClientId,
     pub(super) token: String,
-    pub(super) registered: RegisteredClient,
+    pub(super) registration: RegisteredClient,
 }
 
 pub(super) fn register_client(
@@ -75,8 +75,8 @@ pub(super) fn register_client(
     let id = ClientId::from_random([number.to_be_bytes(); 2].concat().try_into().unwrap());
     let credentials = new_credentials(number);
     let realm = fixture.realm();
-    let registered = fixture.transact(|tx| register(tx, &realm, &id, &metadata, &credentials, caller))?;
-    Ok(TestClient { id, token: credentials.token.reveal().to_owned(), registered })
+    let registration = fixture.transact(|tx| register(tx, &realm, &id, &metadata, &credentials, caller))?;
+    Ok(TestClient { id, token: credentials.token.reveal().to_owned(), registration })
 }
 
 pub(super) fn update_client(
@@ -90,8 +90,8 @@ pub(super) fn update_client(
     let credentials = new_credentials(fixture.revision().0);
     let realm = fixture.realm();
     let request = ManagementRequest { id, token };
-    let registered = fixture.transact(|tx| replace(tx, &realm, request, &metadata, &credentials, caller))?;
-    Ok(TestClient { id: id.clone(), token: credentials.token.reveal().to_owned(), registered })
+    let registration = fixture.transact(|tx| replace(tx, &realm, request, &metadata, &credentials, caller))?;
+    Ok(TestClient { id: id.clone(), token: credentials.token.reveal().to_owned(), registration })
 }
 
 fn try_read(
@@ -145,7 +145,7 @@ fn only_an_operator_grants_privileged_scopes() {
     ] {
         let mut metadata = web_metadata();
         metadata["scope"] = json!(requested);
-        let registered = register_client(&fixture, &metadata, &anonymous_caller()).unwrap().registered;
+        let registered = register_client(&fixture, &metadata, &anonymous_caller()).unwrap().registration;
         assert_eq!(
             (registered.client.scope.as_str(), registered.rejected_scopes.to_string()),
             (granted, rejected.to_owned())
@@ -168,7 +168,7 @@ fn the_client_credentials_grant_needs_a_responsible_user() {
         let mut metadata = web_metadata();
         metadata["grant_types"] = requested;
         metadata["scope"] = json!(scope);
-        register_client(&fixture, &metadata, caller).map(|client| client.registered.client.grant_types)
+        register_client(&fixture, &metadata, caller).map(|client| client.registration.client.grant_types)
     };
     for (requested, scope, granted) in [
         (json!(null), "openid", vec!["authorization_code"]),
@@ -184,8 +184,11 @@ fn the_client_credentials_grant_needs_a_responsible_user() {
         Err(RegistrationError::GrantNotAllowed("client_credentials"))
     );
     assert_eq!(registered_grants(robot, "openid", &anna).unwrap(), ["client_credentials"]);
-    for never in ["password", "implicit", "urn:ietf:params:oauth:grant-type:token-exchange"] {
-        assert_eq!(registered_grants(json!([never]), "openid", &anna), Err(RegistrationError::GrantNotAllowed(never)));
+    for forbidden_grant in ["password", "implicit", "urn:ietf:params:oauth:grant-type:token-exchange"] {
+        assert_eq!(
+            registered_grants(json!([forbidden_grant]), "openid", &anna),
+            Err(RegistrationError::GrantNotAllowed(forbidden_grant))
+        );
     }
 }
 
@@ -253,7 +256,7 @@ fn an_update_replaces_metadata_and_keeps_what_operators_granted() {
     changed["grant_types"] = json!(grants);
     let changed = super::tests::update_client(&fixture, &client.id, Some(&client.token), &changed, &anonymous_caller())
         .unwrap()
-        .registered;
+        .registration;
     let object = &changed.client;
     assert_eq!((object.client_description.as_str(), object.contacts.len()), ("", 0));
     assert_eq!(
@@ -276,12 +279,12 @@ fn owners_and_administrators_manage_a_client_without_its_token() {
     assert_eq!(try_read(&fixture, &client, None, &anna), Ok(()));
     assert_eq!(try_read(&fixture, &client, None, &ben), Err(RegistrationError::NotOwner));
     assert_eq!(try_read(&fixture, &client, None, &root()), Ok(()));
-    let nothing = TestClient {
+    let unknown_client = TestClient {
         id: ClientId::parse("nothing").unwrap(),
         ..register_client(&fixture, &web_metadata(), &anna).unwrap()
     };
     assert_eq!(
-        try_read(&fixture, &nothing, None, &ben),
+        try_read(&fixture, &unknown_client, None, &ben),
         Err(RegistrationError::NotOwner),
         "the error does not reveal whether the client exists"
     );
@@ -344,10 +347,10 @@ fn a_public_client_that_becomes_confidential_gets_a_secret() {
     let mut metadata = web_metadata();
     metadata["token_endpoint_auth_method"] = json!("none");
     let client = register_client(&fixture, &metadata, &anonymous_caller()).unwrap();
-    assert!(!client.registered.uses_secret);
+    assert!(!client.registration.uses_secret);
     metadata["token_endpoint_auth_method"] = json!("client_secret_post");
     let changed = update_client(&fixture, &client.id, Some(&client.token), &metadata, &anonymous_caller()).unwrap();
-    assert!(changed.registered.uses_secret);
+    assert!(changed.registration.uses_secret);
     let secret = ClientSecret::from_random(&[7; 64]);
     assert!(
         fixture.authenticate_client(client.id.as_str(), Some(secret.reveal()), AuthMethod::ClientSecretPost).is_ok()

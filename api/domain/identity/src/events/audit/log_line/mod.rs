@@ -46,7 +46,7 @@ pub fn build_log_lines(evaluated: EvaluatedTx<'_, '_>) -> Vec<AuditLogLine> {
 
 fn build_line(evaluated: EvaluatedTx<'_, '_>, chain: &str, body: &AuditEventBody<'_>, now: Timestamp) -> AuditLogLine {
     let names = NameResolver::new(evaluated, RealmId::parse(chain).ok());
-    let event_type = types::find(&body.what, body.changes.get("kind").and_then(Value::as_str));
+    let event_type = types::find(&body.event_name, body.changes.get("kind").and_then(Value::as_str));
     let user = (body.actor.kind == "user").then(|| names.user_name(&body.actor.id)).flatten();
     let principal =
         user.as_deref().or((!body.actor.id.is_empty()).then_some(&body.actor.id)).unwrap_or(UNKNOWN_PRINCIPAL);
@@ -61,13 +61,13 @@ fn build_line(evaluated: EvaluatedTx<'_, '_>, chain: &str, body: &AuditEventBody
     for (name, value) in specific {
         add(name, value);
     }
-    add("source", (&*body.what).into());
+    add("source", (&*body.event_name).into());
     // Log stores need one type per field: the store's own events have text here, all others an object.
     let changes = if body.changes.is_string() { "detail" } else { "changes" };
     let woad_fields = [
         ("realm", json!(chain)),
         ("actor", json!(body.actor)),
-        ("address", json!(body.address)),
+        ("address", json!(body.ip)),
         ("request_id", json!(body.request)),
         ("object", json!(body.object)),
         ("at_ms", json!(now.0)),
@@ -80,10 +80,10 @@ fn build_line(evaluated: EvaluatedTx<'_, '_>, chain: &str, body: &AuditEventBody
 }
 
 /// Formats a timestamp in RFC 3339 form, like all other log lines.
-fn format_timestamp(at: Timestamp) -> String {
+fn format_timestamp(timestamp: Timestamp) -> String {
     let format = format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
-    let at = OffsetDateTime::from_unix_timestamp_nanos(i128::from(at.0) * 1_000_000);
-    at.ok().and_then(|at| at.format(format).ok()).unwrap_or_default()
+    let date_time = OffsetDateTime::from_unix_timestamp_nanos(i128::from(timestamp.0) * 1_000_000);
+    date_time.ok().and_then(|at| at.format(format).ok()).unwrap_or_default()
 }
 
 /// Returns the fields that are specific to the event's type.
@@ -125,7 +125,7 @@ fn event_fields(
         EventFields::Owner => [detail_account_field("owner"), client_field(), None],
         EventFields::Policy => [field("policy", names.policy(&body.object)), None, None],
         EventFields::SignIn => {
-            let details = json!({ "remoteAddress": body.address, "sessionId": detail("session") });
+            let details = json!({ "remoteAddress": body.ip, "sessionId": detail("session") });
             // Spring Security's event name for a form login.
             let spring = "InteractiveAuthenticationSuccessEvent";
             let event = json!({ "principal": principal, "type": spring, "details": details });
@@ -153,7 +153,7 @@ fn render_message(event_type: &EventType, body: &AuditEventBody<'_>, specific: &
             "account}" => display_name("account"),
             "group}" => display_name("group"),
             "object}" => &body.object,
-            "event}" => &body.what,
+            "event}" => &body.event_name,
             _ => "",
         });
     }

@@ -11,23 +11,23 @@ use crate::users::user::{User, Users};
 
 /// Looks up a realm's records as they are before and after a transaction.
 pub(super) struct NameResolver<'t, 'v> {
-    evaluated: EvaluatedTx<'t, 'v>,
+    evaluated_tx: EvaluatedTx<'t, 'v>,
     /// `None` for an event of the cluster.
     realm: Option<RealmId>,
 }
 
 impl<'t, 'v> NameResolver<'t, 'v> {
-    pub(super) const fn new(evaluated: EvaluatedTx<'t, 'v>, realm: Option<RealmId>) -> Self {
-        Self { evaluated, realm }
+    pub(super) const fn new(evaluated_tx: EvaluatedTx<'t, 'v>, realm: Option<RealmId>) -> Self {
+        Self { evaluated_tx, realm }
     }
 
     fn row_before<T: Table>(&self, key: &T::Key) -> Option<T::Row> {
-        Some(self.evaluated.before().get::<T>(key).ok()??.row)
+        Some(self.evaluated_tx.before().get::<T>(key).ok()??.row)
     }
 
     /// Returns the record as the transaction leaves it or, if it writes none, as it was before.
     fn latest_row<T: Table>(&self, key: &T::Key) -> Option<T::Row> {
-        self.evaluated.written_row::<T>(key).ok().flatten().or_else(|| self.row_before::<T>(key))
+        self.evaluated_tx.written_row::<T>(key).ok().flatten().or_else(|| self.row_before::<T>(key))
     }
 
     fn user_before(&self, id: &str) -> Option<User> {
@@ -37,7 +37,7 @@ impl<'t, 'v> NameResolver<'t, 'v> {
     /// Returns a user's name, or `None` if the user does not exist.
     pub(super) fn user_name(&self, id: &str) -> Option<String> {
         let key = (self.realm.clone()?, UserId::parse(id).ok()?);
-        let written = self.evaluated.written_row::<Users>(&key).ok().flatten();
+        let written = self.evaluated_tx.written_row::<Users>(&key).ok().flatten();
         // A user whose deletion is in progress no longer has a name.
         let row = written.filter(|row| !row.user_name.is_empty()).or_else(|| self.row_before::<Users>(&key));
         Some(row?.user_name).filter(|name| !name.is_empty())

@@ -81,10 +81,11 @@ fn names_come_from_after_the_transaction_or_else_from_before_it() {
 
     let new_group = |id, name: &str, parent| NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
     logged_line(&fixture, |tx| group::create(tx, &vo(), &new_group(GROUP, "atlas", None), &root()));
-    let below = GroupId([3; 16]);
-    let created_line =
-        logged_line(&fixture, |tx| group::create(tx, &vo(), &new_group(below, "{account}", Some(GROUP)), &root()));
-    assert_eq!(created_line["group"], json!({"uuid": below.to_string(), "name": "atlas/{account}"}));
+    let subgroup_id = GroupId([3; 16]);
+    let created_line = logged_line(&fixture, |tx| {
+        group::create(tx, &vo(), &new_group(subgroup_id, "{account}", Some(GROUP)), &root())
+    });
+    assert_eq!(created_line["group"], json!({"uuid": subgroup_id.to_string(), "name": "atlas/{account}"}));
     assert_eq!(
         created_line["message"], "Group created with name atlas/{account}",
         "placeholders in a name are not expanded"

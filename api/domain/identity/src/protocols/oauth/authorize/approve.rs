@@ -17,7 +17,7 @@ use crate::realms::realm::Realms;
 use crate::tokens::consent::{self, ConsentDuration};
 use crate::tokens::scope::ScopeList;
 use crate::tokens::sender_constraint;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The user's approval on the consent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,20 +70,20 @@ pub fn approve(
     let just_consented = matches!(consent_source, ConsentSource::JustGiven(_));
     let granted = match evaluate_with(tx, realm, context, just_consented)? {
         AuthorizeDecision::Grant(granted) => *granted,
-        other => return reject(Box::new(other)),
+        other => return fail(Box::new(other)),
     };
     let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(granted.grant.user()?))?;
     if !par::consume(tx, &realm.key, context.request)? {
-        return reject(Box::new(AuthorizeDecision::ErrorPage(AuthorizePageError::RequestUriInvalid)));
+        return fail(Box::new(AuthorizeDecision::ErrorPage(AuthorizePageError::RequestUriInvalid)));
     }
     if let ConsentSource::JustGiven(approval) = consent_source {
         if granted.prompt.scopes != approval.shown_scopes {
-            return reject(Box::new(AuthorizeDecision::Consent(Box::new(granted.prompt))));
+            return fail(Box::new(AuthorizeDecision::Consent(Box::new(granted.prompt))));
         }
         store_consent(tx, realm, &granted, approval, &allowed)?;
     } else if granted.prompt.client.row.approved_for_everybody {
         let user = granted.grant.user()?;
-        let client = &granted.prompt.client.key.1;
+        let client = granted.prompt.client.client_id();
         let consent_key =
             consent::ConsentTarget { user, client, redirect_uri: &granted.target.registered_uri, audiences: &[] };
         consent::record_preapproved(tx, &realm.key, &consent_key, &granted.prompt.scopes)?;
@@ -94,7 +94,7 @@ pub fn approve(
             &session.user().key,
             &session.sid(),
             &granted.grant.sid,
-            &granted.prompt.client.key.1,
+            granted.prompt.client.client_id(),
             None,
         )?;
     }
@@ -129,7 +129,7 @@ fn store_consent(
     allowed: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
     let user = granted.grant.user()?;
-    let client = &granted.prompt.client.key.1;
+    let client = granted.prompt.client.client_id();
     let remember_mode = if granted.prompt.can_be_remembered { approval.remember } else { ConsentDuration::Once };
     let consent_key = consent::ConsentTarget {
         user,

@@ -8,6 +8,7 @@ use super::prompt::Prompt;
 use super::redirect::{RedirectUrl, is_custom_scheme};
 use super::request::AuthorizationRequest;
 use super::response_target::{ResponseTarget, find_client_and_target};
+use crate::RecordKey as _;
 use crate::access;
 use crate::authentication::session::{Acr, LiveSession};
 use crate::authentication::{backchannel_logout, factor};
@@ -217,7 +218,7 @@ pub(super) fn evaluate_with(
     let grant = Grant {
         sid,
         claims: request.claim_destinations(),
-        ..Grant::new(read, &client.key.1, session, &scopes, &audience)
+        ..Grant::new(read, client.client_id(), session, &scopes, &audience)
     };
     let prompt = ConsentPrompt {
         client,
@@ -296,7 +297,7 @@ pub(crate) fn check_authentication_level(
         && factor::is_available(read)
         && (access::requires_second_factor(read, client, &request.audience())?
             || request.prefers_second_factor()
-            || !factor::get(read, &user.key.0, user.key.1)?.is_empty()
+            || !factor::get(read, user.realm_id(), user.id())?.is_empty()
             || factor::is_required(read, realm, user)?)
     {
         return Ok(Err(AuthorizeError::SecondFactorRequired));

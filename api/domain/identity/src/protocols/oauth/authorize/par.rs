@@ -17,7 +17,7 @@ use crate::clients::client::AuthenticatedClient;
 use crate::ids::{ClientId, RealmId};
 use crate::opaque_token::{OpaqueToken, TokenHash};
 use crate::realms::realm::Realms;
-use crate::{TxResult, reject, restore, tables};
+use crate::{TxResult, fail, restore, tables};
 
 /// The prefix of a pushed request's `request_uri`.
 pub(super) const REQUEST_URI_PREFIX: &str = "urn:ietf:params:oauth:request_uri:";
@@ -88,23 +88,23 @@ pub fn push(
     random: &[u8; 32],
 ) -> TxResult<String, AuthorizeRequestError> {
     if request.client_id() != client.id().as_str() {
-        return reject(AuthorizePageError::ClientUnknown.into());
+        return fail(AuthorizePageError::ClientUnknown.into());
     }
     let token = OpaqueToken::from_random(random);
     let proven_key = client.possession().key_thumbprint();
     let request = request.mark_pushed(&token.hash(), proven_key);
     if proven_key.is_some() && proven_key != request.dpop_key() {
-        return reject(request.into_error(
+        return fail(request.into_error(
             client.id().clone(),
             invalid_parameter("dpop_jkt", "does not match the key of the DPoP proof"),
         ));
     }
     let target = match ResponseTarget::resolve(&realm.row, client.stored(), &request.requested_target()) {
         Ok(target) => target,
-        Err(page_error) => return reject(page_error.into()),
+        Err(page_error) => return fail(page_error.into()),
     };
     if let Err(error) = check_client(&realm.row, client.stored(), &target, &request)? {
-        return reject(request.into_error(client.id().clone(), error));
+        return fail(request.into_error(client.id().clone(), error));
     }
     let expires_ms = tx.now().plus_ms(PUSHED_REQUEST_LIFETIME_SECONDS * 1000).0;
     let row = PushedRequest { request: request.to_full_bytes(), browser_token_hash: Vec::new(), expires_ms };
@@ -141,17 +141,17 @@ pub fn open_pushed(
     uri: &RequestUri,
     browser: &TokenHash,
 ) -> TxResult<AuthorizationRequest, AuthorizePageError> {
-    let Some(row) = load_pending(tx, realm, uri.hash)? else { return reject(AuthorizePageError::RequestUriInvalid) };
+    let Some(row) = load_pending(tx, realm, uri.hash)? else { return fail(AuthorizePageError::RequestUriInvalid) };
     let request = row.request()?.mark_browser_verified();
     if request.client_id() != uri.client.as_str() {
-        return reject(AuthorizePageError::RequestUriInvalid);
+        return fail(AuthorizePageError::RequestUriInvalid);
     }
     if !row.browser_token_hash.is_empty() {
         let is_same_browser = row.browser_token_hash == browser.as_bytes();
         return if is_same_browser {
             Ok(TxDecision::NoWrite(Ok(request)))
         } else {
-            reject(AuthorizePageError::RequestUriInvalid)
+            fail(AuthorizePageError::RequestUriInvalid)
         };
     }
     let expires_ms = tx.now().plus_ms(REQUEST_LIFETIME.as_secs() * 1000).0;

@@ -423,11 +423,11 @@ impl AuthorizationRequest {
         level: ClusterLevel,
     ) -> Option<ScopeList> {
         let scopes = self.scopes().filter(|scopes| !scopes.is_empty())?;
-        let held = HeldScopes::new(client, path_scopes);
+        let held_scopes = HeldScopes::new(client, path_scopes);
         let requested = HeldScopes::new(&scopes, path_scopes);
         let claims = if level < SINGLE_CLAIMS_SINCE { &self.0.claim_scopes } else { &self.0.minimal_claim_scopes };
         let claims = ScopeList::parse(claims).unwrap_or_default();
-        let additional = claims.iter().filter(|scope| held.allows(scope) && !requested.allows(scope));
+        let additional = claims.iter().filter(|scope| held_scopes.allows(scope) && !requested.allows(scope));
         Some(scopes.iter().chain(additional).cloned().collect())
     }
 

@@ -275,7 +275,7 @@ impl FlowFixture {
             }
             _ => panic!("the fixture has no such client"),
         };
-        redeemed.unwrap().refresh.unwrap().reveal().to_owned()
+        redeemed.unwrap().refresh_token.unwrap().reveal().to_owned()
     }
 
     pub(crate) fn refresh_with(

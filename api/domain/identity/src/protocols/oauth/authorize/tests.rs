@@ -178,8 +178,11 @@ fn only_a_login_after_the_request_satisfies_it() {
     let flow = FlowFixture::new();
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     flow.fixture.advance_seconds(100);
-    let is_granted_after_login = |query: &str, at: u64| {
-        matches!(flow.evaluate_after_login(query, Some(START.0 + at * 1000)), AuthorizeDecision::Grant(_))
+    let is_granted_after_login = |query: &str, login_offset_seconds: u64| {
+        matches!(
+            flow.evaluate_after_login(query, Some(START.0 + login_offset_seconds * 1000)),
+            AuthorizeDecision::Grant(_)
+        )
     };
     for prompt in ["prompt=login", "prompt=select_account", "max_age=99", "max_age=0"] {
         let query = format!("{WEB_QUERY}&{prompt}");
@@ -225,7 +228,7 @@ fn request_for_one_user_is_not_granted_to_another() {
     // If the user signed in with another account for this request, prompting again won't help, so the client gets an
     // error.
     assert_eq!(flow.outcome(&query_with_sub(ANNA)), "login");
-    let evaluate_for_anna = |at: u64| flow.evaluate_after_login(&query_with_sub(ANNA), Some(at));
+    let evaluate_for_anna = |login_ms: u64| flow.evaluate_after_login(&query_with_sub(ANNA), Some(login_ms));
     assert!(matches!(evaluate_for_anna(START.0 + 1), AuthorizeDecision::Login(_)), "signed in before the request");
     let reported = evaluate_for_anna(START.0);
     assert!(
@@ -272,9 +275,9 @@ fn scopes_that_differ_from_the_consent_page_are_not_granted() {
     let flow = FlowFixture::new();
     let before = flow.fixture.revision();
     for displayed in ["openid", "openid profile email offline_access", "", "profile openid offline_access"] {
-        let again = flow.approve(WEB_QUERY, Some((displayed, ConsentDuration::UntilRevoked))).unwrap_err();
+        let second_decision = flow.approve(WEB_QUERY, Some((displayed, ConsentDuration::UntilRevoked))).unwrap_err();
         assert!(
-            matches!(&*again, AuthorizeDecision::Consent(prompt) if prompt.scopes.to_string() == ALL),
+            matches!(&*second_decision, AuthorizeDecision::Consent(prompt) if prompt.scopes.to_string() == ALL),
             "{displayed}"
         );
     }
@@ -313,8 +316,8 @@ fn redirect_uri_defaults_to_the_only_registered_one() {
     let code = flow.issue_code(&bare);
     assert!(flow.redeem_with("web", &code, |presented| presented.redirect_uri = None).is_ok());
     assert!(flow.redeem(&flow.issue_code(&bare)).is_ok(), "redirect_uri may be sent even if the request omitted it");
-    let two = Some(vec!["https://rp.example/cb".to_owned(), "https://rp.example/2".to_owned()]);
-    flow.patch_client("web", &ClientPatch { redirect_uris: two, ..ClientPatch::default() });
+    let two_uris = Some(vec!["https://rp.example/cb".to_owned(), "https://rp.example/2".to_owned()]);
+    flow.patch_client("web", &ClientPatch { redirect_uris: two_uris, ..ClientPatch::default() });
     assert_eq!(flow.outcome(&bare), "page: redirect_uri is missing");
 }
 
@@ -336,9 +339,12 @@ fn request_round_trips_through_its_encoding() {
     let flow = FlowFixture::new();
     let request =
         flow.parse_request(&format!("{WEB_QUERY}&max_age=5&prompt=login%20consent&login_hint=anna&resource=https://a"));
-    let back = AuthorizationRequest::from_bytes(&request.to_bytes()).unwrap();
-    assert_eq!(back, request);
-    assert_eq!((back.client_id(), back.state(), back.login_hint()), ("web", Some("s1"), Some("anna")));
+    let decoded_request = AuthorizationRequest::from_bytes(&request.to_bytes()).unwrap();
+    assert_eq!(decoded_request, request);
+    assert_eq!(
+        (decoded_request.client_id(), decoded_request.state(), decoded_request.login_hint()),
+        ("web", Some("s1"), Some("anna"))
+    );
     assert_eq!(AuthorizationRequest::from_bytes(b"\xff"), None);
     let large = format!("{WEB_QUERY}&nonce={}", "n".repeat(2000)).replace("nonce=n1&", "").replace("&nonce=n1", "");
     let large = override_parameters(&large, &format!("state={}", "s".repeat(2000)));
@@ -391,8 +397,9 @@ fn requested_claim_needs_consent_like_a_scope() {
     };
     assert_eq!(prompt.scopes.to_string(), "openid profile offline_access claim:email");
     // A user who consented to the whole scope is not asked again for a part of it.
-    let whole = WEB_QUERY.replace("profile", "profile%20email");
-    flow.approve(&whole, Some(("openid profile email offline_access", ConsentDuration::UntilRevoked))).unwrap();
+    let extended_query = WEB_QUERY.replace("profile", "profile%20email");
+    flow.approve(&extended_query, Some(("openid profile email offline_access", ConsentDuration::UntilRevoked)))
+        .unwrap();
     assert!(matches!(flow.evaluate(&format!("{WEB_QUERY}&{claims}")), AuthorizeDecision::Grant(_)));
 }
 

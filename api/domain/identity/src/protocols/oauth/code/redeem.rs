@@ -14,7 +14,7 @@ use crate::tokens::audience::Audience;
 use crate::tokens::grant::{self, FirstToken, FirstTokenRequest, Grant, GrantError};
 use crate::tokens::token::{GrantId, TokenPermit};
 use crate::users::user::Users;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The parameters that a client presents to redeem a code.
 #[derive(Clone, Copy)]
@@ -72,7 +72,7 @@ pub struct RedeemedGrant {
     /// Permission to issue the access token.
     pub permit: TokenPermit,
     /// The first token of a refresh family, if the grant has one.
-    pub refresh: Option<RefreshToken>,
+    pub refresh_token: Option<RefreshToken>,
     /// The code's grant.
     pub grant: Grant,
     /// The grant's ID.
@@ -97,14 +97,14 @@ pub fn redeem(
     presented: &PresentedCode<'_>,
     caller: &Caller,
 ) -> TxResult<RedeemedGrant, RedeemCodeError> {
-    let Some(hash) = TokenHash::from_presented(presented.code) else { return reject(RedeemCodeError::NotFound) };
-    let Some(code) = tx.get::<Codes>(&(realm.key.clone(), hash))? else { return reject(RedeemCodeError::NotFound) };
+    let Some(hash) = TokenHash::from_presented(presented.code) else { return fail(RedeemCodeError::NotFound) };
+    let Some(code) = tx.get::<Codes>(&(realm.key.clone(), hash))? else { return fail(RedeemCodeError::NotFound) };
     let grant = code.row.grant()?.clone();
     let id = code.row.grant_id()?;
     // Check the proofs first: a client without them could never use the code, and must not be able to revoke its grant
     // either.
     if let Err(error) = verify_proofs(&code.row, &grant, client, presented) {
-        return reject(error);
+        return fail(error);
     }
     if code.row.used_ms != 0 {
         return handle_reuse(tx, realm, code, &grant, id, caller);
@@ -118,9 +118,9 @@ pub fn redeem(
     let FirstToken { permit, user, with_refresh_token } =
         match grant::authorize_first_token(tx, realm, client, id, &grant, &request)? {
             Ok(first) => first,
-            Err(grant_error) => return reject(grant_error.into()),
+            Err(grant_error) => return fail(grant_error.into()),
         };
-    let refresh = if with_refresh_token {
+    let refresh_token = if with_refresh_token {
         Some(refresh::create_family(tx, realm, client, id, grant.clone(), presented.refresh_secret)?)
     } else {
         None
@@ -132,7 +132,15 @@ pub fn redeem(
     let _ = tx.put::<Codes>(code.key, used)?;
     let nonce = code.row.nonce;
     let auth_time_requested = code.row.auth_time_requested;
-    Ok(TxDecision::Commit(Ok(RedeemedGrant { permit, refresh, grant, grant_id: id, user, nonce, auth_time_requested })))
+    Ok(TxDecision::Commit(Ok(RedeemedGrant {
+        permit,
+        refresh_token,
+        grant,
+        grant_id: id,
+        user,
+        nonce,
+        auth_time_requested,
+    })))
 }
 
 fn verify_proofs(
@@ -169,7 +177,7 @@ fn handle_reuse(
     caller: &Caller,
 ) -> Result<TxDecision<Result<RedeemedGrant, RedeemCodeError>>, AbortError> {
     if code.row.reused_ms != 0 {
-        return reject(RedeemCodeError::Reused);
+        return fail(RedeemCodeError::Reused);
     }
     grant::revoke(tx, &realm.key, id)?;
     let row = AuthorizationCode { reused_ms: tx.now().0, ..code.row };

@@ -4,6 +4,7 @@ use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 
 use super::*;
+use crate::RecordKey as _;
 use crate::authentication::session;
 use crate::authentication::session::testing::set_active;
 use crate::clients::client::{ClientNotBefore, ClientPatch};
@@ -28,11 +29,11 @@ fn code_yields_the_granted_scopes_once() {
     let redeemed = flow.redeem(&code).unwrap();
     assert_eq!(redeemed.permit.scopes().to_string(), "openid profile offline_access");
     assert_eq!((redeemed.nonce.as_deref(), redeemed.auth_time_requested), (Some("n1"), false));
-    assert_eq!(redeemed.user.key.1, ANNA);
-    assert!(redeemed.permit.has_id_token() && redeemed.refresh.is_some());
+    assert_eq!(redeemed.user.id(), ANNA);
+    assert!(redeemed.permit.has_id_token() && redeemed.refresh_token.is_some());
     assert!(!flow.fixture.state_contains(code.as_bytes()), "only the code's hash is stored");
     assert!(
-        !flow.fixture.state_contains(redeemed.refresh.unwrap().reveal().as_bytes()),
+        !flow.fixture.state_contains(redeemed.refresh_token.unwrap().reveal().as_bytes()),
         "the refresh token is not stored"
     );
 }
@@ -43,7 +44,7 @@ fn reuse_revokes_all_tokens_of_the_first_use() {
     let code = flow.issue_code(WEB_QUERY);
     let redeemed = flow.redeem(&code).unwrap();
     let access = flow.issue_access_token(&redeemed.permit);
-    let refresh = redeemed.refresh.unwrap();
+    let refresh = redeemed.refresh_token.unwrap();
     assert!(flow.fixture.is_active(&access));
 
     assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::Reused);
@@ -61,7 +62,7 @@ fn reuse_revokes_all_tokens_of_the_first_use() {
 #[test]
 fn client_without_the_proofs_neither_redeems_nor_revokes() {
     let flow = FlowFixture::new();
-    let plain = flow.issue_code(WEB_QUERY);
+    let plain_code = flow.issue_code(WEB_QUERY);
     let with_pkce = flow.issue_code(&format!("{WEB_QUERY}&{}", pkce_parameters()));
     let assert_rejected =
         |client: &str, code: &str, change: for<'a> fn(&mut PresentedCode<'a>), error: &RedeemCodeError| {
@@ -70,24 +71,24 @@ fn client_without_the_proofs_neither_redeems_nor_revokes() {
             assert_eq!(flow.fixture.revision(), before, "nothing is written");
         };
     let assert_mismatches_rejected = |used: bool| {
-        assert_rejected("other", &plain, |_| {}, &RedeemCodeError::ClientMismatch);
+        assert_rejected("other", &plain_code, |_| {}, &RedeemCodeError::ClientMismatch);
         assert_rejected(
             "web",
-            &plain,
+            &plain_code,
             |p| p.redirect_uri = Some("https://rp.example/cb/"),
             &RedeemCodeError::RedirectUriMismatch,
         );
-        assert_rejected("web", &plain, |p| p.redirect_uri = None, &RedeemCodeError::RedirectUriMismatch);
+        assert_rejected("web", &plain_code, |p| p.redirect_uri = None, &RedeemCodeError::RedirectUriMismatch);
         // A verifier without a challenge, and a challenge without a verifier.
-        assert_rejected("web", &plain, |p| p.verifier = Some(VERIFIER), &RedeemCodeError::InvalidVerifier);
+        assert_rejected("web", &plain_code, |p| p.verifier = Some(VERIFIER), &RedeemCodeError::InvalidVerifier);
         assert_rejected("web", &with_pkce, |_| {}, &RedeemCodeError::InvalidVerifier);
         assert_rejected("web", &with_pkce, |p| p.verifier = Some(&VERIFIER[1..]), &RedeemCodeError::InvalidVerifier);
         assert_rejected("web", &with_pkce, |p| p.verifier = Some("short"), &RedeemCodeError::InvalidVerifier);
-        assert!(!used || flow.redeem(&plain).unwrap_err() == RedeemCodeError::Reused);
+        assert!(!used || flow.redeem(&plain_code).unwrap_err() == RedeemCodeError::Reused);
     };
     assert_mismatches_rejected(false);
     assert!(flow.redeem_with("web", &with_pkce, |p| p.verifier = Some(VERIFIER)).is_ok());
-    assert!(flow.redeem(&plain).is_ok());
+    assert!(flow.redeem(&plain_code).is_ok());
     assert_mismatches_rejected(true);
 }
 
@@ -111,10 +112,10 @@ fn code_expires_after_a_minute() {
     let flow = FlowFixture::new();
     let code = flow.issue_code(WEB_QUERY);
     flow.fixture.advance_seconds(59);
-    let late = flow.issue_code(WEB_QUERY);
+    let late_code = flow.issue_code(WEB_QUERY);
     flow.fixture.advance_seconds(1);
     assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::NotFound);
-    assert!(flow.redeem(&late).is_ok());
+    assert!(flow.redeem(&late_code).is_ok());
 }
 
 #[test]
@@ -175,26 +176,29 @@ fn unrelated_changes_do_not_invalidate_a_code() {
 #[test]
 fn refresh_token_needs_offline_access_and_the_grant_type() {
     let flow = FlowFixture::new();
-    let without = WEB_QUERY.replace("%20offline_access", "");
-    assert!(flow.redeem(&flow.issue_code(&without)).unwrap().refresh.is_none());
+    let online_query = WEB_QUERY.replace("%20offline_access", "");
+    assert!(flow.redeem(&flow.issue_code(&online_query)).unwrap().refresh_token.is_none());
     let only_codes = Some(vec!["authorization_code".to_owned()]);
     flow.patch_client("web", &ClientPatch { grant_types: only_codes, ..ClientPatch::default() });
-    assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().refresh.is_none());
+    assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().refresh_token.is_none());
 }
 
 #[test]
 fn an_audience_can_be_narrowed_and_not_widened() {
     let flow = FlowFixture::new();
-    let both = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example");
+    let two_resources_query = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example");
     let issued_audience = |query: &str, requested: &[&str]| {
         let redeemed = flow.redeem_for(&flow.issue_code(query), requested)?;
         Ok::<_, RedeemCodeError>(decode_claims(&flow.issue_access_token(&redeemed.permit))["aud"].clone())
     };
-    assert_eq!(issued_audience(&both, &[]).unwrap(), json!(["https://a.example", "https://b.example"]));
-    assert_eq!(issued_audience(&both, &["https://b.example"]).unwrap(), json!("https://b.example"));
-    assert_eq!(issued_audience(&both, &["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
+    assert_eq!(issued_audience(&two_resources_query, &[]).unwrap(), json!(["https://a.example", "https://b.example"]));
+    assert_eq!(issued_audience(&two_resources_query, &["https://b.example"]).unwrap(), json!("https://b.example"));
     assert_eq!(
-        issued_audience(&both, &["https://a.example", "https://c.example"]).unwrap_err(),
+        issued_audience(&two_resources_query, &["https://c.example"]).unwrap_err(),
+        GrantError::AudienceNotGranted.into()
+    );
+    assert_eq!(
+        issued_audience(&two_resources_query, &["https://a.example", "https://c.example"]).unwrap_err(),
         GrantError::AudienceNotGranted.into()
     );
     assert_eq!(

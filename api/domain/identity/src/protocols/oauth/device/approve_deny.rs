@@ -7,6 +7,7 @@ use super::lookup::{UserCodeError, build_prompt, check_pending, commit_if_writte
 use super::record::{DeviceCode, DeviceCodeState, DeviceCodes};
 use super::user_code::UserCode;
 use super::{APPROVED_LIFETIME_MS, EXPIRED_RETENTION_MS};
+use crate::RecordKey as _;
 use crate::TxResult;
 use crate::access::{self, Caller, Permission};
 use crate::authentication::session::LiveSession;
@@ -65,7 +66,7 @@ fn approve_pending(
         Err(error) => return Ok(Err(error)),
     };
     let user = session.user().key.1;
-    let client = &prompt.client.key.1;
+    let client = prompt.client.client_id();
     let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user))?;
     registration::claim(tx, &prompt.client, user)?;
     let audience = code.row.request()?.audience();

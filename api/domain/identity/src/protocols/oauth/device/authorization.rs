@@ -12,7 +12,7 @@ use crate::opaque_token::{OPAQUE_TOKEN_LEN, OpaqueToken};
 use crate::protocols::oauth::authorize::{self, AuthorizationRequest};
 use crate::realms::realm::{Realm, Realms};
 use crate::tokens::token::IssueTokenError;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The lifetime of the codes in seconds, unless the client has its own. The same as in INDIGO IAM.
 pub const DEFAULT_LIFETIME_SECONDS: u32 = 600;
@@ -92,7 +92,7 @@ pub fn create_authorization(
     caller: &Caller,
 ) -> TxResult<DeviceAuthorization, DeviceAuthorizationError> {
     if let Err(error) = check_request(&realm.row, client, request)? {
-        return reject(error.into());
+        return fail(error.into());
     }
     let expires_in = match client.row.device_code_validity_seconds {
         0 => DEFAULT_LIFETIME_SECONDS,
@@ -113,11 +113,11 @@ pub fn create_authorization(
             ip: caller.ip.map(|address| address.to_string()).unwrap_or_default(),
             ..DeviceCode::default()
         };
-        if tx.insert::<DeviceCodes>((client.key.0.clone(), device_code.hash()), row)?.is_ok() {
+        if tx.insert::<DeviceCodes>((client.realm_id().clone(), device_code.hash()), row)?.is_ok() {
             return Ok(TxDecision::Commit(Ok(DeviceAuthorization { device_code, user_code, expires_in })));
         }
     }
-    reject(DeviceAuthorizationError::UserCodesExhausted)
+    fail(DeviceAuthorizationError::UserCodesExhausted)
 }
 
 fn check_request(

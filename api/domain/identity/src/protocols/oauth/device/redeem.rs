@@ -21,7 +21,7 @@ use crate::protocols::oauth::refresh;
 use crate::realms::realm::Realms;
 use crate::tokens::audience::Audience;
 use crate::tokens::grant::{self, FirstToken, FirstTokenRequest, GrantError};
-use crate::{TxResult, reject, restore};
+use crate::{TxResult, fail, restore};
 
 /// Domain separation label for this use of a device code.
 const PURPOSE: &[u8] = b"woad device refresh token v1";
@@ -107,19 +107,19 @@ pub fn redeem(
     presented: &PresentedDeviceCode<'_>,
     caller: &Caller,
 ) -> TxResult<RedeemedGrant, PollError> {
-    let Some(hash) = TokenHash::from_presented(presented.code) else { return reject(PollError::NotFound) };
-    let Some(code) = tx.get::<DeviceCodes>(&(realm.key.clone(), hash))? else { return reject(PollError::NotFound) };
+    let Some(hash) = TokenHash::from_presented(presented.code) else { return fail(PollError::NotFound) };
+    let Some(code) = tx.get::<DeviceCodes>(&(realm.key.clone(), hash))? else { return fail(PollError::NotFound) };
     let request = code.row.request()?;
     if let Err(error) = verify_proofs(&request, client, presented) {
-        return reject(error);
+        return fail(error);
     }
     // The code's fate after the restore point is unknown: it may have been redeemed.
     let expired = code.row.valid_until_ms <= tx.now().0 || restore::is_pre_restore(tx, code.revision)?;
     match code.row.state()? {
-        DeviceCodeState::Pending | DeviceCodeState::Approved if expired => reject(PollError::Expired),
-        DeviceCodeState::Pending => reject(PollError::Pending),
-        DeviceCodeState::Denied => reject(PollError::Denied),
-        DeviceCodeState::Reused => reject(PollError::Reused),
+        DeviceCodeState::Pending | DeviceCodeState::Approved if expired => fail(PollError::Expired),
+        DeviceCodeState::Pending => fail(PollError::Pending),
+        DeviceCodeState::Denied => fail(PollError::Denied),
+        DeviceCodeState::Reused => fail(PollError::Reused),
         DeviceCodeState::Redeemed if tx.now().0 >= code.row.redeemed_ms.saturating_add(RETRY_WINDOW_MS) => {
             handle_reuse(tx, realm, code, caller)
         }
@@ -177,15 +177,15 @@ fn issue_tokens(
     let FirstToken { permit, user, with_refresh_token } =
         match grant::authorize_first_token(tx, realm, client, id, &grant, &token_request)? {
             Ok(first) => first,
-            Err(error) => return reject(error.into()),
+            Err(error) => return fail(error.into()),
         };
     let is_retry = code.row.state()? == DeviceCodeState::Redeemed;
-    let refresh = if !with_refresh_token {
+    let refresh_token = if !with_refresh_token {
         None
     } else if is_retry {
         match refresh::reissue_first_token(tx, &realm.key, id, &presented.derive_secret(&code.row.seed))? {
             Some(token) => Some(token),
-            None => return reject(PollError::AlreadyRedeemed),
+            None => return fail(PollError::AlreadyRedeemed),
         }
     } else {
         Some(refresh::create_family(tx, realm, client, id, grant.clone(), &presented.derive_secret(presented.seed))?)
@@ -203,7 +203,7 @@ fn issue_tokens(
     }
     let nonce = request.nonce().map(str::to_owned);
     let auth_time_requested = request.is_auth_time_requested();
-    let redeemed = RedeemedGrant { permit, refresh, grant, grant_id: id, user, nonce, auth_time_requested };
+    let redeemed = RedeemedGrant { permit, refresh_token, grant, grant_id: id, user, nonce, auth_time_requested };
     Ok(if is_retry { TxDecision::NoWrite(Ok(redeemed)) } else { TxDecision::Commit(Ok(redeemed)) })
 }
 

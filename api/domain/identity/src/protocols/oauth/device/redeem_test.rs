@@ -5,6 +5,7 @@ use serde_json::json;
 
 use super::testing::{DeviceFixture, SCOPES};
 use super::*;
+use crate::RecordKey as _;
 use crate::access::Caller;
 use crate::authentication::session::testing::set_active;
 use crate::clients::client::{ClientNotBefore, ClientPatch};
@@ -32,11 +33,11 @@ fn approved_device_gets_the_approved_scopes() {
     let devices = DeviceFixture::new();
     let redeemed = devices.poll("web", &devices.request_and_approve("web")).unwrap();
     assert_eq!(redeemed.permit.scopes().to_string(), SCOPES);
-    assert!(redeemed.permit.has_id_token() && redeemed.refresh.is_some());
-    assert_eq!(redeemed.user.key.1, ANNA);
+    assert!(redeemed.permit.has_id_token() && redeemed.refresh_token.is_some());
+    assert_eq!(redeemed.user.id(), ANNA);
     let access = devices.flow.issue_access_token(&redeemed.permit);
     assert!(devices.flow.fixture.is_active(&access));
-    assert!(devices.flow.refresh("web", redeemed.refresh.unwrap().reveal()).is_ok());
+    assert!(devices.flow.refresh("web", redeemed.refresh_token.unwrap().reveal()).is_ok());
 
     devices.flow.patch_client(
         "web",
@@ -46,7 +47,7 @@ fn approved_device_gets_the_approved_scopes() {
         },
     );
     assert!(
-        devices.poll("web", &devices.request_and_approve("web")).unwrap().refresh.is_none(),
+        devices.poll("web", &devices.request_and_approve("web")).unwrap().refresh_token.is_none(),
         "a client without the refresh grant gets no refresh token"
     );
 }
@@ -56,8 +57,9 @@ fn device_that_lost_the_response_gets_the_same_refresh_token() {
     for client in ["web", "app"] {
         let devices = DeviceFixture::new();
         let codes = devices.request_and_approve(client);
-        let refresh_token =
-            |redeemed: crate::protocols::oauth::code::RedeemedGrant| redeemed.refresh.unwrap().reveal().to_owned();
+        let refresh_token = |redeemed: crate::protocols::oauth::code::RedeemedGrant| {
+            redeemed.refresh_token.unwrap().reveal().to_owned()
+        };
         let first = refresh_token(devices.poll(client, &codes).unwrap());
         assert!(!devices.flow.fixture.state_contains(first.as_bytes()), "the refresh token is not stored");
         let before = devices.revision();
@@ -78,7 +80,7 @@ fn late_reuse_of_a_code_revokes_the_grant() {
     let codes = devices.request_and_approve("web");
     let redeemed = devices.poll("web", &codes).unwrap();
     let access = devices.flow.issue_access_token(&redeemed.permit);
-    let refresh = redeemed.refresh.unwrap();
+    let refresh = redeemed.refresh_token.unwrap();
     devices.flow.fixture.advance_seconds(RETRY_WINDOW_MS / 1000);
     assert_eq!(devices.poll("other", &codes).unwrap_err(), PollError::ClientMismatch);
     assert!(devices.flow.fixture.is_active(&access), "a poll by another client revokes nothing");
@@ -94,17 +96,21 @@ fn late_reuse_of_a_code_revokes_the_grant() {
 #[test]
 fn codes_expire_but_a_last_minute_approval_is_valid() {
     let devices = DeviceFixture::new();
-    let never = devices.request_codes("web");
-    let late = devices.request_codes("web");
+    let unapproved_codes = devices.request_codes("web");
+    let late_codes = devices.request_codes("web");
     devices.flow.fixture.advance_seconds(599);
-    devices.approve(late.user_code, SCOPES).unwrap();
+    devices.approve(late_codes.user_code, SCOPES).unwrap();
     devices.flow.fixture.advance_seconds(200);
-    assert_eq!(devices.poll("web", &never).unwrap_err(), PollError::Expired);
-    assert!(devices.poll("web", &late).is_ok());
+    assert_eq!(devices.poll("web", &unapproved_codes).unwrap_err(), PollError::Expired);
+    assert!(devices.poll("web", &late_codes).is_ok());
     let forgotten = devices.request_and_approve("web");
     devices.flow.fixture.advance_seconds(700);
     assert_eq!(devices.poll("web", &forgotten).unwrap_err(), PollError::Expired);
-    assert_eq!(devices.poll("web", &never).unwrap_err(), PollError::NotFound, "the expired code was removed");
+    assert_eq!(
+        devices.poll("web", &unapproved_codes).unwrap_err(),
+        PollError::NotFound,
+        "the expired code was removed"
+    );
 }
 
 #[test]

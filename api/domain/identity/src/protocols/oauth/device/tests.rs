@@ -6,6 +6,7 @@ use serde_json::json;
 
 use super::testing::{DeviceFixture, SCOPES};
 use super::*;
+use crate::RecordKey as _;
 use crate::authentication::signin::ThrottledError;
 use crate::clients::client::{ClientPatch, GrantType};
 use crate::protocols::oauth::authorize::testing::{ANNA, BEN, WEB_QUERY};
@@ -25,7 +26,7 @@ fn prompt_shows_the_client_and_its_scopes() {
     let codes = devices.request_codes("web");
     assert_eq!(codes.expires_in, 600);
     let displayed = devices.lookup(codes.user_code).unwrap();
-    assert_eq!((displayed.client.key.1.as_str(), displayed.scopes.to_string().as_str()), ("web", SCOPES));
+    assert_eq!((displayed.client.client_id().as_str(), displayed.scopes.to_string().as_str()), ("web", SCOPES));
     assert_eq!(displayed.ip, Some("198.51.100.7".parse().unwrap()));
     assert!(
         !devices.flow.fixture.state_contains(codes.device_code.reveal().as_bytes()),
@@ -160,10 +161,10 @@ fn only_the_displayed_scopes_can_be_approved() {
 fn expired_code_and_deleted_client_are_reported() {
     let devices = DeviceFixture::new();
     let old = devices.request_codes("web");
-    let gone = devices.request_codes("app");
+    let deleted_client_codes = devices.request_codes("app");
     let root = crate::testing::root();
     devices.flow.fixture.transact(|tx| crate::clients::client::delete(tx, &vo(), &id("app"), &root)).unwrap();
-    assert_eq!(devices.lookup(gone.user_code), Err(UserCodeError::ClientUnavailable));
+    assert_eq!(devices.lookup(deleted_client_codes.user_code), Err(UserCodeError::ClientUnavailable));
     devices.flow.fixture.advance_seconds(600);
     assert_eq!(devices.lookup(old.user_code), Err(UserCodeError::Expired));
     assert_eq!(devices.approve(old.user_code, SCOPES), Err(UserCodeError::Expired));

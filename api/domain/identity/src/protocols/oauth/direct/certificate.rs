@@ -15,7 +15,7 @@ use crate::tokens::grant::GrantError;
 use crate::tokens::token::{GroupLimit, IssueTokenError};
 use crate::users::access_blocker::AccessMethod;
 use crate::users::user::{self, CertificateIdentity};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The reason a certificate grant fails.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -54,12 +54,12 @@ pub fn redeem_certificate(
     presented: &PresentedCertificate<'_>,
 ) -> TxResult<RedeemedGrant, CertificateGrantError> {
     if !client.record().allows_grant(GrantType::TokenExchange) {
-        return reject(GrantError::from(IssueTokenError::GrantTypeNotAllowed(GrantType::TokenExchange)).into());
+        return fail(GrantError::from(IssueTokenError::GrantTypeNotAllowed(GrantType::TokenExchange)).into());
     }
     let owner =
         match signin::find_certificate_owner(tx, &realm.key, presented.certificate, AccessMethod::CertificateGrant)? {
             Ok(owner) => owner,
-            Err(error) => return reject(error.into()),
+            Err(error) => return fail(error.into()),
         };
     let before = owner.row.clone();
     let owner = user::record_renewal(tx, owner, presented.certificate)?;
@@ -70,10 +70,10 @@ pub fn redeem_certificate(
         ..presented.request
     };
     let groups = match presented.fqans {
-        Some(fqans) => Some(GroupLimit::new(voms::groups_in_proxy(tx, &realm.key, owner.key.1, fqans)?)),
+        Some(fqans) => Some(GroupLimit::new(voms::groups_in_proxy(tx, &realm.key, owner.id(), fqans)?)),
         None => None,
     };
-    let user = owner.key.1;
+    let user = owner.id();
     let amr = Amr::Certificate;
     let grant = GrantType::TokenExchange;
     let authentication =

@@ -112,14 +112,14 @@ fn create_grant(
             Ok(first) => first,
             Err(error) => return Ok(Err(error)),
         };
-    let refresh = if with_refresh_token {
+    let refresh_token = if with_refresh_token {
         Some(refresh::create_family(tx, realm, client, request.grant_id, record.clone(), request.refresh_secret)?)
     } else {
         None
     };
     Ok(Ok(RedeemedGrant {
         permit,
-        refresh,
+        refresh_token,
         grant: record,
         grant_id: request.grant_id,
         user,

@@ -14,7 +14,7 @@ use crate::realms::realm::Realms;
 use crate::tokens::grant::{GrantError, InactiveGrantReason};
 use crate::tokens::token::IssueTokenError;
 use crate::users::access_blocker::{AccessMethod, UserBlockedError};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The reason a password is not checked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -62,7 +62,7 @@ pub fn begin_password_attempt(
     caller: &Caller,
 ) -> TxResult<SignInAttempt, PasswordAttemptError> {
     if !client.record().allows_grant(GrantType::Password) {
-        return reject(IssueTokenError::GrantTypeNotAllowed(GrantType::Password).into());
+        return fail(IssueTokenError::GrantTypeNotAllowed(GrantType::Password).into());
     }
     Ok(signin::begin(tx, &realm.key, login, None, caller)?.map(|attempt| attempt.map_err(PasswordAttemptError::from)))
 }
@@ -86,10 +86,10 @@ pub fn redeem_password(
             let reason = InactiveGrantReason::from(UserBlockedError::new(&user, blocker));
             return Ok(TxDecision::Commit(Err(GrantError::from(reason).into())));
         }
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     let authentication = DirectAuthentication {
-        user: user.key.1,
+        user: user.id(),
         amr: Amr::Password,
         grant_type: GrantType::Password,
         allows_refresh_token: true,

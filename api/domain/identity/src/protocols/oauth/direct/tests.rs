@@ -1,4 +1,5 @@
 use super::*;
+use crate::RecordKey as _;
 use crate::authentication::session::testing::set_active;
 use crate::authentication::signin::testing::{ANNA, HOME_IP, caller_from, correct_password_hash, setup};
 use crate::authentication::signin::{CertificateSignInError, PasswordProof, PasswordSignInError};
@@ -53,10 +54,10 @@ fn password_yields_tokens_for_a_client_with_the_grant_type() {
     add_client(&fixture, "short", &["password"]);
     let issued = redeem_with_password(&fixture, "cli", true, "").unwrap();
     assert_eq!(issued.permit.scopes().to_string(), SCOPES);
-    assert_eq!((issued.user.key.1, issued.refresh.is_some()), (ANNA, true));
-    assert!(redeem_with_password(&fixture, "short", true, "openid offline_access").unwrap().refresh.is_none());
-    let wrong = redeem_with_password(&fixture, "cli", false, "").unwrap_err();
-    assert_eq!(wrong, PasswordSignInError::WrongPassword.into());
+    assert_eq!((issued.user.id(), issued.refresh_token.is_some()), (ANNA, true));
+    assert!(redeem_with_password(&fixture, "short", true, "openid offline_access").unwrap().refresh_token.is_none());
+    let error = redeem_with_password(&fixture, "cli", false, "").unwrap_err();
+    assert_eq!(error, PasswordSignInError::WrongPassword.into());
     let scope = redeem_with_password(&fixture, "cli", true, "email").unwrap_err();
     assert!(matches!(scope, PasswordGrantError::Grant(GrantError::Issue(IssueTokenError::Scope(_)))), "{scope}");
 }
@@ -108,7 +109,7 @@ fn token_expires_with_the_certificate() {
 
     let issued = present_certificate("cli", 7_200).unwrap();
     assert_eq!(issued.permit.scopes().to_string(), "openid profile storage.read:/", "offline_access is not requested");
-    assert!(issued.refresh.is_none());
+    assert!(issued.refresh_token.is_none());
     let token_lifetime = |issued: RedeemedGrant| {
         let signer =
             fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), crate::tokens::keys::SigningAlg::Es256));

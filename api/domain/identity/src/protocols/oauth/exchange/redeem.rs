@@ -16,7 +16,7 @@ use crate::tokens::scope::{GrantedScopes, HeldScopes, Scope, ScopeList};
 use crate::tokens::token::{
     self, DelegatedSubject, ExchangedSubject, GrantId, IssueTokenError, IssueTokenRequest, TokenPermit,
 };
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The scope that requests a refresh token.
 pub(super) const OFFLINE_ACCESS: &str = "offline_access";
@@ -55,7 +55,7 @@ pub struct ExchangeOutcome {
     /// Permission to issue the access token.
     pub permit: TokenPermit,
     /// The first token of a refresh family, if one was requested.
-    pub refresh: Option<RefreshToken>,
+    pub refresh_token: Option<RefreshToken>,
     /// The subject of the tokens.
     pub subject: DelegatedSubject,
     /// The user name, if the subject is a user.
@@ -77,30 +77,30 @@ pub fn redeem(
 ) -> TxResult<ExchangeOutcome, ExchangeError> {
     // Check the client first, so that unauthorized clients cannot use this grant to probe tokens.
     if !client.record().allows_grant(GrantType::TokenExchange) {
-        return reject(IssueTokenError::GrantTypeNotAllowed(GrantType::TokenExchange).into());
+        return fail(IssueTokenError::GrantTypeNotAllowed(GrantType::TokenExchange).into());
     }
     if client.method() == AuthMethod::None {
-        return reject(IssueTokenError::PublicClient.into());
+        return fail(IssueTokenError::PublicClient.into());
     }
     let subject = match SubjectToken::validate(tx, realm, keys, presented.subject_token)? {
         Ok(subject) => subject,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     if !client.possession().satisfies(subject.token.confirmation.as_ref()) {
-        return reject(ExchangeError::BindingNotProven("subject_token"));
+        return fail(ExchangeError::BindingNotProven("subject_token"));
     }
     let actors = match subject.build_actor_chain(tx, realm, keys, client, presented.actor_token)? {
         Ok(actors) => actors,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let policy = match scope_check::find_permitting_policy(tx, realm, &subject.active.client, client.stored())? {
         Ok(policy) => policy,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let (scopes, with_refresh_token) =
         match resolve_scopes(&realm.row.path_scopes, client, &subject, &policy, presented)? {
             Ok(scopes) => scopes,
-            Err(error) => return reject(error),
+            Err(error) => return fail(error),
         };
     let delegated = subject.subject();
     let subject_grant = subject.token.jti.grant_id;
@@ -110,7 +110,7 @@ pub fn redeem(
     let request = IssueTokenRequest {
         client,
         subject: token::TokenSubject::Exchanged(ExchangedSubject {
-            delegated: delegated.clone(),
+            subject: delegated.clone(),
             grant_id: grant,
             actors: actors.clone(),
             group_limit: subject.token.group_limit(),
@@ -123,13 +123,14 @@ pub fn redeem(
         expires_in: presented.expires_in,
     };
     let permit = match token::decide(tx, realm, &request)? {
-        Ok(permit) if permit.scopes().is_empty() => return reject(ExchangeError::NoScope),
+        Ok(permit) if permit.scopes().is_empty() => return fail(ExchangeError::NoScope),
         Ok(permit) => permit,
-        Err(issue_error) => return reject(issue_error.into()),
+        Err(issue_error) => return fail(issue_error.into()),
     };
     let user_name = subject.active.user.as_ref().map(|user| user.row.user_name.clone());
-    let build_outcome =
-        |refresh| Ok(ExchangeOutcome { permit: permit.clone(), refresh, subject: delegated.clone(), user_name });
+    let build_outcome = |refresh_token| {
+        Ok(ExchangeOutcome { permit: permit.clone(), refresh_token, subject: delegated.clone(), user_name })
+    };
     if !with_refresh_token {
         return Ok(TxDecision::NoWrite(build_outcome(None)));
     }

@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::error::ExchangeError;
 use super::policy::{self, ExchangePolicy, ScopeRules};
 use super::redeem::OFFLINE_ACCESS;
+use crate::RecordKey as _;
 use crate::clients::client::Clients;
 use crate::realms::realm::Realms;
 use crate::tokens::scope::{GrantedScopes, HeldScopes, Scope, ScopeList, canonicalise};
@@ -20,7 +21,7 @@ pub(super) fn find_permitting_policy(
 ) -> Result<Result<ExchangePolicy, ExchangeError>, AbortError> {
     Ok(match policy::find_deciding_policy(read, realm, origin, destination)? {
         None => Err(ExchangeError::NoPolicy),
-        Some(policy) if policy.row.rule()? == PolicyRule::Deny => Err(ExchangeError::Denied(policy.key.1)),
+        Some(policy) if policy.row.rule()? == PolicyRule::Deny => Err(ExchangeError::Denied(policy.id())),
         Some(policy) => Ok(policy.row),
     })
 }

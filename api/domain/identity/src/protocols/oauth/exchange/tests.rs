@@ -117,7 +117,7 @@ fn exchanged_token_has_the_same_user_and_the_service_as_actor() {
     let fixture = ExchangeFixture::with_permit_policy();
     let exchanged =
         fixture.exchange(&fixture.issue_access_token("openid email storage.read:/"), "storage.read:/data").unwrap();
-    assert!(exchanged.refresh.is_none());
+    assert!(exchanged.refresh_token.is_none());
     let claims = fixture.claims(&exchanged.permit);
     assert_eq!(claims["sub"], uid(1).to_string());
     assert_eq!((&claims["client_id"], &claims["act"]), (&json!("fts"), &json!({"sub": "fts"})));
@@ -152,7 +152,7 @@ fn exchanged_token_keeps_the_authentication_level_and_never_raises_it() {
         let exchanged = fixture.exchange(&subject, "openid offline_access").unwrap();
         assert_eq!(auth_claims(&fixture.claims(&exchanged.permit)), expected);
         fixture.advance_seconds(3_600);
-        let refreshed = fixture.refresh(exchanged.refresh.unwrap().reveal()).unwrap();
+        let refreshed = fixture.refresh(exchanged.refresh_token.unwrap().reveal()).unwrap();
         assert_eq!(auth_claims(&fixture.claims(&refreshed.permit)), expected);
     }
 }
@@ -163,7 +163,7 @@ fn scopes_default_to_the_subject_tokens_without_offline_access() {
     let subject = fixture.issue_access_token("openid offline_access email storage.read:/a");
     let exchanged = fixture.exchange_with("fts", &build_request(&subject, None)).unwrap();
     assert_eq!(exchanged.permit.scopes().to_string(), "openid email storage.read:/a");
-    assert!(exchanged.refresh.is_none());
+    assert!(exchanged.refresh_token.is_none());
 }
 
 #[test]
@@ -190,9 +190,9 @@ fn unauthorized_exchanges_are_rejected() {
         ExchangeError::ScopeNotHeldByOrigin(scope("storage.modify:/")),
         "an added scope must be allowed for the origin client"
     );
-    let more =
+    let wider_exchange =
         fixture.exchange_with("portal", &build_request(&subject, Some(&scope_list("email storage.read:/b")))).unwrap();
-    assert_eq!(more.permit.scopes().to_string(), "email storage.read:/b");
+    assert_eq!(wider_exchange.permit.scopes().to_string(), "email storage.read:/b");
     let own_token = fixture.issue_token("fts");
     assert_eq!(rejection_for("fts", &own_token, "offline_access"), ExchangeError::OwnRefreshToken);
     fixture.advance_seconds(4000);
@@ -221,7 +221,7 @@ fn refresh_token_outlives_the_subject_token_but_not_the_user() {
     let exchanged = fixture
         .exchange(&fixture.issue_access_token("openid storage.read:/"), "storage.read:/ offline_access")
         .unwrap();
-    let first = exchanged.refresh.unwrap();
+    let first = exchanged.refresh_token.unwrap();
     fixture.advance_seconds(100_000);
     let second = fixture.refresh(first.reveal()).unwrap();
     let claims = fixture.claims(&second.permit);
@@ -238,7 +238,7 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
     let scopes = scope_list("storage.read:/a offline_access");
     let exchange = |n| {
         let presented = PresentedExchange { grant_id: GrantId([n; 16]), ..build_request(&subject, Some(&scopes)) };
-        fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
+        fixture.exchange_with("fts", &presented).unwrap().refresh_token.unwrap()
     };
     let list_access = || {
         let clients = fixture
@@ -259,10 +259,10 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
         assert_eq!(rejection, RefreshGrantError::Grant(GrantError::Inactive(InactiveGrantReason::ConsentRevoked)));
     }
     // Without a refresh token nothing is recorded, but revocation still works.
-    let short = fixture.sign(&fixture.exchange(&subject, "storage.read:/a").unwrap().permit);
-    assert!(fixture.is_active(&short));
+    let short_lived_token = fixture.sign(&fixture.exchange(&subject, "storage.read:/a").unwrap().permit);
+    assert!(fixture.is_active(&short_lived_token));
     assert_eq!(revoke_consent("fts"), Err(crate::tokens::consent::AccessNotFoundError));
-    assert!(!fixture.is_active(&short));
+    assert!(!fixture.is_active(&short_lived_token));
 }
 
 #[test]
@@ -273,7 +273,7 @@ fn exchanged_refresh_tokens_are_exempt_from_the_family_limit() {
     let tokens = (0..=refresh::MAX_FAMILIES_PER_CLIENT).map(|n| {
         let grant = GrantId(u128::try_from(n).unwrap().to_be_bytes());
         let presented = PresentedExchange { grant_id: grant, ..build_request(&subject, Some(&scopes)) };
-        fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
+        fixture.exchange_with("fts", &presented).unwrap().refresh_token.unwrap()
     });
     let tokens: Vec<_> = tokens.collect();
     assert!(fixture.refresh(tokens[0].reveal()).is_ok(), "each exchange has its own valid refresh token");
@@ -288,7 +288,7 @@ fn service_can_exchange_another_services_token() {
     assert_eq!((&claims["sub"], &claims["client_id"]), (&json!("rucio"), &json!("fts")));
     let access = fixture.sign(&exchanged.permit);
     assert_eq!(fixture.introspect("storage", &access)["sub"], "rucio");
-    let refresh = exchanged.refresh.unwrap();
+    let refresh = exchanged.refresh_token.unwrap();
     let observed = fixture.introspect("fts", refresh.reveal());
     assert_eq!(
         (&observed["active"], &observed["sub"], &observed["username"]),
@@ -400,12 +400,12 @@ fn invalid_policy_is_rejected() {
     assert_eq!(error_message(policy_for_any_client(PolicyRule::Permit)), "exchange policy 1 is equivalent to this one");
     let permit_rule =
         |scope: &str| ScopeRule { rule: PolicyRule::Permit, matching: MatchingPolicy::Regexp, scope: scope.into() };
-    let bad = ExchangePolicyFields {
+    let invalid_policy = ExchangePolicyFields {
         scopes: vec![permit_rule("a"), permit_rule("(")],
         ..policy_for_any_client(PolicyRule::Permit)
     };
     assert_eq!(
-        error_message(bad),
+        error_message(invalid_policy),
         "scope 2: invalid regular expression (look-around and backreferences are not supported)"
     );
     let denies = ExchangePolicyFields { scopes: vec![permit_rule("a")], ..policy_for_any_client(PolicyRule::Deny) };

@@ -11,7 +11,7 @@ use crate::ids::{RealmId, UserId};
 use crate::tokens::grant;
 use crate::tokens::token::{DelegatedSubject, GrantId};
 use crate::users::access_blocker::AccessMethod;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// Maximum number of families on one page of a listing.
 pub const MAX_PAGE: usize = 200;
@@ -88,7 +88,7 @@ pub fn revoke_by_id(
         Permission::Administer
     };
     let allowed = access::authorize(tx, realm, caller, permission)?;
-    let (Some(grant), Some(subject)) = (grant, subject) else { return reject(RefreshTokenNotFoundError) };
+    let (Some(grant), Some(subject)) = (grant, subject) else { return fail(RefreshTokenNotFoundError) };
     grant::revoke(tx, realm, id)?;
     let changes = json!({"client": grant.client_id, "user": subject.to_string()});
     allowed.record_event(tx, "refresh.revoke", &id.to_string(), changes)?;

@@ -15,7 +15,7 @@ use crate::tokens::scope::system::self_service_scope;
 use crate::tokens::scope::{HeldScopes, Scope, ScopeList, canonicalise, capability_set_group};
 use crate::tokens::token::{self, DelegatedSubject, GrantId, PreviewRequest, TokenPermit};
 use crate::users::access_blocker::AccessMethod;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The parameters of a refresh request.
 #[derive(Clone, Copy)]
@@ -94,18 +94,18 @@ pub fn redeem(
     presented: &PresentedRefresh<'_>,
     caller: &Caller,
 ) -> TxResult<RefreshOutcome, RefreshGrantError> {
-    let Some(lookup) = find(tx, &realm.key, presented.token)? else { return reject(RefreshGrantError::NotFound) };
+    let Some(lookup) = find(tx, &realm.key, presented.token)? else { return fail(RefreshGrantError::NotFound) };
     let grant = lookup.family.row.grant()?.clone();
     if grant.client_id != client.id().as_str() {
-        return reject(RefreshGrantError::ClientMismatch);
+        return fail(RefreshGrantError::ClientMismatch);
     }
     let bound_to = &lookup.family.row.bound_thumbprint;
     if !bound_to.is_empty() && !client.possession().has_thumbprint(bound_to) {
-        return reject(RefreshGrantError::BindingNotProven);
+        return fail(RefreshGrantError::BindingNotProven);
     }
     let subject = match grant::validate(tx, &realm.key, &grant, AccessMethod::RefreshToken)? {
         Ok((_, subject)) => subject,
-        Err(reason) => return reject(GrantError::Inactive(reason).into()),
+        Err(reason) => return fail(GrantError::Inactive(reason).into()),
     };
     let in_grace_period =
         lookup.position == TokenPosition::Previous && is_in_grace_period(tx, &lookup.family.row, client.method());
@@ -114,7 +114,7 @@ pub fn redeem(
     }
     let permit = match authorize_refresh(tx, realm, client, &grant, lookup.id, presented)? {
         Ok(permit) => permit,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
     let build_outcome = |token| RefreshOutcome { permit, token, grant, grant_id: lookup.id, subject };
     if in_grace_period {

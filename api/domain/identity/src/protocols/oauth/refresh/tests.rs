@@ -99,8 +99,11 @@ fn forged_token_cannot_revoke_a_family() {
     let (head, tail) = token.rsplit_once('.').unwrap();
     let before = flow.fixture.revision();
     let forged = format!("{head}.{}", "A".repeat(tail.len()));
-    for cut in 1..=40 {
-        assert_eq!(flow.refresh("app", &token[..token.len() - cut]).unwrap_err(), RefreshGrantError::NotFound);
+    for removed_bytes in 1..=40 {
+        assert_eq!(
+            flow.refresh("app", &token[..token.len() - removed_bytes]).unwrap_err(),
+            RefreshGrantError::NotFound
+        );
     }
     for bad in [forged, token.to_lowercase(), format!("{token}{token}"), format!("{token}="), String::new()] {
         assert_eq!(flow.refresh("app", &bad).unwrap_err(), RefreshGrantError::NotFound, "{bad}");
@@ -137,7 +140,7 @@ fn grant_of_all_groups_allows_each_group_by_name() {
     flow.patch_client("web", &ClientPatch { scope, ..ClientPatch::default() });
     let create_family_with = |groups: &str| {
         let query = WEB_QUERY.replace("profile%20offline_access", &format!("offline_access%20{groups}"));
-        flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned()
+        flow.redeem(&flow.issue_code(&query)).unwrap().refresh_token.unwrap().reveal().to_owned()
     };
     let group_scope = "wlcg.groups:/cms/ALARM";
     let all_groups_token = create_family_with("wlcg.groups");
@@ -170,7 +173,7 @@ fn user_without_a_provisioning_role_gets_the_self_service_scope() {
     let AuthorizeDecision::Consent(prompt) = flow.evaluate(&query) else { panic!("expected a consent prompt") };
     assert_eq!(prompt.scopes.to_string(), "openid offline_access iam:self.write");
     let url = flow.approve(&query, Some((&prompt.scopes.to_string(), ConsentDuration::Once))).unwrap();
-    let token = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap().refresh.unwrap();
+    let token = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap().refresh_token.unwrap();
     let refreshed = flow.refresh_with("web", token.reveal(), Some("openid scim:write"), &[]).unwrap();
     assert_eq!(refreshed.permit.scopes().to_string(), "openid iam:self.write");
     let error = flow.refresh_with("web", refreshed.token.reveal(), Some("openid scim:read"), &[]).unwrap_err();
@@ -189,7 +192,7 @@ fn refresh_can_revoke_earlier_access_tokens() {
         flow.patch_client("web", &patch);
         let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
         let first = flow.issue_access_token(&redeemed.permit);
-        let refreshed = flow.refresh_with("web", redeemed.refresh.unwrap().reveal(), None, &[]).unwrap();
+        let refreshed = flow.refresh_with("web", redeemed.refresh_token.unwrap().reveal(), None, &[]).unwrap();
         let second = flow.issue_access_token(&refreshed.permit);
         assert!(!flow.fixture.is_active(&first) && flow.fixture.is_active(&second));
         let again = flow.refresh("web", refreshed.token.reveal());
@@ -218,7 +221,7 @@ fn scope_and_audience_are_narrowed_and_never_widened() {
     let flow = FlowFixture::new();
     let query = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example")
         .replace("profile", "storage.read:/data");
-    let token = flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned();
+    let token = flow.redeem(&flow.issue_code(&query)).unwrap().refresh_token.unwrap().reveal().to_owned();
     let refreshed_scopes = |requested| {
         flow.refresh_with("web", &token, Some(requested), &[]).map(|response| response.permit.scopes().to_string())
     };
@@ -315,7 +318,7 @@ fn revocation_covers_the_family_and_its_access_tokens() {
     let flow = FlowFixture::new();
     let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
     let access = flow.issue_access_token(&redeemed.permit);
-    let token = redeemed.refresh.unwrap();
+    let token = redeemed.refresh_token.unwrap();
     let revoke = |client, realm: &RealmId, token: &str| {
         flow.fixture.store.run(|tx| super::revoke(tx, realm, &id(client), token, &root())).unwrap()
     };

@@ -9,7 +9,7 @@ use crate::access::{self, Caller, Permission};
 use crate::clients::client;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId};
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// Maximum number of exchange policies per realm. All of them are read for each exchange.
 pub const MAX_EXCHANGE_POLICIES: usize = 500;
@@ -56,9 +56,9 @@ pub fn create(
     let others = super::list(tx, realm)?;
     let fields = match validate(tx, realm, fields, &others)? {
         Ok(fields) => fields,
-        Err(error) => return reject(error),
+        Err(error) => return fail(error),
     };
-    let id = ExchangePolicyId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
+    let id = ExchangePolicyId(others.last().map_or(0, |last| last.id().0).saturating_add(1));
     let row = fields.to_row(tx.now().0);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExchangePolicies>((realm.clone(), id), row.clone())?;
@@ -89,7 +89,7 @@ pub(super) fn validate(
     }
     for other in others {
         if other.row.to_fields()?.is_equivalent_to(&fields) {
-            return Ok(Err(CreateExchangePolicyError::Duplicate(other.key.1)));
+            return Ok(Err(CreateExchangePolicyError::Duplicate(other.id())));
         }
     }
     Ok(Ok(fields))

@@ -7,7 +7,7 @@ use super::record::{ExchangePolicies, ExchangePolicyId};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// The exchange policy does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -33,7 +33,7 @@ pub fn delete(
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     let key = (realm.clone(), id);
     let old = if tx.level() < ExchangePolicies::SINCE { None } else { tx.get::<ExchangePolicies>(&key)? };
-    let Some(old) = old else { return reject(ExchangePolicyNotFoundError) };
+    let Some(old) = old else { return fail(ExchangePolicyNotFoundError) };
     tx.delete::<ExchangePolicies>(&key)?;
     allowed.record_event(tx, "exchange_policy.delete", &id.to_string(), to_audit_json(&old.row.to_fields()?))?;
     Ok(TxDecision::Commit(Ok(())))

@@ -6,6 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::fields::{ClientSelector, ScopeRule};
 use super::record::{ExchangePolicies, ExchangePolicy};
+use crate::RecordKey as _;
 use crate::clients::client::Clients;
 use crate::realms::realm::Realms;
 use crate::tokens::scope::{HeldScopes, Scope, governing_scope};
@@ -32,7 +33,7 @@ pub(crate) fn find_deciding_policy(
         let rank = (
             fields.origin.specificity() + fields.destination.specificity(),
             fields.rule == PolicyRule::Deny,
-            Reverse(policy.key.1),
+            Reverse(policy.id()),
         );
         if most_specific.as_ref().is_none_or(|(best, _)| rank > *best) {
             most_specific = Some((rank, policy));

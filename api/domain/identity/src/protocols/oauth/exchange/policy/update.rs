@@ -9,7 +9,7 @@ use super::record::{ExchangePolicies, ExchangePolicyId};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
-use crate::{TxResult, reject};
+use crate::{RecordKey as _, TxResult, fail};
 
 /// The reason an exchange policy is not replaced.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -50,16 +50,16 @@ pub fn update(
 ) -> TxResult<(), UpdateExchangePolicyError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     let mut others = super::list(tx, realm)?;
-    let Some(index) = others.iter().position(|policy| policy.key.1 == id) else {
-        return reject(UpdateExchangePolicyError::NotFound);
+    let Some(index) = others.iter().position(|policy| policy.id() == id) else {
+        return fail(UpdateExchangePolicyError::NotFound);
     };
     let old = others.remove(index);
     if if_revision.is_some_and(|expected| expected != old.revision) {
-        return reject(UpdateExchangePolicyError::RevisionMismatch);
+        return fail(UpdateExchangePolicyError::RevisionMismatch);
     }
     let fields = match validate(tx, realm, fields, &others)? {
         Ok(fields) => fields,
-        Err(error) => return reject(error.into()),
+        Err(error) => return fail(error.into()),
     };
     let old_fields = old.row.to_fields()?;
     if old_fields == fields {

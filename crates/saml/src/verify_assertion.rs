@@ -29,13 +29,15 @@ pub struct VerifiedAssertion {
     /// The ID of the request that the assertion responds to.
     pub request: String,
     /// The time from which the assertion would be rejected.
-    pub ends: u64,
+    #[serde(rename = "ends")]
+    pub expires_at: u64,
     /// The subject's name ID.
     pub name_id: Option<NameId>,
     /// The user's session at the identity provider, or empty if it is not given.
     pub session_index: String,
     /// The time at which the user authenticated at the identity provider.
-    pub authenticated: u64,
+    #[serde(rename = "authenticated")]
+    pub authn_instant: u64,
     /// The authentication method (`AuthnContextClassRef`), or empty if it is not given.
     pub context: String,
     /// The user's attributes, keyed by [`attribute::canonical_uri`].
@@ -129,7 +131,7 @@ impl VerifiedAssertion {
         let bearers: Vec<_> = bearers.collect();
         // With several confirmations, the assertion could stay valid longer than the record of its use.
         let [bearer] = bearers.as_slice() else { return Err(SamlError::NotExactlyOne("bearer SubjectConfirmation")) };
-        let ends = check_subject_confirmation(bearer, sp, request, now)?.min(issued + MAX_ASSERTION_AGE_SECS)
+        let expires_at = check_subject_confirmation(bearer, sp, request, now)?.min(issued + MAX_ASSERTION_AGE_SECS)
             + CLOCK_SKEW_SECS;
         let statement = element
             .children_named(ASSERTION, "AuthnStatement")
@@ -144,10 +146,10 @@ impl VerifiedAssertion {
             id: element.attribute("ID").filter(|id| !id.is_empty()).ok_or(SamlError::NotExactlyOne("ID"))?.to_owned(),
             issuer: issuer.to_owned(),
             request: request.to_owned(),
-            ends,
+            expires_at,
             name_id: NameId::find_in(subject, sp.keys)?,
             session_index: statement.attribute_or_empty("SessionIndex").to_owned(),
-            authenticated: instant::parse_required(statement, "AuthnInstant")?,
+            authn_instant: instant::parse_required(statement, "AuthnInstant")?,
             context: class.map(Element::text).unwrap_or_default(),
             attributes: read_attributes(element)?,
         })
@@ -156,6 +158,6 @@ impl VerifiedAssertion {
     /// Returns whether the user authenticated at or after `time`, allowing for clock skew.
     #[must_use]
     pub const fn is_authenticated_since(&self, time: u64) -> bool {
-        self.authenticated + CLOCK_SKEW_SECS >= time
+        self.authn_instant + CLOCK_SKEW_SECS >= time
     }
 }

@@ -7,6 +7,9 @@ use woad_identity::authentication::backchannel_logout;
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::logouts";
+
 /// The maximum number of users of one realm before the next realm's turn.
 const MAX_USERS_PER_TURN: usize = 16;
 
@@ -24,7 +27,7 @@ impl Job for LogoutJob {
                 Ok(true) => ctx.record_success(),
                 Ok(false) => return,
                 Err(error) => {
-                    tracing::warn!(%error, "failed to notify clients of a sign-out; will retry");
+                    tracing::warn!(target: LOG_TARGET, %error, "failed to notify clients of a sign-out; will retry");
                     return ctx.record_failure();
                 }
             }
@@ -34,14 +37,14 @@ impl Job for LogoutJob {
 
 /// Runs one step. Returns whether it did any work, in which case there may be more.
 async fn run_step(ctx: &JobContext) -> Result<bool, StoreError> {
-    let due = ctx
+    let due_users = ctx
         .store()
         .view(&ctx.request(), Freshness::Local, |view| backchannel_logout::list_due(view, MAX_USERS_PER_TURN))
         .await?
         .value;
-    for user in &due {
+    for user in &due_users {
         let Ok(random) = ctx.services.random() else { return Ok(false) };
         ctx.store().transact(&ctx.request(), |tx| backchannel_logout::enqueue_notifications(tx, user, random)).await?;
     }
-    Ok(!due.is_empty())
+    Ok(!due_users.is_empty())
 }

@@ -4,19 +4,20 @@ use std::collections::VecDeque;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, View};
 
-use super::end_date_record::{HeldEndDate, HeldEndDates, record};
+use super::end_time_record::{HeldEndTime, HeldEndTimes, record};
 use super::paged_scan::PagedScan;
+use crate::RecordKey as _;
 use crate::access::Caller;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::group::{Membership, Memberships, ROOT};
 use crate::users::user::{self, UserStatus, Users};
 
-/// Maximum number of mutations in one [`hold_end_dates`] transaction. The store allows 512.
+/// Maximum number of mutations in one [`hold_end_times`] transaction. The store allows 512.
 const MAX_MUTATIONS: usize = 400;
 
 /// An end date after the restore point that is to be held.
 #[derive(Clone, Debug)]
-pub struct FutureEndDate {
+pub struct FutureEndTime {
     /// The record that expires on this date.
     pub(super) record: ExpiringRecord,
     /// The end date that applies while the original date is held; zero if there is none.
@@ -31,19 +32,19 @@ pub(super) enum ExpiringRecord {
         /// The account's end date, cluster time in ms.
         end_ms: u64,
         /// The number of mutations needed to hold the date.
-        mutations: usize,
+        mutation_count: usize,
     },
     Membership(StoredRecord<Memberships>),
 }
 
-impl FutureEndDate {
+impl FutureEndTime {
     const fn new(record: ExpiringRecord) -> Self {
         Self { record, extended_ms: 0 }
     }
 
     const fn mutation_count(&self) -> usize {
         match self.record {
-            ExpiringRecord::Account { mutations, .. } => mutations,
+            ExpiringRecord::Account { mutation_count, .. } => mutation_count,
             // The record, its index entry, two sets, and the held date.
             ExpiringRecord::Membership(_) => 5,
         }
@@ -52,7 +53,7 @@ impl FutureEndDate {
     pub(super) const fn user(&self) -> (&RealmId, UserId) {
         match &self.record {
             ExpiringRecord::Account { user, .. } => (&user.0, user.1),
-            ExpiringRecord::Membership(stored) => (&stored.key.0, stored.key.1),
+            ExpiringRecord::Membership(stored) => (stored.realm_id(), stored.user_id()),
         }
     }
 
@@ -76,36 +77,41 @@ impl FutureEndDate {
 }
 
 /// A scan for the end dates that fall after the restore point.
-pub struct EndDateScanner<'a> {
+pub struct EndTimeScanner<'a> {
     restore_point: &'a View<'a>,
     users: PagedScan<Users>,
     memberships: PagedScan<Memberships>,
-    pending: VecDeque<FutureEndDate>,
+    pending: VecDeque<FutureEndTime>,
 }
 
-impl<'a> EndDateScanner<'a> {
-    /// Creates a scanner over `past`, the state at the restore point. The view's time must be that of the restore
+impl<'a> EndTimeScanner<'a> {
+    /// Creates a scanner over `restore_point_view`, the state at the restore point. The view's time must be that of the restore
     /// point, because expired memberships are not visible.
     #[must_use]
-    pub const fn new(past: &'a View<'a>) -> Self {
-        Self { restore_point: past, users: PagedScan::new(), memberships: PagedScan::new(), pending: VecDeque::new() }
+    pub const fn new(restore_point_view: &'a View<'a>) -> Self {
+        Self {
+            restore_point: restore_point_view,
+            users: PagedScan::new(),
+            memberships: PagedScan::new(),
+            pending: VecDeque::new(),
+        }
     }
 
     /// Creates a scanner for the end dates of accounts only.
-    pub(super) fn for_accounts(past: &'a View<'a>) -> Self {
-        Self { memberships: PagedScan::empty(), ..Self::new(past) }
+    pub(super) fn for_accounts(restore_point: &'a View<'a>) -> Self {
+        Self { memberships: PagedScan::empty(), ..Self::new(restore_point) }
     }
 
     /// Creates a scanner for the end dates of memberships only.
-    pub(super) fn for_memberships(past: &'a View<'a>) -> Self {
-        Self { users: PagedScan::empty(), ..Self::new(past) }
+    pub(super) fn for_memberships(restore_point: &'a View<'a>) -> Self {
+        Self { users: PagedScan::empty(), ..Self::new(restore_point) }
     }
 
-    /// Returns the dates for the next [`hold_end_dates`] transaction, or `None` if there are no more.
+    /// Returns the dates for the next [`hold_end_times`] transaction, or `None` if there are no more.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn next_step(&mut self) -> Result<Option<Vec<FutureEndDate>>, AbortError> {
+    pub fn next_step(&mut self) -> Result<Option<Vec<FutureEndTime>>, AbortError> {
         let mut step = Vec::new();
         let mut mutations = 0;
         loop {
@@ -131,10 +137,10 @@ impl<'a> EndDateScanner<'a> {
             let expiring =
                 users.into_iter().filter(|stored| stored.row.end_time_ms > now && stored.row.status != deleting);
             self.pending.extend(expiring.map(|stored| {
-                FutureEndDate::new(ExpiringRecord::Account {
+                FutureEndTime::new(ExpiringRecord::Account {
                     end_ms: stored.row.end_time_ms,
                     // The record, the set of administrators, one set for each email address, and the held date.
-                    mutations: 3 + stored.row.emails.len(),
+                    mutation_count: 3 + stored.row.emails.len(),
                     user: stored.key,
                 })
             }));
@@ -142,7 +148,7 @@ impl<'a> EndDateScanner<'a> {
         }
         let Some(memberships) = self.memberships.next_page(self.restore_point)? else { return Ok(false) };
         let expiring = memberships.into_iter().filter(|stored| stored.row.ends_ms > now);
-        self.pending.extend(expiring.map(|stored| FutureEndDate::new(ExpiringRecord::Membership(stored))));
+        self.pending.extend(expiring.map(|stored| FutureEndTime::new(ExpiringRecord::Membership(stored))));
         Ok(true)
     }
 }
@@ -152,7 +158,7 @@ impl<'a> EndDateScanner<'a> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn hold_end_dates(tx: &mut Tx<'_>, step: &[FutureEndDate]) -> Result<usize, AbortError> {
+pub fn hold_end_times(tx: &mut Tx<'_>, step: &[FutureEndTime]) -> Result<usize, AbortError> {
     let mut held_count = 0;
     for date in step {
         held_count += usize::from(match &date.record {
@@ -176,7 +182,7 @@ fn hold_account(tx: &mut Tx<'_>, key: &(RealmId, UserId), end_ms: u64, extended_
 /// Writes the membership again, since it may have expired between the restore point and now.
 fn hold_membership(tx: &mut Tx<'_>, stored: &StoredRecord<Memberships>, extended_ms: u64) -> Result<bool, AbortError> {
     let now = tx.get::<Memberships>(&stored.key)?;
-    if now.is_some_and(|now| now.row != stored.row) || user::get(tx, &stored.key.0, stored.key.1)?.is_none() {
+    if now.is_some_and(|now| now.row != stored.row) || user::get(tx, stored.realm_id(), stored.user_id())?.is_none() {
         return Ok(false);
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
@@ -193,6 +199,6 @@ fn store_held_date(
     record(tx, "held_end_date.hold", &key, end_ms, &Caller::system())?;
     let held_ms = tx.now().0;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<HeldEndDates>(key, HeldEndDate { end_ms, held_ms, extended_ms, inherited_ms: 0 })?;
+    let _ = tx.put::<HeldEndTimes>(key, HeldEndTime { end_ms, held_ms, extended_ms, inherited_ms: 0 })?;
     Ok(true)
 }

@@ -9,7 +9,7 @@ use super::group_limit::PROXY_GROUPS;
 use super::jti::Jti;
 use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE, WLCG_VERSION};
 use super::user_claims::{ROLES, WLCG_GROUPS};
-use super::{act, groups, roles};
+use super::{act, roles, wlcg_groups};
 use crate::authentication::session::Amr;
 use crate::tokens::keys::{JwtType, MAX_TOKEN_BYTES, SignError, Signer};
 use crate::tokens::scope::ScopeList;
@@ -45,7 +45,7 @@ struct AccessTokenPayload<'a> {
     cnf: Option<&'a Confirmation>,
     /// The claims about the user.
     #[serde(flatten)]
-    personal: Map<String, Value>,
+    user_claims: Map<String, Value>,
 }
 
 /// The `aud` claim: a string for one value, an array for several.
@@ -156,9 +156,9 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
         auth_time: user_login.and_then(UserLogin::auth_time),
         acr: user_login.and_then(UserLogin::acr),
         amr: user_login.map(UserLogin::amr).unwrap_or_default(),
-        act: permit.exchanged.as_ref().and_then(|exchanged| act::build_claim(&exchanged.actors)),
+        act: permit.exchanged_subject.as_ref().and_then(|exchanged| act::build_claim(&exchanged.actors)),
         cnf: permit.confirmation.as_ref(),
-        personal: build_user_claims(permit),
+        user_claims: build_user_claims(permit),
     };
     // Claims contain only strings and numbers, so serialisation cannot fail. If it did, no token would be issued.
     serde_json::to_vec(&claims).map(|claims| (exp, claims)).map_err(|_| IssueTokenError::TooLarge)
@@ -169,7 +169,7 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
 fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
     let Some(user_login) = &permit.login else { return Map::new() };
     let profile = permit.profile;
-    let include_authn_info = permit.authn_info;
+    let include_authn_info = permit.include_authn_info;
     let mut out = user_login.user.token_claims(&permit.scopes, profile);
     out.retain(|name, _| match (profile, name.as_str()) {
         // INDIGO IAM's WLCG access tokens always carry attributes, and never the organisation's name.
@@ -191,9 +191,9 @@ fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
 impl TokenPermit {
     /// Returns the `sub` claim.
     pub(super) fn sub(&self) -> String {
-        match (&self.login, &self.exchanged) {
+        match (&self.login, &self.exchanged_subject) {
             (Some(user_login), _) => user_login.user.subject().to_string(),
-            (None, Some(ExchangedSubject { delegated: DelegatedSubject::Service(service), .. })) => service.to_string(),
+            (None, Some(ExchangedSubject { subject: DelegatedSubject::Service(service), .. })) => service.to_string(),
             (None, _) => self.client.to_string(),
         }
     }
@@ -201,7 +201,7 @@ impl TokenPermit {
     /// Adds the groups of a WLCG token. The claim is omitted if no groups were requested or there are none.
     pub(super) fn add_wlcg_groups(&self, out: &mut Map<String, Value>) {
         let Some(user_login) = self.login.as_ref().filter(|_| self.profile == JwtProfile::Wlcg) else { return };
-        let groups = groups::select(&self.scopes, user_login.user.groups());
+        let groups = wlcg_groups::select(&self.scopes, user_login.user.groups());
         if !groups.is_empty() {
             out.insert(WLCG_GROUPS.into(), groups.into());
         }

@@ -15,7 +15,7 @@ use woad_identity::protocols::oauth::device::{
 use woad_identity::realms::realm;
 use woad_identity::tokens::discovery::{DEVICE_PATH, endpoint_url};
 use woad_identity::tokens::token::IssueTokenError;
-use woad_identity::{Caller, ClientId};
+use woad_identity::{Caller, ClientId, RecordKey as _};
 
 use crate::client_auth::ClientCheckError;
 use crate::token::map_issue_denial;
@@ -97,7 +97,7 @@ fn begin_authorization(
         Ok(client) => client,
         Err(error) => return reject(ClientCheckError::from(error).into()),
     };
-    let id: &ClientId = &client.key.1;
+    let id: &ClientId = client.client_id();
     let request = match AuthorizationRequest::parse_device_request(id, call.form.parameters()) {
         Ok(request) => request,
         Err(error) => return reject(error.into()),

@@ -20,6 +20,9 @@ use super::dispatcher::MessageDispatcher;
 use crate::jobs::JobContext;
 use crate::jobs::fence::SendPermit;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::outbox::attempt";
+
 /// The delay between attempts to record a message's outcome.
 const RECORD_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// The delay after a store error. The message is still due and would otherwise be restarted immediately.
@@ -71,7 +74,7 @@ impl DeliveryAttempt<'_> {
             // The response is not logged, because it often contains the recipient's address.
             let kind = self.kind.name();
             let id = self.key.1;
-            tracing::warn!(message_id = %id, "a message was not delivered, or its outcome is unknown: woadctl {kind} show {id}");
+            tracing::warn!(target: LOG_TARGET, message_id = %id, "a message was not delivered, or its outcome is unknown: woadctl {kind} show {id}");
         }
         outcome
     }

@@ -21,8 +21,8 @@ use woad_identity::{Caller, cluster_settings, restore};
 
 use super::audit_chains::AuditChainCheck;
 use super::copy::RestoreReport;
+use super::parse_restore_point::RestorePoint;
 use super::plan::{ReplayPath, ReplayPlan};
-use super::restore_point::RestorePoint;
 use super::verify_replay::ReplayProof;
 use super::{RestoreArgs, RestoreCommandError, parts};
 
@@ -67,13 +67,13 @@ impl ReadProgress {
         let done = self.done.max(1);
         let total = self.total.max(self.done);
         let spent = self.started.elapsed().as_secs();
-        let left = spent.saturating_mul(total - done) / done;
+        let seconds_left = spent.saturating_mul(total - done) / done;
         let mib = 1024 * 1024;
         let rate = done / spent.max(1) / 1024 / 1024;
         // If standard error is closed, there is nowhere to report that.
         let _ = writeln!(
             io::stderr(),
-            "read {} of {} MiB, {rate} MiB/s, about {left} s left",
+            "read {} of {} MiB, {rate} MiB/s, about {seconds_left} s left",
             done / mib,
             total.div_ceil(mib)
         );
@@ -91,8 +91,8 @@ pub(super) async fn load_state(
     let mut progress = ReadProgress::for_path(path);
     let mut opened = parts::open_ahead(target, path.backup, keys);
     while let Some(opened) = opened.next().await {
-        let (part, plain) = opened?;
-        let loaded = tokio::task::block_in_place(|| state.load_piece(&part.section, &mut plain.as_slice()));
+        let (part, plaintext) = opened?;
+        let loaded = tokio::task::block_in_place(|| state.load_piece(&part.section, &mut plaintext.as_slice()));
         loaded.map_err(|error| {
             RestoreCommandError::UnusablePart(format!("{}/{}: {error}", path.backup.manifest.name, part.name))
         })?;
@@ -120,9 +120,9 @@ async fn replay(
         let sealed = target.read_segment(segment).await?;
         let reached_end = tokio::task::block_in_place(|| {
             let opened = open_segment(keys, segment, &sealed);
-            let (_, plain) =
+            let (_, plaintext) =
                 opened.map_err(|error| RestoreCommandError::damaged(&segment.name, &segment.name, &error))?;
-            Ok::<_, RestoreCommandError>(state.replay(&mut plain.as_slice(), until)?)
+            Ok::<_, RestoreCommandError>(state.replay(&mut plaintext.as_slice(), until)?)
         })?;
         progress.advance(segment.sealed_bytes);
         if reached_end {
@@ -140,9 +140,14 @@ pub(super) async fn rebuild_states(
     keys: &BackupKeyRing,
     latest: &[ClusterKey],
 ) -> Result<RebuiltStates, RestoreCommandError> {
-    let point =
-        load_state(restoring.load(RestoreStateKind::RestorePoint)?, target, &plan.to_restore_point, plan.until, keys)
-            .await?;
+    let point = load_state(
+        restoring.load(RestoreStateKind::RestorePoint)?,
+        target,
+        &plan.to_restore_point,
+        plan.restore_point,
+        keys,
+    )
+    .await?;
     let last = if let Some(path) = &plan.to_last_known {
         load_state(restoring.load(RestoreStateKind::LastKnown)?, target, path, None, keys).await?
     } else {
@@ -184,21 +189,21 @@ impl RestoreChanges {
         let (index, time) = self.point;
         let deleted = self.plan.revocations.iter().filter(|revocation| revocation.kind == RevocationKind::Deletion);
         RestoreReport {
-            cluster: backup.manifest.about.cluster.clone(),
+            cluster: backup.manifest.metadata.cluster.clone(),
             backup: backup.manifest.name.clone(),
             sealed_bytes: backup.sealed_bytes,
             plain_bytes: backup.manifest.plain_bytes,
             segments: plan.to_restore_point.log.len(),
             index: index.0,
             time_ms: time.0,
-            repeated: self.plan.revocations.len(),
-            reverted: self.plan.reverted.len(),
+            reapplied_revocations: self.plan.revocations.len(),
+            reverted_restrictions: self.plan.reverted_restrictions.len(),
             extract_omissions,
             later_restrictions,
-            deleted_people: deleted.map(|revocation| revocation.target.to_string()).collect(),
+            deleted_users: deleted.map(|revocation| revocation.target.to_string()).collect(),
             inventory,
             chains,
-            proven: proof,
+            replay_proof: proof,
             read_seconds,
             write_seconds,
         }
@@ -248,7 +253,7 @@ impl RebuiltStates {
             operator: Caller::system(),
         };
         let finished = last.view(|latest| {
-            let build_steps = |past: &View<'_>| restore_steps(past, latest, &restored, changes, args);
+            let build_steps = |restored_view: &View<'_>| restore_steps(restored_view, latest, &restored, changes, args);
             Ok(restoring.finish(point, &last, bundle, &build_steps))
         });
         Ok(finished??)
@@ -262,20 +267,20 @@ pub(super) fn boxed_step<'a>(f: impl Fn(&mut Tx<'_>) -> Result<(), AbortError> +
 
 /// Returns the domain's restore transactions, plus those that the options request.
 fn restore_steps<'a>(
-    past: &View<'_>,
+    restored_view: &View<'_>,
     last: &'a View<'a>,
     restored: &'a restore::RestoreInfo,
     changes: &'a RestoreChanges,
     args: &RestoreArgs,
 ) -> Result<Vec<RecoveryStep<'a>>, AbortError> {
-    let mut steps = changes.plan.steps(past, last, restored)?;
+    let mut steps = changes.plan.steps(restored_view, last, restored)?;
     if args.copy.no_schedule {
         steps.push(boxed_step(|tx| {
             cluster_settings::update(tx, |settings| settings.backup = None, None, &Caller::system()).map(drop)
         }));
     }
     if args.end_tokens {
-        for realm in realm::list(past)? {
+        for realm in realm::list(restored_view)? {
             steps.push(boxed_step(move |tx| token::revoke_all(tx, &realm.key, &Caller::system()).map(drop)));
         }
     }

@@ -2,7 +2,7 @@
 
 use raft_store_core::TxDecision;
 use serde_json::json;
-use woad_identity::restore::{EndDateScanner, hold_end_dates};
+use woad_identity::restore::{EndTimeScanner, hold_end_times};
 
 use crate::testing::TestNode;
 
@@ -20,8 +20,8 @@ async fn setup() -> TestNode {
     }
     let granted = node.call("PUT", &format!("{USERS}/name:anna/authorities/administrator"), &[], "").await;
     assert_eq!(granted.status, 200, "{}", granted.text);
-    let step = node.store.with_view(|view| EndDateScanner::new(view).next_step()).unwrap().unwrap();
-    assert_eq!(node.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)), Ok(3));
+    let step = node.store.with_view(|view| EndTimeScanner::new(view).next_step()).unwrap().unwrap();
+    assert_eq!(node.store.run(|tx| hold_end_times(tx, &step).map(TxDecision::Commit)), Ok(3));
     node
 }
 

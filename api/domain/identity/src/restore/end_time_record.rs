@@ -12,7 +12,7 @@ use crate::users::group::ROOT;
 
 /// An end date that is held after a restore, and does not apply until an operator decides.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct HeldEndDate {
+pub struct HeldEndTime {
     /// The held end date, cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub end_ms: u64,
@@ -30,7 +30,7 @@ pub struct HeldEndDate {
     pub inherited_ms: u64,
 }
 
-impl HeldEndDate {
+impl HeldEndTime {
     /// Returns whether the held date still applies to a membership that now ends at `ends_ms`, that is, whether this
     /// end date is not a renewal.
     pub(super) fn applies_to(&self, ends_ms: u64) -> bool {
@@ -40,14 +40,14 @@ impl HeldEndDate {
 
 /// Held end dates by realm, user and group. The group is [`ROOT`] for the end date of the account itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct HeldEndDates;
+pub struct HeldEndTimes;
 
-impl Table for HeldEndDates {
+impl Table for HeldEndTimes {
     type Key = (RealmId, UserId, GroupId);
-    type Row = HeldEndDate;
+    type Row = HeldEndTime;
     type Indexes = ();
     type Sets = (HeldDatesOfUser,);
-    const ID: TableId = tables::HELD_END_DATES;
+    const ID: TableId = tables::HELD_END_TIMES;
     const NAME: &'static str = "held end dates";
     const SINCE: ClusterLevel = ClusterLevel::BACKUPS;
 }
@@ -57,12 +57,12 @@ impl Table for HeldEndDates {
 pub struct HeldDatesOfUser;
 
 impl RecordSet for HeldDatesOfUser {
-    type Table = HeldEndDates;
+    type Table = HeldEndTimes;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::HELD_DATES_OF_USER;
     const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
-    fn prefixes((realm, user, _): &(RealmId, UserId, GroupId), _: &HeldEndDate) -> Vec<(RealmId, UserId)> {
+    fn prefixes((realm, user, _): &(RealmId, UserId, GroupId), _: &HeldEndTime) -> Vec<(RealmId, UserId)> {
         vec![(realm.clone(), *user)]
     }
 }
@@ -73,8 +73,8 @@ pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize
         return Ok(0);
     }
     let held_dates = tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?;
-    for held in held_dates.iter().take(limit) {
-        tx.delete::<HeldEndDates>(&held.key)?;
+    for held_date in held_dates.iter().take(limit) {
+        tx.delete::<HeldEndTimes>(&held_date.key)?;
     }
     Ok(held_dates.len().min(limit))
 }
@@ -94,9 +94,9 @@ pub(super) fn record(
 /// Deletes a held date and records an audit event. The caller must have been authorized.
 pub(crate) fn delete_held_date(
     tx: &mut Tx<'_>,
-    held: &StoredRecord<HeldEndDates>,
+    held_date: &StoredRecord<HeldEndTimes>,
     caller: &Caller,
 ) -> Result<(), AbortError> {
-    record(tx, "held_end_date.drop", &held.key, held.row.end_ms, caller)?;
-    tx.delete::<HeldEndDates>(&held.key).map(drop)
+    record(tx, "held_end_date.drop", &held_date.key, held_date.row.end_ms, caller)?;
+    tx.delete::<HeldEndTimes>(&held_date.key).map(drop)
 }

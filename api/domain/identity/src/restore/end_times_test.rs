@@ -5,6 +5,7 @@ use raft_store_core::{Read, TxDecision};
 use super::testing::{begin_restore, fork_restore_point};
 use super::*;
 use crate::GroupId;
+use crate::RecordKey as _;
 use crate::authentication::session::testing::create_user;
 use crate::events::audit;
 use crate::ids::{RealmId, UserId};
@@ -45,20 +46,20 @@ fn setup() -> TestRealm {
 
 fn held_dates(fixture: &TestRealm) -> Vec<(GroupId, u64)> {
     let held_dates =
-        fixture.store.with_view(|view| end_dates::list_held_end_dates(view, &vo(), Some(ANNA), None, 10)).unwrap();
-    held_dates.iter().map(|held| (held.key.2, held.row.end_ms)).collect()
+        fixture.store.with_view(|view| end_times::list_held_end_times(view, &vo(), Some(ANNA), None, 10)).unwrap();
+    held_dates.iter().map(|held| (held.group_id(), held.row.end_ms)).collect()
 }
 
-/// Restores the state `past` after `days` days, and holds its end dates.
-fn restore_and_hold(past: &TestRealm, days: u64) -> TestRealm {
-    let new = begin_restore(past, 1);
+/// Restores the state `restore_point` after `days` days, and holds its end dates.
+fn restore_and_hold(restore_point: &TestRealm, days: u64) -> TestRealm {
+    let new = begin_restore(restore_point, 1);
     new.advance_seconds(days * DAY);
     let hold_dates =
-        |step: Vec<FutureEndDate>| new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
-    let moved = past.store.with_view(|past| {
-        let mut dates = EndDateScanner::new(past);
+        |step: Vec<FutureEndTime>| new.store.run(|tx| hold_end_times(tx, &step).map(TxDecision::Commit)).unwrap();
+    let moved = restore_point.store.with_view(|past| {
+        let mut scanner = EndTimeScanner::new(past);
         let mut moved = 0;
-        while let Some(step) = dates.next_step()? {
+        while let Some(step) = scanner.next_step()? {
             moved += hold_dates(step);
         }
         Ok(moved)
@@ -76,18 +77,18 @@ fn has_access(fixture: &TestRealm) -> (bool, bool) {
     fixture.store.with_view(check).unwrap()
 }
 
-fn apply(fixture: &TestRealm, group: GroupId) -> Result<bool, HeldEndDateError> {
-    fixture.transact(|tx| apply_held_end_date(tx, &(vo(), ANNA, group), &root()))
+fn apply(fixture: &TestRealm, group: GroupId) -> Result<bool, HeldEndTimeError> {
+    fixture.transact(|tx| apply_held_end_time(tx, &(vo(), ANNA, group), &root()))
 }
 
 #[test]
-fn end_date_extended_after_the_restore_point_does_not_take_effect() {
+fn end_time_extended_after_the_restore_point_does_not_take_effect() {
     let last = setup();
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     set_account_end(&last, Some(day_ms(100)));
     // The date passes either before or after the restore.
     for days in [20, 5] {
-        let new = restore_and_hold(&past, days);
+        let new = restore_and_hold(&restore_point, days);
         new.advance_seconds(20 * DAY);
         assert_eq!(has_access(&new), (true, true));
         assert_eq!(held_dates(&new), [(ACCOUNT, day_ms(10)), (ATLAS, day_ms(10))]);
@@ -96,21 +97,21 @@ fn end_date_extended_after_the_restore_point_does_not_take_effect() {
 
 #[test]
 fn operator_applies_or_drops_a_held_date() {
-    let past = fork_restore_point(&setup());
-    let new = restore_and_hold(&past, 20);
+    let restore_point = fork_restore_point(&setup());
+    let new = restore_and_hold(&restore_point, 20);
     assert_eq!((apply(&new, ACCOUNT), apply(&new, ATLAS)), (Ok(true), Ok(true)));
     assert_eq!((has_access(&new), held_dates(&new)), ((false, false), vec![]));
-    assert_eq!(apply(&new, ACCOUNT), Err(HeldEndDateError::NotHeld));
+    assert_eq!(apply(&new, ACCOUNT), Err(HeldEndTimeError::NotHeld));
 
-    let early = restore_and_hold(&past, 1);
-    assert_eq!((apply(&early, ACCOUNT), apply(&early, ATLAS)), (Ok(true), Ok(true)));
-    assert_eq!(has_access(&early), (true, true));
-    early.advance_seconds(10 * DAY);
-    assert_eq!(has_access(&early), (false, false));
+    let early_restore = restore_and_hold(&restore_point, 1);
+    assert_eq!((apply(&early_restore, ACCOUNT), apply(&early_restore, ATLAS)), (Ok(true), Ok(true)));
+    assert_eq!(has_access(&early_restore), (true, true));
+    early_restore.advance_seconds(10 * DAY);
+    assert_eq!(has_access(&early_restore), (false, false));
 
-    let dropped = restore_and_hold(&past, 20);
+    let dropped = restore_and_hold(&restore_point, 20);
     for group in [ACCOUNT, ATLAS] {
-        dropped.transact(|tx| drop_held_end_date(tx, &(vo(), ANNA, group), &root())).unwrap();
+        dropped.transact(|tx| drop_held_end_time(tx, &(vo(), ANNA, group), &root())).unwrap();
     }
     dropped.advance_seconds(100 * DAY);
     assert_eq!((has_access(&dropped), held_dates(&dropped)), ((true, true), vec![]));
@@ -119,26 +120,26 @@ fn operator_applies_or_drops_a_held_date() {
 #[test]
 fn longer_audit_retention_is_kept() {
     let chain = raft_store_core::AuditChain::Realm("vo".into());
-    for (at_restore_point, later, expected) in
+    for (at_restore_point, later_days, expected) in
         [(Some(30), Some(90), Some(90)), (Some(30), None, None), (Some(30), Some(10), Some(30)), (None, Some(10), None)]
     {
         let last = TestRealm::new();
         let set_retention_days = |days| last.store.run(|tx| audit::set_retention(tx, &chain, days, &root())).unwrap();
         set_retention_days(at_restore_point);
-        let past = fork_restore_point(&last);
-        set_retention_days(later);
-        let new = begin_restore(&past, 1);
+        let restore_point = fork_restore_point(&last);
+        set_retention_days(later_days);
+        let new = begin_restore(&restore_point, 1);
         let changed = last.store.with_view(|last| {
             Ok(new.store.run(|tx| keep_longer_retention(tx, last, &chain).map(TxDecision::Commit)).unwrap())
         });
         assert_eq!(changed, Ok(expected != at_restore_point));
         let days = new.store.with_view(|view| audit::load_verification_info(view, &chain)).unwrap().keep_days;
-        assert_eq!(days, expected, "{at_restore_point:?} {later:?}");
+        assert_eq!(days, expected, "{at_restore_point:?} {later_days:?}");
     }
 }
 
 #[test]
-fn end_date_set_after_the_restore_is_kept() {
+fn end_time_set_after_the_restore_is_kept() {
     let new = restore_and_hold(&fork_restore_point(&setup()), 1);
     set_account_end(&new, Some(day_ms(50)));
     join_atlas(&new, day_ms(50));
@@ -170,11 +171,11 @@ fn a_subgroup_gets_its_own_date_back_in_any_order() {
     let last = setup();
     join_new_subgroup(&last, MUONS, ATLAS, day_ms(6));
     join_new_subgroup(&last, TRIGGER, MUONS, day_ms(3));
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     for order in [[ATLAS, MUONS, TRIGGER], [ATLAS, TRIGGER, MUONS], [MUONS, ATLAS, TRIGGER], [TRIGGER, MUONS, ATLAS]] {
         // By the fourth day, the last membership has expired.
         for (days, trigger_end) in [(1, Some(day_ms(3))), (4, None)] {
-            let new = restore_and_hold(&past, days);
+            let new = restore_and_hold(&restore_point, days);
             assert_eq!(order.map(|group| apply(&new, group)), [Ok(true); 3]);
             let ends = [ATLAS, MUONS, TRIGGER].map(|group| membership_end(&new, group));
             assert_eq!(ends, [Some(day_ms(10)), Some(day_ms(6)), trigger_end], "{order:?}");
@@ -190,7 +191,7 @@ fn a_subgroup_that_was_renewed_with_its_parent_keeps_the_new_date() {
     for group in [ATLAS, MUONS] {
         join_group(&new, group, day_ms(50));
     }
-    assert_eq!([ATLAS, MUONS].map(|group| apply(&new, group)), [Ok(false), Err(HeldEndDateError::NotHeld)]);
+    assert_eq!([ATLAS, MUONS].map(|group| apply(&new, group)), [Ok(false), Err(HeldEndTimeError::NotHeld)]);
     assert_eq!([ATLAS, MUONS].map(|group| membership_end(&new, group)), [Some(day_ms(50)); 2]);
 }
 
@@ -199,9 +200,9 @@ fn a_new_end_in_the_parent_group_does_not_renew_a_subgroup() {
     let last = setup();
     join_new_subgroup(&last, MUONS, ATLAS, day_ms(6));
     join_new_subgroup(&last, TRIGGER, MUONS, day_ms(3));
-    let past = fork_restore_point(&last);
+    let restore_point = fork_restore_point(&last);
     for (parent_ends, muons_end) in [(&[50][..], 6), (&[50, 8], 6), (&[5], 5), (&[5, 50], 5)] {
-        let new = restore_and_hold(&past, 4);
+        let new = restore_and_hold(&restore_point, 4);
         for day in parent_ends {
             join_atlas(&new, day_ms(*day));
         }
@@ -242,9 +243,10 @@ fn extension_after_the_restore_point_is_not_treated_as_a_renewal() {
     for steps in [&[(MUONS, 8)][..], &[(ATLAS, 7), (MUONS, 8)], &[(ATLAS, 7), (ATLAS, 10), (MUONS, 8)]] {
         let fixture = setup();
         join_new_subgroup(&fixture, MUONS, ATLAS, day_ms(8));
-        let held = HeldEndDate { end_ms: day_ms(6), extended_ms: day_ms(8), ..HeldEndDate::default() };
-        let hold =
-            fixture.store.run(|tx| tx.put::<HeldEndDates>((vo(), ANNA, MUONS), held.clone()).map(TxDecision::Commit));
+        let held_date = HeldEndTime { end_ms: day_ms(6), extended_ms: day_ms(8), ..HeldEndTime::default() };
+        let hold = fixture
+            .store
+            .run(|tx| tx.put::<HeldEndTimes>((vo(), ANNA, MUONS), held_date.clone()).map(TxDecision::Commit));
         hold.unwrap().unwrap();
         for (group, day) in steps {
             join_group(&fixture, *group, day_ms(*day));
@@ -303,7 +305,7 @@ fn held_date_of_the_last_administrator_is_not_applied() {
     create_user(&new, other, "ben", None);
     new.transact(|tx| user::set_authority(tx, &vo(), other, Authority::Administrator, true, &root())).unwrap();
     new.transact(|tx| user::set_end_time(tx, &vo(), other, Some(day_ms(90)), &root())).unwrap();
-    assert_eq!(apply(&new, ACCOUNT), Err(HeldEndDateError::Account(UserStatusError::LastAdministrator)));
+    assert_eq!(apply(&new, ACCOUNT), Err(HeldEndTimeError::Account(UserStatusError::LastAdministrator)));
     assert_eq!(held_dates(&new).len(), 1);
 }
 
@@ -318,25 +320,26 @@ fn many_dates_are_held_in_bounded_steps() {
         last.transact(|tx| user::set_end_time(tx, &vo(), user, Some(day_ms(10)), &root())).unwrap();
     }
     let new = restore_and_hold_in_steps(&fork_restore_point(&last));
-    assert_eq!(new.store.with_view(|view| count_held_end_dates(view, 1000)), Ok(usize::from(USERS) + 2));
-    assert_eq!(new.store.with_view(|view| count_held_end_dates(view, 7)), Ok(7));
-    let elsewhere = RealmId::parse("elsewhere").unwrap();
-    let none = new.store.with_view(|view| end_dates::list_held_end_dates(view, &elsewhere, None, None, 10)).unwrap();
-    assert!(none.is_empty());
+    assert_eq!(new.store.with_view(|view| count_held_end_times(view, 1000)), Ok(usize::from(USERS) + 2));
+    assert_eq!(new.store.with_view(|view| count_held_end_times(view, 7)), Ok(7));
+    let other_realm = RealmId::parse("elsewhere").unwrap();
+    let held_dates =
+        new.store.with_view(|view| end_times::list_held_end_times(view, &other_realm, None, None, 10)).unwrap();
+    assert!(held_dates.is_empty());
 }
 
-fn restore_and_hold_in_steps(past: &TestRealm) -> TestRealm {
-    let new = begin_restore(past, 1);
-    let steps = past.store.with_view(|past| {
-        let mut dates = EndDateScanner::new(past);
+fn restore_and_hold_in_steps(restore_point: &TestRealm) -> TestRealm {
+    let new = begin_restore(restore_point, 1);
+    let steps = restore_point.store.with_view(|past| {
+        let mut scanner = EndTimeScanner::new(past);
         let mut steps = Vec::new();
-        while let Some(step) = dates.next_step()? {
+        while let Some(step) = scanner.next_step()? {
             steps.push(step);
         }
         Ok(steps)
     });
     for step in steps.unwrap() {
-        new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
+        new.store.run(|tx| hold_end_times(tx, &step).map(TxDecision::Commit)).unwrap();
         assert!(new.store.last_entry_size().mutations <= 512);
     }
     new

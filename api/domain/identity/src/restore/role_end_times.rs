@@ -7,7 +7,7 @@
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Tx, TxDecision, View};
 use serde_json::json;
 
-use super::end_dates::{HeldEndDateError, HeldEndDateStatus};
+use super::end_times::{HeldEndTimeError, HeldEndTimeStatus};
 use super::hold_deadlines::HoldPlan;
 use super::paged_scan::PagedScan;
 use super::restriction::StateComparison;
@@ -16,7 +16,7 @@ use crate::ids::{RealmId, UserId};
 use crate::users::admin_role::{self, AnyRole, Role, RoleGrant, RoleGrants, RoleHolder};
 use crate::users::app_role::{RoleAssignment, RoleAssignments, RoleName};
 use crate::users::user;
-use crate::{TxResult, reject, tables};
+use crate::{TxResult, fail, tables};
 
 /// The held end date of a role. Times are cluster time in ms.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -125,7 +125,7 @@ impl AnyRoleGrant {
 /// Plans to hold the end date of `grant` if `newest_ms`, its end date in the last state, is later.
 fn hold_if_extended(
     states: &StateComparison<'_>,
-    holds: &mut HoldPlan,
+    hold_plan: &mut HoldPlan,
     key: HeldRoleKey,
     grant: AnyRoleGrant,
     newest_ms: Option<u64>,
@@ -133,10 +133,10 @@ fn hold_if_extended(
     let end_ms = grant.ends_ms();
     let Some(extended_ms) = newest_ms.filter(|newest| *newest == 0 || *newest > end_ms) else { return Ok(()) };
     if states.has_excluded_author {
-        return holds.list_lost_extension(states, &key.0, key.1, &format!("role {}", key.2));
+        return hold_plan.list_lost_extension(states, &key.0, key.1, &format!("role {}", key.2));
     }
-    holds.count += 1;
-    holds.steps.push(Box::new(move |tx| {
+    hold_plan.count += 1;
+    hold_plan.steps.push(Box::new(move |tx| {
         if let RoleHolder::User(id) = key.1
             && user::get(tx, &key.0, id)?.is_none()
         {
@@ -152,7 +152,7 @@ fn hold_if_extended(
 
 /// Finds the administrative roles that were extended after the restore point.
 pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
-    let mut holds = HoldPlan::default();
+    let mut hold_plan = HoldPlan::default();
     let mut roles = PagedScan::<RoleGrants>::new();
     while let Some(page) = roles.next_page(states.restore_point)? {
         for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.ends_ms != 0) {
@@ -162,15 +162,15 @@ pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPl
             };
             let (realm, holder, role) = key;
             let key = (realm, holder, AnyRole::Administrative(role));
-            hold_if_extended(states, &mut holds, key, AnyRoleGrant::Administrative(role, row), newest_ms)?;
+            hold_if_extended(states, &mut hold_plan, key, AnyRoleGrant::Administrative(role, row), newest_ms)?;
         }
     }
-    Ok(holds)
+    Ok(hold_plan)
 }
 
 /// Finds the application roles that were extended after the restore point.
 pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
-    let mut holds = HoldPlan::default();
+    let mut hold_plan = HoldPlan::default();
     let mut roles = PagedScan::<RoleAssignments>::new();
     while let Some(page) = roles.next_page(states.restore_point)? {
         for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.ends_ms != 0) {
@@ -184,29 +184,29 @@ pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<Ho
             let key = (realm, holder, AnyRole::Application(role.clone()));
             hold_if_extended(
                 states,
-                &mut holds,
+                &mut hold_plan,
                 key,
                 AnyRoleGrant::Application(role, row),
                 newest.map(|newest| newest.row.ends_ms),
             )?;
         }
     }
-    Ok(holds)
+    Ok(hold_plan)
 }
 
 /// Reapplies a role's held end date, which revokes the role if that date has passed. Returns `false`, and drops the
 /// held date, if the role was revoked or given another end date since the restore.
 ///
 /// # Errors
-/// Inner error: [`HeldEndDateError::NotHeld`].
-pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> TxResult<bool, HeldEndDateError> {
+/// Inner error: [`HeldEndTimeError::NotHeld`].
+pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> TxResult<bool, HeldEndTimeError> {
     let allowed = access::authorize(tx, &key.0, caller, Permission::Administer)?;
-    let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return reject(HeldEndDateError::NotHeld) };
-    let grant = find_unchanged_grant(tx, &held)?;
+    let Some(held_role_end) = tx.get::<HeldRoleEnds>(key)? else { return fail(HeldEndTimeError::NotHeld) };
+    let grant = find_unchanged_grant(tx, &held_role_end)?;
     match &grant {
-        Some(grant) if held.row.end_ms <= tx.now().0 => grant.revoke(tx, key, &allowed)?,
-        Some(grant) => grant.put(tx, key, held.row.end_ms, &allowed)?,
-        None => record_drop(tx, &held, &allowed)?,
+        Some(grant) if held_role_end.row.end_ms <= tx.now().0 => grant.revoke(tx, key, &allowed)?,
+        Some(grant) => grant.put(tx, key, held_role_end.row.end_ms, &allowed)?,
+        None => record_drop(tx, &held_role_end, &allowed)?,
     }
     tx.delete::<HeldRoleEnds>(key)?;
     Ok(TxDecision::Commit(Ok(grant.is_some())))
@@ -215,39 +215,39 @@ pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) 
 /// Returns the role grant of a held date, unless it was revoked or given another end date since the restore.
 fn find_unchanged_grant(
     read: &impl Read,
-    held: &StoredRecord<HeldRoleEnds>,
+    held_role_end: &StoredRecord<HeldRoleEnds>,
 ) -> Result<Option<AnyRoleGrant>, AbortError> {
-    Ok(AnyRoleGrant::get(read, &held.key)?.filter(|grant| grant.ends_ms() == held.row.extended_ms))
+    Ok(AnyRoleGrant::get(read, &held_role_end.key)?.filter(|grant| grant.ends_ms() == held_role_end.row.extended_ms))
 }
 
 /// Returns the current status of the role of a held date.
 pub(crate) fn held_role_end_status(
     read: &impl Read,
-    held: &StoredRecord<HeldRoleEnds>,
-) -> Result<HeldEndDateStatus, AbortError> {
-    let current_end_ms = AnyRoleGrant::get(read, &held.key)?.map(|grant| grant.ends_ms());
-    Ok(HeldEndDateStatus { current_end_ms, is_superseded: find_unchanged_grant(read, held)?.is_none() })
+    held_role_end: &StoredRecord<HeldRoleEnds>,
+) -> Result<HeldEndTimeStatus, AbortError> {
+    let current_end_ms = AnyRoleGrant::get(read, &held_role_end.key)?.map(|grant| grant.ends_ms());
+    Ok(HeldEndTimeStatus { current_end_ms, is_superseded: find_unchanged_grant(read, held_role_end)?.is_none() })
 }
 
 /// Drops the held end date of a role. The role keeps its extension.
 ///
 /// # Errors
-/// Inner error: [`HeldEndDateError::NotHeld`].
-pub fn drop_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> TxResult<(), HeldEndDateError> {
+/// Inner error: [`HeldEndTimeError::NotHeld`].
+pub fn drop_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> TxResult<(), HeldEndTimeError> {
     let allowed = access::authorize(tx, &key.0, caller, Permission::Administer)?;
-    let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return reject(HeldEndDateError::NotHeld) };
-    record_drop(tx, &held, &allowed)?;
+    let Some(held_role_end) = tx.get::<HeldRoleEnds>(key)? else { return fail(HeldEndTimeError::NotHeld) };
+    record_drop(tx, &held_role_end, &allowed)?;
     tx.delete::<HeldRoleEnds>(key)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 fn record_drop(
     tx: &mut Tx<'_>,
-    held: &StoredRecord<HeldRoleEnds>,
+    held_role_end: &StoredRecord<HeldRoleEnds>,
     allowed: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
-    let changes = json!({ "role": held.key.2.to_string(), "end_ms": held.row.end_ms });
-    allowed.record_event(tx, "held_end_date.drop_role", &held.key.1.to_string(), changes)
+    let changes = json!({ "role": held_role_end.key.2.to_string(), "end_ms": held_role_end.row.end_ms });
+    allowed.record_event(tx, "held_end_date.drop_role", &held_role_end.key.1.to_string(), changes)
 }
 
 /// Lists at most `limit` held end dates of roles in a realm, or of one user's roles, starting after the key `after`.

@@ -9,18 +9,18 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 
-use super::end_date_record::{HeldEndDates, delete_held_date, record};
-use super::role_end_dates::HeldRoleEnds;
+use super::end_time_record::{HeldEndTimes, delete_held_date, record};
+use super::role_end_times::HeldRoleEnds;
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::group::{self, Membership, MembershipError, MembershipPeriod, Memberships, ROOT};
 use crate::users::user::{self, Provenance, UserStatusError};
-use crate::{TxResult, reject};
+use crate::{TxResult, fail};
 
 /// An error from applying or dropping a held end date. The date stays on the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum HeldEndDateError {
+pub enum HeldEndTimeError {
     /// The date is not on the list.
     #[error("no such end date is held")]
     NotHeld,
@@ -32,7 +32,7 @@ pub enum HeldEndDateError {
     Membership(#[from] MembershipError),
 }
 
-impl ClassifiedError for HeldEndDateError {
+impl ClassifiedError for HeldEndTimeError {
     fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
             Self::NotHeld => (ErrorClass::NotFound, "not-held"),
@@ -46,36 +46,36 @@ impl ClassifiedError for HeldEndDateError {
 /// date in the meantime. A date in the past ends the account or membership immediately.
 ///
 /// # Errors
-/// Inner error: see [`HeldEndDateError`]. Nothing is written in that case.
-pub fn apply_held_end_date(
+/// Inner error: see [`HeldEndTimeError`]. Nothing is written in that case.
+pub fn apply_held_end_time(
     tx: &mut Tx<'_>,
     key: &(RealmId, UserId, GroupId),
     caller: &Caller,
-) -> TxResult<bool, HeldEndDateError> {
+) -> TxResult<bool, HeldEndTimeError> {
     let realm = &key.0;
     let user = key.1;
     let group = key.2;
     access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
-    let applied = !held_end_date_status(tx, &held)?.is_superseded;
+    let Some(held_date) = tx.get::<HeldEndTimes>(key)? else { return fail(HeldEndTimeError::NotHeld) };
+    let applied = !held_end_time_status(tx, &held_date)?.is_superseded;
     if !applied {
-        record(tx, "held_end_date.drop", key, held.row.end_ms, caller)?;
+        record(tx, "held_end_date.drop", key, held_date.row.end_ms, caller)?;
     } else if group == ROOT {
-        if let Err(error) = user::set_end_time(tx, realm, user, Some(held.row.end_ms), caller)?.into_inner() {
-            return reject(error.into());
+        if let Err(error) = user::set_end_time(tx, realm, user, Some(held_date.row.end_ms), caller)?.into_inner() {
+            return fail(error.into());
         }
     } else if let Some(membership) = tx.get::<Memberships>(key)?
-        && let Err(error) = end_membership(tx, key, &membership.row, held.row.end_ms, caller)?
+        && let Err(error) = end_membership(tx, key, &membership.row, held_date.row.end_ms, caller)?
     {
-        return reject(error.into());
+        return fail(error.into());
     }
-    tx.delete::<HeldEndDates>(key)?;
+    tx.delete::<HeldEndTimes>(key)?;
     Ok(TxDecision::Commit(Ok(applied)))
 }
 
 /// The current status of the account, membership or role of a held date.
 #[derive(Clone, Copy, Debug)]
-pub struct HeldEndDateStatus {
+pub struct HeldEndTimeStatus {
     /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was
     /// removed.
     pub current_end_ms: Option<u64>,
@@ -85,17 +85,20 @@ pub struct HeldEndDateStatus {
 }
 
 /// Returns the current status of the account or membership of a held date.
-pub(crate) fn held_end_date_status(
+pub(crate) fn held_end_time_status(
     read: &impl Read,
-    held: &StoredRecord<HeldEndDates>,
-) -> Result<HeldEndDateStatus, AbortError> {
-    let (realm, user, group) = &held.key;
+    held_date: &StoredRecord<HeldEndTimes>,
+) -> Result<HeldEndTimeStatus, AbortError> {
+    let (realm, user, group) = &held_date.key;
     Ok(if *group == ROOT {
         let current_end_ms = user::get(read, realm, *user)?.map(|user| user.row.end_time_ms);
-        HeldEndDateStatus { current_end_ms, is_superseded: current_end_ms != Some(held.row.extended_ms) }
+        HeldEndTimeStatus { current_end_ms, is_superseded: current_end_ms != Some(held_date.row.extended_ms) }
     } else {
-        let current_end_ms = read.get::<Memberships>(&held.key)?.map(|membership| membership.row.ends_ms);
-        HeldEndDateStatus { current_end_ms, is_superseded: current_end_ms.is_none_or(|end| !held.row.applies_to(end)) }
+        let current_end_ms = read.get::<Memberships>(&held_date.key)?.map(|membership| membership.row.ends_ms);
+        HeldEndTimeStatus {
+            current_end_ms,
+            is_superseded: current_end_ms.is_none_or(|end| !held_date.row.applies_to(end)),
+        }
     })
 }
 
@@ -120,15 +123,15 @@ fn end_membership(
 /// Removes a date from the list permanently. The account or membership keeps its current end date, if any.
 ///
 /// # Errors
-/// Inner error: [`HeldEndDateError::NotHeld`].
-pub fn drop_held_end_date(
+/// Inner error: [`HeldEndTimeError::NotHeld`].
+pub fn drop_held_end_time(
     tx: &mut Tx<'_>,
     key: &(RealmId, UserId, GroupId),
     caller: &Caller,
-) -> TxResult<(), HeldEndDateError> {
+) -> TxResult<(), HeldEndTimeError> {
     access::authorize(tx, &key.0, caller, Permission::Administer)?;
-    let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
-    delete_held_date(tx, &held, caller)?;
+    let Some(held_date) = tx.get::<HeldEndTimes>(key)? else { return fail(HeldEndTimeError::NotHeld) };
+    delete_held_date(tx, &held_date, caller)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -136,16 +139,16 @@ pub fn drop_held_end_date(
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list_held_end_dates(
+pub(crate) fn list_held_end_times(
     view: &View<'_>,
     realm: &RealmId,
     user_filter: Option<UserId>,
     after: Option<&(RealmId, UserId, GroupId)>,
     limit: usize,
-) -> Result<Vec<StoredRecord<HeldEndDates>>, AbortError> {
+) -> Result<Vec<StoredRecord<HeldEndTimes>>, AbortError> {
     match user_filter {
-        Some(user) => view.scan::<HeldEndDates>(&(realm.clone(), user), after, limit),
-        None => view.scan::<HeldEndDates>(realm, after, limit),
+        Some(user) => view.scan::<HeldEndTimes>(&(realm.clone(), user), after, limit),
+        None => view.scan::<HeldEndTimes>(realm, after, limit),
     }
 }
 
@@ -153,7 +156,7 @@ pub(crate) fn list_held_end_dates(
 ///
 /// # Errors
 /// When storage fails.
-pub fn count_held_end_dates(view: &View<'_>, limit: usize) -> Result<usize, AbortError> {
-    let dates = view.scan::<HeldEndDates>(&(), None, limit)?.len();
-    Ok(dates + view.scan::<HeldRoleEnds>(&(), None, limit - dates)?.len())
+pub fn count_held_end_times(view: &View<'_>, limit: usize) -> Result<usize, AbortError> {
+    let date_count = view.scan::<HeldEndTimes>(&(), None, limit)?.len();
+    Ok(date_count + view.scan::<HeldRoleEnds>(&(), None, limit - date_count)?.len())
 }

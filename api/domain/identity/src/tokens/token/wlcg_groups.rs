@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn order_of_the_scopes_is_the_order_of_the_groups() {
         let cms = ["cms", "cms/ALARM?", "cms/uscms?"];
-        let many = ["atlas", "atlas/prod", "cms", "cms/uscms?"];
+        let many_groups = ["atlas", "atlas/prod", "cms", "cms/uscms?"];
         for (scopes, memberships, expected) in [
             // The profile's three examples.
             ("wlcg.groups", &cms[..], &["/cms"][..]),
@@ -99,9 +99,9 @@ mod tests {
             ("wlcg.groups:/cms/us", &cms, &["/cms"]),
             ("wlcg.groups:/lhcb", &[], &[]),
             // No group appears twice.
-            ("wlcg.groups:/cms wlcg.groups", &many, &["/cms", "/atlas", "/atlas/prod"]),
-            ("wlcg.groups wlcg.groups:/cms", &many, &["/atlas", "/atlas/prod", "/cms"]),
-            ("wlcg.groups:/cms/uscms", &many, &["/cms/uscms", "/atlas", "/atlas/prod", "/cms"]),
+            ("wlcg.groups:/cms wlcg.groups", &many_groups, &["/cms", "/atlas", "/atlas/prod"]),
+            ("wlcg.groups wlcg.groups:/cms", &many_groups, &["/atlas", "/atlas/prod", "/cms"]),
+            ("wlcg.groups:/cms/uscms", &many_groups, &["/cms/uscms", "/atlas", "/atlas/prod", "/cms"]),
         ] {
             assert_eq!(select(&ScopeList::parse(scopes).unwrap(), &groups(memberships)), expected, "{scopes}");
         }

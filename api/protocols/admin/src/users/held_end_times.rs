@@ -7,11 +7,11 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
-use woad_identity::restore::{self, HeldEndDates, HeldRoleEnds, HeldRoleKey};
+use woad_identity::restore::{self, HeldEndTimes, HeldRoleEnds, HeldRoleKey};
 use woad_identity::transaction_step::{OperationError, TransactionStep};
 use woad_identity::users::admin_role::{AnyRole, RoleHolder};
 use woad_identity::users::group::ROOT;
-use woad_identity::{Caller, GroupId, RealmId, UserId};
+use woad_identity::{Caller, GroupId, RealmId, RecordKey as _, UserId};
 
 use super::UserRef;
 use crate::call::{AdminCall, ClusterCall, bad_request};
@@ -23,18 +23,18 @@ const MAX_PAGE: usize = 100;
 const ROLE_CURSOR: &str = "role-";
 
 /// The key of a held date in either table.
-enum HeldEndDateKey {
+enum HeldEndTimeKey {
     Date((RealmId, UserId, GroupId)),
     Role(HeldRoleKey),
 }
 
 /// A position in the list.
-enum HeldEndDateCursor {
+enum HeldEndTimeCursor {
     Date(UserId, GroupId),
     Role(RoleHolder, AnyRole),
 }
 
-impl HeldEndDateKey {
+impl HeldEndTimeKey {
     fn to_cursor(&self) -> String {
         match self {
             Self::Date((_, user, group)) => format!("{user}/{group}"),
@@ -45,7 +45,7 @@ impl HeldEndDateKey {
     }
 }
 
-impl HeldEndDateCursor {
+impl HeldEndTimeCursor {
     fn parse(text: &str) -> Option<Self> {
         if let Some(hex) = text.strip_prefix(ROLE_CURSOR) {
             let (holder, role) = <(RoleHolder, AnyRole)>::from_bytes(&HEXLOWER.decode(hex.as_bytes()).ok()?).ok()?;
@@ -59,7 +59,7 @@ impl HeldEndDateCursor {
 /// An end date that is on hold.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "HeldView")]
-struct HeldEndDateView {
+struct HeldEndTimeView {
     /// The user's ID; empty for a role that a group holds.
     user: String,
     /// Absent if the user no longer exists.
@@ -87,11 +87,11 @@ struct HeldEndDateView {
     superseded: bool,
 }
 
-impl HeldEndDateView {
-    fn new(access: ReadAccess<'_, View<'_>>, record: &StoredRecord<HeldEndDates>) -> Result<Self, AbortError> {
+impl HeldEndTimeView {
+    fn new(access: ReadAccess<'_, View<'_>>, record: &StoredRecord<HeldEndTimes>) -> Result<Self, AbortError> {
         let (_, user, group) = record.key;
         let group = Some(group).filter(|group| *group != ROOT);
-        let status = access.held_end_date_status(record)?;
+        let status = access.held_end_time_status(record)?;
         Ok(Self {
             user: user.to_string(),
             user_name: access.user(user)?.map(|user| user.row.user_name),
@@ -128,8 +128,8 @@ impl HeldEndDateView {
 /// One page of held end dates.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "HeldPage")]
-pub(crate) struct HeldEndDatePage {
-    held: Vec<HeldEndDateView>,
+pub(crate) struct HeldEndTimePage {
+    held: Vec<HeldEndTimeView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
@@ -138,56 +138,57 @@ pub(crate) struct HeldEndDatePage {
 /// An end date that stays on hold.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "KeptView")]
-struct KeptEndDateView {
+struct KeptEndTimeView {
     #[serde(flatten)]
-    held: HeldEndDateView,
-    why: String,
+    held: HeldEndTimeView,
+    #[serde(rename = "why")]
+    reason: String,
 }
 
 /// The result of applying or dropping one page of held end dates.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Settled")]
-pub(crate) struct ResolveHeldEndDatesResponse {
+pub(crate) struct ResolveHeldEndTimesResponse {
     /// The number of dates that apply again.
     applied: usize,
     /// The number of dates that were discarded. For `drop` this is all of them; for `apply`, those whose account or
     /// membership was removed or given another end date since the restore.
     dropped: usize,
     /// The discarded dates, as they were listed before this request.
-    dropped_dates: Vec<HeldEndDateView>,
+    dropped_dates: Vec<HeldEndTimeView>,
     /// The dates that cannot be reapplied, with the reasons.
-    kept: Vec<KeptEndDateView>,
+    kept: Vec<KeptEndTimeView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
 /// Loads the requested page of dates, each with its key, and returns it with the cursor for the next page.
-async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndDateKey, HeldEndDateView)>, Option<String>), Problem> {
+async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndTimeKey, HeldEndTimeView)>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after = call.query_param("after").map(|text| {
-        HeldEndDateCursor::parse(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page"))
+        HeldEndTimeCursor::parse(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page"))
     });
     let after = after.transpose()?;
     let user_ref = call.query_param("user").map(UserRef::parse_lenient);
     call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
-        let user_filter = user_ref.as_ref().map(|user_ref| user_ref.load(access)).transpose()?.map(|user| user.key.1);
+        let user_filter = user_ref.as_ref().map(|user_ref| user_ref.load(access)).transpose()?.map(|user| user.id());
         let (dates, after_role) = match &after {
-            None => (access.held_end_dates(user_filter, None, count)?, None),
-            Some(HeldEndDateCursor::Date(user, group)) => {
-                (access.held_end_dates(user_filter, Some((*user, *group)), count)?, None)
+            None => (access.held_end_times(user_filter, None, count)?, None),
+            Some(HeldEndTimeCursor::Date(user, group)) => {
+                (access.held_end_times(user_filter, Some((*user, *group)), count)?, None)
             }
-            Some(HeldEndDateCursor::Role(holder, role)) => (Vec::new(), Some((*holder, role.clone()))),
+            Some(HeldEndTimeCursor::Role(holder, role)) => (Vec::new(), Some((*holder, role.clone()))),
         };
         let roles = access.held_role_expiries(user_filter, after_role, count - dates.len())?;
         let dates = dates
             .iter()
-            .map(|record| Ok((HeldEndDateKey::Date(record.key.clone()), HeldEndDateView::new(access, record)?)));
+            .map(|record| Ok((HeldEndTimeKey::Date(record.key.clone()), HeldEndTimeView::new(access, record)?)));
         let roles = roles
             .iter()
-            .map(|record| Ok((HeldEndDateKey::Role(record.key.clone()), HeldEndDateView::from_role(access, record)?)));
+            .map(|record| Ok((HeldEndTimeKey::Role(record.key.clone()), HeldEndTimeView::from_role(access, record)?)));
         let entries = dates.chain(roles).collect::<Result<Vec<_>, AbortError>>()?;
         let next = entries.last().filter(|_| entries.len() == count).map(|(key, _)| key.to_cursor());
         Ok((entries, next))
@@ -196,25 +197,25 @@ async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndDateKey, HeldEndDa
 }
 
 /// Handles `GET /v1/realms/{realm}/held-end-dates`.
-pub(crate) async fn list(call: AdminCall) -> Result<Json<HeldEndDatePage>, Problem> {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<HeldEndTimePage>, Problem> {
     let (entries, next) = load_page(&call).await?;
-    Ok(Json(HeldEndDatePage { held: entries.into_iter().map(|(_, view)| view).collect(), next }))
+    Ok(Json(HeldEndTimePage { held: entries.into_iter().map(|(_, view)| view).collect(), next }))
 }
 
 /// Handles `POST /v1/realms/{realm}/held-end-dates/apply`.
-pub(crate) async fn apply(call: AdminCall) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
+pub(crate) async fn apply(call: AdminCall) -> Result<Json<ResolveHeldEndTimesResponse>, Problem> {
     resolve_page(&call, |tx, key, caller| match key {
-        HeldEndDateKey::Date(key) => restore::apply_held_end_date(tx, key, caller).into_result(),
-        HeldEndDateKey::Role(key) => restore::apply_held_role_end(tx, key, caller).into_result(),
+        HeldEndTimeKey::Date(key) => restore::apply_held_end_time(tx, key, caller).into_result(),
+        HeldEndTimeKey::Role(key) => restore::apply_held_role_end(tx, key, caller).into_result(),
     })
     .await
 }
 
 /// Handles `POST /v1/realms/{realm}/held-end-dates/drop`.
-pub(crate) async fn drop_held(call: AdminCall) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
+pub(crate) async fn drop_held(call: AdminCall) -> Result<Json<ResolveHeldEndTimesResponse>, Problem> {
     resolve_page(&call, |tx, key, caller| match key {
-        HeldEndDateKey::Date(key) => restore::drop_held_end_date(tx, key, caller).into_result().map(|()| false),
-        HeldEndDateKey::Role(key) => restore::drop_held_role_end(tx, key, caller).into_result().map(|()| false),
+        HeldEndTimeKey::Date(key) => restore::drop_held_end_time(tx, key, caller).into_result().map(|()| false),
+        HeldEndTimeKey::Role(key) => restore::drop_held_role_end(tx, key, caller).into_result().map(|()| false),
     })
     .await
 }
@@ -222,11 +223,11 @@ pub(crate) async fn drop_held(call: AdminCall) -> Result<Json<ResolveHeldEndDate
 /// Removes the dates of one page from the list, one at a time. `action` returns whether a date applies again.
 async fn resolve_page(
     call: &ClusterCall,
-    action: impl Fn(&mut Tx<'_>, &HeldEndDateKey, &Caller) -> Result<bool, OperationError> + Send + Sync,
-) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
+    action: impl Fn(&mut Tx<'_>, &HeldEndTimeKey, &Caller) -> Result<bool, OperationError> + Send + Sync,
+) -> Result<Json<ResolveHeldEndTimesResponse>, Problem> {
     let (entries, next) = load_page(call).await?;
     let mut summary =
-        ResolveHeldEndDatesResponse { applied: 0, dropped: 0, dropped_dates: Vec::new(), kept: Vec::new(), next };
+        ResolveHeldEndTimesResponse { applied: 0, dropped: 0, dropped_dates: Vec::new(), kept: Vec::new(), next };
     for (key, view) in entries {
         let result = call.transact(|tx| match action(tx, &key, &call.caller) {
             Ok(applied) => Ok(Ok(applied)),
@@ -236,7 +237,7 @@ async fn resolve_page(
         match result.await?.value {
             Ok(true) => summary.applied += 1,
             Ok(false) => summary.dropped_dates.push(view),
-            Err(reason) => summary.kept.push(KeptEndDateView { held: view, why: reason }),
+            Err(reason) => summary.kept.push(KeptEndTimeView { held: view, reason }),
         }
     }
     summary.dropped = summary.dropped_dates.len();

@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read as _, RecordSet as _, StoredRecord, Tx};
 
-use super::end_date_record::{HeldDatesOfUser, HeldEndDate, HeldEndDates, record};
+use super::end_time_record::{HeldDatesOfUser, HeldEndTime, HeldEndTimes, record};
 use crate::access::Caller;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::group::Memberships;
@@ -13,8 +13,8 @@ pub(crate) fn pending_held_date(
     tx: &Tx<'_>,
     key: &(RealmId, UserId, GroupId),
     ends_ms: u64,
-) -> Result<Option<StoredRecord<HeldEndDates>>, AbortError> {
-    Ok(tx.get::<HeldEndDates>(key)?.filter(|held| held.row.applies_to(ends_ms)))
+) -> Result<Option<StoredRecord<HeldEndTimes>>, AbortError> {
+    Ok(tx.get::<HeldEndTimes>(key)?.filter(|held| held.row.applies_to(ends_ms)))
 }
 
 /// A change of a membership's end date to that of the membership in the parent group. Zero means no end date.
@@ -38,9 +38,9 @@ pub(crate) fn keep_held_dates(
         return Ok(());
     }
     for end in ends {
-        if let Some(held) = pending_held_date(tx, &(realm.clone(), user, end.group), end.old_ms)? {
+        if let Some(held_date) = pending_held_date(tx, &(realm.clone(), user, end.group), end.old_ms)? {
             // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-            let _ = tx.put::<HeldEndDates>(held.key, HeldEndDate { inherited_ms: end.new_ms, ..held.row })?;
+            let _ = tx.put::<HeldEndTimes>(held_date.key, HeldEndTime { inherited_ms: end.new_ms, ..held_date.row })?;
         }
     }
     Ok(())
@@ -55,12 +55,12 @@ pub(crate) fn copy_held_date(
     caller: &Caller,
 ) -> Result<(), AbortError> {
     let Some(ends_ms) = tx.get::<Memberships>(moved)?.map(|membership| membership.row.ends_ms) else { return Ok(()) };
-    let Some(held) = pending_held_date(tx, moved, ends_ms)? else { return Ok(()) };
+    let Some(held_date) = pending_held_date(tx, moved, ends_ms)? else { return Ok(()) };
     for parent in new_parents {
         let key = (moved.0.clone(), moved.1, *parent);
-        record(tx, "held_end_date.hold", &key, held.row.end_ms, caller)?;
+        record(tx, "held_end_date.hold", &key, held_date.row.end_ms, caller)?;
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        let _ = tx.put::<HeldEndDates>(key, held.row.clone())?;
+        let _ = tx.put::<HeldEndTimes>(key, held_date.row.clone())?;
     }
     Ok(())
 }

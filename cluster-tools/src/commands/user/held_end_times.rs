@@ -3,7 +3,7 @@
 use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
-use woad_admin_api::user::{APPLY_HELD_END_DATES, DROP_HELD_END_DATES, HELD_END_DATES};
+use woad_admin_api::user::{APPLY_HELD_END_TIMES, DROP_HELD_END_TIMES, HELD_END_TIMES};
 
 use crate::admin::{ApiCall, Paginator};
 use crate::commands::OperatorContext;
@@ -12,7 +12,7 @@ use crate::error::CliError;
 use crate::table::{array_field, format_cell, render_columns};
 
 #[derive(Args)]
-pub(crate) struct HeldEndDatesArgs {
+pub(crate) struct HeldEndTimesArgs {
     /// Realm ID.
     realm: String,
     /// Include only this user's end dates, by ID or user name.
@@ -30,7 +30,7 @@ pub(crate) struct HeldEndDatesArgs {
     confirmation: ConfirmationArgs,
 }
 
-impl HeldEndDatesArgs {
+impl HeldEndTimesArgs {
     fn build_request(&self, endpoint: &Endpoint) -> ApiCall {
         let call = ApiCall::new(endpoint, &[&self.realm]);
         self.user.iter().fold(call, |call, user| call.query("user", user))
@@ -56,13 +56,13 @@ fn build_row(entry: &Value) -> Vec<String> {
     vec![format_cell(entry, user), subject, format_cell(entry, "end_ms")]
 }
 
-fn render_held(held: &[Value]) -> String {
+fn render_held(held_entries: &[Value]) -> String {
     let to_row = |entry: &Value| {
         [build_row(entry), vec![format_cell(entry, "extended_ms"), format_cell(entry, "superseded")]].concat()
     };
     let headings = [COLUMNS.as_slice(), &["CURRENT END TIME", "SUPERSEDED"]].concat();
-    let table = render_columns(&headings, &held.iter().map(to_row).collect::<Vec<_>>());
-    if held.iter().any(|entry| entry.get("superseded") == Some(&Value::Bool(true))) {
+    let table = render_columns(&headings, &held_entries.iter().map(to_row).collect::<Vec<_>>());
+    if held_entries.iter().any(|entry| entry.get("superseded") == Some(&Value::Bool(true))) {
         format!(
             "{table}\n--apply drops superseded dates: the account, membership or role was removed or has a new end date.\n"
         )
@@ -82,27 +82,28 @@ fn group_name(entry: &Value) -> String {
     format_cell(entry, if entry.get("group_name").is_some() { "group_name" } else { "group" })
 }
 
-pub(crate) async fn run(operator: &OperatorContext, args: &HeldEndDatesArgs) -> Result<(), CliError> {
+pub(crate) async fn run(operator: &OperatorContext, args: &HeldEndTimesArgs) -> Result<(), CliError> {
     let scope = args.describe_scope();
     if args.apply {
         let prompt =
             format!("Apply the held end dates of {scope}? Anything already past its end date expires immediately.");
-        operator.confirm(&args.confirmation, args.build_request(&HELD_END_DATES), &prompt).await?;
-        return apply_or_drop(operator, args, &APPLY_HELD_END_DATES).await;
+        operator.confirm(&args.confirmation, args.build_request(&HELD_END_TIMES), &prompt).await?;
+        return apply_or_drop(operator, args, &APPLY_HELD_END_TIMES).await;
     }
     if args.drop {
         let prompt = format!("Drop the held end dates of {scope} permanently?");
-        operator.confirm(&args.confirmation, args.build_request(&HELD_END_DATES), &prompt).await?;
-        return apply_or_drop(operator, args, &DROP_HELD_END_DATES).await;
+        operator.confirm(&args.confirmation, args.build_request(&HELD_END_TIMES), &prompt).await?;
+        return apply_or_drop(operator, args, &DROP_HELD_END_TIMES).await;
     }
-    let held = Paginator::new(&operator.admin, "held", || args.build_request(&HELD_END_DATES)).fetch_all().await?;
-    operator.output.print(&json!({ "held": held }), |output| render_held(array_field(output, "held")))
+    let held_entries =
+        Paginator::new(&operator.admin, "held", || args.build_request(&HELD_END_TIMES)).fetch_all().await?;
+    operator.output.print(&json!({ "held": held_entries }), |output| render_held(array_field(output, "held")))
 }
 
 /// Applies or drops all selected end dates, page by page.
 async fn apply_or_drop(
     operator: &OperatorContext,
-    args: &HeldEndDatesArgs,
+    args: &HeldEndTimesArgs,
     endpoint: &Endpoint,
 ) -> Result<(), CliError> {
     let mut applied = 0;
@@ -144,8 +145,9 @@ mod tests {
         let held_date =
             |name, superseded| json!({ "user_name": name, "role": "auditor", "end_ms": 1, "superseded": superseded });
         let listed = render_held(&[held_date("alice", false), held_date("bob", true)]);
-        let marks: Vec<_> = listed.lines().take(3).filter_map(|line| line.split_whitespace().last()).collect();
-        assert_eq!(marks, ["SUPERSEDED", "no", "yes"]);
+        let superseded_column: Vec<_> =
+            listed.lines().take(3).filter_map(|line| line.split_whitespace().last()).collect();
+        assert_eq!(superseded_column, ["SUPERSEDED", "no", "yes"]);
         assert!(listed.contains("--apply drops") && !render_held(&[held_date("alice", false)]).contains("--apply"));
         let dropped = render_dropped(&[held_date("bob", true)]);
         assert!(dropped.contains("bob") && dropped.contains("role auditor"), "{dropped}");

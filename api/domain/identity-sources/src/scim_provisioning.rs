@@ -12,7 +12,7 @@ use woad_identity::users::group::{
 use woad_identity::users::user::{
     self, CreateUserError, NewUser, Provenance, SourceLink, UpdateUserError, User, UserPatch, Users, changed_fields,
 };
-use woad_identity::{Caller, ClassifiedError, ErrorClass, GroupId, RealmId, TxResult, UserId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey as _, TxResult, UserId};
 use woad_settings::identity_source;
 
 use crate::source::SourceConfig;
@@ -111,12 +111,12 @@ impl ScimSource {
         old: Option<&StoredRecord<Users>>,
     ) -> Result<Option<UserPatch>, AbortError> {
         let source = &self.source;
-        let own_id = old.map(|old| old.key.1);
+        let own_id = old.map(|old| old.id());
         let login = fields.user_name.as_deref().unwrap_or_default();
         let id = fields.external_id.as_deref().unwrap_or_default();
         for identity in [SourceLink::login_key(&source.id, login), SourceLink::external_id_key(&source.id, id)] {
             if domain_user::find_by_identity(read, &source.realm, identity)?
-                .is_some_and(|other| Some(other.key.1) != own_id)
+                .is_some_and(|other| Some(other.id()) != own_id)
             {
                 return Ok(None);
             }
