@@ -27,7 +27,6 @@ pub(crate) struct CpuUsage {
 /// The thing that requests wait for when no CPU is saturated.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum WaitCause {
-    /// The previous request.
     PreviousRequest,
     /// A disk flush.
     Flush,

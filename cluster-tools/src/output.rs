@@ -12,7 +12,6 @@ use serde_json::Value;
 use crate::error::CliError;
 use crate::units::format_duration;
 
-/// The output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum OutputFormat {
     // No documentation comments here: clap would give each value a paragraph in every command's help.

@@ -194,7 +194,7 @@ fn held_end_times_are_listed_applied_and_dropped() {
     assert!(exit_code(&unasked) != 0 && stderr_of(&unasked).contains("--yes"), "{}", stderr_of(&unasked));
     let node = FakeNode::with_response(200, &settled.to_string());
     let applied = stdout_of(&run(node.socket(), "user held-end-times --realm vo --apply --yes"));
-    assert_eq!(applied, "end dates: 2 applied, 1 dropped\nalice remains on hold: the reason\n");
+    assert_eq!(applied, "end times: 2 applied, 1 dropped\nalice remains on hold: the reason\n");
     assert_eq!(exit_code(&run(node.socket(), "user held-end-times vo --drop --yes")), 0);
     assert_eq!(node.requests(), ["POST /v1/realms/vo/held-end-dates/apply", "POST /v1/realms/vo/held-end-dates/drop"]);
 }

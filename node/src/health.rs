@@ -7,8 +7,8 @@ use serde_json::{Map, Value, json};
 
 use crate::phase::NodePhase;
 
-/// A quorum must have responded within this time. A partitioned node leaves the load balancer in less than 2 s, but an
-/// election (400 to 800 ms) is not enough to make it leave.
+/// A quorum must have responded within this time. A partitioned node becomes unready in less than 2 s, so that the load
+/// balancer stops sending it requests, but a node stays ready during an election (400 to 800 ms).
 pub const MAX_QUORUM_AGE: Duration = Duration::from_millis(1500);
 /// The maximum number of committed entries that wait to be applied: well under a second's worth.
 pub const MAX_APPLY_LAG: u64 = 10_000;

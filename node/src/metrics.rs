@@ -76,7 +76,7 @@ pub struct NodeMetrics {
     pub voms: woad_voms::VomsMetrics,
     /// The leader's jobs.
     pub jobs: JobMetrics,
-    /// Backups.
+    /// The backup schedule and its results.
     pub backups: BackupMetrics,
     /// Rejected operations.
     pub rejections: RejectionMetrics,

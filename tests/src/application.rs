@@ -29,7 +29,7 @@ pub enum ClientType {
 /// The tokens of a successful token response.
 #[derive(Clone, Debug)]
 pub struct TokenSet {
-    /// The access token.
+    /// The access token, which every successful response has.
     pub access_token: String,
     /// The refresh token, or an empty string if none was issued.
     pub refresh_token: String,

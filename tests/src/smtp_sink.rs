@@ -10,7 +10,7 @@ use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 
-/// A received email.
+/// An email that the sink has accepted over SMTP.
 #[derive(Clone, Debug, Default)]
 pub struct ReceivedEmail {
     /// The envelope recipient.

@@ -16,7 +16,7 @@ pub struct TestUser {
     pub id: String,
     /// The user name to enter on the login page.
     pub user_name: String,
-    /// The password.
+    /// The password to enter on the login page.
     pub password: String,
 }
 

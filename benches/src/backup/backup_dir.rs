@@ -39,7 +39,6 @@ impl BackupDir {
         Ok(command)
     }
 
-    /// Creates a backup.
     pub(super) fn create_backup(&self, node: &Node) -> anyhow::Result<BackupStats> {
         let mut command = self.backup_command(node)?;
         let start = Instant::now();

@@ -157,7 +157,7 @@ fn render_signatures(signatures: &[Value]) -> String {
     )
 }
 
-/// Describes the effect of a change on users; `None` if it has none.
+/// Describes the effect of a change on users; `None` if the change does not affect them.
 fn describe_effect(response: &Value) -> Option<String> {
     let number_field = |name: &str| response.get(name).and_then(Value::as_u64);
     let format_user_count = |count: u64| units::pluralise(count, "user");

@@ -50,8 +50,8 @@ pub(crate) struct ShowExchangePolicyArgs {
 
 #[derive(Clone, Copy, PartialEq, ValueEnum)]
 enum ExchangeRule {
-    /// Permit a client to exchange another client's tokens for its own. The client also needs the token-exchange grant
-    /// type.
+    /// Permit a client to exchange another client's tokens for its own. The client also needs the `token_exchange`
+    /// grant type.
     Permit,
     /// Deny an exchange that another policy permits.
     Deny,

@@ -34,7 +34,7 @@ pub(crate) struct CreateScopeArgs {
     /// Description of what the scope allows, as shown on the consent page.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
-    /// Only operators can assign the scope to a client.
+    /// Only administrators and operators can assign the scope to a client.
     #[arg(long)]
     restricted: bool,
     /// Assign the scope to clients that are created without a list of scopes.
@@ -70,7 +70,7 @@ pub(crate) struct UpdateScopeArgs {
     /// Description of what the scope allows, as shown on the consent page.
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
-    /// Whether only operators can assign the scope to a client.
+    /// Whether only administrators and operators can assign the scope to a client.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     restricted: Option<bool>,
     /// Whether the scope is assigned to clients that are created without a list of scopes.

@@ -7,7 +7,6 @@ use crate::import::records::{RecordKind, RecordLine};
 
 /// The number of users, including the three who can sign in.
 pub(super) const USER_COUNT: usize = 1_000;
-/// The top-level groups.
 const TOP_LEVEL_GROUPS: [&str; 5] = ["atlas", "belle", "cms", "dune", "lhcb"];
 /// The subgroups of each top-level group.
 const SUBGROUPS: [&str; 9] =

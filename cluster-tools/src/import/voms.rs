@@ -298,7 +298,7 @@ fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             .unwrap_or_else(|| vo.find_holder(row_ref.1, vo.issuer(admin.text("ca"))).into_iter().collect());
         let is_root = groups.contains(&format!("/{}", vo.name));
         if !rows.is_empty() && users.is_empty() {
-            plan.reject(row_ref, "no member has this certificate or this role");
+            plan.reject(row_ref, "no user has this certificate or this role");
         } else if !is_root && rows.iter().any(|permission| !is_full(&permission)) {
             plan.reject(row_ref, "partial permissions on a group have no equivalent in Woad");
         }
@@ -404,7 +404,7 @@ pub(crate) fn build_plan(
         let reason = match name.as_str() {
             "audit_event" | "audit_event_data" => "keep the dump for as long as you must retain these audit events",
             "managers" | "managers_groups" => {
-                "these addresses received email about a group; in Woad, the group's managers do"
+                "these email addresses received email about a group; in Woad, the group's managers do"
             }
             _ => "the old server's own bookkeeping",
         };

@@ -41,7 +41,7 @@ pub(crate) struct ExtractSummary {
     pub(crate) omitted_user_ids: BTreeSet<String>,
 }
 
-/// The end dates that are on hold in the copy, by user and group. An entry without a group is the account's end time.
+/// The end times that are on hold in the copy, by user and group. An entry without a group is the account's end time.
 type EndTimes = HashMap<(String, Option<String>), u64>;
 
 /// Writes the selected group or user. A group's ancestors are written too; an import leaves existing groups unchanged.
@@ -145,8 +145,8 @@ fn select_branch(groups: Vec<Value>, root: &str) -> (Vec<Value>, Vec<Value>) {
     groups.partition(|group| is_ancestor(str_field(group, "full_name"), root))
 }
 
-/// Fetches the end dates that a restore has put on hold because they may have been extended since. The records contain
-/// the original dates.
+/// Fetches the end times that a restore has put on hold because they may have been extended since. The records contain
+/// the original end times.
 async fn fetch_held_end_times(admin: &AdminClient, realm: &str) -> Result<EndTimes, CliError> {
     let held_end_times =
         Paginator::new(admin, "held", || ApiCall::new(&user::HELD_END_TIMES, &[realm])).fetch_all().await?;

@@ -308,7 +308,7 @@ pub struct ImportRecord {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ImportRecords")]
 pub struct ImportRecordsRequest {
-    /// The records.
+    /// The records to import: at least 1 and at most 25.
     pub records: Vec<ImportRecord>,
     /// Whether to report the outcomes without writing anything.
     #[serde(default)]

@@ -14,7 +14,7 @@ pub struct RealmScope {
     /// The description of the granted access, shown on the consent page.
     #[serde(default)]
     pub description: String,
-    /// Whether only an operator can assign the scope to a client.
+    /// Whether only administrators and operators can assign the scope to a client.
     #[serde(default)]
     pub restricted: bool,
     /// Whether the scope is assigned to clients that are created without a list of scopes.

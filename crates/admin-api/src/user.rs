@@ -26,7 +26,7 @@ parts! {
     Name { given: String, family: String, middle: String, prefix: String, suffix: String, formatted: String, }
     /// A telephone number.
     Phone { value: String, kind: String, display: String, primary: bool, }
-    /// A photo.
+    /// A photo of the user; `value` is its URL.
     Photo { value: String, kind: String, display: String, primary: bool, }
     /// A postal address.
     Address {
@@ -53,7 +53,7 @@ parts! {
     Role { value: String, kind: String, display: String, primary: bool, }
     /// An attribute: a name and a value.
     Attribute { name: String, value: String, }
-    /// A label.
+    /// A label, identified by its prefix and name.
     Label {
         prefix: String,
         name: String,
@@ -168,7 +168,7 @@ fields! {
         external_id: String,
         /// Attributes, which are included in attribute certificates.
         attributes: Vec<JsonObject<Attribute>>,
-        /// Labels.
+        /// Labels, each with a unique combination of prefix and name.
         labels: Vec<JsonObject<Label>>,
         /// Whether this is a service account, used by a program rather than a human.
         service_account: bool,
@@ -176,9 +176,9 @@ fields! {
         affiliation: String,
         /// The user's organisational details.
         enterprise: JsonObject<Enterprise>,
-        /// Roles.
+        /// The user's roles in other systems.
         roles: Vec<JsonObject<Role>>,
-        /// Entitlements.
+        /// The user's entitlements in other systems.
         entitlements: Vec<JsonObject<Role>>,
         /// The user's identity assurance levels, such as `https://refeds.org/assurance/IAP/medium`.
         assurance: Vec<String>,
@@ -261,7 +261,7 @@ pub struct SetEndTimeRequest {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "SetValue")]
 pub struct SetValueRequest {
-    /// The value.
+    /// The new value, which replaces any previous one.
     pub value: String,
 }
 
@@ -299,7 +299,7 @@ endpoints! {
     SHOW: Get "/v1/realms/{realm}/users/{user}" {"stale"};
     /// Update the specified fields of a user.
     UPDATE: Patch "/v1/realms/{realm}/users/{user}" [Required UserFields];
-    /// Delete a user. On return, the name is free and tokens are invalid on every node. `erase=true`: see erasures.
+    /// Delete a user, freeing the name and revoking tokens on every node. `erase=true` also erases their personal data.
     DELETE: Delete "/v1/realms/{realm}/users/{user}" {"erase"};
     /// Export all data held about a user, to be given to that user.
     EXPORT_DATA: Get "/v1/realms/{realm}/users/{user}/data";

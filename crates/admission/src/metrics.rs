@@ -29,7 +29,7 @@ impl ConnectionMetrics {
             "woad_connections_accepted_total",
             "Accepted connections, by listener.",
         ))?;
-        let help = "Rejected connections, by listener and reason: `source`, the client's address reached its limit; \
+        let help = "Rejected connections, by listener and reason: `source`, the client's IP address reached its limit; \
             `full`, all connection slots are busy; `system`, out of file descriptors or memory.";
         let error = IntCounterVec::new(opts("woad_connections_refused_total", help), &["reason"])?;
         let help = "Connections closed by this node, by listener and reason: `fresh` or `idle`, evicted for a new \

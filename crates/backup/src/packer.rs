@@ -35,7 +35,7 @@ pub enum PackError {
     /// A single write is larger than a part can hold.
     #[error("a write of {0} bytes exceeds the maximum part size of {MAX_PLAINTEXT_BYTES} bytes")]
     InputTooLarge(u64),
-    /// Too many recipients.
+    /// The number of additional recipients exceeds the maximum.
     #[error("{0} additional recipients were given; the maximum is {MAX_RECIPIENTS}")]
     TooManyRecipients(usize),
     /// Nothing was written.

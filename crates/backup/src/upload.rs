@@ -134,7 +134,8 @@ impl BackupTarget {
     /// Writes a segment, reads it back, and compares it. `cluster` is the ID of the cluster that it belongs to.
     ///
     /// # Errors
-    /// As for a backup.
+    /// When the cluster ID is invalid, the target has a different marker or cannot be reached, or the segment cannot be
+    /// written or reads back differently.
     pub async fn put_segment(&self, cluster: &str, segment: BackupObject) -> Result<(), UploadError> {
         let mut upload = BackupUpload::begin(self, cluster).await?;
         upload.put(segment).await

@@ -25,7 +25,7 @@ pub mod tag {
 #[error("malformed or unexpected DER encoding")]
 pub struct DerError;
 
-/// A DER element.
+/// One encoded value, split into its tag and content.
 #[derive(Clone, Copy, Debug)]
 pub struct DerElement<'a> {
     /// The first byte.

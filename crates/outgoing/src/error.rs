@@ -17,15 +17,15 @@ pub enum FetchError {
     /// The host name cannot be resolved.
     #[error("{host} cannot be resolved: {error}")]
     UnresolvedHost {
-        /// The host.
+        /// The host name that was looked up.
         host: String,
         /// The resolver's error.
         error: io::Error,
     },
     /// The host is in a network that requests on behalf of third parties must not reach.
-    #[error("{host} is at {address}, an address of {kind}; to allow it, add its network to `outgoing.allow`")]
+    #[error("{host} is at {address}, an IP address of {kind}; to allow it, add its network to `outgoing.allow`")]
     AddressDenied {
-        /// The host.
+        /// The host that was to be contacted.
         host: String,
         /// One of the host's IP addresses.
         address: IpAddr,
@@ -37,9 +37,9 @@ pub enum FetchError {
         "{host} would be contacted on the non-standard port {port}; to allow it, add its network to `outgoing.allow`"
     )]
     PortDenied {
-        /// The host.
+        /// The host that was to be contacted.
         host: String,
-        /// The port.
+        /// The port that is not allowed.
         port: u16,
     },
     /// The connection or the TLS handshake failed.

@@ -26,7 +26,7 @@ const MAX_PATTERN_BYTES: usize = 256 * 1024;
 /// binding; missing ones are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SamlIdp {
-    /// The entity ID.
+    /// The `entityID`: the URI that identifies the provider.
     pub entity_id: String,
     /// The display names, by language.
     pub names: BTreeMap<String, String>,

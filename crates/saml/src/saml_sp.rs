@@ -19,7 +19,7 @@ const MAX_REQUEST_AGE_SECS: u64 = 3600;
 /// A SAML service provider, as described by its metadata. Endpoints that it does not have are empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SamlSp {
-    /// The entity ID.
+    /// The `entityID`: the URI that identifies the provider.
     #[prost(string, tag = "1")]
     pub entity_id: String,
     /// The assertion consumer service URLs, by index.

@@ -97,8 +97,9 @@ macro_rules! realm_settings {
             #[stored(bool, tag = "13", since = 1, limits = any, right = Operate)]
             include_nbf: bool = false,
 
-            /// Whether access tokens include when and how the user signed in.
-            #[shown(label = "sign-in details in access tokens", option = "include-authn-info", value = Switch)]
+            /// Whether access tokens of the iam and wlcg profiles include the user claims that their scopes release,
+            /// such as name, user name and email.
+            #[shown(label = "user claims in access tokens", option = "include-authn-info", value = Switch)]
             #[stored(bool, tag = "25", since = 1, limits = any, right = Operate)]
             include_authn_info: bool = false,
 
@@ -135,7 +136,8 @@ macro_rules! realm_settings {
             #[stored(string, tag = "38", since = 2, limits = any, right = Operate)]
             certificate_host: String = String::new(),
 
-            /// The users who may register clients, besides operators: `nobody`, `people` (signed-in users) or `anyone`.
+            /// The callers that may use dynamic client registration: `nobody`, `people` (signed-in users) or `anyone`.
+            /// On the command line, `users` means `people`. Administrators and operators can always create clients.
             #[shown(label = "client registration", option = "client-registration", value = Text("POLICY"))]
             #[stored(int32, tag = "28", since = 2, limits = any, right = Operate)]
             client_registration: ClientRegistrationPolicy = ClientRegistrationPolicy::Users,
@@ -199,7 +201,7 @@ macro_rules! realm_settings {
             default_groups: String = String::new(),
 
             /// The users who must use multi-factor authentication: `nobody`, `administrators`, `roles` (every user with
-            /// a role) or `everybody`.
+            /// a role) or `everybody`. On the command line, `none` means `nobody` and `all-users` means `everybody`.
             #[shown(label = "MFA required for", option = "mfa-required-for" | "second-factor-for", value = Text("USERS"))]
             #[stored(int32, tag = "55", since = 3, limits = any, right = Administer)]
             second_factor_for: MfaRequirement = MfaRequirement::Optional,

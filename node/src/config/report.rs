@@ -29,7 +29,7 @@ pub enum Severity {
 /// One finding of a configuration check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConfigFinding {
-    /// The severity.
+    /// Whether the finding is an error, a warning or only information.
     pub severity: Severity,
     /// The key, as `section.key`.
     pub key: String,

@@ -504,7 +504,7 @@ fn message_limits() -> Vec<LimitRow> {
             "the server may never respond",
         ),
         (
-            "Emails to one address triggered by anonymous requests",
+            "Emails to one recipient triggered by anonymous requests",
             email_rate_limit::ADDRESS_BURST.to_string(),
             "then one every 20 minutes: enough for a lost link, but not for a flood",
         ),

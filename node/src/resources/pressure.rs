@@ -16,7 +16,7 @@ pub const SOFT_PERCENT: u64 = 70;
 /// From this percentage of the memory limit upwards, only the minimum load is admitted.
 pub const HARD_PERCENT: u64 = 90;
 
-/// Memory metrics.
+/// Gauges for this process's memory limit and usage.
 #[derive(Clone, Debug)]
 pub struct MemoryMetrics {
     limit: IntGauge,

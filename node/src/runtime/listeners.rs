@@ -75,7 +75,6 @@ impl ListenerTasks {
     }
 }
 
-/// The HTTPS listeners.
 pub(super) struct HttpsListeners {
     listeners: ListenerTasks,
     stop: CancellationToken,

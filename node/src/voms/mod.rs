@@ -58,7 +58,6 @@ pub struct VomsListeners {
     task: JoinHandle<()>,
 }
 
-/// An open listener.
 struct OpenListener {
     address: SocketAddr,
     stop: CancellationToken,

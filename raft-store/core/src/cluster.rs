@@ -112,7 +112,7 @@ pub struct RotationStatus {
 /// The status of the cluster, as seen by one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterStatus {
-    /// The cluster ID.
+    /// The cluster's permanent UUID.
     pub cluster_id: String,
     /// The responding node.
     pub node: NodeId,
@@ -176,7 +176,7 @@ pub struct IssuedJoinToken {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ClusterError {
     /// There is no such member.
-    #[error("node {0} is not a member")]
+    #[error("node {0} is not a cluster member")]
     MemberNotFound(NodeId),
     /// The operation would leave no quorum, or no quorum that is caught up.
     #[error("{0}")]

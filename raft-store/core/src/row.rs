@@ -5,7 +5,7 @@ use prost::Message;
 /// The fields of a record, encoded as tagged bytes. When an older version rewrites a record from a newer version, the
 /// top-level fields that it does not know are preserved.
 pub trait Row: Sized + Clone {
-    /// Encodes the fields.
+    /// Encodes the fields that this version knows as tagged bytes.
     fn encode_fields(&self) -> Vec<u8>;
     /// Decodes the fields, skipping unknown ones.
     ///

@@ -7,7 +7,7 @@ pub enum JoinClusterError {
     #[error("the cluster rejected the join request: {0}")]
     Rejected(String),
     /// No member could be reached.
-    #[error("no member responded: {0}")]
+    #[error("no cluster member responded: {0}")]
     Unreachable(String),
     /// The token is malformed.
     #[error(transparent)]

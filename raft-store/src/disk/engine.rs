@@ -121,5 +121,4 @@ pub(crate) trait Volume: Send + Sync + fmt::Debug {
     fn remove_dir(&self, dir: &Path) -> io::Result<()>;
 }
 
-/// A shared volume.
 pub(crate) type SharedVolume = Arc<dyn Volume>;

@@ -52,7 +52,7 @@ pub struct SurvivorReport {
     pub applied_index: u64,
     /// Whether this node is a voter.
     pub is_voter: bool,
-    /// The other voters.
+    /// The status of each other voter, as this node observed it.
     pub other_voters: Vec<VoterStatus>,
     /// Whether the voters that responded would form a quorum together with this node.
     pub has_quorum: bool,

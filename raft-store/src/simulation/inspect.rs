@@ -15,11 +15,11 @@ use crate::types::members_until_removal;
 /// A log ID: the index, the term and the leader of that term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LogPosition {
-    /// The term.
+    /// The term in which the entry was appended.
     pub term: u64,
     /// The leader of the term.
     pub leader: u64,
-    /// The index.
+    /// The entry's position in the log.
     pub index: u64,
 }
 
@@ -38,7 +38,7 @@ pub struct RaftStatus {
     pub committed: Option<LogPosition>,
     /// The last entry applied.
     pub applied: Option<LogPosition>,
-    /// The index of the last entry in the member's snapshot; zero if it has none.
+    /// The index of the last entry in the member's snapshot; zero if the member has no snapshot.
     pub snapshot_index: u64,
     /// The last entry purged from the member's log.
     pub purged: Option<LogPosition>,

@@ -15,7 +15,7 @@ pub struct ClusterRecord;
 /// The stored fields of the cluster record.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct ClusterRow {
-    /// The cluster ID.
+    /// The cluster's permanent UUID, as text.
     #[prost(string, tag = "1")]
     pub cluster_id: String,
     /// The cluster time at which the cluster was created, in ms.
@@ -51,7 +51,7 @@ pub struct ClusterExistsError;
 pub struct ClusterInfo {
     /// The cluster ID.
     pub id: ClusterId,
-    /// The CA certificate.
+    /// The certificate of the CA that issues the nodes' certificates.
     pub ca_certificate: CertificateDer<'static>,
     /// Whether an operator confirmed that the recovery bundle is in safe custody.
     pub custody_confirmed: bool,

@@ -73,7 +73,7 @@ pub enum JoinTokenRejection {
     #[error("join token's secret is wrong")]
     WrongSecret,
     /// The token is bound to another node's address.
-    #[error("join token is bound to another address")]
+    #[error("join token is bound to another peer address")]
     WrongAddress,
 }
 

@@ -200,9 +200,9 @@ impl PeerTls {
         Timestamp(self.not_after_ms.load(Ordering::Relaxed))
     }
 
-    /// Builds the configuration of the peer listener. A client certificate is optional, because the join call has none;
-    /// every other call must be rejected unless [`Self::peer_identity`] returns a member. A certificate that is
-    /// presented must belong to this cluster.
+    /// Builds the configuration of the peer listener. A client certificate is optional, because a joining node has no
+    /// certificate yet; every other call must be rejected unless [`Self::peer_identity`] returns a member. A
+    /// certificate that is presented must belong to this cluster.
     ///
     /// # Errors
     /// When the provider lacks TLS 1.3.

@@ -59,9 +59,9 @@ impl Table for Rotations {
 /// The target of a rotation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RotationTarget {
-    /// The cluster key.
+    /// The key that wraps the data keys.
     ClusterKey,
-    /// The CA.
+    /// The CA that issues the nodes' certificates.
     Ca,
 }
 

@@ -14,11 +14,11 @@ use serde_json::json;
 /// The signature algorithm of a passkey.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PasskeyAlgorithm {
-    /// ES256.
+    /// ECDSA on P-256 with SHA-256.
     Es256,
-    /// EdDSA.
+    /// Ed25519.
     EdDsa,
-    /// RS256.
+    /// RSA PKCS #1 v1.5 with SHA-256.
     Rs256,
 }
 

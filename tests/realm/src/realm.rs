@@ -126,7 +126,7 @@ impl TestRealm {
         });
     }
 
-    /// Holds the end date of a membership as a restore does. The membership must have inherited the end `meanwhile_ms`.
+    /// Holds the end time of a membership as a restore does. The membership must have inherited the end `meanwhile_ms`.
     pub fn hold_end_time(&self, key: &(RealmId, UserId, GroupId), end_ms: u64, meanwhile_ms: u64) {
         let held_end_time = HeldEndTime { end_ms, held_ms: NOW_MS, extended_ms: 0, inherited_ms: meanwhile_ms };
         self.commit(|tx| tx.put::<HeldEndTimes>(key.clone(), held_end_time.clone()).unwrap().unwrap());

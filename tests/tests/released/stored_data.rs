@@ -112,12 +112,12 @@ async fn released_backup_restores_intact() -> Result<()> {
 
         let node = cluster.node(0)?;
         let realm = facts.get_string("/realm")?;
-        // Only bob has end dates. He also has a role, so they stay in force and must be in the export.
+        // Only bob has end times. He also has a role, so they stay in force and must be in the export.
         let held_end_times: Value =
             serde_json::from_str(&woadctl(node, &["-o", "json", "user", "held-end-dates", &realm])?)?;
         ensure!(
             held_end_times["held"].as_array().is_some_and(Vec::is_empty),
-            "end dates of a user with a role are held: {held_end_dates}"
+            "end times of a user with a role are held: {held_end_dates}"
         );
         facts.check_records(node, &endpoint, true).await.context(release)?;
         facts.check_authentication(&endpoint).await.context(release)?;

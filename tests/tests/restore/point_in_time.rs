@@ -25,7 +25,7 @@ const SUSPENDED_USERS: usize = 20;
 /// The tolerance when comparing the leader's time with that of the requests, which are read one after the other.
 const TOLERANCE: Duration = Duration::from_millis(100);
 const TIMEOUT: Duration = Duration::from_secs(30);
-/// The end date of a guest's account and membership: 1 January 2046.
+/// The end time of a guest's account and membership: 1 January 2046.
 const GUEST_END_MS: u64 = 2_398_377_600_000;
 
 /// The state of the realm before anything goes wrong.
@@ -73,7 +73,7 @@ async fn populate(cluster: &Cluster, dir: &Path) -> Result<InitialState> {
     })
 }
 
-/// Imports a user without a role whose account and membership have an end date.
+/// Imports a user without a role whose account and membership have an end time.
 async fn import_guest(node: &Node, realm: &Realm, dir: &Path) -> Result<()> {
     let records = [
         json!({ "kind": "group", "full_name": "visitors" }),
@@ -85,16 +85,16 @@ async fn import_guest(node: &Node, realm: &Realm, dir: &Path) -> Result<()> {
     woadctl_ok(node, &["import", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await.map(drop)
 }
 
-/// Checks that the guest's two end dates apply again only after an operator reapplies them.
+/// Checks that the guest's two end times apply again only after an operator reapplies them.
 async fn check_held_end_times(node: &Node, realm: &Realm) -> Result<()> {
     let dates_in_force = async || {
         let export = operator::woadctl(node, &["export", "--realm", &realm.id, "--file", "-"]).await?;
         ensure!(export.status.success(), "{}", combined_output(&export));
         Ok(combined_output(&export).matches(&GUEST_END_MS.to_string()).count())
     };
-    ensure!(dates_in_force().await? == 0, "an end date was not held");
+    ensure!(dates_in_force().await? == 0, "an end time was not held");
     let settled = woadctl_ok(node, &["user", "held-end-times", &realm.id, "--apply", "--yes"]).await?;
-    ensure!(dates_in_force().await? == 2, "an end date was not reapplied: {settled}");
+    ensure!(dates_in_force().await? == 2, "an end time was not reapplied: {settled}");
     Ok(())
 }
 

@@ -160,7 +160,7 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
     fixture.cluster.finish().await
 }
 
-/// Her end date passes: an email warns her, and she keeps working during the grace period. After that, her tokens stop
+/// Her end time passes: an email warns her, and she keeps working during the grace period. After that, her tokens stop
 /// working.
 async fn check_expiry(
     fixture: &mut Fixture,

@@ -128,7 +128,7 @@ pub fn delete(
     Ok(unchecked::record_event(tx, &write_access, "organisation.delete", &old.group_id().to_string(), Value::Null)?)
 }
 
-/// An organisation.
+/// A group with its own email domains, branding and identity source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct OrganisationView {
     /// The ID of the organisation's group.

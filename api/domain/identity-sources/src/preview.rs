@@ -19,7 +19,7 @@ use crate::upsert::{AccountChange, UpsertRequest, upsert_user};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "Snapshot")]
 pub struct AccountSnapshot {
-    /// The user name.
+    /// The account's user name in Woad.
     pub user_name: String,
     /// The given name and family name.
     pub name: String,

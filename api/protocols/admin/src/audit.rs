@@ -18,7 +18,6 @@ use crate::path::AuditEventPath;
 /// Maximum number of events per page. An event can take several KiB.
 pub(crate) const MAX_PAGE: usize = 100;
 
-/// An audit event.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "EventView")]
 pub(crate) struct AuditEventView {

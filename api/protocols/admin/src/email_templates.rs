@@ -30,7 +30,6 @@ struct EmailTemplateView {
     values: Vec<TemplateVariableView>,
 }
 
-/// A template variable.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "ValueView")]
 struct TemplateVariableView {

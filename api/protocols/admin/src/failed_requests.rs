@@ -24,7 +24,6 @@ struct FailedRequestRecord {
     reasons: Vec<String>,
 }
 
-/// A failed request.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "FailedRequest")]
 pub(crate) struct FailedRequestView {

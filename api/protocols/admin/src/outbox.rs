@@ -25,7 +25,6 @@ const MAX_PAGE: usize = 100;
 /// Allowed length of a webhook key in bytes, according to the Standard Webhooks specification.
 const WEBHOOK_KEY_LEN: std::ops::RangeInclusive<usize> = 24..=64;
 
-/// An outbox message.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "MessageView")]
 pub(crate) struct OutboxMessageView {

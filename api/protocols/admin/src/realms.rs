@@ -20,7 +20,6 @@ use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};
 use crate::keys::generate_keys;
 use crate::responses::CreatedResponse;
 
-/// A realm.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RealmView {
     id: String,

@@ -26,7 +26,6 @@ use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::path::RegistrationPath;
 use crate::users::{UserRef, to_record_parts};
 
-/// A registration request.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "RegistrationView")]
 pub(crate) struct RegistrationRequestView {

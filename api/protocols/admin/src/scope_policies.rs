@@ -24,7 +24,6 @@ use crate::users::UserRef;
 const PARENTS_OPEN_WARNING: &str = "a token for a parent directory still covers the denied path; set block_parents \
     (woadctl policy update --block-parents true) to deny those scopes too";
 
-/// A scope policy.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "PolicyView")]
 pub(crate) struct ScopePolicyView {

@@ -21,7 +21,6 @@ pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     table.with(&Operation::get("/iam/audit/events", "Search the audit log").query(QUERY_PARAMS), search)
 }
 
-/// An audit event.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(rename = "AuditEvent")]
 struct AuditEventView {

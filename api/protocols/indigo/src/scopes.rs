@@ -32,7 +32,6 @@ pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     )
 }
 
-/// A scope.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct ScopeView {

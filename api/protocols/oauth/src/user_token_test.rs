@@ -341,7 +341,6 @@ async fn revoking_refresh_token_revokes_its_access_tokens() {
     assert_eq!(fixture.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()));
 }
 
-/// Userinfo.
 #[tokio::test]
 async fn userinfo_requires_a_user_access_token() {
     let fixture = Fixture::with_user();

@@ -16,7 +16,7 @@ use crate::services::Services;
 
 impl Services {
     /// Checks the throttle, and must be called before a credential is verified. The request's outcome is then counted
-    /// against the client's IP address. A client on a Unix socket has none, and is not throttled.
+    /// against the client's IP address. A client on a Unix socket has no IP address, and is not throttled.
     ///
     /// # Errors
     /// [`HttpRequestError::Throttled`].

@@ -76,7 +76,7 @@ impl DeviceFlowLimiter {
             .map_err(|throttled| {
                 let error = OAuthError::new(
                     OAuthErrorCode::TemporarilyUnavailable,
-                    format!("Too many {resource} for this address"),
+                    format!("Too many {resource} for this IP address"),
                 );
                 error.with_status(StatusCode::TOO_MANY_REQUESTS).with_retry_after(throttled.retry_after.as_secs() + 1)
             })?;

@@ -20,9 +20,9 @@ const MAX_HOPS: usize = 16;
 /// The header that the proxies append to. Only this header is read, because the other one would come from the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ForwardedHeader {
-    /// `X-Forwarded-For`.
+    /// The conventional `X-Forwarded-For`: a comma-separated list of IP addresses.
     XForwardedFor,
-    /// `Forwarded`.
+    /// The standard `Forwarded` (RFC 7239).
     Forwarded,
 }
 

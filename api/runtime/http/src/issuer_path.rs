@@ -1,4 +1,4 @@
-//! Routing for URLs under the path of an issuer that has one. It applies only when no route matches the path directly.
+//! Routing for URLs under the path of an issuer URL. It applies only when no route matches the path directly.
 
 use axum::Router;
 use axum::extract::Request;

@@ -49,7 +49,7 @@ impl From<PasswordPoolError> for UnavailableError {
     }
 }
 
-/// A permit for a sign-in to be counted and hashed. It is released when dropped.
+/// A permit to count a sign-in attempt against the sign-in throttle and hash its password. It is released when dropped.
 #[derive(Debug)]
 pub struct SignInPermit {
     _queued: OwnedSemaphorePermit,
@@ -63,8 +63,8 @@ pub struct PasswordPool {
     threads: Arc<Semaphore>,
     /// One permit per waiting or running hash.
     slots: Arc<Semaphore>,
-    /// One permit per active sign-in. There are two per thread, so that one sign-in is counted while the other is
-    /// hashed.
+    /// One permit per active sign-in. There are two per thread, so that one attempt is counted against the throttle
+    /// while the other's password is hashed.
     active_sign_ins: Arc<Semaphore>,
     /// One permit per waiting or active sign-in.
     queued_sign_ins: Arc<Semaphore>,

@@ -9,7 +9,7 @@ const QUIET_ZONE: usize = 4;
 /// Size of a module in pixels, unless the image is scaled.
 const PIXELS_PER_MODULE: usize = 4;
 
-/// A QR code.
+/// A QR code, ready to be drawn as SVG.
 #[derive(Clone, PartialEq, Eq)]
 pub struct QrCode {
     /// The width and height, in modules.

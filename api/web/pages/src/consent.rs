@@ -189,7 +189,7 @@ fn remember_options(lang: Lang, scopes: &ScopeList) -> Vec<RememberOption> {
         .into()
 }
 
-/// Describes for the user where the code is sent: the redirect URI's host or, if it has none, its scheme.
+/// Describes for the user where the code is sent: the redirect URI's host or, if it has no host, its scheme.
 fn describe_redirect_target(redirect_uri: &str) -> String {
     let url = Url::parse(redirect_uri).ok();
     let host = url.as_ref().and_then(|url| url.host_str().map(str::to_owned));

@@ -103,7 +103,6 @@ impl Fixture {
         self.realm.insert_user(UserId([id; 16]), name, &format!("{name} <b>"), Some(password_hash()));
     }
 
-    /// Creates a user without a password.
     pub(crate) fn create_user_without_password(&self, name: &str, id: u8) {
         self.realm.insert_user(UserId([id; 16]), name, name, None);
     }

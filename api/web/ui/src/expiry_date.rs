@@ -1,4 +1,4 @@
-//! Parses and formats expiry dates, which users enter as the last valid day.
+//! Parses and formats end times, which users enter as the last valid day.
 
 use time::macros::format_description;
 use time::{Date, Month, OffsetDateTime, Time};

@@ -21,8 +21,8 @@ pub async fn create_continuation(request: &PageRequest, url: &str) -> Result<Str
         .await
 }
 
-/// Returns the browser's session. A user who has none, or whose privileges need a second factor, is redirected and
-/// later returns to this page.
+/// Returns the browser's session. A user who has no session, or whose privileges need a second factor, is redirected
+/// and later returns to this page.
 ///
 /// # Errors
 /// When the store is unavailable.

@@ -138,12 +138,12 @@ fn check_reverted_restrictions(status: &Value) -> Option<String> {
     ))
 }
 
-/// Returns a finding if end dates have been on hold since a restore.
+/// Returns a finding if end times have been on hold since a restore.
 fn check_held_end_times(status: &Value) -> Option<String> {
     let held_count = format_count(status, "held_end_dates")?;
     Some(format!(
-        "{held_count} end dates of accounts, memberships and roles are on hold since the cluster was restored: list \
-         them with `woadctl user held-end-dates`, then restore them with --apply or discard them with --drop"
+        "{held_count} end times of accounts, memberships and roles are on hold since the cluster was restored: list \
+         them with `woadctl user held-end-times`, then restore them with --apply or discard them with --drop"
     ))
 }
 
@@ -213,8 +213,8 @@ mod tests {
     fn end_times_held_since_a_restore_are_a_finding() {
         let end_times_finding = |held_count: u64| check_held_end_times(&json!({ "held_end_dates": held_count }));
         assert_eq!(end_times_finding(0), None);
-        assert!(end_times_finding(2).unwrap().starts_with("2 end dates"));
-        assert!(end_times_finding(1000).unwrap().starts_with("1000 or more end dates"));
+        assert!(end_times_finding(2).unwrap().starts_with("2 end times"));
+        assert!(end_times_finding(1000).unwrap().starts_with("1000 or more end times"));
         assert_eq!(check_held_end_times(&json!({})), None);
     }
 

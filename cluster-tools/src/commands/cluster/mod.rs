@@ -265,7 +265,7 @@ async fn remove_member(operator: &OperatorContext, node: u64, keys: KeyRotationA
 
 async fn rejoin(operator: &OperatorContext, args: RejoinNodeArgs) -> Result<(), CliError> {
     let node = args.node;
-    let question = format!("Remove node {node} and let it join again as a new member? Its data will be discarded.");
+    let question = format!("Remove node {node} and let it rejoin as a new cluster member? Its data will be discarded.");
     confirm_member(operator, &args.confirmation, node, &question).await?;
     let status = operator.call(ApiCall::new(&STATUS, &[])).await?;
     let old =
@@ -276,7 +276,7 @@ async fn rejoin(operator: &OperatorContext, args: RejoinNodeArgs) -> Result<(), 
     match operator.call(ApiCall::new(&REMOVE, &[&node.to_string()]).query("destroyed", "true")).await {
         Ok(_) => print_note(&format!("node {node} is removed")),
         // An earlier run removed the node, and its token was lost or has expired.
-        Err(failure) if failure.is_kind("no-such-member") => print_note(&format!("node {node} is no longer a member")),
+        Err(failure) if failure.is_kind("no-such-member") => print_note(&format!("node {node} was already removed")),
         Err(failure) => return Err(failure),
     }
     let call = ApiCall::with_body(

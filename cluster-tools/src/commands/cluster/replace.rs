@@ -153,7 +153,9 @@ pub(crate) async fn run(operator: &OperatorContext, args: ReplaceNodeArgs) -> Re
     let status = watcher.fetch_status().await?;
     let Some(old) = array_field(&status, "members").iter().find(|member| u64_field(member, "id") == Some(node)) else {
         let Some(new) = find_replacement(&status, node) else {
-            return Err(CliError::Usage(format!("node {node} is not a member; `woadctl cluster status` lists them")));
+            return Err(CliError::Usage(format!(
+                "node {node} is not a cluster member; `woadctl cluster status` lists them"
+            )));
         };
         let new = format_cell(new, "id");
         print_note(&format!(
@@ -230,8 +232,8 @@ mod tests {
         save_token(&path, "woad1.first").unwrap();
         save_token(&path, "woad1.second").unwrap();
         assert_eq!(fs::read_to_string(&path).unwrap(), "woad1.second\n");
-        fs::write(&path, "a letter").unwrap();
+        fs::write(&path, "unrelated text").unwrap();
         assert!(matches!(save_token(&path, "woad1.third"), Err(CliError::File { .. })));
-        assert_eq!(fs::read_to_string(&path).unwrap(), "a letter");
+        assert_eq!(fs::read_to_string(&path).unwrap(), "unrelated text");
     }
 }

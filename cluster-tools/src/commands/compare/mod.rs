@@ -142,7 +142,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: &CompareArgs) -> Resul
     };
     if issuer.origin() == args.old.origin() && args.new_at.is_none() {
         return Err(CliError::Usage(
-            "both servers have the same URL: pass the address of a node with --new-at".to_owned(),
+            "both servers have the same URL: pass the IP address and port of a node with --new-at".to_owned(),
         ));
     }
     let ca_file = args.server_ca_file.as_deref();

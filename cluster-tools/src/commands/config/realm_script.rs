@@ -132,7 +132,7 @@ fn login_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
     let chosen = [
         ("--passwords-for-administrators-only", "true", ["vo-admins", "none"].contains(&enabled_for.as_str())),
         ("--hide-password-form", "true", config_value("IAM_LOCAL_AUTHN_LOGIN_PAGE_VISIBILITY").starts_with("hidden")),
-        ("--mfa-required-for", "everybody", is_truthy(&config_value("IAM_MULTI_FACTOR_MANDATORY"))),
+        ("--mfa-required-for", "all-users", is_truthy(&config_value("IAM_MULTI_FACTOR_MANDATORY"))),
     ];
     chosen.into_iter().filter(|(.., is_set)| *is_set).flat_map(|(option, value, _)| to_args(&[option, value])).collect()
 }

@@ -132,7 +132,8 @@ iam:
     );
 }
 
-/// INDIGO IAM counts the days until removal from the end time; Woad counts them from the suspension.
+/// INDIGO IAM counts the period before removal (`--removal-days`) from the end time; Woad counts it from the
+/// suspension.
 #[test]
 fn accounts_expire_on_the_same_days_as_before() {
     for (settings, options) in [

@@ -111,7 +111,7 @@ async fn check_health(copy: &RestoredCopy) -> Result<String, CliError> {
 }
 
 /// Removes from a status the findings that matter for a running cluster but never for a copy: too few voters, custody
-/// of the bundle, held end dates, reverted restrictions and backups.
+/// of the bundle, held end times, reverted restrictions and backups.
 fn without_operational_findings(mut status: Value) -> Value {
     if let Some(status) = status.as_object_mut() {
         status.retain(|name, _| {

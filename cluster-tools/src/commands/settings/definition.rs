@@ -25,7 +25,6 @@ enum ValueKind {
     Size,
 }
 
-/// A cluster setting.
 #[derive(Debug)]
 pub(super) struct ClusterSetting {
     pub(super) name: &'static str,

@@ -67,7 +67,7 @@ impl SetupValues {
                 let first = prompter.ask(None, "--first or --join-token-file FILE", question)?;
                 let is_joining = prompter.has_terminal && !first.to_lowercase().starts_with('y');
                 if is_joining {
-                    Some(password::prompt_secret("Join token (from woadctl token create join on a member)")?)
+                    Some(password::prompt_secret("Join token (from woadctl token create join on a cluster member)")?)
                 } else {
                     None
                 }

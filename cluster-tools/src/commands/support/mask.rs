@@ -264,14 +264,14 @@ mod tests {
         assert_eq!(event["message"], "token issued to 10.0.0.1");
         let alice = event["username"].as_str().unwrap().to_owned();
         let text = masker
-            .mask_log_line(r#"2027-01-01T10:11:12Z INFO woad: refused username="alice" route=/token reason=expired"#);
+            .mask_log_line(r#"2027-01-01T10:11:12Z INFO woad: rejected username="alice" route=/token reason=expired"#);
         assert_eq!(
             text,
-            format!("2027-01-01T10:11:12Z INFO woad: refused username={alice} route=/token reason=expired")
+            format!("2027-01-01T10:11:12Z INFO woad: rejected username={alice} route=/token reason=expired")
         );
         assert_eq!(
-            masker.mask_reason("refused, reason: expired, username: alice"),
-            format!("refused, reason: expired, username: {alice}")
+            masker.mask_reason("rejected, reason: expired, username: alice"),
+            format!("rejected, reason: expired, username: {alice}")
         );
         assert_eq!(
             masker.mask_known_names("`alice` is there, malice is not"),

@@ -1,4 +1,4 @@
-//! `woadctl user held-end-dates`: lists, applies or drops the end dates that a restore put on hold.
+//! `woadctl user held-end-times`: lists, applies or drops the end times that a restore put on hold.
 
 use clap::Args;
 use serde_json::{Value, json};
@@ -15,15 +15,15 @@ use crate::table::{array_field, format_cell, render_columns};
 pub(crate) struct HeldEndTimesArgs {
     /// Realm ID.
     realm: String,
-    /// Include only this user's end dates, by ID or user name.
+    /// Include only this user's end times, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
-    /// Apply the held end dates. Anything already past its end date expires immediately. An account, membership or role
-    /// that has since been given another end date keeps it, but a membership never outlasts the one in the parent
+    /// Apply the held end times. Anything already past its end time expires immediately. An account, membership or role
+    /// that has since been given another end time keeps it, but a membership never outlasts the one in the parent
     /// group.
     #[arg(long, conflicts_with = "drop")]
     apply: bool,
-    /// Drop the held end dates permanently.
+    /// Drop the held end times permanently.
     #[arg(long)]
     drop: bool,
     #[command(flatten)]
@@ -44,7 +44,7 @@ impl HeldEndTimesArgs {
 
 const COLUMNS: [&str; 3] = ["USER NAME", "APPLIES TO", "END TIME"];
 
-/// Builds the cells of a held end date for [`COLUMNS`].
+/// Builds the cells of a held end time for [`COLUMNS`].
 fn build_row(entry: &Value) -> Vec<String> {
     let user = if entry.get("user_name").is_some() { "user_name" } else { "user" };
     let subject = match (entry.get("role"), entry.get("group")) {
@@ -64,7 +64,8 @@ fn render_held(held_entries: &[Value]) -> String {
     let table = render_columns(&headings, &held_entries.iter().map(to_row).collect::<Vec<_>>());
     if held_entries.iter().any(|entry| entry.get("superseded") == Some(&Value::Bool(true))) {
         format!(
-            "{table}\n--apply drops superseded dates: the account, membership or role was removed or has a new end date.\n"
+            "{table}\n--apply drops superseded end times: the account, membership or role was removed or has a new \
+             end time.\n"
         )
     } else {
         table
@@ -86,12 +87,12 @@ pub(crate) async fn run(operator: &OperatorContext, args: &HeldEndTimesArgs) -> 
     let scope = args.describe_scope();
     if args.apply {
         let prompt =
-            format!("Apply the held end dates of {scope}? Anything already past its end date expires immediately.");
+            format!("Apply the held end times of {scope}? Anything already past its end time expires immediately.");
         operator.confirm(&args.confirmation, args.build_request(&HELD_END_TIMES), &prompt).await?;
         return apply_or_drop(operator, args, &APPLY_HELD_END_TIMES).await;
     }
     if args.drop {
-        let prompt = format!("Drop the held end dates of {scope} permanently?");
+        let prompt = format!("Drop the held end times of {scope} permanently?");
         operator.confirm(&args.confirmation, args.build_request(&HELD_END_TIMES), &prompt).await?;
         return apply_or_drop(operator, args, &DROP_HELD_END_TIMES).await;
     }
@@ -100,7 +101,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: &HeldEndTimesArgs) -> 
     operator.output.print(&json!({ "held": held_entries }), |output| render_held(array_field(output, "held")))
 }
 
-/// Applies or drops all selected end dates, page by page.
+/// Applies or drops all selected end times, page by page.
 async fn apply_or_drop(
     operator: &OperatorContext,
     args: &HeldEndTimesArgs,
@@ -132,7 +133,7 @@ async fn apply_or_drop(
             format!("{} remains on hold: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"))
         };
         let still_held: String = kept.iter().map(format_kept).collect();
-        format!("end dates: {applied} applied, {dropped} dropped\n{still_held}{}", render_dropped(&dropped_dates))
+        format!("end times: {applied} applied, {dropped} dropped\n{still_held}{}", render_dropped(&dropped_dates))
     })
 }
 

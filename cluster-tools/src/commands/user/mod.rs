@@ -69,7 +69,7 @@ pub(crate) enum UserCommand {
     Resume(UserArgs),
     /// Set the end time of an account; `never` clears it.
     SetEndTime(SetEndTimeArgs),
-    /// List the end dates that have been on hold since the cluster was restored, and apply or drop them.
+    /// List the end times that have been on hold since the cluster was restored, and apply or drop them.
     #[command(alias = "held-end-dates")]
     HeldEndTimes(held_end_times::HeldEndTimesArgs),
     /// Grant a user the administrator or reader role of the realm.

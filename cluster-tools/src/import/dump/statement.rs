@@ -31,7 +31,7 @@ impl<R: BufRead> StatementReader<R> {
         Ok(read.map_err(|error| format!("cannot be read completely: {error}"))? != 0)
     }
 
-    /// Skips the current line if it is not part of a statement. Returns whether it did.
+    /// Skips the current line if it is not part of a statement. Returns whether the line was skipped.
     fn skip_non_statement(&mut self) -> Result<bool, String> {
         let line = self.line.trim_ascii();
         self.has_header |= line.starts_with(b"-- MySQL dump") || line.starts_with(b"-- MariaDB dump");

@@ -7,7 +7,6 @@ use crate::der::{BOOLEAN, CONTEXT_0, DerError, DerReader, KEY_ID, OBJECT_ID, OCT
 /// An extension with its value unparsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CertificateExtension<'a> {
-    /// The encoded OID.
     pub(crate) encoded_oid: &'a [u8],
     /// Whether a verifier that does not recognise the extension must reject the certificate.
     pub critical: bool,

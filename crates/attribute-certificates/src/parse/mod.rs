@@ -41,11 +41,11 @@ pub struct AttributeCertificate<'a> {
     pub signer_key_id: Option<&'a [u8]>,
     /// All extensions, unparsed.
     pub extensions: Vec<CertificateExtension<'a>>,
-    /// The signed bytes.
+    /// The encoded `AttributeCertificateInfo`, which the signature covers.
     pub signed_bytes: &'a [u8],
     /// The signature algorithm, as an `AlgorithmIdentifier`.
     pub algorithm: &'a [u8],
-    /// The signature.
+    /// The signature over `signed_bytes`.
     pub signature: &'a [u8],
 }
 

@@ -29,7 +29,7 @@ pub enum IssuanceError {
     /// A validity time is outside the years 0 to 9999.
     #[error("the validity period is out of range for a certificate")]
     TimeOutOfRange,
-    /// Signing failed.
+    /// The signer's key could not produce a signature.
     #[error(transparent)]
     SigningFailed(#[from] super::SigningKeyError),
 }

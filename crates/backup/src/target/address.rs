@@ -30,7 +30,7 @@ pub enum TargetAddressError {
     Empty,
     /// The address contains a user name, a password or a key.
     #[error(
-        "the address contains a user name, a password or a key, but addresses are displayed and logged; use \
+        "the target URL contains a user name, a password or a key, but it is displayed and logged; use \
          s3://BUCKET/PREFIX and put the keys in a credentials file"
     )]
     ContainsSecret,

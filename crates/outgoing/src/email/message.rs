@@ -14,7 +14,7 @@ pub struct OutgoingEmail<'a> {
     pub id: &'a str,
     /// The recipient's email address.
     pub to: &'a str,
-    /// The subject.
+    /// The subject line, not yet encoded for the header.
     pub subject: &'a str,
     /// The plain text body.
     pub text: &'a str,

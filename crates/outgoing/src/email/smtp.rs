@@ -126,7 +126,9 @@ impl SmtpClient {
         } else if connection.server_info().supports_feature(Extension::SmtpUtfEight) {
             vec![MailParameter::SmtpUtfEight]
         } else {
-            return Err(EmailDeliveryError::Rejected("the mail server does not accept non-ASCII addresses".to_owned()));
+            return Err(EmailDeliveryError::Rejected(
+                "the mail server does not accept non-ASCII email addresses".to_owned(),
+            ));
         };
         connection.command(Mail::new(envelope.from().cloned(), options)).await.map_err(server_error)?;
         Ok(connection)

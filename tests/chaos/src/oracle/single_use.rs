@@ -11,7 +11,6 @@ use crate::verdict::Violation;
 /// The kind of a single-use credential.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CredentialKind {
-    /// An authorization code.
     AuthorizationCode,
     /// A service's assertion.
     ClientAssertion,

@@ -83,7 +83,7 @@ fn check_client(client: &Client) {
     client.auth_method().expect("a stored authentication method must be readable");
 }
 
-/// Checks that a dynamically registered client gets nothing that only an operator can grant.
+/// Checks that a dynamically registered client gets nothing that only an administrator can grant.
 fn check_registration(metadata: &ClientMetadata) {
     let store = &shared_fixture().store;
 let realm = &shared_fixture().realm;

@@ -108,7 +108,7 @@ pub(crate) fn load_for_reader(
     Ok(review)
 }
 
-/// An access review.
+/// An access review: the roles or memberships that it covers, its deadline and its state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[expect(clippy::struct_excessive_bools, reason = "independent fields of a JSON object")]
 #[schemars(rename = "ReviewView")]

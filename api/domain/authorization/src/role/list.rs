@@ -12,7 +12,7 @@ use super::define::RoleSettings;
 use crate::error::AuthorizationResult;
 use crate::find;
 
-/// An application role.
+/// An application role's name and definition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "ApplicationRole")]
 pub struct ApplicationRoleView {

@@ -49,7 +49,7 @@ pub fn full_name(user: &User) -> String {
 pub struct EmailRequest<'a> {
     /// The kind of email.
     pub kind: EmailKind,
-    /// The recipient.
+    /// The email address, with the name for the greeting and the preferred languages.
     pub recipient: &'a EmailRecipient,
     /// The template variables, such as `json!({ "group": name, "link": url })`: all that the kind's entry in `kind.rs`
     /// lists, except optional ones. `organisation_name` and `name` are always added.

@@ -22,7 +22,7 @@ const FUEL: u64 = 20_000;
 const MAX_SUBJECT: usize = 150;
 const SUBJECT_PREFIX: &str = "subject:";
 
-/// A rendered email.
+/// An email whose template has been filled in with its variables.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RenderedEmail {
     /// The subject, a single line.

@@ -21,7 +21,7 @@ pub enum ConfirmEmailChangeError {
     #[error("the link is unknown, already used, expired, or belongs to another user")]
     InvalidLink,
     /// Another account has the address.
-    #[error("another account has this address")]
+    #[error("another account has this email address")]
     EmailTaken,
     /// The user's email addresses cannot be updated for another reason.
     #[error(transparent)]

@@ -39,7 +39,7 @@ pub enum CreateGroupRequestError {
     #[error("notes: {0}")]
     InvalidNotes(InvalidTextError),
     /// Nodes running the previous release do not support group membership requests.
-    #[error("members can ask to join groups once the cluster's upgrade is finalised")]
+    #[error("users can ask to join groups once the cluster's upgrade is finalised")]
     UpgradeNotFinalised,
 }
 

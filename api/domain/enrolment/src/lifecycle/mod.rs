@@ -3,9 +3,11 @@
 //! | stage | starts | lasts |
 //! |---|---|---|
 //! | announced | [`NOTICE_PERIOD`] before the end time | until the end time |
-//! | pending suspension | when the end time has passed and the realm has a grace period, or after the days without use | the grace period |
+//! | pending suspension | at the end time if the realm has a grace period, or after inactivity | the grace period |
 //! | suspended | after the grace period | indefinitely |
-//! | pending removal | with the suspension, or later, if the realm removes expired accounts | the days until removal |
+//! | pending removal | with the suspension, or later, if the realm removes expired accounts | `removal_days` |
+//!
+//! Inactivity means no use for the realm's `unused_account_days` or, for a client, `unused_client_days`.
 //!
 //! Each stage starts with its email and lasts until the date that the email states. User records show the stage with
 //! INDIGO IAM's labels. A full outbox delays warnings, but suspensions and removals go ahead without their email.
@@ -47,7 +49,7 @@ use next_action::LifecycleState;
 
 /// How long before the end time the user is notified.
 pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * 86_400);
-/// The grace period in days for unused accounts and clients, if the realm has none after an end time.
+/// The grace period in days for unused accounts and clients, if the realm's `end_grace_days` is zero.
 pub const IDLE_GRACE_DAYS: u32 = 14;
 /// Actions that fall due within this time count as one run, because a mass expiry takes several passes of the job.
 const RUN_WINDOW_MS: u64 = 86_400_000;
@@ -85,7 +87,8 @@ pub enum LifecycleActionError {
     LastAdministrator,
 }
 
-/// Returns whether the realm has any lifecycle setting enabled, or still has records from when it did.
+/// Returns whether the realm has any lifecycle setting enabled, or still has expiry records from a setting that has
+/// since been disabled.
 ///
 /// # Errors
 /// When storage fails.
@@ -148,7 +151,8 @@ impl<Id> LifecycleScanPage<Id> {
     }
 }
 
-/// Applies an action if it is still due, and returns whether it was. `random` is used for the IDs of its emails.
+/// Applies an action if it is still due, and returns whether it was applied. `random` is used for the IDs of its
+/// emails.
 ///
 /// # Errors
 /// Inner error: see [`LifecycleActionError`]; nothing is written in that case.

@@ -85,7 +85,7 @@ fn set_account_end(fixture: &TestRealm, id: UserId, end_ms: u64) {
     fixture.run_operation(|tx| user::set_end_time(tx, &vo(), id, Some(end_ms), &job_caller()));
 }
 
-/// INDIGO IAM counts the days until removal from the end time, which can be entered manually.
+/// INDIGO IAM counts the period before removal (`removal_days`) from the end time, which can be entered manually.
 #[test]
 fn past_end_time_deletes_no_account_without_all_warnings() {
     let fixture =

@@ -129,7 +129,7 @@ pub fn extend(
     }
     to_extend.sort_unstable();
     for (_, extended, starts_ms) in to_extend.into_iter().take(MAX_SUBGROUP_MEMBERSHIPS) {
-        // Subgroups inherit the expiry. An explicit one would replace a date that a restore has put on hold.
+        // Subgroups inherit the expiry. An explicit one would replace an end time that a restore has put on hold.
         let validity = Some(MembershipPeriod { starts_ms, ends_ms: if extended == group { ends_ms } else { 0 } });
         let provenance = Provenance::Administrator;
         let result = group::add_member(tx, realm, user, extended, validity, provenance, caller)?;

@@ -26,11 +26,11 @@ pub enum CreateAccountError {
     /// The user name and all its numbered alternatives are taken.
     #[error("the user name is taken")]
     NameTaken,
-    /// A member already has the email address.
-    #[error("a member already has this email address")]
+    /// A user already has the email address.
+    #[error("a user already has this email address")]
     EmailTaken,
-    /// A member already has the certificate.
-    #[error("a member already has this certificate")]
+    /// A user already has the certificate.
+    #[error("a user already has this certificate")]
     CertificateTaken,
     /// The email address or the certificate belonged to a user who was erased.
     #[error(

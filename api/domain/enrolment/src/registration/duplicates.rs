@@ -17,7 +17,7 @@ const MAX_MATCHES: usize = 5;
 /// The attribute that an applicant and a member have in common.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DuplicateMatch {
-    /// The certificate.
+    /// The subject and the issuer of their certificates.
     Certificate,
     /// The subject of their certificates, which were issued by different CAs.
     CertificateSubject,

@@ -23,9 +23,9 @@ pub const MAX_NOTES: usize = 2_000;
 pub struct NewRegistration {
     /// The requested user name.
     pub user_name: String,
-    /// The given name.
+    /// The applicant's given name.
     pub given_name: String,
-    /// The family name.
+    /// The applicant's family name.
     pub family_name: String,
     /// The email address.
     pub email: String,

@@ -6,7 +6,7 @@ use woad_identity::access::{self, Caller, Permission, WriteAccess};
 use woad_identity::lifecycle::registration::RegistrationRequest;
 use woad_identity::realms::realm::Realms;
 
-/// Checks that a caller may decide a request: for each of its groups or, if it has none, for the whole realm.
+/// Checks that a caller may decide a request: for each of its groups or, if it has no groups, for the whole realm.
 ///
 /// # Errors
 /// When the caller lacks permission.

@@ -26,13 +26,13 @@ pub enum ResendError {
     /// The applicant has already done what the email asked for, or there was no email.
     #[error("the applicant is not waiting for an email: the registration is {}", .0.name())]
     NothingToSend(RequestStatus),
-    /// The address cannot be corrected, because it is verified or already belongs to an account.
-    #[error("the address can no longer be corrected: change the account's address instead")]
+    /// The email address cannot be corrected, because it is verified or already belongs to an account.
+    #[error("the email address can no longer be corrected: change the account's email address instead")]
     EmailNotChangeable,
-    /// A member already has the corrected address.
-    #[error("a member already has this email address")]
+    /// A user already has the corrected email address.
+    #[error("a user already has this email address")]
     EmailTaken,
-    /// The corrected address is invalid.
+    /// The corrected email address is invalid.
     #[error(transparent)]
     InvalidEmail(#[from] InvalidUserError),
     /// No email can be queued at the moment.

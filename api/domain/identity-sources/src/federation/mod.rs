@@ -21,5 +21,5 @@ pub const PROVIDER_ENTITY_TYPE: &str = "openid_provider";
 /// The entity type of a relying party.
 pub const RELYING_PARTY_ENTITY_TYPE: &str = "openid_relying_party";
 
-/// A JSON object.
+/// The members of a JSON object, by name.
 pub type JsonObject = serde_json::Map<String, serde_json::Value>;

@@ -55,7 +55,7 @@ pub enum Permission {
     ReadRealm,
     /// Read the realm's audit log.
     ReadAudit,
-    /// Read clients.
+    /// Read any client of the realm, not only one's own.
     ReadClients,
     /// Read users and groups.
     ReadUsers,

@@ -381,7 +381,7 @@ impl ReadAccess<'_, View<'_>> {
         }
     }
 
-    /// Lists at most `limit` end dates that are on hold since a restore, after `after`, for all users or for one.
+    /// Lists at most `limit` end times that are on hold since a restore, after `after`, for all users or for one.
     pub fn held_end_times(
         self,
         selector: Option<UserId>,
@@ -392,7 +392,7 @@ impl ReadAccess<'_, View<'_>> {
         restore::list_held_end_times(self.read, self.realm, selector, after.as_ref(), limit)
     }
 
-    /// Lists at most `limit` role end dates that are on hold since a restore, after `after`, for all users or for one.
+    /// Lists at most `limit` role end times that are on hold since a restore, after `after`, for all users or for one.
     pub fn held_role_expiries(
         self,
         selector: Option<UserId>,

@@ -21,11 +21,11 @@ const MAX_STATE_LEN: usize = 2 * 1024;
 pub struct LogoutParams<'a> {
     /// `id_token_hint`, or its [`create_short_hint`].
     pub id_token_hint: Option<&'a str>,
-    /// `post_logout_redirect_uri`.
+    /// The URI to which the client wants the browser sent after the logout.
     pub post_logout_redirect_uri: Option<&'a str>,
-    /// `client_id`.
+    /// The client that requests the logout.
     pub client_id: Option<&'a str>,
-    /// `state`.
+    /// An opaque value that is passed back to `post_logout_redirect_uri`.
     pub state: Option<&'a str>,
 }
 

@@ -13,7 +13,7 @@ const EXPECTED_TARGET: &str = "the full path of a directory, such as /srv/backup
 const EXPECTED_NO_CREDENTIALS: &str =
     "free of credentials: put them in a file on every node and specify that file in backup.credentials_file";
 const EXPECTED_PATH: &str = "a full path, such as /srv/backup, without .. and at most 512 bytes long";
-const EXPECTED_MOUNTED_DIR: &str = "a directory that is mounted on every node, not the address of a network share";
+const EXPECTED_MOUNTED_DIR: &str = "a directory that is mounted on every node, not the URL of a network share";
 const EXPECTED_BUCKET: &str = "s3://bucket/prefix, using only letters, digits, dots, hyphens and underscores";
 
 /// Returns the target in canonical form, or a description of the expected form.

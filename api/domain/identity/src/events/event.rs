@@ -58,7 +58,7 @@ pub struct AuditEventBody<'a> {
     /// The event's name.
     #[serde(rename = "what", borrow, alias = "action")]
     pub event_name: Cow<'a, str>,
-    /// The actor.
+    /// The caller that caused the event.
     #[serde(borrow, default)]
     pub actor: AuditActor<'a>,
     /// The IP address that the request came from.

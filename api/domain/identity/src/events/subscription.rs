@@ -55,7 +55,7 @@ impl Table for Subscriptions {
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
-/// The subscriptions of a realm.
+/// The set of each realm's subscriptions, for guarding them as a whole.
 #[derive(Clone, Copy, Debug)]
 pub struct SubscriptionsOfRealm;
 

@@ -15,7 +15,7 @@ pub enum TimestampKey {
     /// A client or service acted for a user: see [`crate::lifecycle::activity`]. Sign-ins are in
     /// [`LastLogins`](crate::authentication::signin::LastLogins).
     Used(UserId),
-    /// The realm enabled the grace period after end dates.
+    /// The realm enabled the grace period after end times.
     GraceEnabled,
     /// The realm began to suspend unused accounts.
     AccountExpiryEnabled,

@@ -28,7 +28,7 @@ pub enum SearchOrder {
     /// Given name, then family name.
     #[default]
     Name,
-    /// User name.
+    /// User name, which is unique.
     UserName,
     /// Primary email address.
     Email,

@@ -1,4 +1,5 @@
-//! Binds stored group names to IDs: those from release 0.3, and those that were set before their group existed.
+//! Binds stored group names to group IDs. A name is unbound if release 0.3 stored it, or if it was set before its group
+//! existed.
 //!
 //! Binding changes nothing that administrators see, so it writes no audit event.
 

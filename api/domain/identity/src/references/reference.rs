@@ -15,9 +15,9 @@ const MAX_LISTED: usize = 20;
 /// The object that a reference points to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReferenceTarget {
-    /// A user.
+    /// A user, by their ID.
     User(UserId),
-    /// A group.
+    /// A group, by its ID.
     Group(GroupId),
     /// A group's full name that is not bound to an ID.
     GroupName(String),
@@ -25,7 +25,7 @@ pub enum ReferenceTarget {
     Client(String),
     /// An application role.
     Role(RoleName),
-    /// A scope.
+    /// A scope, by its name.
     Scope(String),
     /// An identity source, by its ID.
     IdentitySource(String),
@@ -103,7 +103,7 @@ pub struct Reference {
     pub name: String,
     /// The setting or file that holds the reference; empty if the whole referrer depends on the target.
     pub field: String,
-    /// The target.
+    /// The object that the referrer depends on.
     pub target: ReferenceTarget,
 }
 

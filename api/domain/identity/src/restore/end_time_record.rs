@@ -1,4 +1,4 @@
-//! The table of held end dates of accounts and memberships, and its audit events.
+//! The table of held end times of accounts and memberships, and its audit events.
 
 use raft_store_core::{
     AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Tx,
@@ -10,35 +10,35 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;
 use crate::users::group::ROOT;
 
-/// An end date that is held after a restore, and does not apply until an operator decides.
+/// An end time that is held after a restore, and does not apply until an operator decides.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct HeldEndTime {
-    /// The held end date, cluster time in ms.
+    /// The held end time, cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub end_ms: u64,
-    /// When the date was held, cluster time in ms.
+    /// When the end time was held, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
     /// An extension from after the restore point, which applies until the operator decides; zero if there is none.
     /// Release 0.3 ignores this field, so it is set only at cluster level 4 or higher.
     #[prost(uint64, tag = "3")]
     pub extended_ms: u64,
-    /// The end date that the membership last inherited from a parent group; zero if there is none. It is set at every
-    /// cluster level: release 0.3 ignores it and treats an inherited end date as a renewal, as it would without this
+    /// The end time that the membership last inherited from a parent group; zero if there is none. It is set at every
+    /// cluster level: release 0.3 ignores it and treats an inherited end time as a renewal, as it would without this
     /// field.
     #[prost(uint64, tag = "4")]
     pub inherited_ms: u64,
 }
 
 impl HeldEndTime {
-    /// Returns whether the held date still applies to a membership that now ends at `ends_ms`, that is, whether this
-    /// end date is not a renewal.
+    /// Returns whether the held end time still applies to a membership that now ends at `ends_ms`, that is, whether
+    /// this end time is not a renewal.
     pub(super) fn applies_to(&self, ends_ms: u64) -> bool {
         [0, self.extended_ms, self.inherited_ms].contains(&ends_ms)
     }
 }
 
-/// Held end dates by realm, user and group. The group is [`ROOT`] for the end date of the account itself.
+/// Held end times by realm, user and group. The group is [`ROOT`] for the end time of the account itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HeldEndTimes;
 
@@ -52,7 +52,7 @@ impl Table for HeldEndTimes {
     const SINCE: ClusterLevel = ClusterLevel::BACKUPS;
 }
 
-/// A user's held end dates, under one guard.
+/// A user's held end times, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct HeldDatesOfUser;
 
@@ -67,7 +67,7 @@ impl RecordSet for HeldDatesOfUser {
     }
 }
 
-/// Removes at most `limit` held dates of a user who is being deleted, and returns the number removed.
+/// Removes at most `limit` held end times of a user who is being deleted, and returns the number removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
     if tx.level() < HeldDatesOfUser::SINCE {
         return Ok(0);
@@ -91,7 +91,7 @@ pub(super) fn record(
     WriteAccess::from_verified_secret(realm, caller).record_event(tx, event_name, &user.to_string(), changes)
 }
 
-/// Deletes a held date and records an audit event. The caller must have been authorized.
+/// Deletes a held end time and records an audit event. The caller must have been authorized.
 pub(crate) fn delete_held_date(
     tx: &mut Tx<'_>,
     held_date: &StoredRecord<HeldEndTimes>,

@@ -1,4 +1,4 @@
-//! Finds the end dates of accounts and memberships that fall after the restore point, and holds them.
+//! Finds the end times of accounts and memberships that fall after the restore point, and holds them.
 
 use std::collections::VecDeque;
 
@@ -15,23 +15,23 @@ use crate::users::user::{self, UserStatus, Users};
 /// Maximum number of mutations in one [`hold_end_times`] transaction. The store allows 512.
 const MAX_MUTATIONS: usize = 400;
 
-/// An end date after the restore point that is to be held.
+/// An end time after the restore point that is to be held.
 #[derive(Clone, Debug)]
 pub struct FutureEndTime {
-    /// The record that expires on this date.
+    /// The record that expires at this time.
     pub(super) record: ExpiringRecord,
-    /// The end date that applies while the original date is held; zero if there is none.
+    /// The end time that applies while the original end time is held; zero if there is none.
     extended_ms: u64,
 }
 
-/// An account or a membership with an end date.
+/// An account or a membership with an end time.
 #[derive(Clone, Debug)]
 pub(super) enum ExpiringRecord {
     Account {
         user: (RealmId, UserId),
-        /// The account's end date, cluster time in ms.
+        /// The account's end time, cluster time in ms.
         end_ms: u64,
-        /// The number of mutations needed to hold the date.
+        /// The number of mutations needed to hold the end time.
         mutation_count: usize,
     },
     Membership(StoredRecord<Memberships>),
@@ -45,20 +45,20 @@ impl FutureEndTime {
     const fn mutation_count(&self) -> usize {
         match self.record {
             ExpiringRecord::Account { mutation_count, .. } => mutation_count,
-            // The record, its index entry, two sets, and the held date.
+            // The record, its index entry, two sets, and the held end time.
             ExpiringRecord::Membership(_) => 5,
         }
     }
 
-    pub(super) const fn user(&self) -> (&RealmId, UserId) {
+    pub(super) fn user(&self) -> (&RealmId, UserId) {
         match &self.record {
             ExpiringRecord::Account { user, .. } => (&user.0, user.1),
             ExpiringRecord::Membership(stored) => (stored.realm_id(), stored.user_id()),
         }
     }
 
-    /// Returns the date to hold if the record must not outlast its end date in the `last` state. Returns `None` if the
-    /// record was not extended there, in which case the date applies unchanged.
+    /// Returns the end time to hold if the record must not outlast its end time in the `last` state. Returns `None` if
+    /// the record was not extended there, in which case the end time applies unchanged.
     pub(super) fn with_extension_from(self, last: &View<'_>) -> Result<Option<Self>, AbortError> {
         let (end_ms, newest_ms) = match &self.record {
             ExpiringRecord::Account { user, end_ms, .. } => {
@@ -76,7 +76,7 @@ impl FutureEndTime {
     }
 }
 
-/// A scan for the end dates that fall after the restore point.
+/// A scan for the end times that fall after the restore point.
 pub struct EndTimeScanner<'a> {
     restore_point: &'a View<'a>,
     users: PagedScan<Users>,
@@ -97,17 +97,17 @@ impl<'a> EndTimeScanner<'a> {
         }
     }
 
-    /// Creates a scanner for the end dates of accounts only.
+    /// Creates a scanner for the end times of accounts only.
     pub(super) fn for_accounts(restore_point: &'a View<'a>) -> Self {
         Self { memberships: PagedScan::empty(), ..Self::new(restore_point) }
     }
 
-    /// Creates a scanner for the end dates of memberships only.
+    /// Creates a scanner for the end times of memberships only.
     pub(super) fn for_memberships(restore_point: &'a View<'a>) -> Self {
         Self { users: PagedScan::empty(), ..Self::new(restore_point) }
     }
 
-    /// Returns the dates for the next [`hold_end_times`] transaction, or `None` if there are no more.
+    /// Returns the end times for the next [`hold_end_times`] transaction, or `None` if there are no more.
     ///
     /// # Errors
     /// When storage fails.
@@ -139,7 +139,7 @@ impl<'a> EndTimeScanner<'a> {
             self.pending.extend(expiring.map(|stored| {
                 FutureEndTime::new(ExpiringRecord::Account {
                     end_ms: stored.row.end_time_ms,
-                    // The record, the set of administrators, one set for each email address, and the held date.
+                    // The record, the set of administrators, one set for each email address, and the held end time.
                     mutation_count: 3 + stored.row.emails.len(),
                     user: stored.key,
                 })
@@ -153,8 +153,8 @@ impl<'a> EndTimeScanner<'a> {
     }
 }
 
-/// Moves these dates to the list of held dates and returns how many were moved. Skips a date that has changed in the
-/// meantime, for example through a repeated revocation.
+/// Moves these end times to the list of held end times and returns how many were moved. Skips an end time that has
+/// changed in the meantime, for example through a repeated revocation.
 ///
 /// # Errors
 /// When storage fails.

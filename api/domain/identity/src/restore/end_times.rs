@@ -1,11 +1,11 @@
-//! End dates that are held after a restore until an operator decides on them.
+//! End times that are held after a restore until an operator decides on them.
 //!
-//! An account's or membership's end date after the restore point may have been extended by the changes that were lost.
-//! If it applied, users would lose their access on an outdated date. It is therefore moved to a list, from which an
+//! An account's or membership's end time after the restore point may have been extended by the changes that were lost.
+//! If it applied, users would lose their access at an outdated end time. It is therefore moved to a list, from which an
 //! operator applies or drops it. Roles have their own list ([`HeldRoleEnds`]).
 //!
-//! The dates of a user who has a role also limit that role, so they follow the rule for roles: they are held only if
-//! they were extended after the restore point, and the extension applies meanwhile.
+//! The end times of a user who has a role also limit that role, so they follow the rule for roles: they are held only
+//! if they were extended after the restore point, and the extension applies meanwhile.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 
@@ -18,16 +18,16 @@ use crate::users::group::{self, Membership, MembershipError, MembershipPeriod, M
 use crate::users::user::{self, Provenance, UserStatusError};
 use crate::{TxResult, fail};
 
-/// An error from applying or dropping a held end date. The date stays on the list.
+/// An error from applying or dropping a held end time. The end time stays on the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HeldEndTimeError {
-    /// The date is not on the list.
-    #[error("no such end date is held")]
+    /// The end time is not on the list.
+    #[error("no such end time is held")]
     NotHeld,
-    /// The account's end date cannot be set.
+    /// The account's end time cannot be set.
     #[error(transparent)]
     Account(#[from] UserStatusError),
-    /// The membership's end date cannot be set.
+    /// The membership's end time cannot be set.
     #[error(transparent)]
     Membership(#[from] MembershipError),
 }
@@ -42,8 +42,8 @@ impl ClassifiedError for HeldEndTimeError {
     }
 }
 
-/// Applies a held end date. Returns `false` if the account or membership no longer exists, or was given another end
-/// date in the meantime. A date in the past ends the account or membership immediately.
+/// Applies a held end time. Returns `false` if the account or membership no longer exists, or was given another end
+/// time in the meantime. An end time in the past ends the account or membership immediately.
 ///
 /// # Errors
 /// Inner error: see [`HeldEndTimeError`]. Nothing is written in that case.
@@ -73,18 +73,18 @@ pub fn apply_held_end_time(
     Ok(TxDecision::Commit(Ok(applied)))
 }
 
-/// The current status of the account, membership or role of a held date.
+/// The current status of the account, membership or role of a held end time.
 #[derive(Clone, Copy, Debug)]
 pub struct HeldEndTimeStatus {
-    /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was
+    /// The end time that is in effect; zero if there is none, and `None` if the account, membership or role was
     /// removed.
     pub current_end_ms: Option<u64>,
-    /// Whether the account, membership or role was removed or given another end date since the restore, so that the
-    /// held date no longer applies.
+    /// Whether the account, membership or role was removed or given another end time since the restore, so that the
+    /// held end time no longer applies.
     pub is_superseded: bool,
 }
 
-/// Returns the current status of the account or membership of a held date.
+/// Returns the current status of the account or membership of a held end time.
 pub(crate) fn held_end_time_status(
     read: &impl Read,
     held_date: &StoredRecord<HeldEndTimes>,
@@ -112,7 +112,7 @@ fn end_membership(
     if ends_ms <= tx.now().0 {
         return Ok(group::remove_member(tx, realm, *user, *group, caller)?.into_inner());
     }
-    // A held date never extends a membership that a parent group's end date has limited.
+    // A held end time never extends a membership that a parent group's end time has limited.
     if row.ends_ms != 0 && row.ends_ms <= ends_ms {
         return Ok(Ok(()));
     }
@@ -120,7 +120,7 @@ fn end_membership(
     Ok(group::add_member(tx, realm, *user, *group, period, Provenance::Administrator, caller)?.into_inner().map(drop))
 }
 
-/// Removes a date from the list permanently. The account or membership keeps its current end date, if any.
+/// Removes an end time from the list permanently. The account or membership keeps its current end time, if any.
 ///
 /// # Errors
 /// Inner error: [`HeldEndTimeError::NotHeld`].
@@ -135,7 +135,7 @@ pub fn drop_held_end_time(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Lists at most `limit` held dates of a realm, or of one user in it, starting after the key `after`.
+/// Lists at most `limit` held end times of a realm, or of one user in it, starting after the key `after`.
 ///
 /// # Errors
 /// When storage fails.
@@ -152,7 +152,7 @@ pub(crate) fn list_held_end_times(
     }
 }
 
-/// Counts the held end dates of all realms, up to `limit`.
+/// Counts the held end times of all realms, up to `limit`.
 ///
 /// # Errors
 /// When storage fails.

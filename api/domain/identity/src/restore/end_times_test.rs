@@ -1,4 +1,4 @@
-//! Tests that end dates from before a restore take effect only when an operator applies them.
+//! Tests that end times from before a restore take effect only when an operator applies them.
 
 use raft_store_core::{Read, TxDecision};
 
@@ -50,7 +50,7 @@ fn held_dates(fixture: &TestRealm) -> Vec<(GroupId, u64)> {
     held_dates.iter().map(|held| (held.group_id(), held.row.end_ms)).collect()
 }
 
-/// Restores the state `restore_point` after `days` days, and holds its end dates.
+/// Restores the state `restore_point` after `days` days, and holds its end times.
 fn restore_and_hold(restore_point: &TestRealm, days: u64) -> TestRealm {
     let new = begin_restore(restore_point, 1);
     new.advance_seconds(days * DAY);
@@ -86,7 +86,7 @@ fn end_time_extended_after_the_restore_point_does_not_take_effect() {
     let last = setup();
     let restore_point = fork_restore_point(&last);
     set_account_end(&last, Some(day_ms(100)));
-    // The date passes either before or after the restore.
+    // The end time passes either before or after the restore.
     for days in [20, 5] {
         let new = restore_and_hold(&restore_point, days);
         new.advance_seconds(20 * DAY);
@@ -238,7 +238,7 @@ fn a_membership_without_an_end_always_gets_its_date_back() {
 
 #[test]
 fn extension_after_the_restore_point_is_not_treated_as_a_renewal() {
-    // The extension is set again, for example by an import; or the parent's end date shortens it, and that change is
+    // The extension is set again, for example by an import; or the parent's end time shortens it, and that change is
     // undone.
     for steps in [&[(MUONS, 8)][..], &[(ATLAS, 7), (MUONS, 8)], &[(ATLAS, 7), (ATLAS, 10), (MUONS, 8)]] {
         let fixture = setup();

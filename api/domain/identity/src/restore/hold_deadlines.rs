@@ -57,25 +57,26 @@ impl HoldPlan {
 }
 
 pub(crate) const ACCOUNTS: HoldRule = HoldRule {
-    description: "end dates of accounts do not apply until you decide; a user with a role keeps the later date that was set \
-           since (woadctl user held-end-dates)",
+    description: "end times of accounts do not apply until you decide; a user with a role keeps the later end time \
+           that was set since (woadctl user held-end-times)",
     plan: |states| plan_end_times(states, EndTimeScanner::for_accounts(states.restore_point)),
 };
 
 pub(crate) const MEMBERSHIPS: HoldRule = HoldRule {
-    description: "end dates of memberships do not apply until you decide; a user with a role keeps the later date that was \
-           set since (woadctl user held-end-dates)",
+    description: "end times of memberships do not apply until you decide; a user with a role keeps the later end time \
+           that was set since (woadctl user held-end-times)",
     plan: |states| plan_end_times(states, EndTimeScanner::for_memberships(states.restore_point)),
 };
 
 pub(crate) const ROLES: HoldRule = HoldRule {
-    description: "roles keep the later end date that they were given since, until you decide (woadctl user held-end-dates)",
+    description: "roles keep the later end time that they were given since, until you decide (woadctl user \
+           held-end-times)",
     plan: role_end_times::plan_extended_roles,
 };
 
 pub(crate) const APP_ROLES: HoldRule = HoldRule {
-    description: "application roles keep the later end date that they were given since, until you decide (woadctl user \
-           held-end-dates)",
+    description: "application roles keep the later end time that they were given since, until you decide (woadctl user \
+           held-end-times)",
     plan: role_end_times::plan_extended_app_roles,
 };
 
@@ -146,7 +147,7 @@ fn has_role(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<bool, AbortE
         || !app_role::effective::assigned_to_groups(view, realm, &groups)?.is_empty())
 }
 
-/// Returns the account if it has expired in the last state and is not in a grace period. Holding its end date must not
+/// Returns the account if it has expired in the last state and is not in a grace period. Holding its end time must not
 /// revive its tokens: even an extension that was never saved would have revoked them.
 fn find_expired_account(last: &View<'_>, date: &FutureEndTime) -> Result<Option<(RealmId, UserId)>, AbortError> {
     let has_passed = |end_ms: u64| (1..=last.now().0).contains(&end_ms);
@@ -159,7 +160,7 @@ fn find_expired_account(last: &View<'_>, date: &FutureEndTime) -> Result<Option<
     Ok(has_expired.then(|| account.clone()))
 }
 
-/// Reports an end date that had taken effect in the last state.
+/// Reports an end time that had taken effect in the last state.
 fn report_expiry(states: &StateComparison<'_>, date: &FutureEndTime) -> Result<Option<Restriction>, AbortError> {
     let last = states.last_state;
     let now = states.last_state.now().0;
@@ -204,8 +205,8 @@ fn plan_registrations(states: &StateComparison<'_>) -> Result<HoldPlan, AbortErr
             && before.expires_at_ms != 0
             && (after.expires_at_ms == 0 || after.expires_at_ms > before.expires_at_ms)
         {
-            // No end date means that the client has an owner, who may no longer exist after the restore. The client's
-            // next use sets the date again.
+            // No end time means that the client has an owner, who may no longer exist after the restore. The client's
+            // next use sets the end time again.
             let ends_ms = if after.expires_at_ms == 0 {
                 states.last_state.now().plus_ms(IDLE_LIFETIME_MS).0
             } else {

@@ -1,4 +1,4 @@
-//! Keeps held end dates consistent with memberships, which inherit end dates from each other along the group tree.
+//! Keeps held end times consistent with memberships, which inherit end times from each other along the group tree.
 
 use raft_store_core::{AbortError, Read as _, RecordSet as _, StoredRecord, Tx};
 
@@ -7,8 +7,8 @@ use crate::access::Caller;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::group::Memberships;
 
-/// Returns the held date of a membership that now ends at `ends_ms`, unless the membership was given its own end date
-/// since the restore.
+/// Returns the held end time of a membership that now ends at `ends_ms`, unless the membership was given its own end
+/// time since the restore.
 pub(crate) fn pending_held_date(
     tx: &Tx<'_>,
     key: &(RealmId, UserId, GroupId),
@@ -17,22 +17,22 @@ pub(crate) fn pending_held_date(
     Ok(tx.get::<HeldEndTimes>(key)?.filter(|held| held.row.applies_to(ends_ms)))
 }
 
-/// A change of a membership's end date to that of the membership in the parent group. Zero means no end date.
+/// A change of a membership's end time to that of the membership in the parent group. Zero means no end time.
 pub(crate) struct InheritedEnd {
     pub(crate) group: GroupId,
     pub(crate) old_ms: u64,
     pub(crate) new_ms: u64,
 }
 
-/// Keeps the held dates of these memberships pending. Otherwise `apply_held_end_date` would treat an inherited end date
-/// as a renewal, and the membership would last as long as the parent's.
+/// Keeps the held end times of these memberships pending. Otherwise `apply_held_end_date` would treat an inherited end
+/// time as a renewal, and the membership would last as long as the parent's.
 pub(crate) fn keep_held_dates(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     ends: &[InheritedEnd],
 ) -> Result<(), AbortError> {
-    // A user without held dates costs one guard, not one for each membership.
+    // A user without held end times costs one guard, not one for each membership.
     let has_set = tx.level() >= HeldDatesOfUser::SINCE;
     if ends.is_empty() || (has_set && tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?.is_empty()) {
         return Ok(());
@@ -46,8 +46,8 @@ pub(crate) fn keep_held_dates(
     Ok(())
 }
 
-/// Copies the held date of the membership in a moved group to the memberships that the move has created in
-/// `new_parents`. Without the restore they would end on that date.
+/// Copies the held end time of the membership in a moved group to the memberships that the move has created in
+/// `new_parents`. Without the restore they would end at that time.
 pub(crate) fn copy_held_date(
     tx: &mut Tx<'_>,
     moved: &(RealmId, UserId, GroupId),

@@ -137,7 +137,7 @@ fn a_user_in_a_grace_period_keeps_their_tokens() {
 
 #[test]
 fn tokens_are_revived_only_if_the_author_of_the_expiry_is_excluded() {
-    // Each case gives the end date at the restore point, the author of the date that passes, and the author who extends
+    // Each case gives the end time at the restore point, the author of the time that passes, and the author who extends
     // the expired account.
     for (restored_end, expires, extends, stay_revoked) in [
         (Some(START.0 + 1000), None, sync_operator(), true),
@@ -175,7 +175,7 @@ fn tokens_stay_revoked_if_the_account_expired_before_it_was_extended() {
 
 #[test]
 fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_excluded() {
-    // The second extension comes after the first end date in both cases.
+    // The second extension comes after the first end time in both cases.
     for (seconds, has_expired) in [(2, false), (6, true)] {
         let last = setup_with_anna();
         set_account_end(&last, ANNA, Some(START.0 + 1000), &root());

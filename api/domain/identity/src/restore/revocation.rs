@@ -23,9 +23,9 @@ use crate::users::app_role::RoleName;
 pub enum RevocationTarget {
     /// The realm itself.
     Realm,
-    /// A user.
+    /// A user's account, credentials or tokens.
     User(UserId),
-    /// A client.
+    /// A client, its credentials or its tokens.
     Client(ClientId),
     /// A grant, on which refresh tokens depend.
     Grant(GrantId),
@@ -47,7 +47,7 @@ pub enum RevocationTarget {
     Manager(Box<(GroupId, UserId)>),
     /// The definition of an application role.
     RoleDefinition(Box<RoleName>),
-    /// An invitation.
+    /// An invitation whose link became invalid.
     Invitation(InvitationId),
     /// A user, and a client that they owned.
     Owner(Box<(UserId, ClientId)>),
@@ -151,7 +151,7 @@ pub struct Revocation {
     pub author: Arc<str>,
     /// The time of the revocation, in cluster time.
     pub timestamp: Timestamp,
-    /// The new end date of an account or role, cluster time in ms. Zero means that there is none, and for a role that
+    /// The new end time of an account or role, cluster time in ms. Zero means that there is none, and for a role that
     /// it was revoked.
     pub(super) end_ms: u64,
     /// The position among all events after the restore point.

@@ -45,20 +45,20 @@ kinds! {
     Suspension "suspension" "users suspended",
     /// A user was deleted.
     Deletion "deletion" "users deleted, who are restored as suspended",
-    /// An account was given an earlier end date.
-    EndTime "end-time" "accounts given an earlier end date",
+    /// An account was given an earlier end time.
+    EndTime "end-time" "accounts given an earlier end time",
     /// A user's administrator role was revoked.
     Administrator "administrator" "administrator roles revoked",
     /// A user's reader role was revoked.
     Reader "reader" "reader roles revoked",
     /// Another administrative role was revoked from a user.
-    Role "role" "user roles revoked or given an earlier end date",
+    Role "role" "user roles revoked or given an earlier end time",
     /// An administrative role was revoked from a group.
-    GroupRole "group-role" "group roles revoked or given an earlier end date",
+    GroupRole "group-role" "group roles revoked or given an earlier end time",
     /// An application role was revoked from a user.
-    AppRole "app-role" "application roles of users revoked or given an earlier end date",
+    AppRole "app-role" "application roles of users revoked or given an earlier end time",
     /// An application role was revoked from a group.
-    GroupAppRole "group-app-role" "application roles of groups revoked or given an earlier end date",
+    GroupAppRole "group-app-role" "application roles of groups revoked or given an earlier end time",
     /// An application role was deleted.
     AppRoleDeletion "app-role-deletion" "application roles deleted",
     /// An application role no longer includes another role.

@@ -1,6 +1,6 @@
-//! End dates of roles that are held after a restore.
+//! End times of roles that are held after a restore.
 //!
-//! A role that was extended after the restore point keeps the extension, and its earlier end date waits for an
+//! A role that was extended after the restore point keeps the extension, and its earlier end time waits for an
 //! operator. A role never lasts longer than the last state allowed: a restore must not make a temporary administrator
 //! permanent. With `--exclude-author` no extension is kept, since it may be an intruder's.
 
@@ -18,16 +18,16 @@ use crate::users::app_role::{RoleAssignment, RoleAssignments, RoleName};
 use crate::users::user;
 use crate::{TxResult, fail, tables};
 
-/// The held end date of a role. Times are cluster time in ms.
+/// The held end time of a role. Times are cluster time in ms.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct HeldRoleEnd {
-    /// The end date at the restore point.
+    /// The end time at the restore point.
     #[prost(uint64, tag = "1")]
     pub end_ms: u64,
     /// When the restore was performed.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
-    /// The end date in the last state, which applies until an operator decides; zero if there is none.
+    /// The end time in the last state, which applies until an operator decides; zero if there is none.
     #[prost(uint64, tag = "3")]
     pub extended_ms: u64,
 }
@@ -35,7 +35,7 @@ pub struct HeldRoleEnd {
 /// The realm, the holder and the role.
 pub type HeldRoleKey = (RealmId, RoleHolder, AnyRole);
 
-/// Held end dates of roles.
+/// Held end times of roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HeldRoleEnds;
 
@@ -75,7 +75,7 @@ impl AnyRoleGrant {
         }
     }
 
-    /// Writes the record with another end date, and records the audit event of a grant.
+    /// Writes the record with another end time, and records the audit event of a grant.
     fn put(
         &self,
         tx: &mut Tx<'_>,
@@ -122,7 +122,7 @@ impl AnyRoleGrant {
     }
 }
 
-/// Plans to hold the end date of `grant` if `newest_ms`, its end date in the last state, is later.
+/// Plans to hold the end time of `grant` if `newest_ms`, its end time in the last state, is later.
 fn hold_if_extended(
     states: &StateComparison<'_>,
     hold_plan: &mut HoldPlan,
@@ -194,8 +194,8 @@ pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<Ho
     Ok(hold_plan)
 }
 
-/// Reapplies a role's held end date, which revokes the role if that date has passed. Returns `false`, and drops the
-/// held date, if the role was revoked or given another end date since the restore.
+/// Reapplies a role's held end time, which revokes the role if that end time has passed. Returns `false`, and drops the
+/// held end time, if the role was revoked or given another end time since the restore.
 ///
 /// # Errors
 /// Inner error: [`HeldEndTimeError::NotHeld`].
@@ -212,7 +212,7 @@ pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) 
     Ok(TxDecision::Commit(Ok(grant.is_some())))
 }
 
-/// Returns the role grant of a held date, unless it was revoked or given another end date since the restore.
+/// Returns the role grant of a held end time, unless it was revoked or given another end time since the restore.
 fn find_unchanged_grant(
     read: &impl Read,
     held_role_end: &StoredRecord<HeldRoleEnds>,
@@ -220,7 +220,7 @@ fn find_unchanged_grant(
     Ok(AnyRoleGrant::get(read, &held_role_end.key)?.filter(|grant| grant.ends_ms() == held_role_end.row.extended_ms))
 }
 
-/// Returns the current status of the role of a held date.
+/// Returns the current status of the role of a held end time.
 pub(crate) fn held_role_end_status(
     read: &impl Read,
     held_role_end: &StoredRecord<HeldRoleEnds>,
@@ -229,7 +229,7 @@ pub(crate) fn held_role_end_status(
     Ok(HeldEndTimeStatus { current_end_ms, is_superseded: find_unchanged_grant(read, held_role_end)?.is_none() })
 }
 
-/// Drops the held end date of a role. The role keeps its extension.
+/// Drops the held end time of a role. The role keeps its extension.
 ///
 /// # Errors
 /// Inner error: [`HeldEndTimeError::NotHeld`].
@@ -250,7 +250,7 @@ fn record_drop(
     allowed.record_event(tx, "held_end_date.drop_role", &held_role_end.key.1.to_string(), changes)
 }
 
-/// Lists at most `limit` held end dates of roles in a realm, or of one user's roles, starting after the key `after`.
+/// Lists at most `limit` held end times of roles in a realm, or of one user's roles, starting after the key `after`.
 pub(crate) fn list_held_role_ends(
     view: &View<'_>,
     realm: &RealmId,

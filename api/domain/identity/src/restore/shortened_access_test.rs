@@ -198,7 +198,7 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
     }
 }
 
-/// An earlier end date applies even if the one from the restore point is held for an operator.
+/// An earlier end time applies even if the one from the restore point is held for an operator.
 #[test]
 fn repeated_end_time_applies_whether_dates_are_held_before_or_after() {
     const DAY: u64 = 24 * 3_600;

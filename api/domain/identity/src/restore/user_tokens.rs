@@ -10,7 +10,7 @@ use super::revocation_kind::RevocationKind;
 use crate::ids::{RealmId, UserId};
 use crate::users::user::{self, User, UserNotBefore};
 
-/// The author of a revocation that is caused by an end date from before the restore point.
+/// The author of a revocation that is caused by an end time from before the restore point.
 const EXPIRY_AUTHOR: &str = "expiry";
 
 /// A collector that finds these revocations in the audit events, which it must receive in order.
@@ -20,7 +20,7 @@ pub(super) struct SideEffectCollector<'a> {
     end_times: BTreeMap<(RealmId, UserId), EndTimeHistory>,
 }
 
-/// The end dates that an account has had since the restore point, in ms. `u64::MAX` stands for none.
+/// The end times that an account has had since the restore point, in ms. `u64::MAX` stands for none.
 struct EndTimeHistory {
     current_end_ms: u64,
     earliest_by_author: BTreeMap<Arc<str>, u64>,
@@ -38,11 +38,11 @@ impl EndTimeHistory {
         *earliest = event.end_ms.min(*earliest);
     }
 
-    /// Returns the authors of the end dates that have passed. An expiry is undone only by excluding all of them.
+    /// Returns the authors of the end times that have passed. An expiry is undone only by excluding all of them.
     fn expiry_authors(&self, now_ms: u64) -> Vec<Arc<str>> {
         let passed = self.earliest_by_author.iter().filter(|(_, end_ms)| **end_ms <= now_ms);
         let authors: Vec<_> = passed.map(|(author, _)| Arc::clone(author)).collect();
-        // The event that set the date may have been pruned.
+        // The event that set the end time may have been pruned.
         if authors.is_empty() { vec![EXPIRY_AUTHOR.into()] } else { authors }
     }
 }
@@ -84,7 +84,7 @@ impl<'a> SideEffectCollector<'a> {
         Ok(authors.into_iter().map(build_revocation).collect())
     }
 
-    /// Returns the authors of the end date at which the account expired, if the event extends an expired account. An
+    /// Returns the authors of the end time at which the account expired, if the event extends an expired account. An
     /// expiry has no event: the extension revokes the older tokens, but its author is not the cause.
     fn find_expiry_authors(
         &mut self,
@@ -96,7 +96,7 @@ impl<'a> SideEffectCollector<'a> {
         let last_revocation = self.last_state.marker::<UserNotBefore>(&account)?;
         let now_ms = event.timestamp.0;
         let history = self.end_times.entry(account).or_insert_with(|| EndTimeHistory::new(&restored.row));
-        // A later revocation overwrites the marker, and its author may be excluded. In that case the dates decide.
+        // A later revocation overwrites the marker, and its author may be excluded. In that case the end times decide.
         let had_expired =
             last_revocation == Some(revision) || (last_revocation > Some(revision) && history.current_end_ms <= now_ms);
         let authors = if had_expired && event.end_ms > now_ms { history.expiry_authors(now_ms) } else { Vec::new() };

@@ -22,7 +22,7 @@ use crate::users::user::{self, CertificateIdentity, LinkedIdentity, Users};
 pub enum PresentedCredential<'a> {
     /// An authorization code.
     Code(&'a str),
-    /// A refresh token.
+    /// A refresh token that is to be redeemed.
     RefreshToken(&'a str),
     /// An access token that is to be exchanged.
     AccessToken(&'a str),

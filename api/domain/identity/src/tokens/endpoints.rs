@@ -25,7 +25,7 @@ pub const INTROSPECTION_PATH: &str = "/introspect";
 /// The token revocation endpoint.
 pub const REVOCATION_PATH: &str = "/revoke";
 
-/// The discovery document. It is also served below the issuer's path, if there is one.
+/// The discovery document. It is also served below the issuer's path, if the issuer has a path.
 pub const DISCOVERY_PATH: &str = "/.well-known/openid-configuration";
 /// The discovery document's path according to RFC 8414. The issuer's path is appended to it.
 const METADATA_PATH: &str = "/.well-known/oauth-authorization-server";

@@ -19,7 +19,7 @@ pub enum QueryError {
     #[error("{0} has an invalid value")]
     InvalidValue(String),
     /// The body has a member that search requests do not define.
-    #[error("the search request has an unknown member")]
+    #[error("the search request has an unknown attribute")]
     UnknownMember,
     /// The body does not declare the `SearchRequest` schema.
     #[error("schemas must contain only the SearchRequest message")]

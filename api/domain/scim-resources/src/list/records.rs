@@ -23,7 +23,7 @@ pub enum ResourceRecord {
 
 impl ResourceRecord {
     /// Returns the record's ID.
-    pub(super) const fn id(&self) -> [u8; 16] {
+    pub(super) fn id(&self) -> [u8; 16] {
         match self {
             Self::User(stored) => stored.id().0,
             Self::Group(stored) => stored.id().0,

@@ -14,11 +14,10 @@ use woad_identity::restore;
 use super::consistency::ConsistencyStatusView;
 use crate::call::AdminCall;
 
-/// Maximum number of held end dates or reverted restrictions to count, so that a status request never waits for a long
+/// Maximum number of held end times or reverted restrictions to count, so that a status request never waits for a long
 /// list.
 const MAX_COUNTED: usize = 1000;
 
-/// A cluster member.
 #[derive(Serialize, JsonSchema)]
 #[expect(clippy::struct_excessive_bools, reason = "independent flags, each shown to operators by name")]
 #[schemars(rename = "MemberView")]
@@ -132,7 +131,7 @@ pub(crate) struct ClusterStatusView {
     fatal_error: Option<String>,
     members: Vec<ClusterMemberView>,
     health: ClusterHealthView,
-    /// The number of end dates of accounts, memberships and roles that are on hold since a restore, counted up to 1000.
+    /// The number of end times of accounts, memberships and roles that are on hold since a restore, counted up to 1000.
     #[serde(rename = "held_end_dates")]
     held_end_times: usize,
     /// The number of access restrictions that a restore has reverted and no operator has acknowledged, counted up to

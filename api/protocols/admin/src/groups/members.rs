@@ -134,7 +134,6 @@ pub(crate) async fn remove_member(call: AdminCall<EmptyBody, GroupUserPath>) -> 
     Ok(())
 }
 
-/// A group manager.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "ManagerView")]
 struct GroupManagerView {

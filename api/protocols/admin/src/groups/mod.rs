@@ -79,7 +79,6 @@ fn group_not_found() -> Problem {
     not_found("group", "no-such-group")
 }
 
-/// A group.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct GroupView {
     id: String,

@@ -316,7 +316,7 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
             let text = new.request("GET /reports/access?user=ann").await.text;
             ["auditor", "staff", "reader"].map(|role| text.contains(&format!("\"{role}\"")))
         };
-        assert_eq!(held_roles().await, [true, true, false], "only extended grants outlast their original end date");
+        assert_eq!(held_roles().await, [true, true, false], "only extended grants outlast their original end time");
         let first = new.request("GET /held-end-dates?count=1").await.json();
         let second =
             new.request(&format!("GET /held-end-dates?after={}", first["next"].as_str().unwrap())).await.json();

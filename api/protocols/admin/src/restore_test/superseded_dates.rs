@@ -1,4 +1,4 @@
-//! Tests for held end dates whose account, membership or role has changed since the restore.
+//! Tests for held end times whose account, membership or role has changed since the restore.
 
 use serde_json::json;
 
@@ -8,7 +8,7 @@ const END: u64 = 1_800_000_001_000;
 const EXTENDED: u64 = END + 9_000;
 const RENEWED: u64 = END + 5_000;
 
-/// Returns the requests that set the end dates of a user's membership, account and role.
+/// Returns the requests that set the end times of a user's membership, account and role.
 fn set_dates(user: &str, end: u64) -> String {
     format!(
         "PUT /groups/name:desk/members/name:{user} {{\"ends_ms\":{end}}}\n\

@@ -1,4 +1,4 @@
-//! Handlers for the end dates of accounts, memberships and roles that are on hold since a restore.
+//! Handlers for the end times of accounts, memberships and roles that are on hold since a restore.
 
 use axum::Json;
 use data_encoding::HEXLOWER;
@@ -16,13 +16,13 @@ use woad_identity::{Caller, GroupId, RealmId, RecordKey as _, UserId};
 use super::UserRef;
 use crate::call::{AdminCall, ClusterCall, bad_request};
 
-/// Maximum number of dates per page. Each date is reapplied in its own transaction.
+/// Maximum number of end times per page. Each end time is reapplied in its own transaction.
 const MAX_PAGE: usize = 100;
 
 /// The prefix of a cursor that points to a role. Roles are listed after all accounts and memberships.
 const ROLE_CURSOR: &str = "role-";
 
-/// The key of a held date in either table.
+/// The key of a held end time in either table.
 enum HeldEndTimeKey {
     Date((RealmId, UserId, GroupId)),
     Role(HeldRoleKey),
@@ -56,7 +56,7 @@ impl HeldEndTimeCursor {
     }
 }
 
-/// An end date that is on hold.
+/// An end time that is on hold.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "HeldView")]
 struct HeldEndTimeView {
@@ -65,8 +65,8 @@ struct HeldEndTimeView {
     /// Absent if the user no longer exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     user_name: Option<String>,
-    /// The group whose membership expires, or that holds the role. If there is neither a group nor a role, the date is
-    /// the account's end time.
+    /// The group whose membership expires, or that holds the role. If there is neither a group nor a role, this is the
+    /// account's end time.
     #[serde(skip_serializing_if = "Option::is_none")]
     group: Option<String>,
     /// The group's full name.
@@ -75,15 +75,15 @@ struct HeldEndTimeView {
     /// The role that expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<String>,
-    /// The end date that applies in the meantime: an extension from after the restore point, or a date set since the
-    /// restore. Absent if none applies.
+    /// The end time that applies in the meantime: an extension from after the restore point, or an end time set since
+    /// the restore. Absent if none applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     extended_ms: Option<u64>,
     end_ms: u64,
-    /// The time at which the date was put on hold.
+    /// The time at which the end time was put on hold.
     held_ms: u64,
-    /// Whether the account, membership or role was removed or given another end date since the restore, so that `apply`
-    /// drops this date.
+    /// Whether the account, membership or role was removed or given another end time since the restore, so that `apply`
+    /// drops this end time.
     superseded: bool,
 }
 
@@ -125,7 +125,7 @@ impl HeldEndTimeView {
     }
 }
 
-/// One page of held end dates.
+/// One page of held end times.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "HeldPage")]
 pub(crate) struct HeldEndTimePage {
@@ -135,7 +135,7 @@ pub(crate) struct HeldEndTimePage {
     next: Option<String>,
 }
 
-/// An end date that stays on hold.
+/// An end time that stays on hold.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "KeptView")]
 struct KeptEndTimeView {
@@ -145,25 +145,25 @@ struct KeptEndTimeView {
     reason: String,
 }
 
-/// The result of applying or dropping one page of held end dates.
+/// The result of applying or dropping one page of held end times.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Settled")]
 pub(crate) struct ResolveHeldEndTimesResponse {
-    /// The number of dates that apply again.
+    /// The number of end times that apply again.
     applied: usize,
-    /// The number of dates that were discarded. For `drop` this is all of them; for `apply`, those whose account or
-    /// membership was removed or given another end date since the restore.
+    /// The number of end times that were discarded. For `drop` this is all of them; for `apply`, those whose account or
+    /// membership was removed or given another end time since the restore.
     dropped: usize,
-    /// The discarded dates, as they were listed before this request.
+    /// The discarded end times, as they were listed before this request.
     dropped_dates: Vec<HeldEndTimeView>,
-    /// The dates that cannot be reapplied, with the reasons.
+    /// The end times that cannot be reapplied, with the reasons.
     kept: Vec<KeptEndTimeView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-/// Loads the requested page of dates, each with its key, and returns it with the cursor for the next page.
+/// Loads the requested page of end times, each with its key, and returns it with the cursor for the next page.
 async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndTimeKey, HeldEndTimeView)>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after = call.query_param("after").map(|text| {
@@ -220,7 +220,7 @@ pub(crate) async fn drop_held(call: AdminCall) -> Result<Json<ResolveHeldEndTime
     .await
 }
 
-/// Removes the dates of one page from the list, one at a time. `action` returns whether a date applies again.
+/// Removes the end times of one page from the list, one at a time. `action` returns whether an end time applies again.
 async fn resolve_page(
     call: &ClusterCall,
     action: impl Fn(&mut Tx<'_>, &HeldEndTimeKey, &Caller) -> Result<bool, OperationError> + Send + Sync,

@@ -1,4 +1,4 @@
-//! HTTP tests for held end dates.
+//! HTTP tests for held end times.
 
 use raft_store_core::TxDecision;
 use serde_json::json;
@@ -10,7 +10,7 @@ const USERS: &str = "/v1/realms/vo/users";
 const HELD: &str = "/v1/realms/vo/held-end-dates";
 const END: u64 = 1_800_000_000_001;
 
-/// Creates users whose accounts have the held end date [`END`]. Anna is the realm's administrator.
+/// Creates users whose accounts have the held end time [`END`]. Anna is the realm's administrator.
 async fn setup() -> TestNode {
     let node = TestNode::with_realm().await;
     for name in ["anna", "ben", "carol"] {

@@ -26,7 +26,6 @@ pub(crate) struct VoSignerView {
     replaced_ms: Option<u64>,
 }
 
-/// A VO.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct VoView {
     name: String,

@@ -44,7 +44,6 @@ pub(super) struct MembershipView {
     joining_date: String,
 }
 
-/// The parent group.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(rename = "ParentGroup")]
 struct ParentGroupView {

@@ -33,7 +33,6 @@ pub(crate) struct GroupObject {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct GroupExtension {
-    /// The parent group.
     pub(crate) parent_group: Option<ResourceReference>,
     /// A human-readable description.
     pub(crate) description: Option<String>,

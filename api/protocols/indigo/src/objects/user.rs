@@ -116,10 +116,8 @@ pub(crate) struct AddressObject {
     /// State or province.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) region: String,
-    /// Postal code.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) postal_code: String,
-    /// Country.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) country: String,
     /// Always true.
@@ -144,7 +142,6 @@ pub(crate) struct UserExtension {
     /// Linked accounts at OpenID Connect providers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) oidc_ids: Vec<OidcId>,
-    /// SSH keys.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) ssh_keys: Vec<SshKeyObject>,
     /// Linked accounts at SAML identity providers.
@@ -200,7 +197,6 @@ pub(crate) struct SamlId {
     pub(crate) attribute_id: String,
 }
 
-/// An SSH key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct SshKeyObject {

@@ -32,7 +32,6 @@ use crate::limits::MAX_SCANNED_RECORDS;
 /// A request with an access token, or from one of our own pages in a browser with a session. [`woad_identity::access`]
 /// authorizes the caller in the transaction that performs the action.
 pub(crate) struct AuthenticatedCall {
-    /// The caller.
     pub(crate) caller: Caller,
     /// The realm for the request's host. An operation reads it again in its own transaction.
     pub(crate) realm: StoredRecord<Realms>,

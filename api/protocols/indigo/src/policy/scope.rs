@@ -34,7 +34,6 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
         .with(&Operation::delete(ITEM_PATH, "Delete a scope policy"), delete)
 }
 
-/// A scope policy.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct ScopePolicyView {

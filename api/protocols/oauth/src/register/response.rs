@@ -76,7 +76,7 @@ pub(super) fn with_new_secrets(
 ) -> Json<ClientInformationResponse> {
     let rejected_scopes = &registered.rejected_scopes;
     let format_warning =
-        || format!("These scopes were omitted because only an operator can assign them to a client: {rejected_scopes}");
+        || format!("These scopes were omitted because only an administrator can assign them: {rejected_scopes}");
     Json(ClientInformationResponse {
         client_secret: registered.uses_secret.then(|| credentials.secret.reveal().to_owned()),
         client_secret_expires_at: registered.uses_secret.then_some(0),

@@ -114,7 +114,8 @@ pub(super) async fn grant(
     Ok(issued.respond(call))
 }
 
-/// Queries the identity sources of an authenticated client's owners. Returns whether any owner has one.
+/// Queries the identity sources of an authenticated client's owners. Returns whether any owner has an identity source
+/// to query.
 async fn revalidate_owners(
     services: &Services,
     call: &ClientCall,

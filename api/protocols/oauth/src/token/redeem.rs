@@ -143,13 +143,11 @@ impl<'a> LoggedSubject<'a> {
 
 /// A redeemed grant, for which tokens are to be returned.
 pub(super) struct TokenIssuance<'a> {
-    /// The grant type.
     pub(super) grant_type: GrantType,
     /// Permission to issue the access token.
     pub(super) permit: &'a TokenPermit,
     /// The subject of the tokens.
     pub(super) subject: LoggedSubject<'a>,
-    /// The refresh token.
     pub(super) refresh_token: Option<&'a RefreshToken>,
     /// The authorization request's `nonce`, for its first ID token.
     pub(super) nonce: Option<&'a str>,

@@ -47,13 +47,10 @@ pub(super) struct IssuedTokens<'a> {
     pub(super) prepared_token: &'a PreparedToken,
     /// The key that signed the access token.
     pub(super) signer: &'a Signer,
-    /// The access token.
     pub(super) access_token: &'a str,
     /// The access token's subject, unless that is the client.
     pub(super) user: Option<&'a LoggedSubject<'a>>,
-    /// The refresh token.
     pub(super) refresh_token: Option<&'a RefreshToken>,
-    /// The ID token.
     pub(super) id_token: Option<&'a str>,
     /// The type of the access token, in the response to a token exchange (RFC 8693 §2.2.1).
     pub(super) issued_token_type: Option<&'static str>,

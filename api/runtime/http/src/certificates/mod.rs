@@ -31,7 +31,7 @@ pub enum CertificateAuthError {
     #[error(transparent)]
     Rejected(#[from] ClientCertError),
     /// Too many rejected credentials came from the client's IP address.
-    #[error("too many rejected credentials from this address")]
+    #[error("too many rejected credentials from this IP address")]
     Throttled {
         /// Seconds to wait before retrying.
         seconds: u64,

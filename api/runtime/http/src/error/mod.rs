@@ -77,7 +77,7 @@ pub enum HttpRequestError {
     #[error("too many concurrent requests; nothing was changed")]
     Busy,
     /// Too many invalid credentials came from the same IP address.
-    #[error("too many failed authentications from this address")]
+    #[error("too many failed authentications from this IP address")]
     Throttled {
         /// Seconds to wait before retrying.
         seconds: u64,

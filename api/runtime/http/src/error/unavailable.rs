@@ -31,7 +31,7 @@ impl UnavailableError {
         retry_after: Some(10),
         ..Self::new("identity-manager", "The identity source is not responding; nothing was changed")
     };
-    /// A resource that should always be available, such as randomness or a thread, is not.
+    /// A basic resource, such as randomness or a thread, is unexpectedly unavailable.
     pub const TEMPORARY: Self = Self::new("unavailable", "Temporarily unavailable; nothing was changed");
 }
 

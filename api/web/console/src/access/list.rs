@@ -57,7 +57,7 @@ pub(super) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
 pub(super) struct ListRow {
     /// The row's text, as HTML.
     pub(super) text: String,
-    /// The URL of the detail page; `None` if the caller has none.
+    /// The URL of the detail page; `None` if the row is not a link for this caller.
     pub(super) href: Option<String>,
     /// Additional lines of HTML. Empty ones are omitted.
     pub(super) notes: Vec<String>,

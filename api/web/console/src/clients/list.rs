@@ -50,7 +50,7 @@ struct ClientRow {
     /// Whether users are not asked for consent.
     skips_consent: bool,
     kind: String,
-    /// The host of the first redirect URI; empty if the client runs on users' own computers or has none.
+    /// The host of the first redirect URI; empty if the client runs on users' own computers or has no redirect URI.
     host: String,
     /// The day of last use; `None` if never used.
     last_used: Option<FormattedTime>,

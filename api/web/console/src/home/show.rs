@@ -29,7 +29,8 @@ struct HomePage {
     paging: Pagination,
 }
 
-/// Renders the start page. With `done=tab`, it says only that the form in the other tab can now be submitted.
+/// Renders the start page. `done=tab` means that the user signed in again in a new tab, because their session expired
+/// while they filled in a form. The page then only tells them to return to that form.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let lang = request.lang();

@@ -29,7 +29,7 @@ fn current_metadata(id: &ClientId, client: &Client, realm: &Realm) -> Result<Cli
     let metadata: ClientMetadata =
         serde_json::to_value(to_object(id, client)?).and_then(serde_json::from_value).map_err(corrupt)?;
     Ok(ClientMetadata {
-        // Omitting the method keeps it unchanged. It may be one that only an operator can choose.
+        // Omitting the method keeps it unchanged. It may be one that only an administrator can choose.
         token_endpoint_auth_method: None,
         id_token_signed_response_alg: Some(client.id_token_alg(realm)?.name().to_owned()),
         ..metadata

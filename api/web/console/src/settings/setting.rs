@@ -39,7 +39,6 @@ pub(super) enum SettingKind {
     Radio(&'static [(&'static str, &'static str, &'static str)]),
     /// A language for emails.
     Language,
-    /// A checkbox.
     Checkbox,
 }
 

@@ -142,7 +142,8 @@ fn problems_are_reported_and_no_proxy_is_written() {
         ),
         (
             rejection.to_vec(),
-            "the server rejected the request: User unknown; is the certificate linked to a member (`woadctl user certificate add`)?"
+            "the server rejected the request: User unknown; is the certificate linked to a user \
+             (`woadctl user certificate add`)?"
                 .to_owned(),
         ),
         (

@@ -98,7 +98,7 @@ fn connect_to_first_responsive(
     config: &Arc<ClientConfig>,
     timeout: Duration,
 ) -> io::Result<StreamOwned<ClientConnection, TcpStream>> {
-    let mut last_error = io::Error::other("the host name resolves to no address");
+    let mut last_error = io::Error::other("the host name resolves to no IP address");
     for address in addresses {
         let mut connection = ClientConnection::new(Arc::clone(config), name.clone()).map_err(io::Error::other)?;
         match start_handshake(address, &mut connection, timeout) {

@@ -155,7 +155,7 @@ fn request_attribute_certificate(
 /// Formats the server's error message, with a hint for known error codes.
 fn format_server_error(code: &str, message: &str) -> String {
     let hint = match code {
-        "NoSuchUser" | "1001" => "; is the certificate linked to a member (`woadctl user certificate add`)?",
+        "NoSuchUser" | "1001" => "; is the certificate linked to a user (`woadctl user certificate add`)?",
         "NoSuchAttribute" | "1007" => "; `woadctl user show` lists the groups",
         _ => "",
     };

@@ -23,7 +23,7 @@ pub struct UserFactors {
     pub recovery_codes: Vec<Vec<u8>>,
 }
 
-/// An authenticator app.
+/// A second factor that generates time-based one-time passwords (RFC 6238).
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct AuthenticatorApp {

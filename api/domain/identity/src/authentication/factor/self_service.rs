@@ -37,8 +37,8 @@ pub enum ChangeFactorError {
     /// The change requires a recent sign-in with every factor that the user needs.
     #[error("sign in again first")]
     ReauthenticationRequired,
-    /// The API proves too little to add this factor: the user already has one, or the first one requires an emailed
-    /// link.
+    /// This factor cannot be added through the API: the user already has a factor, or their first factor requires an
+    /// emailed link.
     #[error("add this factor on the account page")]
     BrowserRequired,
     /// The user already has an authenticator app.

@@ -41,7 +41,7 @@ pub struct Assertion {
     pub id: Vec<u8>,
     /// `clientDataJSON`.
     pub client_data: Vec<u8>,
-    /// `authenticatorData`.
+    /// `authenticatorData`: the hash of the relying party ID, the flags and the signature counter.
     pub authenticator_data: Vec<u8>,
     /// The signature over the authenticator data and the hash of the client data.
     pub signature: Vec<u8>,

@@ -10,7 +10,7 @@ use crate::tables;
 /// An authentication method reference (RFC 8176).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Amr {
-    /// A password.
+    /// A password: `pwd` in RFC 8176.
     Password,
     /// The key of a certificate. RFC 8176 uses `swk` for a key that may be kept in software; whether this key is in
     /// hardware is unknown.
@@ -123,7 +123,7 @@ pub struct SamlIdpSession {
     /// The `SPNameQualifier` of the `NameID`.
     #[prost(string, tag = "6")]
     pub sp_name_qualifier: String,
-    /// The `SessionIndex`.
+    /// The `SessionIndex`, by which the provider identifies this session.
     #[prost(string, tag = "7")]
     pub session_index: String,
 }

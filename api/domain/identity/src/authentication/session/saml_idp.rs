@@ -47,7 +47,7 @@ fn hash_name_id(idp: &str, name: &str) -> [u8; 32] {
     digest(&SHA256, format!("{idp}\n{name}").as_bytes()).as_ref().try_into().unwrap_or_default()
 }
 
-/// Indexes a session by its `NameID` at its identity provider, if it has one.
+/// Indexes a session by its `NameID` at its identity provider, if it has a `NameID`.
 pub(super) fn index_session(tx: &mut Tx<'_>, realm: &RealmId, session: &Session) -> Result<(), AbortError> {
     let Some(idp_session) = &session.idp_session else { return Ok(()) };
     let key = (realm.clone(), hash_name_id(&idp_session.idp_entity_id, &idp_session.name_id), session.user()?);

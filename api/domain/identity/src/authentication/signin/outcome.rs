@@ -28,7 +28,7 @@ pub struct NewSession {
     pub return_to: String,
 }
 
-/// A completed sign-in.
+/// The result of a sign-in that needs no further step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CompletedSignIn {
     /// The new session.

@@ -114,13 +114,13 @@ impl AuthenticatedClient {
 
     /// The client's realm.
     #[must_use]
-    pub const fn realm(&self) -> &RealmId {
+    pub fn realm(&self) -> &RealmId {
         self.stored.realm_id()
     }
 
     /// The client's ID.
     #[must_use]
-    pub const fn id(&self) -> &ClientId {
+    pub fn id(&self) -> &ClientId {
         self.stored.client_id()
     }
 

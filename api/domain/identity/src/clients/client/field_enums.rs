@@ -205,7 +205,7 @@ kinds!(
     Hs384 = 9, "HS384";
     /// HMAC with SHA-512.
     Hs512 = 10, "HS512";
-    /// Ed25519.
+    /// Edwards-curve signatures with Ed25519 (RFC 8037).
     EdDsa = 11, "EdDSA";
 );
 
@@ -275,7 +275,7 @@ kinds!(
     Code = 1, "code";
     /// An access token.
     Token = 2, "token";
-    /// An ID token.
+    /// Only an ID token, without a code or an access token.
     IdToken = 3, "id_token";
     /// An ID token and an access token.
     IdTokenToken = 4, "id_token token";

@@ -49,7 +49,6 @@ impl Curve {
     }
 }
 
-/// A public key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum PublicKey {
     Rsa {

@@ -30,7 +30,7 @@ pub enum SearchField {
 /// The sort key of a client search. Ties are ordered by ID.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ClientOrder {
-    /// The ID.
+    /// The client ID.
     #[default]
     Id,
     /// The name, ignoring case.

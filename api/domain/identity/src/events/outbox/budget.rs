@@ -105,7 +105,7 @@ pub fn has_room_for_email(view: &View<'_>, realm: &RealmId, priority: Priority) 
 /// A queue whose stored limit no longer matches its length.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LimitChange {
-    /// The queue.
+    /// The queue whose limit must change.
     pub queue: Queue,
     /// The most urgent priority that the queue must reject; `None` if it accepts everything again.
     pub rejected_priority: Option<Priority>,

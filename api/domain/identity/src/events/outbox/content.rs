@@ -23,7 +23,7 @@ pub struct EmailContent {
     /// The recipient's email address.
     #[prost(string, tag = "1")]
     pub to: String,
-    /// The subject.
+    /// The subject line.
     #[prost(string, tag = "2")]
     pub subject: String,
     /// The plain-text body.
@@ -74,7 +74,7 @@ pub struct LogoutContent {
 /// The content of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MessageContent {
-    /// An email.
+    /// An email to one recipient.
     Email(EmailContent),
     /// A webhook request.
     Webhook(WebhookContent),

@@ -17,7 +17,7 @@ const BATCH_SIZE: usize = 1_000;
 /// A message, with its content if that is still stored.
 #[derive(Clone, Debug)]
 pub struct OutboxEntryView {
-    /// The message.
+    /// The message's record in the outbox.
     pub message: StoredMessage,
     /// The content; `None` if it has been deleted.
     pub content: Option<MessageContent>,

@@ -21,8 +21,8 @@ pub(super) fn is_reached(read: &impl Read) -> Result<bool, AbortError> {
     Ok(is_available(read) && read.get::<Outbox>(&placeholder_key())?.is_some())
 }
 
-/// Blocks new messages for a while if the outbox holds [`MAX_WAITING`] emails, and returns whether it did. Call it
-/// every few seconds. Does nothing once queues have their own limits.
+/// Blocks new messages for a while if the outbox holds [`MAX_WAITING`] emails, and returns whether it blocked them.
+/// Call it every few seconds. Does nothing once queues have their own limits.
 ///
 /// # Errors
 /// When storage fails.

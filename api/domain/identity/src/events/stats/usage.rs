@@ -25,7 +25,7 @@ pub struct DailySeries {
 /// The usage of a realm. A series is `None` if the caller may not read the users or clients that it concerns.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct UsageStats {
-    /// Sign-ins.
+    /// All sign-ins, including repeated ones by the same user.
     pub sign_ins: Option<DailySeries>,
     /// Distinct users who signed in.
     pub users: Option<DailySeries>,

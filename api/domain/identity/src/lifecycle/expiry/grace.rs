@@ -1,4 +1,4 @@
-//! The grace period, during which users keep their access after their end date.
+//! The grace period, during which users keep their access after their end time.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table, Tx};
 
@@ -10,13 +10,13 @@ use crate::lifecycle::last_use::{self, TimestampKey};
 use crate::realms::realm::Realms;
 use crate::users::user::{User, Users, has_expired};
 
-/// Whether the realm lets users keep their access after their end date, until a job suspends them.
+/// Whether the realm lets users keep their access after their end time, until a job suspends them.
 fn has_grace_period(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
     let has_grace = |realm: StoredRecord<Realms>| realm.row.end_grace_days != 0;
     Ok(read.level() >= ExpiryStates::SINCE && read.get::<Realms>(realm)?.is_some_and(has_grace))
 }
 
-/// Whether a user whose end date has passed still has access. They do not if the date took effect before the realm
+/// Whether a user whose end time has passed still has access. They do not if the end time took effect before the realm
 /// enabled the grace period, which must not readmit users who left long ago.
 ///
 /// # Errors
@@ -34,7 +34,7 @@ pub fn is_in_grace_period(read: &impl Read, user: &StoredRecord<Users>) -> Resul
     Ok((state.stage()?, state.cause()?) == (ExpiryStage::PendingSuspension, ExpiryCause::EndTime))
 }
 
-/// Discards the expiry state of a user who got a new end date or was reactivated. If the end date has still passed, the
+/// Discards the expiry state of a user who got a new end time or was reactivated. If the end time has still passed, the
 /// realm's grace period starts now, with its email still to be written. Returns whether it started. The caller writes
 /// `row`.
 pub(crate) fn restart(tx: &mut Tx<'_>, (realm, id): &(RealmId, UserId), row: &mut User) -> Result<bool, AbortError> {

@@ -1,6 +1,6 @@
 //! The expiry stage of an account or client: announced, suspended, or pending removal.
 //!
-//! An end date takes effect automatically. If the realm has a grace period, the user [keeps their
+//! An end time takes effect automatically. If the realm has a grace period, the user [keeps their
 //! access](is_in_grace_period) until a job suspends them. The stages, their emails and the job's decisions are in
 //! `woad-enrolment`.
 

@@ -43,11 +43,11 @@ macro_rules! stored {
 stored! {
     /// The stage of an expiry. Each stage starts with its email, and lasts until the date that the email gives.
     ExpiryStage "expiry stage" {
-        /// The end date is approaching.
+        /// The end time is approaching.
         Announced 1 "announced",
-        /// The end date has passed, or the account or client is unused. It will be suspended.
+        /// The end time has passed, or the account or client is unused. It will be suspended.
         PendingSuspension 2 "pending-suspension",
-        /// The account or client is suspended, or its end date has taken effect automatically. No further stage
+        /// The account or client is suspended, or its end time has taken effect automatically. No further stage
         /// follows.
         Suspended 3 "suspended",
         /// As `Suspended`, but the account or client will be removed.
@@ -58,7 +58,7 @@ stored! {
 stored! {
     /// The cause of an expiry.
     ExpiryCause "expiry cause" {
-        /// The account's end date.
+        /// The account's end time.
         EndTime 1 "end-date",
         /// The account or client is unused.
         Unused 2 "unused",

@@ -11,7 +11,7 @@ use crate::ids::{ClientId, UserId};
 pub enum LifecycleSubject {
     /// A user's account.
     User(UserId),
-    /// A client.
+    /// A client, which expires when it is not used.
     Client(ClientId),
 }
 

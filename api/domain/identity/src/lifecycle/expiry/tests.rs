@@ -1,4 +1,4 @@
-//! Tests of end dates with a grace period.
+//! Tests of end times with a grace period.
 
 use std::fmt::Write as _;
 
@@ -83,7 +83,7 @@ fn an_end_time_in_the_past_starts_the_grace_period_once() {
         .with_notice(START.0 + 7 * DAY_MS, None);
     fixture
         .commit(|tx| tx.put::<ExpiryStates>((vo(), LifecycleSubject::User(MIRA)), notified.clone()).unwrap().unwrap());
-    // The same date again, as a nightly directory sync sends it.
+    // The same end time again, as a nightly directory sync sends it.
     set_end_time(&fixture, Some(past_end_ms));
     assert_eq!(stage_and_deadline(&fixture), Some((ExpiryStage::PendingSuspension, START.0 + 7 * DAY_MS)));
     set_end_time(&fixture, Some(START.0 + DAY_MS));

@@ -197,7 +197,7 @@ impl RegistrationRequest {
     /// When the record holds an invalid ID.
     pub fn matching_user(&self) -> Result<Option<UserId>, AbortError> {
         let is_set = !self.matching_user.is_empty();
-        is_set.then(|| decode_id(&self.matching_user, "member of a registration request").map(UserId)).transpose()
+        is_set.then(|| decode_id(&self.matching_user, "user of a registration request").map(UserId)).transpose()
     }
 
     /// Returns the member who decided the request.

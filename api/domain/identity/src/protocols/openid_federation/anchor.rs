@@ -10,7 +10,7 @@ pub const TRUST_ANCHORS_FORMAT: &str = "at most 8 KiB of https URLs, each option
 /// Maximum size of the setting in bytes. A realm's setting is read on every request.
 const MAX_BYTES: usize = 8 * 1024;
 
-/// A trust anchor.
+/// A federation entity at which trust chains may end.
 #[derive(Clone, Debug)]
 pub struct TrustAnchor {
     /// The anchor's entity ID.

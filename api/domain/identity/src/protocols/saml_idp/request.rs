@@ -69,7 +69,7 @@ impl PendingSamlRequest {
     }
 
     /// Returns the authentication context class under which a login with these methods satisfies the request, or `None`
-    /// if it does not.
+    /// if the login does not satisfy it.
     pub(super) fn select_authn_context(&self, methods: &[Amr]) -> Option<String> {
         let requested = &self.request.authn_contexts;
         let actual = Acr::from_methods(methods);

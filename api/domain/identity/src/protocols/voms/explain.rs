@@ -12,7 +12,7 @@ use crate::users::group;
 pub struct GroupExplanation {
     /// The group's full name, such as `vo/a`.
     pub group: String,
-    /// The group's FQAN and when it is issued, or the reason why it has none.
+    /// The group's FQAN and when it is issued, or the reason why the group has no FQAN.
     pub fqan: Result<(Fqan, FqanKind), NoFqanReason>,
     /// The scope that makes a WLCG token include the group.
     pub scope: String,

@@ -16,7 +16,7 @@ use crate::users::{group, user};
 pub struct VoMemberEntry {
     /// The user's ID.
     pub user: UserId,
-    /// The user name.
+    /// The user's name in the realm.
     pub user_name: String,
     /// The distinct subjects of the user's certificates, in the form used by grid-map files: `/C=IT/O=Lab/CN=Mira`.
     pub subjects: Vec<String>,

@@ -11,7 +11,7 @@ use super::record::VoSigner;
 pub struct SignerInfo {
     /// The subject of the signer's certificate.
     pub subject: X500Name,
-    /// The issuer.
+    /// The CA that issued the signer's certificate.
     pub issuer: X500Name,
     /// When the certificate expires, in ms since 1970.
     pub not_after_ms: u64,

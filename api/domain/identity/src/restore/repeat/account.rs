@@ -50,7 +50,7 @@ pub(super) fn repeat(
         _ => return Ok(false),
     }
     let now = tx.now();
-    // As in the original operation, a future end date revokes no tokens yet, and neither does a removed identity.
+    // As in the original operation, a future end time revokes no tokens yet, and neither does a removed identity.
     let revokes_tokens = match revocation.kind {
         RevocationKind::Identity => false,
         RevocationKind::EndTime => !is_active(&row, now),

@@ -69,7 +69,7 @@ pub(crate) fn compare_membership(states: &StateComparison<'_>, change: &RowChang
     }
     let name = states.group_name(realm, *group)?;
     let description = match (&change.before, &change.after) {
-        // An expired membership is reported with the held end dates.
+        // An expired membership is reported with the held end times.
         (Some(before), None) if !(1..=now).contains(&before.ends_ms) && !states.has_left(realm, *user, *group) => {
             format!("removed from {name}")
         }
@@ -101,7 +101,7 @@ pub(crate) fn compare_organisation(
     Ok(Some(AccessReduction::new(format!("organisation {}: {verb}", states.group_name(&change.key.0, change.key.1)?))))
 }
 
-/// Finds a later start of a role, and a new role that denies access. Revoked roles and earlier end dates are repeated
+/// Finds a later start of a role, and a new role that denies access. Revoked roles and earlier end times are repeated
 /// instead.
 pub(crate) fn compare_assignment(
     states: &StateComparison<'_>,

@@ -21,7 +21,7 @@ pub const MAX_LISTED_CLIENTS: usize = 200;
 /// A client's access to a user's data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClientAccess {
-    /// The client.
+    /// The client that has the access.
     pub client: StoredRecord<Clients>,
     /// The scopes that the client may have, most recently granted first; at most [`MAX_SCOPES`].
     pub scopes: ScopeList,

@@ -44,7 +44,6 @@ pub(crate) struct FirstTokenRequest<'a> {
 pub(crate) struct FirstToken {
     /// Permission to issue the access token.
     pub(crate) permit: TokenPermit,
-    /// The user.
     pub(crate) user: StoredRecord<Users>,
     /// Whether a refresh token is to be issued as well.
     pub(crate) with_refresh_token: bool,

@@ -47,7 +47,7 @@ pub enum InactiveGrantReason {
 /// The subject of a valid grant's tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GrantSubject {
-    /// A user.
+    /// The user on whose behalf the client acts.
     User(Box<StoredRecord<Users>>),
     /// A client whose token was exchanged.
     Service(ClientId),
@@ -56,9 +56,9 @@ pub enum GrantSubject {
 /// The client and user of a valid user grant, read from one consistent view of the store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ActiveUserGrant {
-    /// The client.
+    /// The client that holds the grant.
     pub client: StoredRecord<Clients>,
-    /// The user.
+    /// The user on whose behalf the client acts.
     pub user: StoredRecord<Users>,
 }
 

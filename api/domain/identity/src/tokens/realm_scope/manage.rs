@@ -39,7 +39,7 @@ pub enum InvalidRealmScopeError {
         "scope: must be at most {MAX_VALUE_BYTES} printable characters, without spaces, quotation marks or backslashes"
     )]
     Value,
-    /// The scope grants a privilege, or looks as if it did.
+    /// The scope grants a privilege, or resembles a scope that does.
     #[error("scope: this scope grants privileges over accounts or the realm, so it cannot be changed")]
     Privileged,
     /// The scope already has a built-in format.

@@ -25,7 +25,7 @@ pub struct KnownScope {
     pub value: String,
     /// A description of what the scope allows a client to do; empty if the pages have built-in text for it.
     pub description: String,
-    /// Whether only an operator can give the scope to a client.
+    /// Whether only administrators and operators can give the scope to a client.
     pub restricted: bool,
     /// Whether clients that are created without a list of scopes get this scope.
     pub default: bool,

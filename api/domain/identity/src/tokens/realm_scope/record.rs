@@ -28,7 +28,7 @@ pub struct RealmScope {
     /// A description of what the scope allows a client to do, shown to the user who grants it.
     #[prost(string, tag = "2")]
     pub description: String,
-    /// Whether only an operator can give the scope to a client.
+    /// Whether only administrators and operators can give the scope to a client.
     #[prost(bool, tag = "3")]
     pub restricted: bool,
     /// Whether clients that are created without a list of scopes get this scope.

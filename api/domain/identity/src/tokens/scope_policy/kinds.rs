@@ -94,6 +94,6 @@ pub enum UserSelector {
     Account(UserId),
     /// The members of one group.
     Group(GroupId),
-    /// All users.
+    /// Every user of the realm.
     AllUsers,
 }

@@ -104,7 +104,7 @@ fn is_same_scope(left: &str, other: &str) -> bool {
 }
 
 /// Returns the scope as read by a server that removes path parameters: `/secret;x/a` is `/secret/a`. Returns `None` if
-/// it has none.
+/// the scope has no path parameters.
 fn strip_path_parameters(scope: &Scope) -> Option<Scope> {
     let (name, path) = split_path_scope(scope.as_str()).filter(|(_, path)| path.contains(';'))?;
     let segments: Vec<&str> = path.split('/').filter_map(|segment| segment.split(';').next()).collect();

@@ -96,7 +96,7 @@ impl PreparedToken {
 }
 
 /// Prepares the token for a permit. `random` must be fresh random bytes. `committed` is the revision of the commit that
-/// the token is issued with, once it is known; a request that writes nothing has none.
+/// the token is issued with, once it is known; a request that writes nothing has no commit.
 ///
 /// Every access token of every profile has a `scope` claim, even if it is empty.
 ///

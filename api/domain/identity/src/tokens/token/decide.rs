@@ -50,7 +50,7 @@ pub struct UserSubject {
 /// The subject of a token, when it is not the client that holds the token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DelegatedSubject {
-    /// A user.
+    /// The user on whose behalf the client acts.
     User(UserId),
     /// Another client.
     Service(ClientId),
@@ -157,7 +157,7 @@ pub struct TokenPermit {
     pub(super) require_auth_time: bool,
     /// Whether the access token follows RFC 9068.
     pub(super) rfc9068: bool,
-    /// The ID token's `sid`; empty if it has none.
+    /// The ID token's `sid`; empty if the claim is omitted.
     pub(super) sid: String,
     pub(super) claim_destinations: Option<Box<ClaimDestinations>>,
     /// The key or certificate that the access token is bound to.

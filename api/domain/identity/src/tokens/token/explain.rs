@@ -17,7 +17,7 @@ pub struct PreviewRequest<'a> {
     pub client: &'a StoredRecord<Clients>,
     /// The user who is the subject; `None` for the client's own token.
     pub user: Option<UserId>,
-    /// The grant type.
+    /// The grant type with which the token would be requested.
     pub grant_type: GrantType,
     /// The requested scopes; none means the client's scopes.
     pub scopes: Option<&'a ScopeList>,
@@ -28,7 +28,7 @@ pub struct PreviewRequest<'a> {
 /// The verdict on one scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScopeExplanation {
-    /// The scope in canonical form, or as requested if it has none.
+    /// The scope in canonical form, or as requested if it has no canonical form.
     pub scope: Scope,
     /// The verdict, with its reason.
     pub verdict: ScopeVerdict,

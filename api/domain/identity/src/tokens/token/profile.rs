@@ -11,7 +11,7 @@ pub(super) const WLCG_VERSION: &str = "1.0";
 /// The claim that holds the version, and thereby identifies a token as a WLCG token.
 pub(super) const WLCG_VERSION_CLAIM: &str = "wlcg.ver";
 
-/// A JWT profile.
+/// A convention for the claims that a token carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum JwtProfile {
     /// INDIGO IAM's own profile.

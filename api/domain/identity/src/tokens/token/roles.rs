@@ -19,7 +19,7 @@ use crate::users::app_role::{CatalogueCache, EffectiveAppRole};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct TokenRoles(Vec<EffectiveAppRole>);
 
-/// Returns the applications whose roles an access token has: its audiences, or its own client if it has none.
+/// Returns the applications whose roles an access token has: its audiences, or its own client if it has no audience.
 pub(super) fn target_applications<'a>(audience: &'a [String], client: &'a str) -> Vec<&'a str> {
     if audience.is_empty() { vec![client] } else { audience.iter().map(String::as_str).collect() }
 }

@@ -14,7 +14,7 @@ use crate::users::user::{User, Users};
 /// A role that a user or group has, with its expiry and origin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EffectiveRole {
-    /// The role.
+    /// The administrative role that is held.
     pub role: Role,
     /// The expiry, as cluster time in ms; zero means never.
     pub ends_ms: u64,

@@ -130,7 +130,7 @@ impl Key for Role {
 /// The user or group that has a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RoleHolder {
-    /// A user.
+    /// One user, who has the role directly.
     User(UserId),
     /// All members of a group.
     Group(GroupId),

@@ -16,7 +16,7 @@ use crate::users::group;
 /// An application role that a user has, and its origin. A user may have the same role in several ways.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct EffectiveAppRole {
-    /// The role.
+    /// The role's name, such as `wiki/editor`.
     pub role: RoleName,
     /// The assigned role that includes this one; `None` if this role was assigned itself.
     pub included_by: Option<RoleName>,

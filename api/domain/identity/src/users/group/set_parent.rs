@@ -21,7 +21,7 @@ use crate::{RecordKey as _, TxResult, fail, restore};
 pub const MAX_MOVED_MEMBERS: usize = 20;
 /// The maximum number of memberships that a move may write, in ancestor and descendant groups. Each takes at most four
 /// of the 1024 mutations that a transaction may hold: the record, its index entry, the epoch of its group and a held
-/// end date.
+/// end time.
 pub const MAX_MOVED_MEMBERSHIPS: usize = 160;
 /// The maximum number of descendants of a group that is moved. All must fit under the new parent, and checking each
 /// takes a guard.

@@ -11,9 +11,9 @@ use super::validation::limits;
 /// The subject and issuer of a certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateIdentity {
-    /// The subject.
+    /// The name of the certificate's holder.
     pub subject: DistinguishedName,
-    /// The issuer.
+    /// The name of the CA that signed the certificate.
     pub issuer: DistinguishedName,
     /// The certificate in PEM; empty if it was not supplied.
     pub pem: String,

@@ -23,7 +23,7 @@ use crate::{TxResult, fail};
 pub enum IdentityKind {
     /// An X.509 certificate.
     Certificate,
-    /// An SSH key.
+    /// An SSH public key.
     SshKey,
     /// An account at an `OpenID` provider.
     OpenIdConnect,
@@ -65,7 +65,7 @@ pub struct NewCertificate {
 /// An SSH key to add.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewSshKey {
-    /// The key.
+    /// The parsed public key.
     pub key: SshPublicKey,
     /// Label shown to users; at most [`limits::IDENTITY_LABEL`] characters.
     pub label: String,

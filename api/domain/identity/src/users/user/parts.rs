@@ -11,7 +11,7 @@ pub enum Provenance {
     SelfService,
     /// A provisioning client, through SCIM.
     Provisioning,
-    /// An import.
+    /// An import from another server or a file.
     Import,
     /// The user's identity source.
     IdentitySource,
@@ -151,10 +151,10 @@ pub struct EnterpriseAttributes {
     /// The organisation.
     #[prost(string, tag = "3")]
     pub organization: String,
-    /// The division.
+    /// The name of the user's division.
     #[prost(string, tag = "4")]
     pub division: String,
-    /// The department.
+    /// The name of the user's department.
     #[prost(string, tag = "5")]
     pub department: String,
     /// The ID of the user's manager: either a user ID in this realm, or an ID that the provisioning system knows.
@@ -165,7 +165,7 @@ pub struct EnterpriseAttributes {
     pub manager_name: String,
 }
 
-/// A postal address.
+/// A postal address, with the components of SCIM's `addresses` (RFC 7643 §4.1.2).
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct PostalAddress {
     /// The full address.
@@ -180,7 +180,7 @@ pub struct PostalAddress {
     /// The state or region.
     #[prost(string, tag = "4")]
     pub region: String,
-    /// The postal code.
+    /// The postal or ZIP code.
     #[prost(string, tag = "5")]
     pub postal_code: String,
     /// The country, as an ISO 3166-1 alpha-2 code.
@@ -200,7 +200,7 @@ pub struct Attribute {
     /// The name, which is unique within the record.
     #[prost(string, tag = "1")]
     pub name: String,
-    /// The value.
+    /// The value, as free text.
     #[prost(string, tag = "2")]
     pub value: String,
     /// The source of the value, as a stored [`Provenance`].

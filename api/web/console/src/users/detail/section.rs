@@ -41,7 +41,7 @@ impl SectionButton {
 #[derive(Default)]
 pub(super) struct SectionRow {
     pub(super) label: String,
-    /// The URL of the item's page; `None` if the caller has none.
+    /// The URL of the item's page; `None` if the item has no page that the caller may open.
     pub(super) href: Option<String>,
     pub(super) details: Vec<String>,
     pub(super) buttons: Vec<SectionButton>,

@@ -17,8 +17,8 @@ use crate::tokens::realm_scope::KnownScope;
 use crate::tokens::scope::ScopeList;
 
 /// Client metadata (RFC 7591 §2, OpenID Connect Dynamic Client Registration §2), with INDIGO IAM's names for the
-/// remaining fields. Null and the empty string are treated as omitted. Other members are ignored, because an operator
-/// decides them.
+/// remaining fields. Null and the empty string are treated as omitted. Other members are ignored, because an
+/// administrator decides them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 #[expect(missing_docs, reason = "each field is the metadata member of the same name")]
@@ -74,7 +74,7 @@ const fn invalid<T>(field: &'static str, reason: &'static str) -> Result<T, Regi
 impl ClientMetadata {
     /// Returns the patch for `row`, an existing or a new client, and the scopes that were rejected. All fields that a
     /// client controls are set, so omitted ones return to their defaults (RFC 7592 §2.2). The client keeps grant types
-    /// that an operator has given it.
+    /// that an administrator has given it.
     pub(super) fn to_patch(
         &self,
         realm: &Realm,
@@ -104,8 +104,8 @@ impl ClientMetadata {
         };
         let text_or_empty = |text: &Option<String>| Some(text.clone().unwrap_or_default());
         let list_or_empty = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
-        // A client can only switch these on: an operator may have required them, and a stolen registration access token
-        // must not undo that. Nodes of 0.2 ignore them, and so do all nodes until the upgrade is finalised.
+        // A client can only switch these on: an administrator may have required them, and a stolen registration access
+        // token must not undo that. Nodes of 0.2 ignore them, and so do all nodes until the upgrade is finalised.
         let flag_if_supported =
             |requested: Option<bool>| requested.filter(|requested| *requested && level >= ClusterLevel::RELEASE_0_3);
         let grant_names = |grants: &[GrantType]| grants.iter().map(|grant| grant.name().to_owned()).collect();
@@ -174,7 +174,7 @@ impl ClientMetadata {
         if non_empty(self.sector_identifier_uri.as_ref()).is_some() {
             return invalid(
                 "sector_identifier_uri",
-                "must be omitted: only an operator can give a client a sector other than its host",
+                "must be omitted: only an administrator can give a client a sector other than its host",
             );
         }
         let mut hosts = self.redirect_uris.iter().flatten().map(|uri| sector_host(uri));

@@ -7,7 +7,7 @@ use raft_store_core::{
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::tables;
 
-/// The cluster level from which callers other than operators can register clients.
+/// The cluster level from which dynamic client registration is available.
 const SINCE: ClusterLevel = ClusterLevel(2);
 
 /// Whether these tables can be read and written yet.
@@ -83,7 +83,7 @@ impl RecordSet for ClientsOfOwner {
     }
 }
 
-/// The registration record of a client that no operator created.
+/// The registration record of a client that no administrator or operator created.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ClientRegistration {
     /// The user who registered or redeemed the client; empty for an anonymous registration.
@@ -137,7 +137,7 @@ impl Index for RegistrationsByExpiry {
     }
 }
 
-/// Returns a client's registration record, or `None` if an operator created the client.
+/// Returns a client's registration record, or `None` if an administrator or operator created the client.
 pub(crate) fn load_registration(
     read: &impl Read,
     realm: &RealmId,

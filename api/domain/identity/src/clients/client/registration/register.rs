@@ -24,7 +24,7 @@ use crate::{TxResult, fail};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegistrationError {
     /// The realm does not allow client registration.
-    #[error("client registration is disabled: ask an operator to create a client")]
+    #[error("client registration is disabled: ask an administrator to create a client")]
     Closed,
     /// The realm allows only signed-in users to register clients, and the caller is not one.
     #[error("only signed-in users can register clients here: send an access token with the scope iam:self.write")]
@@ -36,12 +36,12 @@ pub enum RegistrationError {
     #[error("the client has {MAX_OWNERS} owners, which is the limit")]
     TooManyOwners,
     /// Too many requests came from this IP address in the last hour.
-    #[error("too many clients were registered or changed from this address in the last hour")]
+    #[error("too many clients were registered or changed from this IP address in the last hour")]
     RateLimited {
         /// The number of seconds after which to retry.
         retry_after_seconds: u64,
     },
-    /// Only an operator can give this grant type to a client. The message is INDIGO IAM's.
+    /// Only an administrator or operator can give this grant type to a client. The message is INDIGO IAM's.
     #[error("Grant type not allowed: {0}")]
     GrantNotAllowed(&'static str),
     /// A field is invalid.
@@ -79,7 +79,7 @@ pub struct RegisteredClient {
     pub client: ClientObject,
     /// Whether the client uses the secret of [`NewCredentials`]. Show the secret only if it does.
     pub uses_secret: bool,
-    /// The requested scopes that were not granted because only an operator can give them.
+    /// The requested scopes that were not granted because only an administrator or operator can give them.
     pub rejected_scopes: ScopeList,
 }
 

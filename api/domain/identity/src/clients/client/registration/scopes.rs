@@ -15,7 +15,7 @@ const WLCG_GROUPS_SCOPE: &str = "wlcg.groups";
 /// The scopes that a client requested, split into granted and rejected ones.
 pub(super) struct ScopeSelection {
     pub(super) granted: ScopeList,
-    /// The scopes that only an operator can give to the client.
+    /// The scopes that only an administrator or operator can give to the client.
     pub(super) rejected: ScopeList,
 }
 
@@ -43,8 +43,8 @@ pub(super) fn are_offered(realm: &Realm, known_scopes: &[KnownScope], scopes: &S
     Ok(scopes.iter().all(|scope| offered.allows(scope)))
 }
 
-/// Decides which of the requested scopes a client gets. It may keep those that it holds, since an operator may have
-/// granted them. If it requests none, an existing client keeps its scopes and a new one gets all that are offered.
+/// Decides which of the requested scopes a client gets. It may keep those that it holds, since an administrator may
+/// have granted them. If it requests none, an existing client keeps its scopes and a new one gets all that are offered.
 pub(super) fn select(
     realm: &Realm,
     known_scopes: &[KnownScope],
@@ -76,7 +76,7 @@ pub(super) fn select(
     let wider = HeldScopes::new(&rejected, &realm.path_scopes);
     granted.extend(current_scopes.iter().filter(|scope| wider.allows(scope)).cloned());
     if granted.is_empty() {
-        let reason = "only an operator can give these scopes to a client";
+        let reason = "only an administrator can give these scopes to a client";
         return Ok(Err(InvalidClientError { field: "scope", reason }));
     }
     Ok(Ok(ScopeSelection { granted: granted.into_iter().collect(), rejected }))

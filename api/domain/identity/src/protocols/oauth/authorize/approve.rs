@@ -40,7 +40,7 @@ pub enum ConsentSource<'a> {
 /// Fresh random bytes for an authorization code.
 #[derive(Clone)]
 pub struct CodeSeed {
-    /// The code.
+    /// The secret bytes of the code.
     pub code: [u8; 32],
     /// The ID of the grant.
     pub grant: [u8; 16],

@@ -58,7 +58,7 @@ pub struct LoginPrompt {
 /// The data for the consent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConsentPrompt {
-    /// The client.
+    /// The client that asks for consent.
     pub client: StoredRecord<Clients>,
     /// The URI that the response will be sent to.
     pub redirect_uri: String,
@@ -84,7 +84,7 @@ pub struct ApprovedGrant {
 /// An authorization request together with the state of the browser that presents it.
 #[derive(Clone, Copy, Debug)]
 pub struct AuthorizeContext<'a> {
-    /// The request.
+    /// The client's parsed request.
     pub request: &'a AuthorizationRequest,
     /// The browser's session, if any, read from the same state as everything else.
     pub session: Option<&'a LiveSession>,

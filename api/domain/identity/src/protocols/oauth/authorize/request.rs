@@ -119,7 +119,7 @@ impl std::fmt::Debug for AuthorizationRequest {
 /// A parsed request with its `id_token_hint`, which can only be verified with the realm's keys.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ParsedRequest {
-    /// The request.
+    /// All parameters except `id_token_hint`.
     pub request: AuthorizationRequest,
     /// `id_token_hint`, as sent.
     pub id_token_hint: Option<String>,

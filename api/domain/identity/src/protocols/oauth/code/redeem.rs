@@ -77,7 +77,7 @@ pub struct RedeemedGrant {
     pub grant: Grant,
     /// The grant's ID.
     pub grant_id: GrantId,
-    /// The user.
+    /// The user who authorized the code.
     pub user: StoredRecord<Users>,
     /// The request's `nonce`.
     pub nonce: Option<String>,

@@ -22,7 +22,7 @@ const USER_CODE_ATTEMPTS: usize = 4;
 /// Fresh random bytes for a device code.
 #[derive(Clone)]
 pub struct DeviceSeed {
-    /// The device code.
+    /// The secret bytes of the device code.
     pub device_code: [u8; OPAQUE_TOKEN_LEN],
     /// Random bytes for each user code to try.
     pub user_codes: [[u8; 8]; USER_CODE_ATTEMPTS],

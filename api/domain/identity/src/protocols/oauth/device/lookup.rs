@@ -20,7 +20,7 @@ use crate::{TxResult, restore};
 /// The content of the page that asks the user whether a device may have access.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeviceConsentPrompt {
-    /// The client.
+    /// The client that runs on the device.
     pub client: StoredRecord<Clients>,
     /// The scopes that the client will get.
     pub scopes: ScopeList,
