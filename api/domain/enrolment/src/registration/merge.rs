@@ -136,9 +136,10 @@ pub fn merge(
         return fail(error);
     }
     let user = domain_user::get(tx, &realm.key, member)?.ok_or_else(|| AbortError::corrupt("member"))?;
+    let id = stored.id();
     let row = RegistrationRequest { account: member.0.to_vec(), ..stored.row };
-    let row = mark_approved(tx, &write_access, stored.id(), row, &user, None)?;
-    save_request(tx, &realm.key, stored.id(), row)?;
+    let row = mark_approved(tx, &write_access, id, row, &user, None)?;
+    save_request(tx, &realm.key, id, row)?;
     Ok(TxDecision::Commit(Ok(user)))
 }
 

@@ -90,7 +90,7 @@ mod tests {
     #[tokio::test]
     async fn progress_is_reported_for_each_chunk() {
         let chunks = stream::iter(["one", "two"].map(Ok::<_, io::Error>));
-        let count = |counter: &AtomicUsize| _ = taken.fetch_add(1, Ordering::Relaxed);
+        let count = |counter: &AtomicUsize| _ = counter.fetch_add(1, Ordering::Relaxed);
         let mut guarded = GuardedBody::new(Body::from_stream(chunks), AtomicUsize::new(0), count);
         for expected_count in [1, 2, 2] {
             guarded.frame().await;
