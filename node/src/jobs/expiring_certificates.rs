@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use raft_store_core::{AbortError, Freshness, Read as _, View};
 use woad_identity::access::{self, Permission};
 use woad_identity::realms::realm;
-use woad_identity::{Caller, RealmId, RecordKey as _, UserId};
+use woad_identity::{Caller, RealmId, RecordKey, UserId};
 
 use super::{Job, JobContext};
 
@@ -82,6 +82,6 @@ fn count_page(
     let expiring = certificates
         .filter_map(woad_identity::users::user::Certificate::not_after)
         .filter(|at| at.abs_diff(now) <= EXPIRY_WINDOW_SECONDS);
-    let next = (users.len() == PAGE_SIZE).then(|| users.last().map(|last| last.id())).flatten();
+    let next = (users.len() == PAGE_SIZE).then(|| users.last().map(RecordKey::id)).flatten();
     Ok((i64::try_from(expiring.count()).unwrap_or(i64::MAX), next))
 }

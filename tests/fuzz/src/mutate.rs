@@ -117,7 +117,7 @@ impl<'a> Mutator<'a> {
             0 if offset < input.len() => input[offset] ^= 1 << self.rng.below(8),
             1 if offset < input.len() => input[offset] = self.random_byte(),
             2 if offset < input.len() => {
-                input[offset] = input[offset].wrapping_add(if self.rng.below(2) == 0 { 1 } else { 255 })
+                input[offset] = input[offset].wrapping_add(if self.rng.below(2) == 0 { 1 } else { 255 });
             }
             3 => drop(input.drain(self.rng.random_range(input.len()))),
             4 => {

@@ -21,7 +21,7 @@ const DONE: &str = "done";
 async fn send(http: &reqwest::Client, request: HttpRequest) -> Result<HttpResponse, reqwest::Error> {
     let received = http.execute(request.try_into()?).await?;
     let status = received.status();
-let headers = received.headers().clone();
+    let headers = received.headers().clone();
     let mut response = HttpResponse::new(received.bytes().await?.to_vec());
     *response.status_mut() = status;
     *response.headers_mut() = headers;
@@ -67,7 +67,7 @@ async fn main() -> Result<()> {
     let end_session_endpoint =
         provider.additional_metadata().end_session_endpoint.clone().context("no end_session_endpoint")?;
     let id = input.text("client_id")?.to_owned();
-let secret = input.text("client_secret")?.to_owned();
+    let secret = input.text("client_secret")?.to_owned();
     let client = CoreClient::from_provider_metadata(provider, ClientId::new(id), Some(ClientSecret::new(secret)))
         .set_redirect_uri(RedirectUrl::new(input.text("redirect_uri")?.to_owned())?);
 

@@ -117,7 +117,7 @@ async fn released_backup_restores_intact() -> Result<()> {
             serde_json::from_str(&woadctl(node, &["-o", "json", "user", "held-end-dates", &realm])?)?;
         ensure!(
             held_end_times["held"].as_array().is_some_and(Vec::is_empty),
-            "end times of a user with a role are held: {held_end_dates}"
+            "end times of a user with a role are held: {held_end_times}"
         );
         facts.check_records(node, &endpoint, true).await.context(release)?;
         facts.check_authentication(&endpoint).await.context(release)?;

@@ -71,7 +71,7 @@ impl PublishedEvent {
             actor: Value::Null,
             details: Map::new(),
         };
-        let Ok(AuditEventBody { event_name: event_name, actor, object, changes, .. }) =
+        let Ok(AuditEventBody { event_name, actor, object, changes, .. }) =
             serde_json::from_slice(&event.body)
         else {
             return empty;

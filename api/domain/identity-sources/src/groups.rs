@@ -14,7 +14,7 @@ use woad_identity::unchecked::group as lookup;
 use woad_identity::unchecked::references::resolve_group;
 use woad_identity::users::group::{self, GroupByName, NewGroup, ROOT};
 use woad_identity::users::user::Provenance;
-use woad_identity::{Caller, GroupId, RealmId, RecordKey as _, UserId};
+use woad_identity::{Caller, GroupId, RealmId, RecordKey, UserId};
 use woad_settings::identity_source;
 
 use crate::source::SourceConfig;
@@ -43,7 +43,7 @@ pub struct ResolvedGroup {
 impl ResolvedGroup {
     fn load(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Self>, AbortError> {
         let ancestors =
-            lookup::load_ancestry(tx, realm, id)?.map(|chain| chain.iter().skip(1).map(|group| group.id()).collect());
+            lookup::load_ancestry(tx, realm, id)?.map(|chain| chain.iter().skip(1).map(RecordKey::id).collect());
         Ok(ancestors.map(|ancestors| Self { id, ancestors, is_new: false }))
     }
 }
@@ -201,11 +201,8 @@ pub(crate) fn sync_memberships(
         // need them.
         let mut needed = BTreeSet::new();
         for item in local {
-            let chain: Vec<GroupId> = lookup::load_ancestry(tx, realm, item.group_id())?
-                .iter()
-                .flatten()
-                .map(|ancestor| ancestor.id())
-                .collect();
+            let chain: Vec<GroupId> =
+                lookup::load_ancestry(tx, realm, item.group_id())?.iter().flatten().map(RecordKey::id).collect();
             if !chain.iter().any(|id| to_remove.contains(id)) {
                 needed.extend(chain);
             }

@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::access::{self, Permission};
 use woad_identity::users::user::NameParts;
-use woad_identity::{Caller, GroupId, RealmId, RecordKey as _, unchecked};
+use woad_identity::{Caller, GroupId, RealmId, RecordKey, unchecked};
 
 /// The number of groups that one call checks.
 const PAGE_SIZE: usize = 500;
@@ -79,7 +79,7 @@ pub fn check_groups(
             findings.push(LintFinding { group, attribute: attribute.to_owned(), looks_like });
         }
     }
-    Ok((findings, page.last().filter(|_| page.len() == PAGE_SIZE).map(|last| last.id())))
+    Ok((findings, page.last().filter(|_| page.len() == PAGE_SIZE).map(RecordKey::id)))
 }
 
 fn detect_user_name(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<&'static str>, AbortError> {

@@ -12,7 +12,7 @@ use woad_identity::users::group::{
 use woad_identity::users::user::{
     self, CreateUserError, NewUser, Provenance, SourceLink, UpdateUserError, User, UserPatch, Users, changed_fields,
 };
-use woad_identity::{Caller, ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey as _, TxResult, UserId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey, TxResult, UserId};
 use woad_settings::identity_source;
 
 use crate::source::SourceConfig;
@@ -111,7 +111,7 @@ impl ScimSource {
         old: Option<&StoredRecord<Users>>,
     ) -> Result<Option<UserPatch>, AbortError> {
         let source = &self.source;
-        let own_id = old.map(|old| old.id());
+        let own_id = old.map(RecordKey::id);
         let login = fields.user_name.as_deref().unwrap_or_default();
         let id = fields.external_id.as_deref().unwrap_or_default();
         for identity in [SourceLink::login_key(&source.id, login), SourceLink::external_id_key(&source.id, id)] {

@@ -193,7 +193,7 @@ async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Pro
 
 /// Handles `POST /v1/realms/{realm}/roles`.
 pub(crate) async fn grant(call: AdminCall<GrantRoleRequest>) -> Result<Json<ListRoleAssignmentsResponse>, Problem> {
-    let GrantRoleRequest { role, managed_group: managed_group, user, group, ends_ms } = &call.body;
+    let GrantRoleRequest { role, managed_group, user, group, ends_ms } = &call.body;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let access = call.authorize_read(tx, &realm)?;

@@ -155,7 +155,7 @@ impl ReturnTarget {
     pub(crate) fn url(&self) -> String {
         match self {
             Self::Authorization(pending) => pending.authorize_url(),
-            Self::Device { user_code: user_code, .. } => device::page_url(user_code),
+            Self::Device { user_code, .. } => device::page_url(user_code),
             Self::Page { path_and_query, .. } => path_and_query.clone(),
         }
     }

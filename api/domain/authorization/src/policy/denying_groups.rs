@@ -8,7 +8,7 @@ use serde_json::Value;
 use woad_identity::clients::cedar_policies::{POLICY_EXTENSION, PolicySets};
 use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::users::app_role::CatalogueCache;
-use woad_identity::{GroupId, RealmId, RecordKey as _, UserId, unchecked};
+use woad_identity::{GroupId, RealmId, RecordKey, UserId, unchecked};
 
 use super::engine::MAX_DEPTH;
 use super::files::PolicySetFiles;
@@ -78,10 +78,7 @@ pub struct MembershipPolicies {
 impl MembershipPolicies {
     /// Loads a user's groups and the policy files, including memberships and roles that start later.
     pub fn load(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Self, AbortError> {
-        let groups = unchecked::group::list_memberships(view, realm, user)?
-            .iter()
-            .map(|membership| membership.group_id())
-            .collect();
+        let groups = unchecked::group::list_memberships(view, realm, user)?.iter().map(RecordKey::group_id).collect();
         let mut result = Self { groups, files: Vec::new() };
         if view.level() < PolicySets::SINCE {
             return Ok(result);

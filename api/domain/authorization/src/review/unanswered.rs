@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_enrolment::lifecycle::ExpiryTally;
 use woad_identity::users::access_review::ReviewItems;
 use woad_identity::users::admin_role::RoleHolder;
-use woad_identity::{GroupId, RealmId, RecordKey as _, UserId, unchecked};
+use woad_identity::{GroupId, RealmId, RecordKey, UserId, unchecked};
 
 /// A count in progress. It processes all items in key order, and then reads the members of the groups among them.
 #[derive(Clone, Debug, Default)]
@@ -41,8 +41,8 @@ impl UnansweredCount {
         let Some(group) = self.groups.first() else { return Ok(true) };
         let page = unchecked::group::list_members(view, realm, *group, self.last_member, limit)?;
         self.group_member_count += page.len();
-        self.users.extend(page.iter().map(|membership| membership.user_id()));
-        self.last_member = page.last().filter(|_| page.len() == limit).map(|membership| membership.user_id());
+        self.users.extend(page.iter().map(RecordKey::user_id));
+        self.last_member = page.last().filter(|_| page.len() == limit).map(RecordKey::user_id);
         if self.last_member.is_none() {
             self.groups.pop_first();
         }

@@ -9,7 +9,7 @@ use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::unchecked::{group, user};
 use woad_identity::users::user::Users;
-use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey as _, RequestId, UserId};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey, RequestId, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
 
@@ -221,7 +221,7 @@ pub fn list(
 fn load_all(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<StoredRecord<GroupRequests>>>, AbortError> {
     let mut requests: Vec<StoredRecord<GroupRequests>> = Vec::new();
     loop {
-        let page = group_request::list_page(view, realm, requests.last().map(|last| last.id()), PAGE_SIZE)?;
+        let page = group_request::list_page(view, realm, requests.last().map(RecordKey::id), PAGE_SIZE)?;
         if page.is_empty() {
             return Ok(Some(requests));
         }

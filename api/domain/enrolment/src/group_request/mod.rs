@@ -29,10 +29,10 @@ pub use list::{
 pub use remind::{REMINDER_AGE, list_due, send_reminders};
 pub use withdraw::withdraw;
 
-use raft_store_core::{AbortError, Read, Table as _, TxDecision};
+use raft_store_core::{AbortError, Read, Table as _};
 use woad_identity::lifecycle::group_request::GroupRequests;
 use woad_identity::users::user::User;
-use woad_identity::{ClassifiedError, ErrorClass, TxResult, fail};
+use woad_identity::{ClassifiedError, ErrorClass, fail};
 
 use crate::email;
 

@@ -38,7 +38,7 @@ use woad_identity::clients::client::MAX_PAGE;
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::expiry::{self, LifecycleSubject};
 use woad_identity::realms::realm::{Realm, Realms};
-use woad_identity::{Caller, ClientId, RecordKey as _, TxResult, UserId};
+use woad_identity::{Caller, ClientId, RecordKey, TxResult, UserId};
 
 pub use approval_request::{clear_approval_request, request_approval};
 pub use approval_threshold::ExpiryTally;
@@ -115,7 +115,7 @@ pub fn scan_users(
     for user in &users {
         page.record(LifecycleSubject::User(user.id()), load_state::for_user(view, realm, user)?, view.now().0);
     }
-    page.next = users.last().filter(|_| users.len() == limit).map(|last| last.id());
+    page.next = users.last().filter(|_| users.len() == limit).map(RecordKey::id);
     Ok(page)
 }
 

@@ -49,9 +49,9 @@ pub use submit::submit;
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx};
 use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
-use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, TxResult, fail};
+use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, fail};
 
 /// How long a request stays listed after the decision. For that long, its link shows the applicant the result.
 pub const RETENTION: Duration = Duration::from_secs(30 * 86_400);

@@ -47,7 +47,7 @@ pub fn store(
     response: &VerifiedResponse,
     token: TokenHash,
 ) -> Result<TxDecision<bool>, AbortError> {
-    let VerifiedAssertion { issuer, id, expires_at: expires_at, .. } = &response.assertion;
+    let VerifiedAssertion { issuer, id, expires_at, .. } = &response.assertion;
     if expires_at * 1000 <= tx.now().0 || !mark_used(tx, realm, issuer, id, *expires_at)? {
         return Ok(TxDecision::NoWrite(false));
     }

@@ -8,7 +8,7 @@ use super::bulk::check_permissions;
 use super::caller::Caller;
 use super::permission::Permission;
 use super::rank::{PrivilegeHolder, require_rank};
-use crate::RecordKey as _;
+use crate::RecordKey;
 use crate::ids::{GroupId, RealmId};
 use crate::realms::realm;
 use crate::tokens::scope_policy::{self, PolicyRule, UserSelector};
@@ -23,7 +23,7 @@ fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<Grou
         }
     }
     if let Some(settings) = realm::get(read, realm)? {
-        groups.extend(settings.row.second_factor_groups().resolve(read, realm)?.0.iter().map(|group| group.id()));
+        groups.extend(settings.row.second_factor_groups().resolve(read, realm)?.0.iter().map(RecordKey::id));
     }
     Ok(groups)
 }

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, AuditChain, Read, Revision, StoredRecord, Time
 use super::caller::Caller;
 use super::source_filter::SourceFilter;
 use super::user_summary::summarise_user;
-use crate::RecordKey as _;
+use crate::RecordKey;
 use crate::authentication::factor::{self, UserFactors};
 use crate::authentication::session::{self, Sessions};
 use crate::authentication::{password, signin};
@@ -373,7 +373,7 @@ impl ReadAccess<'_, View<'_>> {
             let remaining = limit - results.len();
             let page = group::list_members(self.read, self.realm, group, after, remaining)?;
             let is_last = page.len() < remaining;
-            after = page.last().map(|last| last.user_id());
+            after = page.last().map(RecordKey::user_id);
             results.extend(self.filter_visible(page, |item| (item.user_id(), group))?);
             if is_last || results.len() == limit {
                 return Ok(results);

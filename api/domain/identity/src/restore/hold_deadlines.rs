@@ -9,7 +9,7 @@ use super::keep_latest::put_steps;
 use super::restriction::{AccessReduction, Restriction, StateComparison};
 use super::role_end_times;
 use super::table_lifecycle::RestoreStep;
-use crate::RecordKey as _;
+use crate::RecordKey;
 use crate::clients::client::registration::{ClientRegistration, IDLE_LIFETIME_MS, Registrations};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::expiry;
@@ -138,8 +138,7 @@ fn plan_end_times(states: &StateComparison<'_>, mut scanner: EndTimeScanner<'_>)
 /// Returns whether a user has an administrative or an application role, directly or through a group, now or starting
 /// later.
 fn has_role(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
-    let groups: Vec<_> =
-        group::list_memberships(view, realm, id)?.iter().map(|membership| membership.group_id()).collect();
+    let groups: Vec<_> = group::list_memberships(view, realm, id)?.iter().map(RecordKey::group_id).collect();
     Ok(user::get(view, realm, id)?.is_some_and(|user| admin_role::in_user_record(&user.row).next().is_some())
         || !group::list_managed_by(view, realm, id)?.is_empty()
         || !admin_role::current_and_future_grants(view, realm, id)?.is_empty()

@@ -55,10 +55,10 @@ impl RestorePlan {
             for action in table.on_restore() {
                 match action {
                     RestoreAction::KeepLatest(_) if table.has_records(last, None)? => {
-                        kept_latest_tables.push(table.name())
+                        kept_latest_tables.push(table.name());
                     }
                     RestoreAction::End if table.has_records(restore_point, None)? => {
-                        invalidated_tables.push(table.name())
+                        invalidated_tables.push(table.name());
                     }
                     RestoreAction::HoldOnRead(description) if table.has_records(restore_point, None)? => {
                         held_deadlines.push(HeldDeadlines { count: None, description });

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, StoredRecord};
 use serde_json::{Map, Value, json};
 use woad_identity::users::group::{Group, Groups};
 use woad_identity::users::user::{Label, User};
-use woad_identity::{GroupId, RecordKey as _, UserId};
+use woad_identity::{GroupId, RecordKey, UserId};
 
 use super::related::MemberSelection;
 use super::{RenderedResource, Renderer, TooManyMembersError, insert_list, insert_string};
@@ -72,7 +72,7 @@ impl Renderer<'_> {
                     let is_optional = self.related_data.members == MemberSelection::IfFew;
                     return Ok(if is_optional { Ok(Vec::new()) } else { Err(TooManyMembersError::InResource) });
                 }
-                members.iter().map(|member| member.user_id()).collect()
+                members.iter().map(RecordKey::user_id).collect()
             }
         };
         if let Err(error) = self.spend_budget(users.len()) {

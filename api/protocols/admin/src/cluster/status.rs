@@ -84,7 +84,7 @@ struct ClusterHealthView {
 impl From<ClusterHealth> for ClusterHealthView {
     fn from(health: ClusterHealth) -> Self {
         let findings = health.findings.into_iter().map(|finding| {
-            let HealthFinding { code, node, message: message, remedy, seconds } = finding;
+            let HealthFinding { code, node, message, remedy, seconds } = finding;
             HealthFindingView { code, node, message, remedy, seconds }
         });
         Self { condition: health.condition.name(), summary: health.summary, findings: findings.collect() }

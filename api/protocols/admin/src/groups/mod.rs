@@ -14,7 +14,7 @@ use woad_identity::access::ReadAccess;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::users::group::{self, CreateGroupError, GroupPatch, Groups, NewGroup};
 use woad_identity::users::user::Label;
-use woad_identity::{DomainError, GroupId, RealmId, RecordKey as _, UserId};
+use woad_identity::{DomainError, GroupId, RealmId, RecordKey, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::GroupPath;
@@ -150,8 +150,8 @@ impl GroupDetailsView {
             }
             Ok(names)
         };
-        let managers: Vec<UserId> = access.managers(id)?.iter().map(|manager| manager.user_id()).collect();
-        let sample: Vec<UserId> = memberships.iter().take(MAX_NAMED_MEMBERS).map(|member| member.user_id()).collect();
+        let managers: Vec<UserId> = access.managers(id)?.iter().map(RecordKey::user_id).collect();
+        let sample: Vec<UserId> = memberships.iter().take(MAX_NAMED_MEMBERS).map(RecordKey::user_id).collect();
         Ok(Self {
             group: GroupView::from_stored(access, stored)?,
             subgroups,

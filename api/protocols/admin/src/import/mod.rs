@@ -182,39 +182,37 @@ impl Importer<'_, '_, '_> {
             }
             ImportRecordKind::Group(imported) => self.import_group(imported),
             ImportRecordKind::User(imported) => self.import_user(imported, password),
-            ImportRecordKind::Certificate { user: user, certificate } => self.import_certificate(user, certificate),
-            ImportRecordKind::SshKey { user: user, ssh_key } => self.import_ssh_key(user, ssh_key),
-            ImportRecordKind::LinkedAccount { user: user, account } => self.import_linked_account(user, account),
-            ImportRecordKind::Membership { user: user, group, starts_ms, ends_ms } => {
+            ImportRecordKind::Certificate { user, certificate } => self.import_certificate(user, certificate),
+            ImportRecordKind::SshKey { user, ssh_key } => self.import_ssh_key(user, ssh_key),
+            ImportRecordKind::LinkedAccount { user, account } => self.import_linked_account(user, account),
+            ImportRecordKind::Membership { user, group, starts_ms, ends_ms } => {
                 self.import_membership(user, group, *starts_ms, *ends_ms)
             }
-            ImportRecordKind::Manager { user: user, group } => self.import_manager(user, group),
-            ImportRecordKind::Administrator { user: user } => {
+            ImportRecordKind::Manager { user, group } => self.import_manager(user, group),
+            ImportRecordKind::Administrator { user } => {
                 self.import_authority(user, woad_identity::users::user::Authority::Administrator)
             }
-            ImportRecordKind::Reader { user: user } => {
+            ImportRecordKind::Reader { user } => {
                 self.import_authority(user, woad_identity::users::user::Authority::Reader)
             }
             ImportRecordKind::Client(imported) => self.import_client(imported),
-            ImportRecordKind::Owner { user: user, client } => self.import_owner(user, client),
+            ImportRecordKind::Owner { user, client } => self.import_owner(user, client),
             ImportRecordKind::AppRole { role, description, includes } => {
                 self.import_app_role(role, description, includes)
             }
-            ImportRecordKind::AppRoleHolder { role, user: user, group } => {
+            ImportRecordKind::AppRoleHolder { role, user, group } => {
                 self.import_app_role_holder(role, (user.as_deref(), group.as_deref()))
             }
             ImportRecordKind::NoPermitAll => self.remove_permit_all_policy(),
             ImportRecordKind::ScopePolicy(policy) => self.import_scope_policy(policy),
             ImportRecordKind::ExchangePolicy(policy) => self.import_exchange_policy(policy),
-            ImportRecordKind::PairwiseSubject { user: user, sector, subject } => {
+            ImportRecordKind::PairwiseSubject { user, sector, subject } => {
                 self.import_pairwise_subject(user, sector, subject)
             }
             ImportRecordKind::Approval(grant) => self.import_consent(grant),
             ImportRecordKind::RefreshToken(grant) => self.import_refresh_token(grant),
             ImportRecordKind::Application(application) => self.import_registration_request(application),
-            ImportRecordKind::GroupRequest { user: user, group, notes } => {
-                self.import_group_request(user, group, notes)
-            }
+            ImportRecordKind::GroupRequest { user, group, notes } => self.import_group_request(user, group, notes),
         }
     }
 
@@ -234,7 +232,7 @@ impl Importer<'_, '_, '_> {
             ImportRecordKind::AppRole { role, .. } => {
                 Ok(note_if_missing(self.has_app_role(role, (None, None))?, "was deleted here"))
             }
-            ImportRecordKind::AppRoleHolder { role, user: user, group } => {
+            ImportRecordKind::AppRoleHolder { role, user, group } => {
                 Ok(note_if_missing(self.has_app_role(role, (user.as_deref(), group.as_deref()))?, "was removed here"))
             }
             other => Ok(note_if_missing(self.is_still_present(other)?, "was removed here")),

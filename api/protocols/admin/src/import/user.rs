@@ -12,7 +12,7 @@ use woad_identity::lifecycle::import::{self, ImportedFactors, LedgerEntry};
 use woad_identity::realms::realm::Realm;
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::user::{self, Authority, Provenance, UserPatch};
-use woad_identity::{RecordKey as _, SourceId, UserId};
+use woad_identity::{RecordKey, SourceId, UserId};
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_base64, describe_differences, reject};
 use crate::call::ClusterCall;
@@ -176,7 +176,7 @@ impl Importer<'_, '_, '_> {
         {
             matches.extend(access.user_by_identity(certificate.identity.normalised().identity_key())?);
         }
-        if matches.iter().map(|item| item.id()).collect::<BTreeSet<_>>().len() > 1 {
+        if matches.iter().map(RecordKey::id).collect::<BTreeSet<_>>().len() > 1 {
             let names: BTreeSet<_> = matches.iter().map(|item| item.row.user_name.as_str()).collect();
             return Err(reject(format!(
                 "several existing accounts have this user's certificates: {}",
@@ -296,27 +296,27 @@ impl Importer<'_, '_, '_> {
             Ok::<_, ImportError>(access.user(self.resolve_user(user)?)?.map(|stored| stored.row).unwrap_or_default())
         };
         Ok(match kind {
-            ImportRecordKind::Certificate { user: user, certificate } => self.has_identity(
+            ImportRecordKind::Certificate { user, certificate } => self.has_identity(
                 self.resolve_user(user)?,
                 parse_certificate(certificate)?.identity.normalised().identity_key(),
             )?,
-            ImportRecordKind::SshKey { user: user, ssh_key } => {
+            ImportRecordKind::SshKey { user, ssh_key } => {
                 let key = linked_identities::parse_ssh_key(ssh_key)?.key;
                 load_user(user)?.ssh_keys.iter().any(|item| item.fingerprint == key.fingerprint())
             }
-            ImportRecordKind::LinkedAccount { user: user, account } => self.has_identity(
+            ImportRecordKind::LinkedAccount { user, account } => self.has_identity(
                 self.resolve_user(user)?,
                 linked_identities::to_linked_identity(account).identity_key(),
             )?,
-            ImportRecordKind::Membership { user: user, group, .. } => {
+            ImportRecordKind::Membership { user, group, .. } => {
                 access.membership(self.resolve_user(user)?, self.resolve_group(group)?)?.is_some()
             }
-            ImportRecordKind::Manager { user: user, group } => {
+            ImportRecordKind::Manager { user, group } => {
                 access.managed_groups(self.resolve_user(user)?)?.contains(&self.resolve_group(group)?)
             }
-            ImportRecordKind::Administrator { user: user } => load_user(user)?.administrator,
-            ImportRecordKind::Reader { user: user } => load_user(user)?.reader,
-            ImportRecordKind::Owner { user: user, client } => {
+            ImportRecordKind::Administrator { user } => load_user(user)?.administrator,
+            ImportRecordKind::Reader { user } => load_user(user)?.reader,
+            ImportRecordKind::Owner { user, client } => {
                 access.owners(&self.resolve_client(client)?)?.contains(&self.resolve_user(user)?)
             }
             _ => true,

@@ -214,7 +214,7 @@ pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Js
         match result.await?.value {
             None => out.moved += certificates,
             Some(reason) => {
-                out.kept.push(UnmovedCertificateView { user: id.to_string(), user_name: user.row.user_name, reason })
+                out.kept.push(UnmovedCertificateView { user: id.to_string(), user_name: user.row.user_name, reason });
             }
         }
     }

@@ -8,7 +8,7 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::RecordKey as _;
+use woad_identity::RecordKey;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::clients::client::{Client, Clients, GrantType};
 use woad_identity::realms::realm;
@@ -152,7 +152,7 @@ fn build_decision(
     let Some(realm) = realm::get(view, request.realm())? else { return Ok(None) };
     let ExplainQuery { user: user_id, client, scopes } = query;
     let grant = default_grant(&client.row, user_id.is_some());
-    let user = user_id.as_ref().map(|user_id| user_id.id());
+    let user = user_id.as_ref().map(RecordKey::id);
     let preview = PreviewRequest { client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
     let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &preview)?;
     let name = user_id.as_ref().map_or_else(

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use axum::response::Response;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::RecordKey as _;
+use woad_identity::RecordKey;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::text::{to_single_line, trim};
@@ -62,7 +62,7 @@ async fn resolve_users(request: &AuthenticatedRequest, names: &[&str]) -> Result
             match user_lookup::resolve(reader, lists, name)? {
                 UserMatch::Unique(user) => drop(resolved.users.insert(user)),
                 UserMatch::Candidates(users) => {
-                    let choice = users.iter().map(|user| user.id()).find(|user| selected.contains(user));
+                    let choice = users.iter().map(RecordKey::id).find(|user| selected.contains(user));
                     if let Some(user) = choice {
                         resolved.users.insert(user);
                     } else if resolved.disambiguation_inputs.len() < MAX_PROMPTS {

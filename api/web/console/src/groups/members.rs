@@ -14,7 +14,7 @@ use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::users::{PageCursor, UserListQuery};
 use woad_identity::listing::{ListField, RealmLists, ResourceId};
 use woad_identity::users::group::Memberships;
-use woad_identity::{GroupId, RecordKey as _, UserId};
+use woad_identity::{GroupId, RecordKey, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::{csv, expiry_date, pagination};
@@ -190,7 +190,7 @@ impl CsvExport {
         let member_query = MemberQuery { text: &self.text, expiring_only: self.expiring_only, after: "", now };
         let rows = self.request.read_listings(Permission::ReadGroup(self.group), |reader, lists| {
             let batch = reader.members(self.group, self.after, BATCH_SIZE)?;
-            let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.user_id());
+            let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(RecordKey::user_id);
             let mut by_user: BTreeMap<ResourceId, u64> = batch
                 .iter()
                 .filter(|membership| member_query.matches(membership))

@@ -3,7 +3,7 @@ use woad_identity::listing::ListCache;
 use woad_identity::restore::apply_held_end_time;
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::users::user::Provenance;
-use woad_identity::{Caller, GroupId, RecordKey as _, UserId};
+use woad_identity::{Caller, GroupId, RecordKey, UserId};
 
 use super::members::{MemberQuery, PAGE_SIZE};
 use super::undo::restore_memberships;
@@ -239,7 +239,7 @@ fn pages_of_a_large_group_hold_each_member_once() {
             let query = MemberQuery { text, expiring_only: false, after: &after, now: 0 };
             let (rows, next) =
                 fixture.read_as_system(|reader| query.find_in_large_group(reader, &lists.for_realm(reader), id(1)));
-            found.extend(rows.iter().map(|row| row.user_id()));
+            found.extend(rows.iter().map(RecordKey::user_id));
             let Some(next) = next else { break };
             assert_eq!(rows.len(), PAGE_SIZE);
             after = next;

@@ -105,7 +105,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
 pub(crate) async fn render(request: &AuthenticatedRequest, state: AccountPageState) -> Result<Response, PageError> {
     let template = request.read(|view| build_page(request, view)).await?;
     let layout = PageLayout { failed: state.status.is_client_error(), ..template.layout };
-    let AccountPageState { status, general_error: general_error, error, errors } = state;
+    let AccountPageState { status, general_error, error, errors } = state;
     Ok(page::render_console(status, &AccountPage { layout, general_error, error, errors, ..template }))
 }
 

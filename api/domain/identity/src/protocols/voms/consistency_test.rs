@@ -32,7 +32,7 @@ fn any_operation() -> impl Strategy<Value = Operation> {
     let group = 0..=GROUPS;
     let period = proptest::option::weighted(0.4, (0..20_u64, 1..40_u64));
     prop_oneof![
-        6 => (user.clone(), group.clone(), period).prop_map(|(user, group, period)| Operation::Join { user, group, period: period }),
+        6 => (user.clone(), group.clone(), period).prop_map(|(user, group, period)| Operation::Join { user, group, period }),
         2 => (user.clone(), group).prop_map(|(user, group)| Operation::Leave { user, group }),
         1 => (user, any::<bool>()).prop_map(|(user, active)| Operation::Suspend { user, active }),
         2 => (1..15_u64).prop_map(|seconds| Operation::AdvanceTime { seconds }),
@@ -46,7 +46,7 @@ const fn group_number(group: u8) -> u8 {
 
 fn perform(fixture: &VoFixture, clock: &mut u64, operation: &Operation) {
     match *operation {
-        Operation::Join { user, group, period: period } => {
+        Operation::Join { user, group, period } => {
             let after_seconds = |seconds| START.0 + (*clock + seconds) * 1000;
             let period = period.map(|(from, duration)| MembershipPeriod {
                 starts_ms: after_seconds(from),

@@ -5,7 +5,7 @@ use woad_attribute_certificates::X500Name;
 
 use super::fqan::Fqan;
 use super::record::Vos;
-use crate::RecordKey as _;
+use crate::RecordKey;
 use crate::ids::UserId;
 use crate::realms::realm;
 use crate::users::access_blocker::{self, AccessMethod};
@@ -82,7 +82,7 @@ pub(crate) fn list_members(
     let Some(realm_record) = realm::get(view, realm)? else { return Ok(Err(MemberListError::NotPublished)) };
     let now = view.now();
     let page = group::list_members(view, realm, group.id(), after, limit)?;
-    let next = if page.len() < limit { None } else { page.last().map(|last| last.user_id()) };
+    let next = if page.len() < limit { None } else { page.last().map(RecordKey::user_id) };
     let mut members = Vec::with_capacity(page.len());
     for membership in page.into_iter().filter(|item| item.row.starts_ms <= now.0) {
         let Some(user) = user::get(view, realm, membership.user_id())? else { continue };

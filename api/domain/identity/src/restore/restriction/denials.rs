@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, View};
 
-use crate::RecordKey as _;
+use crate::RecordKey;
 use crate::clients::cedar_policies::{PolicyFiles, PolicySets, PolicyVersions};
 use crate::ids::GroupId;
 use crate::realms::realm::Realms;
@@ -24,7 +24,7 @@ pub(super) struct Denials {
 impl Denials {
     pub(super) fn load(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Self, AbortError> {
         let with_mfa = realm.row.second_factor_groups().resolve(view, &realm.key)?.0;
-        let mut groups: BTreeSet<GroupId> = with_mfa.iter().map(|group| group.id()).collect();
+        let mut groups: BTreeSet<GroupId> = with_mfa.iter().map(RecordKey::id).collect();
         let denying = view
             .all::<RealmPolicies>(&realm.key)?
             .into_iter()

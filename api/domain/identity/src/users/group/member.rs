@@ -14,7 +14,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::restore::{self, InheritedEnd};
 use crate::users::user::{self, Provenance};
-use crate::{RecordKey as _, TxResult, fail};
+use crate::{RecordKey, TxResult, fail};
 
 /// The maximum number of groups that a user can be in. Leaving a group also leaves all its descendants in one
 /// transaction, which may hold 1024 mutations and needs three for each group. Tokens also list the groups.
@@ -254,7 +254,7 @@ pub(super) fn plan_join(
         list_memberships(read, realm, user)?.into_iter().map(|stored| (stored.group_id(), stored.row)).collect();
     let now = read.now();
     let new_groups: Vec<GroupId> =
-        ancestry.iter().map(|group| group.id()).filter(|id| !memberships.contains_key(id)).collect();
+        ancestry.iter().map(RecordKey::id).filter(|id| !memberships.contains_key(id)).collect();
     if memberships.len() + new_groups.len() > MAX_MEMBERSHIPS {
         return Ok(Err(MembershipError::TooMany));
     }
@@ -287,7 +287,7 @@ pub(super) fn plan_join(
             }
         }
     }
-    let joined = ancestry.first().map(|group| group.id());
+    let joined = ancestry.first().map(RecordKey::id);
     let inherited_end = |(group, row): &(GroupId, Membership)| {
         let old_ms = memberships.get(group)?.ends_ms;
         // A period without an expiry inherits the parent's. A group move passes the old period.

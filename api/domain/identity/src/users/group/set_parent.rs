@@ -14,7 +14,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::references::{self, GroupNameError};
 use crate::users::user::{self, Provenance};
-use crate::{RecordKey as _, TxResult, fail, restore};
+use crate::{RecordKey, TxResult, fail, restore};
 
 /// The maximum number of members of a group that is moved. Reading each member's groups takes two of the 1024 guards
 /// that a transaction may hold.
@@ -117,7 +117,7 @@ pub fn set_parent(
     // Members join the new ancestors, and memberships in a group that has a role may take effect only under the new
     // parent.
     let affected: Vec<GroupId> =
-        ancestors.iter().map(|group| group.id()).chain([id]).chain(descendant_ids.iter().copied()).collect();
+        ancestors.iter().map(RecordKey::id).chain([id]).chain(descendant_ids.iter().copied()).collect();
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&affected))?;
     let Some(members) = load_members(tx, realm, id)? else { return fail(MoveGroupError::TooManyMembers) };
     let own_roles =
