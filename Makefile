@@ -70,9 +70,9 @@ providers: ## test the identity sources, and update the table in docs/administer
 .PHONY: chaos
 chaos: ## run 500 simulation seeds, then the full fault matrix (needs root); ARGS='--only F02,F08' or '--list' runs only the matrix
 	@$(STEP) 'set-up' scripts/setup.sh test
-	@$(STEP) 'build the simulation, the fault lab and the programs under test' $(BUILD) --bins
+	@$(STEP) 'build the simulation, the chaos tests and the programs under test' $(BUILD) --bins
 	@$(if $(ARGS),,$(STEP) 'simulation' $(SH) 'exec "$$CARGO_TARGET_DIR/debug/woad-simulation" run --seeds 1..=500 --jobs 2')
-	@$(STEP) 'fault lab' scripts/chaos.sh --profile full $(ARGS)
+	@$(STEP) 'chaos tests' scripts/chaos.sh --profile full $(ARGS)
 
 .PHONY: upgrade-check
 upgrade-check: ## test mixed clusters, rolling upgrades and rollbacks with the last release
@@ -112,7 +112,7 @@ fuzz: setup-build ## run coverage-guided fuzzing; TARGET=name (TARGET=list lists
 	@$(STEP) 'fuzz' scripts/fuzz.sh $(or $(TARGET),all) $(or $(SECONDS),60)
 
 .PHONY: mutants
-mutants: ## check that the simulation and the fault lab catch each deliberate bug; ARGS selects some
+mutants: ## check that the simulation and the chaos tests catch each deliberate bug; ARGS selects some
 	@$(STEP) 'set-up' scripts/setup.sh test
 	@$(STEP) 'build programs with deliberate bugs' $(BUILD) --bins --features woad/mutants,woad-simulation/mutants
 	@$(SH) 'mkdir -p "$$CARGO_TARGET_DIR/mutants"; cd "$$CARGO_TARGET_DIR/debug"; cp -f woad woadctl woad-simulation woad-chaos ../mutants'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# chaos.sh [ARGS]: runs the fault lab on the development build and writes its results as JSON to the artifacts directory.
+# chaos.sh [ARGS]: runs the chaos tests on the development build and writes JSON results to the artifacts directory.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh

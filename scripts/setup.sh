@@ -9,7 +9,7 @@
 #           Apache with mod_auth_openidc, nginx and HAProxy (the tests start them with their own configurations; no
 #           service is set up), rpm and Ansible, age, the VOMS clients, oidc-agent, XRootD, Samba,
 #           xmlsec1, SimpleSAMLphp, LemonLDAP::NG, mod_auth_mellon, mod_shib; and the tools of the
-#           fault lab: iproute2, nftables, e2fsprogs, libfaketime
+#           chaos tests: iproute2, nftables, e2fsprogs, libfaketime
 #   verify  adds rustfmt and clippy
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -115,7 +115,7 @@ if wants test; then
     [[ -e /usr/lib/apache2/modules/mod_shib.so ]] || clients+=(libapache2-mod-shib)
     # Decrypts a backup without Woad.
     have age || clients+=(age)
-    # For the fault lab: namespaces, packet filter, disks, system calls, clocks.
+    # For the chaos tests: namespaces, packet filter, disks, system calls, clocks.
     have_tool ip || clients+=(iproute2)
     have_tool nft || clients+=(nftables)
     have_tool mkfs.ext4 || clients+=(e2fsprogs)

@@ -1,4 +1,4 @@
-//! I12: the replicas' own comparison, requested as an operator would: digests of the whole state at one index.
+//! The replicas' own comparison, requested as an operator would: digests of the whole state at one index.
 
 use std::time::Duration;
 

@@ -5,7 +5,7 @@ use clap::{Parser, ValueEnum};
 /// Inject faults into clusters of real processes, and report which guarantees held.
 ///
 /// Everything runs in new network, mount and process namespaces, which end with this program. Exit status: 0 if
-/// everything that must pass did, 1 if a guarantee was violated or a scenario was not exercised, 2 if the lab itself
+/// everything that must pass did, 1 if a guarantee was violated or a scenario was not exercised, 2 if the harness
 /// failed.
 #[derive(Clone, Debug, Parser)]
 #[command(name = "woad-chaos")]
@@ -16,7 +16,7 @@ pub(crate) struct Cli {
     /// Run only these scenarios, by fault ID, from any profile.
     #[arg(long, value_delimiter = ',')]
     pub(crate) only: Vec<String>,
-    /// Split the scenarios into PARTS equal parts and run only part number PART, so that several labs can share the
+    /// Split the scenarios into PARTS equal parts and run only part number PART, so that several runs can share the
     /// work.
     #[arg(long, value_name = "PART/PARTS", value_parser = parse_part)]
     pub(crate) part: Option<(usize, usize)>,

@@ -1,4 +1,4 @@
-//! A cluster in the fault lab, with the clients and users of the workload.
+//! A cluster in the chaos tests, with the clients and users of the workload.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -15,7 +15,7 @@ use woad_tests::{
 
 use crate::monitor::RaftMonitor;
 use crate::testbed::disk::LoopDisk;
-use crate::testbed::{LAB_IP, Testbed};
+use crate::testbed::{HARNESS_IP, Testbed};
 use crate::traffic::{NodeEndpoints, Participants, SCOPE};
 
 /// A client gives up on a request after this time, and its outcome is then unknown.
@@ -67,7 +67,7 @@ async fn start_proxies(sites: &mut [NodeSpec]) -> Result<Vec<PeerProxy>> {
     let data_dirs: Vec<PathBuf> = sites.iter().filter_map(|site| site.data_dir.clone()).collect();
     let mut proxies = Vec::new();
     for (site, own_dir) in sites.iter_mut().zip(&data_dirs) {
-        let address = SocketAddr::new(LAB_IP.into(), site.peer.port() + 1000 + u16::try_from(proxies.len())? * 100);
+        let address = SocketAddr::new(HARNESS_IP.into(), site.peer.port() + 1000 + u16::try_from(proxies.len())? * 100);
         site.peer_advertise = Some(address);
         proxies.push(PeerProxy::start(address, site.peer, own_dir.clone(), data_dirs.clone()).await?);
     }
@@ -89,7 +89,7 @@ pub(crate) struct ClusterFixture {
     private_key_jwt_client: PrivateKeyJwtClient,
     users: Vec<(TestUser, Browser)>,
     mfa_user: Option<(TestUser, AuthenticatorApp)>,
-    /// The user names that may exist, for the check of I2.
+    /// The user names that may exist, for the check for phantom users.
     pub(crate) user_names: BTreeSet<String>,
     run_count: usize,
 }

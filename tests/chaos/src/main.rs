@@ -1,9 +1,10 @@
-//! The fault lab: real node processes with their own network and disks, a workload, faults from the fault matrix, and
+//! The chaos tests: real node processes with their own network and disks, a workload, faults from the fault matrix, and
 //! oracles that check the results.
 
 mod agreement;
 mod cli;
 mod fixture;
+mod invariant;
 mod monitor;
 mod oracle;
 mod readback;

@@ -1,5 +1,5 @@
-//! I13, as far as it is observable from outside: terms never decrease, only one leader per term commits, and no log is
-//! purged beyond its snapshot. Polls every node ten times a second, whatever faults it is subjected to.
+//! Raft safety, as far as it is observable from outside: terms never decrease, only one leader per term commits, and no
+//! log is purged beyond its snapshot. Polls every node ten times a second, whatever faults it is subjected to.
 //!
 //! Two nodes may be elected in one term: openraft orders leaders by term and node ID, and a voter may switch to the
 //! higher node as long as it has no entry from the lower one
@@ -13,6 +13,7 @@ use serde_json::Value;
 use tokio::task::JoinSet;
 use woad_tests::{AdminClient, Node};
 
+use crate::invariant;
 use crate::verdict::Violation;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -40,8 +41,10 @@ impl RaftObservations {
         let state = status.get("state").and_then(Value::as_str).unwrap_or_default();
         let highest = self.terms.entry(node).or_default();
         if term < *highest {
-            self.violations
-                .push(Violation::new("I13", format!("the term of node {node} went from {highest} back to {term}")));
+            self.violations.push(Violation::new(
+                invariant::RAFT_SAFETY,
+                format!("the term of node {node} went from {highest} back to {term}"),
+            ));
         }
         // When Raft stops because it cannot save a vote, it reports the term of that vote, which it never acted on.
         if state != "stopped" {
@@ -53,8 +56,10 @@ impl RaftObservations {
             if status_number("applied")? >= own_entry {
                 let leader = *self.leaders.entry(term).or_insert(node);
                 if leader != node {
-                    self.violations
-                        .push(Violation::new("I13", format!("nodes {leader} and {node} both commit in term {term}")));
+                    self.violations.push(Violation::new(
+                        invariant::RAFT_SAFETY,
+                        format!("nodes {leader} and {node} both commit in term {term}"),
+                    ));
                 }
             }
         }
@@ -62,7 +67,7 @@ impl RaftObservations {
         let snapshot = status_number("snapshot")?;
         if purged > snapshot {
             self.violations.push(Violation::new(
-                "I13",
+                invariant::RAFT_SAFETY,
                 format!("node {node} purged its log up to {purged}, but its snapshot is at {snapshot}"),
             ));
         }

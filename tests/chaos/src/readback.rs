@@ -1,4 +1,4 @@
-//! I1: at the end of a scenario, every acknowledged write is visible at every node.
+//! At the end of a scenario, every acknowledged write is visible at every node.
 
 use std::sync::Arc;
 
@@ -7,6 +7,7 @@ use http::Method;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
+use crate::invariant;
 use crate::oracle::WriteOutcome;
 use crate::traffic::{NodeEndpoints, Participants, WorkloadRecords};
 use crate::verdict::Violation;
@@ -66,7 +67,7 @@ pub(crate) async fn verify(
                 let response = node.https.introspect(&client, &token).await?.expect_status(200)?;
                 let is_active = response.active() == Some(true);
                 let violation_message = || format!("node {} reports a revoked token as active", node.index + 1);
-                Ok(is_active.then(|| Violation::new("I1", violation_message())))
+                Ok(is_active.then(|| Violation::new(invariant::ACKNOWLEDGED_WRITE_DURABLE, violation_message())))
             });
         }
     }
@@ -84,5 +85,5 @@ async fn check_user_exists(node: &NodeEndpoints, id: &str) -> Result<Option<Viol
     let status = node.scim.send(Method::GET, &format!("/Users/{id}"), None).await?.status;
     ensure!(status == 200 || status == 404, "node {}: reading a user returned status {status}", node.index + 1);
     let violation_message = || format!("node {} has lost a user whose creation was acknowledged", node.index + 1);
-    Ok((status == 404).then(|| Violation::new("I1", violation_message())))
+    Ok((status == 404).then(|| Violation::new(invariant::ACKNOWLEDGED_WRITE_DURABLE, violation_message())))
 }

@@ -1,4 +1,4 @@
-//! The fault lab's output: a line per scenario as it finishes, a table at the end, and the same results as JSON.
+//! The chaos tests' output: a line per scenario as it finishes, a table at the end, and the same results as JSON.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;

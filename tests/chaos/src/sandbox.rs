@@ -1,4 +1,4 @@
-//! Runs the lab in its own namespaces, so that everything that it creates, breaks or leaves behind ends with them.
+//! Runs the chaos tests in their own namespaces, so that nothing that they create or break outlives the run.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -8,12 +8,12 @@ use anyhow::{Context as _, Result, ensure};
 use tempfile::TempDir;
 use woad_tests::tools::find_missing;
 
-/// The environment variable that passes the lab's directory into the sandbox.
+/// The environment variable that passes the harness's directory into the sandbox.
 const DIR_ENV_VAR: &str = "WOAD_CHAOS_FOLDER";
 /// The environment variable that identifies the network namespace outside the sandbox.
 const HOST_NETNS_ENV_VAR: &str = "WOAD_CHAOS_OUTSIDE";
 const NETNS_PATH: &str = "/proc/self/ns/net";
-/// The programs that the lab requires.
+/// The programs that the chaos tests require.
 const REQUIRED_TOOLS: [&str; 9] =
     ["setpriv", "unshare", "nsenter", "ip", "nft", "mount", "mkfs.ext4", "strace", "python3"];
 
@@ -38,14 +38,14 @@ pub(crate) fn enter(keep: bool) -> Result<ExitCode> {
         .env(DIR_ENV_VAR, dir.path())
         .env(HOST_NETNS_ENV_VAR, std::fs::read_link(NETNS_PATH)?)
         .status()
-        .context("setpriv")?;
+        .context("cannot run setpriv")?;
     if keep {
         crate::report::print_line(&format!("kept: {}", dir.keep().display()));
     }
     Ok(status.code().and_then(|code| u8::try_from(code).ok()).map_or(ExitCode::from(2), ExitCode::from))
 }
 
-/// Returns the lab's directory, if this process is inside the sandbox.
+/// Returns the harness's directory, if this process is inside the sandbox.
 pub(crate) fn dir_if_inside() -> Result<Option<PathBuf>> {
     let Some(dir) = std::env::var_os(DIR_ENV_VAR) else { return Ok(None) };
     let host_netns = std::env::var_os(HOST_NETNS_ENV_VAR)

@@ -9,6 +9,7 @@ use anyhow::Result;
 
 use crate::cli::Profile;
 use crate::fixture::{ClusterFixture, ClusterSetup, released_binary};
+use crate::invariant;
 use crate::report::ScenarioReport;
 use crate::scenario_run::{ScenarioRun, ScenarioStats};
 use crate::teardown;
@@ -110,7 +111,10 @@ impl ScenarioRunner {
         let fixture = ctx.into_fixture().await;
         let has_passed = verdict == Verdict::Pass;
         if has_passed && scenario.setup.is_used_once() {
-            verdict = match teardown::check_and_stop(fixture).await.or_violation("I12", "at cluster teardown") {
+            verdict = match teardown::check_and_stop(fixture)
+                .await
+                .or_violation(invariant::REPLICAS_EQUAL, "at cluster teardown")
+            {
                 Ok(()) => verdict,
                 Err(error) => Verdict::from_error(&error),
             };

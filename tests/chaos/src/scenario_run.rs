@@ -12,6 +12,7 @@ use serde_json::Value;
 use woad_tests::{Node, eventually};
 
 use crate::fixture::ClusterFixture;
+use crate::invariant;
 use crate::oracle::{linearizable, single_use, unavailability, uniqueness};
 use crate::readback::{self, AcknowledgedWrites};
 use crate::testbed::Testbed;
@@ -22,7 +23,7 @@ use crate::verdict::{OrViolation as _, Violation};
 const WARM_UP_WRITES: usize = 25;
 /// The timeout for those writes. A healthy cluster acknowledges them far sooner.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(20);
-/// I14: the cluster recovers within this time after the last fault, on a machine that is not overloaded.
+/// The cluster recovers within this time after the last fault, on a machine that is not overloaded.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Number of runnable tasks per core above which the machine counts as overloaded by other work. Timings then say
 /// little about Woad.
@@ -175,18 +176,18 @@ impl ScenarioRun {
         let recovered = self.wait_until_recovered(fault_ended + recovery_timeout()).await;
         self.stats.recovery_time = fault_ended.elapsed();
         self.traffic.stop().await;
-        recovered.or_violation("I14", "after the fault")?;
+        recovered.or_violation(invariant::RECOVERY_IN_TIME, "after the fault")?;
         self.run_oracles();
         let expected = AcknowledgedWrites::from_records(&mut self.recorder().lock());
         self.stats.lost_writes = readback::verify(&self.traffic.participants, &expected, &mut self.violations)
             .await
-            .or_violation("I14", "reading back")?;
+            .or_violation(invariant::RECOVERY_IN_TIME, "reading back")?;
         let names: Vec<String> = self.recorder().lock().creations_by_name.keys().cloned().collect();
         self.fixture.user_names.extend(names);
         Ok(())
     }
 
-    /// I14: waits until every node is ready, accepts a write and reads the other nodes' writes.
+    /// Waits until every node is ready, accepts a write and reads the other nodes' writes.
     async fn wait_until_recovered(&mut self, deadline: Instant) -> Result<()> {
         let node_indexes: Vec<usize> = self
             .fixture

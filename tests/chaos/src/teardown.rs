@@ -9,13 +9,14 @@ use woad_tests::read_replicated_state;
 
 use crate::agreement;
 use crate::fixture::ClusterFixture;
+use crate::invariant;
 
-/// I18: the limit on the resident memory of a node in a small cluster, in a development build.
+/// The limit on the resident memory of a node in a small cluster, in a development build.
 const MAX_RESIDENT_BYTES: u64 = 1024 * 1024 * 1024;
-/// I18: the limit on the open files of a node.
+/// The limit on the open files of a node.
 const MAX_OPEN_FILES: usize = 1024;
 
-/// Checks I2, I12 and I18 on a cluster that is no longer needed, then stops it.
+/// Checks resource usage, replica equality and the absence of phantom users, then stops the cluster.
 pub(crate) async fn check_and_stop(mut fixture: ClusterFixture) -> Result<()> {
     for index in fixture.running_nodes() {
         let pid = fixture.node(index)?.process_id()?;
@@ -23,8 +24,14 @@ pub(crate) async fn check_and_stop(mut fixture: ClusterFixture) -> Result<()> {
         let resident = status.lines().find_map(|line| line.strip_prefix("VmRSS:")?.trim().strip_suffix(" kB"));
         let bytes = 1024 * resident.and_then(|text| text.trim().parse::<u64>().ok()).context("no VmRSS")?;
         let files = std::fs::read_dir(format!("/proc/{pid}/fd"))?.count();
-        ensure!(bytes < MAX_RESIDENT_BYTES, "I18: node {} uses {} MiB", index + 1, bytes >> 20);
-        ensure!(files < MAX_OPEN_FILES, "I18: node {} has {files} files open", index + 1);
+        ensure!(
+            bytes < MAX_RESIDENT_BYTES,
+            "{}: node {} uses {} MiB",
+            invariant::NODE_WITHIN_LIMITS,
+            index + 1,
+            bytes >> 20
+        );
+        ensure!(files < MAX_OPEN_FILES, "{}: node {} has {files} files open", invariant::NODE_WITHIN_LIMITS, index + 1);
     }
     if let Some(index) = fixture.running_nodes().first() {
         agreement::check_replicas_equal(fixture.node(*index)?).await?;
@@ -33,7 +40,7 @@ pub(crate) async fn check_and_stop(mut fixture: ClusterFixture) -> Result<()> {
     fixture.cluster.finish().await
 }
 
-/// I2: checks that the creation of every existing user was requested.
+/// Checks that the creation of every existing user was requested.
 async fn check_no_phantom_users(fixture: &mut ClusterFixture) -> Result<()> {
     let Some(index) = fixture.running_nodes().first().copied() else { return Ok(()) };
     let mut existing = BTreeSet::new();
@@ -45,6 +52,6 @@ async fn check_no_phantom_users(fixture: &mut ClusterFixture) -> Result<()> {
     }
     ensure!(!existing.is_empty(), "the cluster has no users");
     let unknown: Vec<&String> = existing.difference(&fixture.user_names).take(5).collect();
-    ensure!(unknown.is_empty(), "I2: the users {unknown:?} exist but were never created");
+    ensure!(unknown.is_empty(), "{}: the users {unknown:?} exist but were never created", invariant::NO_PHANTOM_WRITES);
     Ok(())
 }

@@ -5,7 +5,7 @@ use std::fmt;
 /// A violated invariant, with the evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Violation {
-    /// The ID of the invariant, such as `I4`.
+    /// The name of the invariant: one of the constants in [`crate::invariant`].
     pub(crate) invariant: &'static str,
     /// A description of the observed behaviour.
     pub(crate) message: String,
@@ -36,7 +36,7 @@ pub(crate) enum Verdict {
     NotExercised(String),
     /// The scenario cannot run in this environment. Such scenarios are listed in the repository.
     NotPossible(&'static str),
-    /// The fault lab itself failed, so the run proves nothing.
+    /// The test harness itself failed, so the run proves nothing.
     Broken(String),
 }
 
@@ -52,8 +52,8 @@ impl Verdict {
         }
     }
 
-    /// Classifies a scenario's error: a [`Violation`] fails the scenario, and any other error means that the fault lab
-    /// failed.
+    /// Classifies a scenario's error: a [`Violation`] fails the scenario, and any other error means that the test
+    /// harness failed.
     pub(crate) fn from_error(error: &anyhow::Error) -> Self {
         match error.downcast_ref::<Violation>() {
             Some(violation) => Self::Fail(vec![violation.clone()]),

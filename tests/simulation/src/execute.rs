@@ -19,18 +19,18 @@ pub(crate) async fn execute(store: &Store, call: ClientCall) -> CallOutcome {
         Operation::Write(write) => {
             let id = call.id;
             let response = store.transact(&request, |tx| {
-                let now = tx.now().0;
+                let now_ms = tx.now().0;
                 Ok(match run_transaction(tx, id, write)? {
                     TxDecision::Commit(value) => {
-                        tx.put_blind::<Receipts>(&id, &row(value, now))?;
-                        TxDecision::Commit((true, value, now))
+                        tx.put_blind::<Receipts>(&id, &row(value, now_ms))?;
+                        TxDecision::Commit((true, value, now_ms))
                     }
-                    TxDecision::NoWrite(value) => TxDecision::NoWrite((false, value, now)),
+                    TxDecision::NoWrite(value) => TxDecision::NoWrite((false, value, now_ms)),
                 })
             });
             to_outcome(response.await.map(|response| {
-                let (wrote, value, now) = response.value;
-                (wrote, value, now, response.revision, response.age)
+                let (wrote, value, now_ms) = response.value;
+                (wrote, value, now_ms, response.revision, response.age)
             }))
         }
         Operation::Read(read, freshness) => {
@@ -47,8 +47,8 @@ pub(crate) async fn execute(store: &Store, call: ClientCall) -> CallOutcome {
 #[expect(clippy::needless_pass_by_value, reason = "the result is not used afterwards")]
 fn to_outcome(result: Result<(bool, u64, u64, Revision, Duration), StoreError>) -> CallOutcome {
     match result {
-        Ok((true, value, now, revision, _)) => CallOutcome::Committed { revision, result: value, now },
-        Ok((false, value, now, revision, age)) => CallOutcome::ReadOnly { revision, result: value, now, age },
+        Ok((true, value, now_ms, revision, _)) => CallOutcome::Committed { revision, result: value, now_ms },
+        Ok((false, value, now_ms, revision, age)) => CallOutcome::ReadOnly { revision, result: value, now_ms, age },
         Err(StoreError::OutcomeUnknown { .. }) => CallOutcome::Unknown,
         Err(_) => CallOutcome::NotApplied,
     }

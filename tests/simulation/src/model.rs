@@ -25,12 +25,12 @@ pub(crate) struct SequentialModel {
 }
 
 impl SequentialModel {
-    fn lease_holder(&self, lease: u64, now: u64) -> Option<u64> {
-        self.leases.get(&lease).filter(|(_, expires)| now < *expires).map(|(holder, _)| *holder)
+    fn lease_holder(&self, lease: u64, now_ms: u64) -> Option<u64> {
+        self.leases.get(&lease).filter(|(_, expires)| now_ms < *expires).map(|(holder, _)| *holder)
     }
 
     /// Returns the transaction's result if it writes nothing, or `None` if it commits.
-    pub(crate) fn result_without_write(&self, write: WriteOperation, now: u64) -> Option<u64> {
+    pub(crate) fn result_without_write(&self, write: WriteOperation, now_ms: u64) -> Option<u64> {
         match write {
             WriteOperation::IssueCode { code } => self.codes.contains_key(&code).then_some(NO_VALUE),
             WriteOperation::ConsumeCode { code } => (!self.codes.contains_key(&code)).then_some(NO_VALUE),
@@ -39,7 +39,7 @@ impl SequentialModel {
             }
             WriteOperation::TakeSlot { slot } => self.slots.get(&slot).copied(),
             WriteOperation::ReleaseSlot { slot } => (!self.slots.contains_key(&slot)).then_some(NO_VALUE),
-            WriteOperation::AcquireLease { lease, .. } => self.lease_holder(lease, now),
+            WriteOperation::AcquireLease { lease, .. } => self.lease_holder(lease, now_ms),
             WriteOperation::Join { group } => {
                 let members = self.groups.get(&group).map_or(0, BTreeSet::len);
                 (members >= MAX_GROUP_MEMBERS).then_some(members as u64)
@@ -57,16 +57,16 @@ impl SequentialModel {
     }
 
     /// Applies the transaction and returns its result. `Err` holds the result that it should have returned without
-    /// committing. The transaction was evaluated at `now` and applied at `timestamp`.
+    /// committing. The transaction was evaluated at `now_ms` and applied at `timestamp_ms`.
     pub(crate) fn commit(
         &mut self,
         id: u64,
         write: WriteOperation,
-        now: u64,
-        timestamp: u64,
+        now_ms: u64,
+        timestamp_ms: u64,
         revision: u64,
     ) -> Result<u64, u64> {
-        if let Some(result) = self.result_without_write(write, now.max(timestamp)) {
+        if let Some(result) = self.result_without_write(write, now_ms.max(timestamp_ms)) {
             return Err(result);
         }
         self.receipts.insert(id, revision);
@@ -104,7 +104,7 @@ impl SequentialModel {
                 id
             }
             WriteOperation::AcquireLease { lease, duration_ms: ms } => {
-                self.leases.insert(lease, (id, now + ms));
+                self.leases.insert(lease, (id, now_ms + ms));
                 id
             }
             WriteOperation::Join { group } => {
@@ -132,13 +132,13 @@ impl SequentialModel {
     }
 
     /// Returns the result of a read at the given time.
-    pub(crate) fn read(&self, read: ReadOperation, now: u64) -> u64 {
+    pub(crate) fn read(&self, read: ReadOperation, now_ms: u64) -> u64 {
         match read {
             ReadOperation::Code { code } => self.codes.get(&code).copied().unwrap_or(NO_VALUE),
             ReadOperation::Counter { counter } => self.counters.get(&counter).copied().unwrap_or(0),
             ReadOperation::Slot { slot } => self.slots.get(&slot).copied().unwrap_or(NO_VALUE),
             ReadOperation::Register { register } => self.registers.get(&register).copied().unwrap_or(NO_VALUE),
-            ReadOperation::Lease { lease } => self.lease_holder(lease, now).unwrap_or(NO_VALUE),
+            ReadOperation::Lease { lease } => self.lease_holder(lease, now_ms).unwrap_or(NO_VALUE),
             ReadOperation::Group { group } => self.groups.get(&group).map_or(0, BTreeSet::len) as u64,
             ReadOperation::Name { name } => self.names.get(&name).copied().unwrap_or(NO_VALUE),
             ReadOperation::CanIssue { client } => u64::from(self.clients.get(&client).copied().unwrap_or(true)),

@@ -126,10 +126,10 @@ pub(crate) struct ClientCall {
 /// The outcome of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CallOutcome {
-    /// Committed at `revision` with this result, after being evaluated at the time `now`.
-    Committed { revision: Revision, result: u64, now: u64 },
+    /// Committed at `revision` with this result, after being evaluated at the time `now_ms`.
+    Committed { revision: Revision, result: u64, now_ms: u64 },
     /// Served without a write from a view at this revision.
-    ReadOnly { revision: Revision, result: u64, now: u64, age: Duration },
+    ReadOnly { revision: Revision, result: u64, now_ms: u64, age: Duration },
     /// The operation certainly had no effect.
     NotApplied,
     /// The operation may or may not have taken effect.

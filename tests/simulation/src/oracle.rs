@@ -32,7 +32,7 @@ struct PendingCall {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum TransactionStatus {
     Open,
-    Committed { revision: u64, result: u64, now: u64 },
+    Committed { revision: u64, result: u64, now_ms: u64 },
     ReadOnly,
     NotApplied,
     Unknown,
@@ -43,7 +43,7 @@ struct Observation {
     revision: u64,
     operation: Operation,
     result: u64,
-    now: u64,
+    now_ms: u64,
     id: u64,
 }
 
@@ -107,27 +107,27 @@ impl Oracle {
     ) -> Result<(), Violation> {
         let Some(PendingCall { call, min_revision }) = self.pending.remove(&id) else { return Ok(()) };
         let status = match outcome {
-            CallOutcome::Committed { revision, result, now } => {
+            CallOutcome::Committed { revision, result, now_ms } => {
                 self.counts.committed += 1;
                 if revision.0 <= min_revision {
                     return Err(format!(
                         "{call:?} committed at {revision}, although a client had seen {min_revision} before it began"
                     ));
                 }
-                check_clock_lead(&call, now, true_ms)?;
+                check_clock_lead(&call, now_ms, true_ms)?;
                 self.record_revision(revision.0, finished_at);
-                TransactionStatus::Committed { revision: revision.0, result, now }
+                TransactionStatus::Committed { revision: revision.0, result, now_ms }
             }
-            CallOutcome::ReadOnly { revision, result, now, age } => {
+            CallOutcome::ReadOnly { revision, result, now_ms, age } => {
                 self.counts.read_only += 1;
-                check_clock_lead(&call, now, true_ms)?;
+                check_clock_lead(&call, now_ms, true_ms)?;
                 self.check_freshness(&call, min_revision, revision.0, age, finished_at)?;
                 self.check_receipt(&call, revision.0, result)?;
                 self.observations.push(Observation {
                     revision: revision.0,
                     operation: call.operation,
                     result,
-                    now,
+                    now_ms,
                     id,
                 });
                 self.record_revision(revision.0, finished_at);
@@ -213,9 +213,9 @@ impl Oracle {
         stamps: &BTreeMap<u64, u64>,
     ) -> Result<(), Violation> {
         let stored_receipts: BTreeMap<u64, (u64, u64, u64)> =
-            receipts.iter().map(|(id, revision, result, now)| (*id, (*revision, *result, *now))).collect();
+            receipts.iter().map(|(id, revision, result, now_ms)| (*id, (*revision, *result, *now_ms))).collect();
         let mut order: BTreeMap<u64, (u64, WriteOperation, u64, u64)> = BTreeMap::new();
-        for (id, (revision, result, now)) in &stored_receipts {
+        for (id, (revision, result, now_ms)) in &stored_receipts {
             let Some((write, status)) = self.transactions.get(id) else { return Err(format!("phantom: {id}")) };
             match status {
                 TransactionStatus::NotApplied | TransactionStatus::ReadOnly => {
@@ -224,17 +224,17 @@ impl Oracle {
                 TransactionStatus::Committed {
                     revision: acknowledged_revision,
                     result: acknowledged_result,
-                    now: earlier,
+                    now_ms: earlier,
                 } => {
-                    if (acknowledged_revision, acknowledged_result, earlier) != (revision, result, now) {
+                    if (acknowledged_revision, acknowledged_result, earlier) != (revision, result, now_ms) {
                         return Err(format!(
-                            "{id} {write:?} ended as {status:?}; found at {revision}: {result}, {now}"
+                            "{id} {write:?} ended as {status:?}; found at {revision}: {result}, {now_ms}"
                         ));
                     }
                 }
                 TransactionStatus::Open | TransactionStatus::Unknown => {}
             }
-            if let Some(other) = order.insert(*revision, (*id, *write, *result, *now)) {
+            if let Some(other) = order.insert(*revision, (*id, *write, *result, *now_ms)) {
                 return Err(format!("{id} and {other:?} share revision {revision}"));
             }
         }
@@ -257,8 +257,8 @@ impl Oracle {
         let mut check_reads = |model: &SequentialModel, revision_limit: u64| -> Result<(), Violation> {
             while let Some(observation) = observed.next_if(|observation| observation.revision < revision_limit) {
                 let expected = match observation.operation {
-                    Operation::Write(write) => model.result_without_write(write, observation.now),
-                    Operation::Read(read, _) => Some(model.read(read, observation.now)),
+                    Operation::Write(write) => model.result_without_write(write, observation.now_ms),
+                    Operation::Read(read, _) => Some(model.read(read, observation.now_ms)),
                 };
                 if expected != Some(observation.result) {
                     return Err(format!(
@@ -269,12 +269,12 @@ impl Oracle {
             }
             Ok(())
         };
-        for (revision, (id, write, result, now)) in order {
+        for (revision, (id, write, result, now_ms)) in order {
             check_reads(&model, *revision)?;
             // A transaction is evaluated at one time and applied at a later one. Records that expired in between may be
             // gone.
-            let timestamp = stamps.get(revision).copied().unwrap_or(u64::MAX);
-            let expected = model.commit(*id, *write, *now, timestamp, *revision);
+            let timestamp_ms = stamps.get(revision).copied().unwrap_or(u64::MAX);
+            let expected = model.commit(*id, *write, *now_ms, timestamp_ms, *revision);
             if expected != Ok(*result) {
                 return Err(format!(
                     "{id} {write:?} committed at {revision} with {result}; in the order of revisions it is {expected:?}"
@@ -285,9 +285,9 @@ impl Oracle {
     }
 }
 
-fn check_clock_lead(call: &ClientCall, now: u64, true_ms: u64) -> Result<(), Violation> {
-    if now > true_ms + MAX_CLOCK_LEAD_MS {
-        return Err(format!("{call:?} was evaluated at {now}, {} ms ahead of true time", now - true_ms));
+fn check_clock_lead(call: &ClientCall, now_ms: u64, true_ms: u64) -> Result<(), Violation> {
+    if now_ms > true_ms + MAX_CLOCK_LEAD_MS {
+        return Err(format!("{call:?} was evaluated at {now_ms}, {} ms ahead of true time", now_ms - true_ms));
     }
     Ok(())
 }

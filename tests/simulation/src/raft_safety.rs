@@ -1,4 +1,4 @@
-//! Checks Raft's safety properties (I13) against the state of all members after every step.
+//! Checks Raft's safety properties against the state of all members after every step.
 
 use std::collections::BTreeMap;
 use std::task::{Context, Poll, Waker};

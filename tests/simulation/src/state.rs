@@ -203,7 +203,7 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, host_index: us
         HostJob::ReadReceipts => {
             if let Ok(stored_receipts) = read_receipts(&node.store(), Duration::from_secs(2)).await {
                 let stored_receipts =
-                    stored_receipts.into_iter().map(|(id, at, value, now)| (id, at.0, value, now)).collect();
+                    stored_receipts.into_iter().map(|(id, at, value, now_ms)| (id, at.0, value, now_ms)).collect();
                 shared.borrow_mut().final_checks.receipts = Some(stored_receipts);
             }
         }

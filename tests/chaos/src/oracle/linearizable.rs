@@ -1,4 +1,4 @@
-//! I3: the value read from a record was its value at some point between the request and the response.
+//! The value read from a record was its value at some point between the request and the response.
 //!
 //! A register is one user's display name, written with values that are never reused. A write with an unknown outcome
 //! whose value was never read is omitted, because it may as well have happened last.
@@ -11,6 +11,7 @@ use todc_utils::linearizability::history::{Action, History};
 use todc_utils::specifications::Specification;
 
 use super::{TimeInterval, WriteOutcome};
+use crate::invariant;
 use crate::verdict::Violation;
 
 /// Maximum number of operations on one register. The cost of the search grows with their number.
@@ -73,7 +74,10 @@ pub(crate) fn check(name: &str, history: &RegisterHistory) -> Option<Violation> 
     if actions.is_empty() || WGLChecker::<RegisterSpec>::is_linearizable(History::from_actions(actions)) {
         return None;
     }
-    Some(Violation::new("I3", format!("the {} operations on {name} are not linearizable", history.len())))
+    Some(Violation::new(
+        invariant::LINEARIZABILITY,
+        format!("the {} operations on {name} are not linearizable", history.len()),
+    ))
 }
 
 #[cfg(test)]

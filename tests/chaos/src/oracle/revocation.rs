@@ -1,6 +1,7 @@
-//! I4: a revoked token stays inactive on every replica. A token that was never revoked is active.
+//! A revoked token stays inactive on every replica. A token that was never revoked is active.
 
 use super::{TimeInterval, WriteOutcome};
+use crate::invariant;
 use crate::verdict::Violation;
 
 /// The revocations and introspections of one token.
@@ -36,13 +37,13 @@ impl TokenHistory {
             {
                 let delay = interval.start.duration_since(revocation.end);
                 return Some(Violation::new(
-                    "I4",
+                    invariant::REVOCATION_FINAL,
                     format!("node {node} reports token {number} as active {delay:?} after it was revoked"),
                 ));
             }
             if !active && first_attempt.is_none_or(|first_attempt| interval.end < first_attempt) {
                 return Some(Violation::new(
-                    "I3",
+                    invariant::LINEARIZABILITY,
                     format!("node {node} reports token {number} as inactive although it was not revoked"),
                 ));
             }
@@ -75,7 +76,7 @@ mod tests {
             ),
             None
         );
-        assert_eq!(violated_invariant(&revocations, &[(interval(21, 25), true)]), Some("I4"));
+        assert_eq!(violated_invariant(&revocations, &[(interval(21, 25), true)]), Some(invariant::REVOCATION_FINAL));
         assert_eq!(
             violated_invariant(
                 &[(interval(10, 20), WriteOutcome::Unknown)],
@@ -89,8 +90,8 @@ mod tests {
     fn inactive_token_is_a_violation_before_any_revocation() {
         assert_eq!(
             violated_invariant(&[(interval(10, 20), WriteOutcome::Succeeded)], &[(interval(0, 5), false)]),
-            Some("I3")
+            Some(invariant::LINEARIZABILITY)
         );
-        assert_eq!(violated_invariant(&[], &[(interval(0, 5), false)]), Some("I3"));
+        assert_eq!(violated_invariant(&[], &[(interval(0, 5), false)]), Some(invariant::LINEARIZABILITY));
     }
 }

@@ -1,4 +1,4 @@
-//! I6, I7 and I8: a refresh token, authorization code, device code, assertion, proof of possession, pushed
+//! A refresh token, authorization code, device code, assertion, proof of possession, pushed
 //! authorization request or second-factor code can be used only once. A confidential client that presents its refresh
 //! token again within the grace period gets the same successor, and a device that polls again gets the same refresh
 //! token.
@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::TimeInterval;
+use crate::invariant;
 use crate::verdict::Violation;
 
 /// The kind of a single-use credential.
@@ -69,33 +70,37 @@ impl CredentialHistory {
         let times = self.attempts.len();
         match self.kind {
             CredentialKind::AuthorizationCode if granted.len() > 1 => Some(Violation::new(
-                "I7",
+                invariant::CREDENTIAL_SINGLE_USE,
                 format!("a code presented {times} times was redeemed {} times", granted.len()),
             )),
             CredentialKind::PublicRefreshToken if granted.len() > 1 => Some(Violation::new(
-                "I6",
+                invariant::REFRESH_TOKEN_SINGLE_USE,
                 format!("a refresh token presented {times} times was accepted {} times", granted.len()),
             )),
             CredentialKind::ConfidentialRefreshToken if granted.iter().collect::<BTreeSet<_>>().len() > 1 => {
-                Some(Violation::new("I6", format!("a refresh token presented {times} times has several successors")))
+                Some(Violation::new(
+                    invariant::REFRESH_TOKEN_SINGLE_USE,
+                    format!("a refresh token presented {times} times has several successors"),
+                ))
             }
             CredentialKind::ClientAssertion if granted.len() > 1 => Some(Violation::new(
-                "I7",
+                invariant::CREDENTIAL_SINGLE_USE,
                 format!("an assertion presented {times} times was accepted {} times", granted.len()),
             )),
             CredentialKind::MfaCode if granted.len() > 1 => Some(Violation::new(
-                "I7",
+                invariant::CREDENTIAL_SINGLE_USE,
                 format!("a second-factor code presented {times} times was accepted {} times", granted.len()),
             )),
             CredentialKind::DpopProof if granted.len() > 1 => Some(Violation::new(
-                "I7",
+                invariant::CREDENTIAL_SINGLE_USE,
                 format!("a proof presented {times} times was accepted {} times", granted.len()),
             )),
-            CredentialKind::PushedRequestUri if granted.len() > 1 => {
-                Some(Violation::new("I7", format!("a pushed authorization request produced {} codes", granted.len())))
-            }
+            CredentialKind::PushedRequestUri if granted.len() > 1 => Some(Violation::new(
+                invariant::CREDENTIAL_SINGLE_USE,
+                format!("a pushed authorization request produced {} codes", granted.len()),
+            )),
             CredentialKind::DeviceCode if granted.iter().collect::<BTreeSet<_>>().len() > 1 => Some(Violation::new(
-                "I8",
+                invariant::DEVICE_CODE_SINGLE_USE,
                 format!("a device code presented {times} times produced several refresh tokens"),
             )),
             CredentialKind::AuthorizationCode
@@ -131,17 +136,35 @@ mod tests {
             ),
             None
         );
-        assert_eq!(check(CredentialKind::AuthorizationCode, &[first_grant.clone(), first_grant.clone()]), Some("I7"));
+        assert_eq!(
+            check(CredentialKind::AuthorizationCode, &[first_grant.clone(), first_grant.clone()]),
+            Some(invariant::CREDENTIAL_SINGLE_USE)
+        );
         assert_eq!(check(CredentialKind::ClientAssertion, &[first_grant.clone(), RedemptionOutcome::Rejected]), None);
-        assert_eq!(check(CredentialKind::ClientAssertion, &[first_grant.clone(), first_grant.clone()]), Some("I7"));
-        assert_eq!(check(CredentialKind::MfaCode, &[first_grant.clone(), first_grant.clone()]), Some("I7"));
-        assert_eq!(check(CredentialKind::PublicRefreshToken, &[first_grant.clone(), first_grant.clone()]), Some("I6"));
+        assert_eq!(
+            check(CredentialKind::ClientAssertion, &[first_grant.clone(), first_grant.clone()]),
+            Some(invariant::CREDENTIAL_SINGLE_USE)
+        );
+        assert_eq!(
+            check(CredentialKind::MfaCode, &[first_grant.clone(), first_grant.clone()]),
+            Some(invariant::CREDENTIAL_SINGLE_USE)
+        );
+        assert_eq!(
+            check(CredentialKind::PublicRefreshToken, &[first_grant.clone(), first_grant.clone()]),
+            Some(invariant::REFRESH_TOKEN_SINGLE_USE)
+        );
         assert_eq!(check(CredentialKind::ConfidentialRefreshToken, &[first_grant.clone(), first_grant.clone()]), None);
         assert_eq!(
             check(CredentialKind::DeviceCode, &[first_grant.clone(), first_grant.clone(), RedemptionOutcome::Rejected]),
             None
         );
-        assert_eq!(check(CredentialKind::DeviceCode, &[first_grant.clone(), second_grant.clone()]), Some("I8"));
-        assert_eq!(check(CredentialKind::ConfidentialRefreshToken, &[first_grant, second_grant]), Some("I6"));
+        assert_eq!(
+            check(CredentialKind::DeviceCode, &[first_grant.clone(), second_grant.clone()]),
+            Some(invariant::DEVICE_CODE_SINGLE_USE)
+        );
+        assert_eq!(
+            check(CredentialKind::ConfidentialRefreshToken, &[first_grant, second_grant]),
+            Some(invariant::REFRESH_TOKEN_SINGLE_USE)
+        );
     }
 }

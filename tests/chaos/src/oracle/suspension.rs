@@ -1,6 +1,7 @@
-//! I5: every replica rejects the tokens of a suspended user until the user is resumed.
+//! Every replica rejects the tokens of a suspended user until the user is resumed.
 
 use super::{TimeInterval, WriteOutcome};
+use crate::invariant;
 use crate::verdict::Violation;
 
 /// One suspension, and the attempts to use the user's earlier tokens during and after it.
@@ -21,7 +22,7 @@ impl Suspension {
             |(node, credential, interval, _)| {
                 let delay = interval.start.duration_since(suspension.end);
                 Violation::new(
-                    "I5",
+                    invariant::SUSPENSION_ENFORCED,
                     format!(
                         "{credential} was accepted at node {} {delay:?} after a suspension was acknowledged",
                         node + 1

@@ -1,9 +1,10 @@
-//! I9: of several users created with the same name at different replicas, exactly one exists. The checks of I1 and I2
-//! use the same per-name records.
+//! Of several users created with the same name at different replicas, exactly one exists. The checks for lost writes
+//! and phantom users use the same per-name records.
 
 use std::collections::BTreeMap;
 
 use super::{TimeInterval, WriteOutcome};
+use crate::invariant;
 use crate::verdict::Violation;
 
 /// All attempts to create a user with one name: the timing, the outcome, and the user ID if one was returned.
@@ -17,11 +18,14 @@ pub(crate) fn check(names: &BTreeMap<String, CreationAttempts>) -> Vec<Violation
         let created = count(WriteOutcome::Succeeded);
         let rejected = count(WriteOutcome::Rejected);
         if created > 1 {
-            violations.push(Violation::new("I9", format!("{created} users were created with the name {name}")));
+            violations.push(Violation::new(
+                invariant::UNIQUE_USER_NAME,
+                format!("{created} users were created with the name {name}"),
+            ));
         }
         if rejected == attempts.len() && rejected > 0 {
             violations.push(Violation::new(
-                "I9",
+                invariant::UNIQUE_USER_NAME,
                 format!("no user got the name {name}: all {rejected} attempts were rejected"),
             ));
         }

@@ -18,6 +18,7 @@ use woad_tests::{Node, eventually, find_program, read_dir_contents, read_replica
 use super::corruption::{copy_dir, flip_byte};
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
@@ -94,7 +95,10 @@ impl ScenarioRun {
             let listing = self.run_woadctl(node_index, &["backup", "list", "--from", from]).ok()?;
             listing.pointer("/cluster/backups/0").is_some().then_some(listing)
         };
-        Ok(eventually("a backup exists", BACKUP_TIMEOUT, poll).await.or_violation("I19", "scheduled backup")?.0)
+        Ok(eventually("a backup exists", BACKUP_TIMEOUT, poll)
+            .await
+            .or_violation(invariant::BACKUP_RESTORABLE, "scheduled backup")?
+            .0)
     }
 
     /// Waits until every log entry that the node has applied so far is shipped to the directory.
@@ -104,7 +108,10 @@ impl ScenarioRun {
             let listing = self.wait_for_backup(node_index, dir).await.ok()?;
             last_shipped_index(&listing).filter(|index| *index >= applied)
         };
-        eventually("the log is shipped", BACKUP_TIMEOUT, poll).await.or_violation("I19", "log shipping").map(drop)
+        eventually("the log is shipped", BACKUP_TIMEOUT, poll)
+            .await
+            .or_violation(invariant::BACKUP_RESTORABLE, "log shipping")
+            .map(drop)
     }
 }
 
@@ -129,7 +136,7 @@ async fn restore_under_load(ctx: &mut ScenarioRun) -> Result<()> {
     fs::create_dir(&dir)?;
     ctx.schedule_backups(follower, &dir)?;
     ctx.wait_for_backup(follower, &dir).await?;
-    ctx.wait_for_writes().await.or_violation("I14", "while backups are scheduled")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "while backups are scheduled")?;
     ctx.stop_traffic().await;
     ctx.wait_until_log_shipped(follower, &dir).await?;
     let before = read_restorable_state(ctx.node(follower)?).await?;
@@ -153,13 +160,19 @@ async fn restore_under_load(ctx: &mut ScenarioRun) -> Result<()> {
     let paths = before.keys().chain(after.keys());
     let differences: Vec<&String> = paths.filter(|path| before.get(*path) != after.get(*path)).take(3).collect();
     if !differences.is_empty() {
-        ctx.violations
-            .push(Violation::new("I19", format!("the restored state differs from the original: {differences:?}")));
+        ctx.violations.push(Violation::new(
+            invariant::BACKUP_RESTORABLE,
+            format!("the restored state differs from the original: {differences:?}"),
+        ));
     }
     ctx.check_old_member_excluded(*first, old).await?;
     for node_index in rest {
         ctx.wipe_data_dir(*node_index)?;
-        ctx.fixture.cluster.join(*node_index).await.or_violation("I14", "joining the restored cluster")?;
+        ctx.fixture
+            .cluster
+            .join(*node_index)
+            .await
+            .or_violation(invariant::RECOVERY_IN_TIME, "joining the restored cluster")?;
     }
     ctx.fixture.monitor.reset();
     Ok(())
@@ -230,11 +243,13 @@ async fn corrupted_backup(ctx: &mut ScenarioRun) -> Result<()> {
     for (case, expected, output) in &cases {
         let text = String::from_utf8_lossy(&output.stderr);
         if output.status.success() || !text.contains(expected.as_str()) {
-            ctx.violations.push(Violation::new("missing-rejection", format!("{case}: {}: {text}", output.status)));
+            ctx.violations
+                .push(Violation::new(invariant::MISSING_REJECTION, format!("{case}: {}: {text}", output.status)));
         }
     }
     if read_dir_contents(&scratch)? != before {
-        ctx.violations.push(Violation::new("missing-rejection", "a rejected restore changed the data directory"));
+        ctx.violations
+            .push(Violation::new(invariant::MISSING_REJECTION, "a rejected restore changed the data directory"));
     }
     ctx.add_note(format!("{} corrupted or wrongly keyed backups rejected", cases.len()));
     Ok(())
@@ -268,14 +283,18 @@ async fn kill_leader_during_backup(ctx: &mut ScenarioRun) -> Result<()> {
         let was_interrupted = has_unfinished_backup(dir);
         ctx.record_activations(usize::from(was_interrupted));
         let survivors = ctx.fixture.running_nodes();
-        let new_leader =
-            ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+        let new_leader = ctx
+            .fixture
+            .cluster
+            .wait_for_leader(&survivors)
+            .await
+            .or_violation(invariant::RECOVERY_IN_TIME, "electing a new leader")?;
         if was_interrupted {
             // The new leader starts again, and ignores the unfinished backup of the killed one.
             let listing = ctx.wait_for_backup(new_leader, dir).await?;
             let from = dir.to_str().context("the path is not UTF-8")?;
             ctx.run_woadctl(new_leader, &["backup", "verify", "--from", from])
-                .or_violation("I19", "verifying the new leader's backup")?;
+                .or_violation(invariant::BACKUP_RESTORABLE, "verifying the new leader's backup")?;
             let creator = listing.pointer("/cluster/backups/0/node").and_then(Value::as_u64);
             let unfinished = listing.pointer("/cluster/incomplete").and_then(Value::as_array).map_or(0, Vec::len);
             ctx.add_note(format!("node {creator:?} created the next backup; {unfinished} unfinished backups remain"));

@@ -9,6 +9,7 @@ use woad_tests::{FakeClock, eventually};
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
@@ -68,18 +69,21 @@ async fn expire_certificates(ctx: &mut ScenarioRun) -> Result<()> {
         }
         ctx.run_for(Duration::from_millis(500)).await;
     }
-    ctx.wait_for_writes().await.or_violation("I14", "at the other nodes")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "at the other nodes")?;
     let ready = ctx.node(target)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
     ctx.record_activations(usize::from(ctx.clock_offset(target).await.abs() > 1e6 || !ready));
     if ready {
-        ctx.violations.push(Violation::new("F47", "a node that considers all certificates expired is ready"));
+        ctx.violations.push(Violation::new(
+            invariant::PEER_CERTIFICATE_EXPIRY,
+            "a node that considers all certificates expired is ready",
+        ));
     }
     fs::write(&file, "+0\n")?;
     let node = ctx.node(target)?;
     let poll = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 200).map(drop);
     let recovery = eventually("the node is ready again", RECONNECT_TIMEOUT, poll)
         .await
-        .or_violation("F47", "with the correct clock, without a restart")?;
+        .or_violation(invariant::PEER_CERTIFICATE_EXPIRY, "with the correct clock, without a restart")?;
     ctx.add_note(format!("ready {:.2?} after its clock was corrected", recovery.1));
     ctx.restart_with_real_clock(target).await
 }
@@ -108,25 +112,31 @@ impl ScenarioRun {
         self.read_metric(target, "woad_clock_offset_seconds").await.unwrap_or_default()
     }
 
-    /// I20: checks that a new token is active at every node, whatever the node's clock says, and that cluster time has
+    /// Checks that a new token is active at every node, whatever the node's clock says, and that cluster time has
     /// not jumped.
     async fn check_cluster_time(&mut self, before_ms: u64, allowed: Duration) -> Result<()> {
         let participants = self.participants();
         let issuing_node = participants.nodes.first().context("no node is running")?;
-        let token =
-            issuing_node.https.obtain_token(&participants.client).await.or_violation("I20", "requesting a token")?;
+        let token = issuing_node
+            .https
+            .obtain_token(&participants.client)
+            .await
+            .or_violation(invariant::CLUSTER_TIME, "requesting a token")?;
         for target in &participants.nodes {
-            let response =
-                target.https.introspect(&participants.client, &token).await.or_violation("I20", "introspection")?;
+            let response = target
+                .https
+                .introspect(&participants.client, &token)
+                .await
+                .or_violation(invariant::CLUSTER_TIME, "introspection")?;
             if response.active() == Some(false) {
                 let observed = format!("node {} reports a new token as inactive", target.index + 1);
-                self.violations.push(Violation::new("I20", observed));
+                self.violations.push(Violation::new(invariant::CLUSTER_TIME, observed));
             }
-            let now = self.node(target.index)?.status_number("clock_ms").await?;
+            let now_ms = self.node(target.index)?.status_number("clock_ms").await?;
             let limit = before_ms + u64::try_from(allowed.as_millis())?;
-            if now < before_ms || now > limit {
-                let observed = format!("cluster time at node {} went from {before_ms} to {now}", target.index + 1);
-                self.violations.push(Violation::new("I20", observed));
+            if now_ms < before_ms || now_ms > limit {
+                let observed = format!("cluster time at node {} went from {before_ms} to {now_ms}", target.index + 1);
+                self.violations.push(Violation::new(invariant::CLUSTER_TIME, observed));
             }
         }
         Ok(())
@@ -139,7 +149,7 @@ async fn clock_jump(ctx: &mut ScenarioRun, at_leader: bool) -> Result<()> {
     if at_leader {
         let id = ctx.node(target)?.status_number("node").await?;
         let response = ctx.node(target)?.admin.post("/v1/cluster/transfer", &serde_json::json!({"to": id})).await?;
-        response.expect_status(200).or_violation("I14", "transferring leadership to the node")?;
+        response.expect_status(200).or_violation(invariant::RECOVERY_IN_TIME, "transferring leadership to the node")?;
     }
     for offset in [FORWARD_JUMP_SECS, BACKWARD_JUMP_SECS] {
         let before = ctx.node(target)?.status_number("clock_ms").await?;
@@ -151,7 +161,7 @@ async fn clock_jump(ctx: &mut ScenarioRun, at_leader: bool) -> Result<()> {
         ctx.check_cluster_time(before, Duration::from_secs(60)).await?;
         let ready = ctx.node(target)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
         if ready && observed.abs() > 1800.0 {
-            ctx.violations.push(Violation::new("I20", "a node whose clock is off by hours is ready"));
+            ctx.violations.push(Violation::new(invariant::CLUSTER_TIME, "a node whose clock is off by hours is ready"));
         }
         fs::write(&file, "+0\n")?;
         ctx.run_for(Duration::from_millis(1200)).await;

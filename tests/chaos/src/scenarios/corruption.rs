@@ -11,18 +11,19 @@ use woad_tests::eventually;
 use crate::agreement;
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
 
-/// A smaller write-ahead log may consist only of its tail, and a corrupted tail counts as a torn write.
+/// The minimum WAL size for corruption. Damage near the end of a WAL is treated as a torn write and tolerated.
 const MIN_WAL_BYTES: u64 = 48 * 1024;
 const WAL_GROWTH_TIMEOUT: Duration = Duration::from_secs(20);
 /// The time allowed for a node to detect that its store is unusable.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(15);
-/// The number of manifest positions to corrupt: this many in the quick profile, `FULL_MANIFEST_POSITIONS` in the full
-/// one.
+/// The number of manifest positions to corrupt in the quick profile.
 const QUICK_MANIFEST_POSITIONS: u64 = 5;
+/// The number of manifest positions to corrupt in the full profile.
 const FULL_MANIFEST_POSITIONS: u64 = 20;
 
 pub(super) const SCENARIOS: &[Scenario] = &[
@@ -120,7 +121,7 @@ pub(super) fn flip_byte(path: &Path, numerator: u64, denominator: u64) -> Result
     let offset = usize::try_from(bytes.len() as u64 * numerator / denominator)?.min(bytes.len().saturating_sub(1));
     let byte = bytes.get_mut(offset).context("the file is empty")?;
     *byte ^= 0x55;
-    fs::write(path, bytes).context("damaging")
+    fs::write(path, bytes).context("cannot write the corrupted file")
 }
 
 /// Lists the database files whose names match, the newest last.
@@ -141,8 +142,7 @@ fn newest_wal(data: &Path) -> Result<PathBuf> {
 }
 
 impl ScenarioRun {
-    /// Waits until a node's newest write-ahead log is longer than a tail, then kills the node. Returns the path of the
-    /// log.
+    /// Waits until the node's newest WAL exceeds `MIN_WAL_BYTES`, then kills the node and returns the WAL's path.
     async fn kill_when_wal_has_grown(&mut self, index: usize) -> Result<PathBuf> {
         let data = self.node(index)?.data_dir();
         let poll = async || {
@@ -161,13 +161,13 @@ impl ScenarioRun {
         let status = exit
             .map_err(anyhow::Error::from)
             .and_then(|exit| exit)
-            .or_violation("missing-rejection", "a node keeps running on corrupted data")?;
+            .or_violation(invariant::MISSING_REJECTION, "a node keeps running on corrupted data")?;
         let log = self.node(index)?.log();
         let output = log.rsplit("---- start").next().unwrap_or_default();
         if status.success() || !expected_messages.iter().any(|expected| output.contains(expected)) {
             let message =
                 format!("node {} exited with {status} without logging any of {expected_messages:?}", index + 1);
-            self.violations.push(Violation::new("missing-rejection", message));
+            self.violations.push(Violation::new(invariant::MISSING_REJECTION, message));
         }
         self.record_activations(1);
         Ok(())
@@ -179,7 +179,8 @@ impl ScenarioRun {
         let first = *survivors.first().context("no node is running")?;
         let address = self.node(index)?.peer_address.to_string();
         let status = self.node(first)?.status().await?;
-        let members = status.get("members").and_then(serde_json::Value::as_array).context("members")?;
+        let members =
+            status.get("members").and_then(serde_json::Value::as_array).context("the status has no member list")?;
         let has_address =
             |member: &&serde_json::Value| member.get("peer_address").and_then(|at| at.as_str()) == Some(&address);
         let old = members
@@ -189,7 +190,7 @@ impl ScenarioRun {
             .context("the old member is not in the cluster")?;
         self.wipe_data_dir(index)?;
         self.remove_member(first, old).await?;
-        self.fixture.cluster.join(index).await.or_violation("I14", "joining a replacement node")
+        self.fixture.cluster.join(index).await.or_violation(invariant::RECOVERY_IN_TIME, "joining a replacement node")
     }
 
     /// Removes a member whose keys are known to be destroyed.
@@ -202,7 +203,7 @@ impl ScenarioRun {
 
     /// Deletes a node's data directory.
     pub(crate) fn wipe_data_dir(&self, index: usize) -> Result<()> {
-        fs::remove_dir_all(self.node(index)?.data_dir()).context("wiping")
+        fs::remove_dir_all(self.node(index)?.data_dir()).context("cannot delete the data directory")
     }
 }
 
@@ -226,7 +227,7 @@ async fn corrupted_wal(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.replace_node(follower).await
 }
 
-/// Corrupts every table file. A read of a corrupted block must not return less data than there is.
+/// Corrupts every SST file. The node must fail rather than silently serve incomplete data.
 async fn corrupted_table_files(ctx: &mut ScenarioRun) -> Result<()> {
     let follower = ctx.fixture.follower().await?;
     let data = ctx.node(follower)?.data_dir();
@@ -254,7 +255,8 @@ async fn corrupted_table_files(ctx: &mut ScenarioRun) -> Result<()> {
             break "the node left service".to_owned();
         }
         if start.elapsed() > DETECTION_TIMEOUT * 2 {
-            ctx.violations.push(Violation::new("missing-rejection", "a node with corrupted table files is in service"));
+            ctx.violations
+                .push(Violation::new(invariant::MISSING_REJECTION, "a node with corrupted table files is in service"));
             break "the node is in service".to_owned();
         }
         ctx.run_for(Duration::from_millis(100)).await;
@@ -268,7 +270,7 @@ async fn corrupted_table_files(ctx: &mut ScenarioRun) -> Result<()> {
 
 fn record_missing_rejection(ctx: &mut ScenarioRun, is_violated: bool, message: &str) {
     if is_violated {
-        ctx.violations.push(Violation::new("missing-rejection", message));
+        ctx.violations.push(Violation::new(invariant::MISSING_REJECTION, message));
     }
 }
 
@@ -280,7 +282,7 @@ async fn corrupted_wal_at_next_leader(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.node_mut(leader)?.kill().await?;
     ctx.expect_startup_failure(successor, &["cannot be opened"]).await?;
     ctx.restart_node(leader).await?;
-    ctx.wait_for_writes().await.or_violation("I14", "after the old leader is back")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the old leader is back")?;
     ctx.replace_node(successor).await
 }
 
@@ -305,7 +307,7 @@ async fn corrupted_manifest(ctx: &mut ScenarioRun, positions: u64) -> Result<()>
         open_count += usize::from(last.is_some());
         if let Some(last) = last.filter(|last| *last < before) {
             let message = format!("with a corrupted manifest the log ends at {last} instead of {before}");
-            ctx.violations.push(Violation::new("I1", message));
+            ctx.violations.push(Violation::new(invariant::ACKNOWLEDGED_WRITE_DURABLE, message));
         }
     }
     ctx.add_note(format!(
@@ -347,7 +349,7 @@ async fn mixed_data_dirs(ctx: &mut ScenarioRun) -> Result<()> {
     let data = ctx.node(follower)?.data_dir();
     let saved_dir = ctx.testbed.dir().join("kept");
     copy_dir(&data, &saved_dir)?;
-    // A copy of a directory in use is not a clean one, but only the node that it belongs to matters here.
+    // Use another node's database. Only its node ID matters here, not its content.
     fs::remove_dir_all(data.join("db"))?;
     let source = ctx.node(other)?.data_dir();
     ctx.node_mut(other)?.terminate().await?;
@@ -408,7 +410,7 @@ async fn lost_data_dir(ctx: &mut ScenarioRun) -> Result<()> {
     let follower = ctx.fixture.follower().await?;
     ctx.node_mut(follower)?.kill().await?;
     ctx.record_activations(1);
-    ctx.wait_for_writes().await.or_violation("I14", "with one node down")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "with one node down")?;
     ctx.replace_node(follower).await
 }
 
@@ -423,8 +425,10 @@ impl ScenarioRun {
             }
             let ready = self.node(index)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
             if ready {
-                self.violations
-                    .push(Violation::new("missing-rejection", "a node that lost acknowledged entries is ready"));
+                self.violations.push(Violation::new(
+                    invariant::MISSING_REJECTION,
+                    "a node that lost acknowledged entries is ready",
+                ));
                 break;
             }
             self.run_for(Duration::from_millis(50)).await;

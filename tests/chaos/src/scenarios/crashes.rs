@@ -8,6 +8,7 @@ use anyhow::Result;
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::testbed::tracer::SyscallTracer;
@@ -70,7 +71,7 @@ async fn crash_at_points(ctx: &mut ScenarioRun, crash_points: &[(&str, u32)]) ->
         if ctx.crash_at_syscall(index, syscalls, *occurrence).await? {
             reached.push(format!("{syscalls} {occurrence}"));
         }
-        ctx.wait_for_writes().await.or_violation("I14", "after a crash")?;
+        ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after a crash")?;
     }
     ctx.add_note(format!("reached {} of {} crash points: {}", reached.len(), crash_points.len(), reached.join("; ")));
     Ok(())

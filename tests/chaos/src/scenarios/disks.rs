@@ -6,6 +6,7 @@ use anyhow::{Context as _, Result};
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::{ScenarioRun, recovery_timeout};
 use crate::testbed::tracer::SyscallTracer;
@@ -85,7 +86,8 @@ async fn slow_disk(ctx: &mut ScenarioRun, at_leader: bool) -> Result<()> {
     drop(tracer);
     ctx.add_note(format!("longest gap between writes: {gap:.2?}"));
     if gap > FAULT_DURATION {
-        ctx.violations.push(Violation::new("I14", format!("a slow disk stopped all writes for {gap:?}")));
+        ctx.violations
+            .push(Violation::new(invariant::RECOVERY_IN_TIME, format!("a slow disk stopped all writes for {gap:?}")));
     }
     Ok(())
 }
@@ -118,7 +120,7 @@ async fn full_disk(ctx: &mut ScenarioRun, affected: AffectedNodes) -> Result<()>
         ctx.add_note(format!("node {} with a full disk {}", index + 1, if is_running { "runs" } else { "has exited" }));
     }
     if affected != AffectedNodes::All {
-        ctx.wait_for_writes().await.or_violation("I14", "while one disk is full")?;
+        ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "while one disk is full")?;
         let others: Vec<usize> =
             ctx.fixture.running_nodes().into_iter().filter(|index| !indices.contains(index)).collect();
         let gap = ctx.longest_write_gap(&others, start);
@@ -144,7 +146,7 @@ async fn full_disk(ctx: &mut ScenarioRun, affected: AffectedNodes) -> Result<()>
     eventually("the nodes are ready", recovery_timeout(), are_ready)
         .await
         .map(drop)
-        .or_violation("I14", "after freeing disk space")
+        .or_violation(invariant::RECOVERY_IN_TIME, "after freeing disk space")
 }
 
 /// Fails one flush. The contents of the disk are then unknown, so the node must exit and acknowledge nothing more.
@@ -158,11 +160,11 @@ async fn failed_flush(ctx: &mut ScenarioRun) -> Result<()> {
     let status = exit
         .map_err(anyhow::Error::from)
         .and_then(|exit| exit)
-        .or_violation("fail-stop", "the node keeps running after EIO")?;
+        .or_violation(invariant::FAIL_STOP, "the node keeps running after EIO")?;
     if status.success() {
-        ctx.violations.push(Violation::new("fail-stop", "the node exited successfully after a failed flush"));
+        ctx.violations.push(Violation::new(invariant::FAIL_STOP, "the node exited successfully after a failed flush"));
     }
-    ctx.wait_for_writes().await.or_violation("I14", "without the failed node")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "without the failed node")?;
     ctx.restart_node(leader).await
 }
 
@@ -172,7 +174,7 @@ async fn read_only_disk(ctx: &mut ScenarioRun) -> Result<()> {
     run("mount", &["-o".as_ref(), "remount,errors=remount-ro".as_ref(), mount.as_os_str()])?;
     let source = run("findmnt", &["-n".as_ref(), "-o".as_ref(), "SOURCE".as_ref(), mount.as_os_str()])?;
     let device = source.trim().rsplit('/').next().context("no device name")?.to_owned();
-    std::fs::write(format!("/sys/fs/ext4/{device}/trigger_fs_error"), "a fault lab")?;
+    std::fs::write(format!("/sys/fs/ext4/{device}/trigger_fs_error"), "chaos tests")?;
     let exit = tokio::time::timeout(EXIT_TIMEOUT, ctx.node_mut(follower)?.wait_for_exit()).await;
     // Only some kernels show this in the mount flags.
     let error_kind = std::fs::File::create(mount.join("anything")).err().map(|error| error.kind());
@@ -180,12 +182,12 @@ async fn read_only_disk(ctx: &mut ScenarioRun) -> Result<()> {
     let status = exit
         .map_err(anyhow::Error::from)
         .and_then(|exit| exit)
-        .or_violation("fail-stop", "the node keeps running on a read-only disk")?;
+        .or_violation(invariant::FAIL_STOP, "the node keeps running on a read-only disk")?;
     if status.success() {
         ctx.violations
-            .push(Violation::new("fail-stop", "the node exited successfully after its disk became read-only"));
+            .push(Violation::new(invariant::FAIL_STOP, "the node exited successfully after its disk became read-only"));
     }
-    ctx.wait_for_writes().await.or_violation("I14", "without the failed node")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "without the failed node")?;
     ctx.fixture.disk(follower)?.power_on()?;
     ctx.restart_node(follower).await
 }

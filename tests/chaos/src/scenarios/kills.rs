@@ -6,6 +6,7 @@ use anyhow::Result;
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::{ScenarioRun, recovery_timeout};
 use crate::verdict::{OrViolation as _, Violation};
@@ -47,7 +48,7 @@ impl ScenarioRun {
     pub(crate) async fn restart_node(&mut self, index: usize) -> Result<()> {
         let node = self.node_mut(index)?;
         node.start(None)?;
-        node.wait_until_ready().await.map(drop).or_violation("I14", "restarting a node")
+        node.wait_until_ready().await.map(drop).or_violation(invariant::RECOVERY_IN_TIME, "restarting a node")
     }
 
     /// Checks that writes at the surviving nodes have not stalled for too long since `since`, and that no token request
@@ -61,12 +62,15 @@ impl ScenarioRun {
              requests failed"
         ));
         if gap > MAX_WRITE_GAP {
-            self.violations.push(Violation::new("I14", format!("no write for {gap:?} at the surviving nodes")));
+            self.violations.push(Violation::new(
+                invariant::RECOVERY_IN_TIME,
+                format!("no write for {gap:?} at the surviving nodes"),
+            ));
         }
         if failure_count > 0 {
             let message =
                 format!("{failure_count} token requests failed at the surviving nodes, with statuses {failed:?}");
-            self.violations.push(Violation::new("tokens", message));
+            self.violations.push(Violation::new(invariant::REQUESTS_SUCCEED, message));
         }
     }
 }
@@ -75,7 +79,7 @@ async fn kill_follower(ctx: &mut ScenarioRun) -> Result<()> {
     let follower = ctx.fixture.follower().await?;
     ctx.node_mut(follower)?.kill().await?;
     ctx.record_activations(1);
-    ctx.wait_for_writes().await.or_violation("I14", "without a follower")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "without a follower")?;
     ctx.restart_node(follower).await
 }
 
@@ -85,11 +89,15 @@ async fn kill_leader(ctx: &mut ScenarioRun) -> Result<()> {
     let survivors: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
     let killed_at = Instant::now();
     ctx.node_mut(leader)?.kill().await?;
-    let new_leader =
-        ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    let new_leader = ctx
+        .fixture
+        .cluster
+        .wait_for_leader(&survivors)
+        .await
+        .or_violation(invariant::RECOVERY_IN_TIME, "electing a new leader")?;
     ctx.record_activations(usize::from(new_leader != leader));
     ctx.run_for(OBSERVATION_PERIOD).await;
-    ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "without the old leader")?;
     ctx.check_survivors(&survivors, killed_at);
     ctx.restart_node(leader).await
 }
@@ -108,7 +116,10 @@ async fn kill_all(ctx: &mut ScenarioRun) -> Result<()> {
     }
     for index in &running {
         let ready = tokio::time::timeout(recovery_timeout(), ctx.node_mut(*index)?.wait_until_ready()).await;
-        ready.map_err(anyhow::Error::from).and_then(|ready| ready).or_violation("I14", "restarting all nodes")?;
+        ready
+            .map_err(anyhow::Error::from)
+            .and_then(|ready| ready)
+            .or_violation(invariant::RECOVERY_IN_TIME, "restarting all nodes")?;
     }
     Ok(())
 }

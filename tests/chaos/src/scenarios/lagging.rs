@@ -7,6 +7,7 @@ use woad_tests::eventually;
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::OrViolation as _;
@@ -53,7 +54,7 @@ impl ScenarioRun {
         let status = self.node(index)?.status().await.unwrap_or_default();
         installed
             .with_context(|| format!("the follower's status is {status}"))
-            .or_violation("I14", "catching up by snapshot")?;
+            .or_violation(invariant::RECOVERY_IN_TIME, "catching up by snapshot")?;
         self.record_activations(1);
         Ok(())
     }
@@ -65,5 +66,5 @@ async fn catch_up_by_snapshot(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.pause_until_log_purged(follower).await?;
     ctx.node(follower)?.resume()?;
     ctx.wait_for_snapshot_install(follower, before).await?;
-    ctx.wait_for_writes().await.or_violation("I14", "after the snapshot is installed").map(drop)
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the snapshot is installed").map(drop)
 }

@@ -10,6 +10,7 @@ use tokio::task::JoinSet;
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
@@ -59,7 +60,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     },
 ];
 
-/// A control group created by the fault lab, which is removed when dropped.
+/// A control group created by the chaos tests, which is removed when dropped.
 struct Cgroup(PathBuf);
 
 impl Cgroup {
@@ -96,7 +97,8 @@ async fn limit_memory(ctx: &mut ScenarioRun) -> Result<()> {
     cgroup.set("cgroup.procs", ctx.node(leader)?.process_id()?)?;
     ctx.run_for(FAULT_DURATION).await;
     if !ctx.node_mut(leader)?.is_running()? {
-        ctx.violations.push(Violation::new("I18", "a node died under a memory limit of 256 MiB"));
+        ctx.violations
+            .push(Violation::new(invariant::NODE_WITHIN_LIMITS, "a node died under a memory limit of 256 MiB"));
     }
     ctx.record_activations(1);
     // Now lower the limit until the kernel kills the node.
@@ -137,7 +139,7 @@ async fn limit_cpu(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.add_note(format!("{writes} writes and {new_terms} new terms in {:?}", FAULT_DURATION * 2));
     if new_terms > 3 || writes == 0 {
         ctx.violations.push(Violation::new(
-            "I14",
+            invariant::RECOVERY_IN_TIME,
             format!("a slow leader resulted in {new_terms} new terms and {writes} writes"),
         ));
     }
@@ -188,10 +190,13 @@ async fn connection_flood(ctx: &mut ScenarioRun) -> Result<()> {
     let new_terms = ctx.fixture.monitor.highest_term() - term;
     ctx.add_note(format!("writes stalled for {gap:.2?} at the other nodes, {new_terms} new terms"));
     if new_terms > 0 {
-        ctx.violations.push(Violation::new("F51", format!("idle connections caused {new_terms} new terms")));
+        ctx.violations.push(Violation::new(
+            invariant::STABLE_LEADER_UNDER_FLOOD,
+            format!("idle connections caused {new_terms} new terms"),
+        ));
     }
     drop((https_streams, peer_streams));
-    ctx.wait_for_writes().await.or_violation("I14", "after the connection flood").map(drop)
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the connection flood").map(drop)
 }
 
 async fn exhaust_file_descriptors(ctx: &mut ScenarioRun) -> Result<()> {
@@ -242,5 +247,5 @@ async fn login_flood(ctx: &mut ScenarioRun) -> Result<()> {
     }
     ctx.record_activations(succeeded + rejected);
     ctx.add_note(format!("{succeeded} signed in, {rejected} rejected in {:.2?}", start.elapsed()));
-    ctx.wait_for_writes().await.or_violation("I14", "after the sign-in flood").map(drop)
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the sign-in flood").map(drop)
 }

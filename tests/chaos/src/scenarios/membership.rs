@@ -10,6 +10,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::traffic::Participants;
@@ -86,8 +87,8 @@ impl RetryingClients {
         Self { tasks, stop, retries }
     }
 
-    /// Stops the clients. A request that failed twice is recorded as a violation under the given fault ID.
-    pub(super) async fn stop_and_check(mut self, ctx: &mut ScenarioRun, fault_id: &'static str) -> Result<()> {
+    /// Stops the clients. A request that failed twice is recorded as a violation.
+    pub(super) async fn stop_and_check(mut self, ctx: &mut ScenarioRun) -> Result<()> {
         self.stop.cancel();
         let mut sent = 0;
         let mut failed = 0;
@@ -101,7 +102,7 @@ impl RetryingClients {
             self.retries.load(Ordering::Relaxed)
         ));
         if failed > 0 {
-            ctx.violations.push(Violation::new(fault_id, format!("{failed} requests failed twice")));
+            ctx.violations.push(Violation::new(invariant::REQUESTS_SUCCEED, format!("{failed} requests failed twice")));
         }
         Ok(())
     }
@@ -112,14 +113,16 @@ async fn rolling_restart(ctx: &mut ScenarioRun) -> Result<()> {
     for index in ctx.fixture.running_nodes() {
         let (status, elapsed) = ctx.node_mut(index)?.terminate().await?;
         if !status.success() || elapsed > MAX_SHUTDOWN_TIME {
-            ctx.violations
-                .push(Violation::new("F41", format!("node {} exited with {status} after {elapsed:?}", index + 1)));
+            ctx.violations.push(Violation::new(
+                invariant::GRACEFUL_SHUTDOWN,
+                format!("node {} exited with {status} after {elapsed:?}", index + 1),
+            ));
         }
         ctx.restart_node(index).await?;
-        ctx.fixture.leader().await.or_violation("I14", "waiting for a leader")?;
+        ctx.fixture.leader().await.or_violation(invariant::RECOVERY_IN_TIME, "waiting for a leader")?;
         ctx.record_activations(1);
     }
-    clients.stop_and_check(ctx, "F41").await
+    clients.stop_and_check(ctx).await
 }
 
 impl ScenarioRun {
@@ -136,7 +139,7 @@ async fn repeated_transfers(ctx: &mut ScenarioRun) -> Result<()> {
     let start = Instant::now();
     let mut rejected = 0;
     while start.elapsed() < Duration::from_secs(6) {
-        let leader = ctx.fixture.leader().await.or_violation("I14", "waiting for a leader")?;
+        let leader = ctx.fixture.leader().await.or_violation(invariant::RECOVERY_IN_TIME, "waiting for a leader")?;
         let others = ctx.other_nodes(leader);
         let to = *others.get(ctx.stats.fault_activations % 2).context("no other node")?;
         match ctx.transfer_leadership(leader, to).await {
@@ -152,9 +155,9 @@ async fn repeated_transfers(ctx: &mut ScenarioRun) -> Result<()> {
 }
 
 async fn join_and_remove(ctx: &mut ScenarioRun) -> Result<()> {
-    ctx.fixture.cluster.join(3).await.or_violation("I14", "joining a fourth node")?;
+    ctx.fixture.cluster.join(3).await.or_violation(invariant::RECOVERY_IN_TIME, "joining a fourth node")?;
     ctx.record_activations(1);
-    ctx.wait_for_writes().await.or_violation("I14", "with four nodes")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "with four nodes")?;
     let leader = ctx.fixture.leader().await?;
     let id = ctx.node(leader)?.status_number("node").await?;
     let other = *ctx.other_nodes(leader).first().context("no other node")?;
@@ -166,8 +169,8 @@ async fn join_and_remove(ctx: &mut ScenarioRun) -> Result<()> {
         .cluster
         .wait_for_leader(&rest)
         .await
-        .or_violation("I14", "electing a leader among the remaining nodes")?;
-    ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
+        .or_violation(invariant::RECOVERY_IN_TIME, "electing a leader among the remaining nodes")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "without the old leader")?;
     // F44: the removed node comes back with its old data and must not disturb the cluster.
     let term = ctx.fixture.monitor.highest_term();
     ctx.node_mut(leader)?.kill().await?;
@@ -175,11 +178,12 @@ async fn join_and_remove(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.run_for(Duration::from_secs(3)).await;
     let new_terms = ctx.fixture.monitor.highest_term() - term;
     if new_terms > 0 {
-        ctx.violations.push(Violation::new("I13", format!("a removed node raised the term by {new_terms}")));
+        ctx.violations
+            .push(Violation::new(invariant::RAFT_SAFETY, format!("a removed node raised the term by {new_terms}")));
     }
     let ready = ctx.node(leader)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
     if ready {
-        ctx.violations.push(Violation::new("I15", "a removed node is ready"));
+        ctx.violations.push(Violation::new(invariant::FAIL_CLOSED, "a removed node is ready"));
     }
     if ctx.node_mut(leader)?.is_running()? {
         ctx.node_mut(leader)?.kill().await?;
@@ -189,7 +193,7 @@ async fn join_and_remove(ctx: &mut ScenarioRun) -> Result<()> {
     // The node rejoins as a new member and the spare node leaves, so that the next scenario finds the cluster as this
     // one did.
     ctx.wipe_data_dir(leader)?;
-    ctx.fixture.cluster.join(leader).await.or_violation("I14", "rejoining the removed node")?;
+    ctx.fixture.cluster.join(leader).await.or_violation(invariant::RECOVERY_IN_TIME, "rejoining the removed node")?;
     ctx.removed_nodes.remove(&leader);
     let spare_node_id = ctx.node(3)?.status_number("node").await?;
     let via_node = *ctx.other_nodes(3).first().context("no other node")?;

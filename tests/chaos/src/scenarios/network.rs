@@ -6,6 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::testbed::bandwidth::BandwidthLimit;
@@ -94,7 +95,7 @@ impl ScenarioRun {
     }
 }
 
-/// I13: a follower that cannot send must not inflate the term, so that the leader stays in place when the follower is
+/// A follower that cannot send must not inflate the term, so that the leader stays in place when the follower is
 /// back.
 async fn mute_follower(ctx: &mut ScenarioRun) -> Result<()> {
     let leader = ctx.fixture.leader().await?;
@@ -112,17 +113,19 @@ async fn mute_follower(ctx: &mut ScenarioRun) -> Result<()> {
                 other + 1,
                 follower + 1
             );
-            ctx.violations.push(Violation::new("I14", message));
+            ctx.violations.push(Violation::new(invariant::RECOVERY_IN_TIME, message));
         }
     }
     ctx.testbed.heal()?;
     ctx.run_for(Duration::from_secs(2)).await;
-    let after = ctx.fixture.leader().await.or_violation("I14", "waiting for a leader")?;
+    let after = ctx.fixture.leader().await.or_violation(invariant::RECOVERY_IN_TIME, "waiting for a leader")?;
     let new_terms = ctx.fixture.monitor.highest_term() - term;
     ctx.add_note(format!("the term grew by {new_terms}"));
     if after != leader || new_terms > 0 {
-        ctx.violations
-            .push(Violation::new("I13", format!("a node that could not send raised the term by {new_terms}")));
+        ctx.violations.push(Violation::new(
+            invariant::RAFT_SAFETY,
+            format!("a node that could not send raised the term by {new_terms}"),
+        ));
     }
     Ok(())
 }
@@ -141,9 +144,12 @@ async fn flapping_link(ctx: &mut ScenarioRun) -> Result<()> {
     let new_terms = ctx.fixture.monitor.highest_term() - term;
     ctx.add_note(format!("{new_terms} new terms in 20 s"));
     if new_terms > 4 {
-        ctx.violations.push(Violation::new("I13", format!("a flapping follower caused {new_terms} new terms in 20 s")));
+        ctx.violations.push(Violation::new(
+            invariant::RAFT_SAFETY,
+            format!("a flapping follower caused {new_terms} new terms in 20 s"),
+        ));
     }
-    ctx.wait_for_writes().await.or_violation("I14", "while a link flaps").map(drop)
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "while a link flaps").map(drop)
 }
 
 async fn staggered_partitions(ctx: &mut ScenarioRun) -> Result<()> {
@@ -173,7 +179,10 @@ async fn packet_loss(ctx: &mut ScenarioRun) -> Result<()> {
         let new_terms = ctx.fixture.monitor.highest_term() - term;
         ctx.add_note(format!("{percent} %: {writes} writes in 5 s, {new_terms} new terms"));
         if writes == 0 {
-            ctx.violations.push(Violation::new("I14", format!("no write in 5 s with {percent} % of the packets lost")));
+            ctx.violations.push(Violation::new(
+                invariant::RECOVERY_IN_TIME,
+                format!("no write in 5 s with {percent} % of the packets lost"),
+            ));
         }
         ctx.testbed.heal()?;
         ctx.run_for(Duration::from_secs(1)).await;
@@ -195,7 +204,7 @@ async fn slow_link(ctx: &mut ScenarioRun) -> Result<()> {
     let has_caught_up = async || lag().await.ok().filter(|lag| *lag <= MAX_LAG_ENTRIES);
     let elapsed = eventually("the follower has caught up", CATCH_UP_TIMEOUT, has_caught_up)
         .await
-        .or_violation("I14", "over a slow link")?
+        .or_violation(invariant::RECOVERY_IN_TIME, "over a slow link")?
         .1;
     drop(limit);
     let installed = ctx.read_metric(follower, "woad_snapshot_installs_total").await? - installs;
@@ -216,7 +225,7 @@ async fn connection_resets(ctx: &mut ScenarioRun) -> Result<()> {
     }
     ctx.add_note(format!("{killed} connections killed"));
     ctx.record_activations(killed);
-    ctx.wait_for_writes().await.or_violation("I14", "after the resets").map(drop)
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the resets").map(drop)
 }
 
 async fn lost_responses(ctx: &mut ScenarioRun) -> Result<()> {

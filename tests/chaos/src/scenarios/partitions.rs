@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::oracle::single_use::CredentialKind;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
@@ -47,7 +48,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 impl ScenarioRun {
-    /// I15: checks that an isolated node serves no request that needs a quorum, and keeps serving those that do not.
+    /// Checks that an isolated node serves no request that needs a quorum, and keeps serving those that do not.
     pub(crate) async fn check_fails_closed(&mut self, index: usize, partitioned_at: Instant) -> Result<()> {
         let participants = self.participants();
         let node = participants.nodes.iter().find(|entry| entry.index == index);
@@ -82,18 +83,21 @@ impl ScenarioRun {
             if !is_unavailable {
                 let message =
                     format!("node {} is cut off but responds with {} {}", index + 1, response.status, response.body);
-                self.violations.push(Violation::new("I15", message));
+                self.violations.push(Violation::new(invariant::FAIL_CLOSED, message));
             }
         }
         if let Some(status) = redeemed.map(|response| response.status).filter(|status| *status < 500) {
             let message =
                 format!("node {} is cut off but responds with {status} to a code that it cannot know", index + 1);
-            self.violations.push(Violation::new("I15", message));
+            self.violations.push(Violation::new(invariant::FAIL_CLOSED, message));
         }
-        let keys = node.https.get("/jwk").await.or_violation("I15", "fetching keys from a cut-off node")?;
+        let keys =
+            node.https.get("/jwk").await.or_violation(invariant::FAIL_CLOSED, "fetching keys from a cut-off node")?;
         if keys.status != 200 {
-            self.violations
-                .push(Violation::new("I15", format!("node {} is cut off and does not serve its keys", index + 1)));
+            self.violations.push(Violation::new(
+                invariant::FAIL_CLOSED,
+                format!("node {} is cut off and does not serve its keys", index + 1),
+            ));
         }
         Ok(())
     }
@@ -114,11 +118,15 @@ async fn isolate_leader(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.testbed.isolate(leader)?;
     ctx.run_for(DETECTION_DELAY).await;
     ctx.check_fails_closed(leader, partitioned_at).await?;
-    let new_leader =
-        ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    let new_leader = ctx
+        .fixture
+        .cluster
+        .wait_for_leader(&survivors)
+        .await
+        .or_violation(invariant::RECOVERY_IN_TIME, "electing a new leader")?;
     ensure!(new_leader != leader, "the leader was not cut off");
     ctx.run_for(PARTITION_DURATION.saturating_sub(partitioned_at.elapsed())).await;
-    ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "without the old leader")?;
     ctx.check_survivors(&survivors, partitioned_at);
     ctx.check_fails_closed(leader, partitioned_at).await?;
     ctx.record_dropped_packets().map(drop)
@@ -146,12 +154,16 @@ async fn leader_cannot_receive(ctx: &mut ScenarioRun) -> Result<()> {
         ctx.testbed.drop_from(leader, *from)?;
     }
     ctx.run_for(PARTITION_DURATION).await;
-    let new_leader =
-        ctx.fixture.cluster.wait_for_leader(&others).await.or_violation("I14", "electing a leader that can receive")?;
+    let new_leader = ctx
+        .fixture
+        .cluster
+        .wait_for_leader(&others)
+        .await
+        .or_violation(invariant::RECOVERY_IN_TIME, "electing a leader that can receive")?;
     if new_leader == leader {
-        ctx.violations.push(Violation::new("I14", "a leader that cannot receive stayed leader"));
+        ctx.violations.push(Violation::new(invariant::RECOVERY_IN_TIME, "a leader that cannot receive stayed leader"));
     }
-    ctx.wait_for_writes().await.or_violation("I14", "while the old leader cannot receive")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "while the old leader cannot receive")?;
     ctx.record_dropped_packets().map(drop)
 }
 
@@ -161,11 +173,15 @@ async fn leader_unreachable(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.testbed.block_inbound(leader)?;
     // The leader misses three calls of one second each before it hands over.
     ctx.run_for(PARTITION_DURATION + DETECTION_DELAY).await;
-    let new_leader =
-        ctx.fixture.cluster.wait_for_leader(&others).await.or_violation("I14", "electing a reachable leader")?;
+    let new_leader = ctx
+        .fixture
+        .cluster
+        .wait_for_leader(&others)
+        .await
+        .or_violation(invariant::RECOVERY_IN_TIME, "electing a reachable leader")?;
     if new_leader == leader {
-        ctx.violations.push(Violation::new("I14", "an unreachable leader stayed leader"));
+        ctx.violations.push(Violation::new(invariant::RECOVERY_IN_TIME, "an unreachable leader stayed leader"));
     }
-    ctx.wait_for_writes().await.or_violation("I14", "while the old leader is unreachable")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "while the old leader is unreachable")?;
     ctx.record_dropped_packets().map(drop)
 }

@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::OrViolation as _;
@@ -30,11 +31,11 @@ async fn pause_leader(ctx: &mut ScenarioRun) -> Result<()> {
         let new_leader = ctx.fixture.cluster.wait_for_leader(&others).await;
         ctx.node(leader)?.resume()?;
         if timeouts > 1 {
-            ensure!(new_leader.or_violation("I14", "electing a new leader")? != leader);
+            ensure!(new_leader.or_violation(invariant::RECOVERY_IN_TIME, "electing a new leader")? != leader);
         }
         ctx.record_activations(1);
         // The resumed node has pending requests, which it may only handle as a follower would.
-        ctx.wait_for_writes().await.or_violation("I14", "after the leader resumed")?;
+        ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the leader resumed")?;
     }
     Ok(())
 }

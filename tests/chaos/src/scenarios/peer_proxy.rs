@@ -10,6 +10,7 @@ use woad_tests::{Realm, eventually};
 use crate::agreement;
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
@@ -58,14 +59,14 @@ async fn delayed_traffic(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.add_note(format!("{writes} writes in 6 s, {new_terms} new terms"));
     if new_terms > 0 || writes == 0 {
         ctx.violations.push(Violation::new(
-            "I14",
+            invariant::RECOVERY_IN_TIME,
             format!("80 ms of delay resulted in {new_terms} new terms and {writes} writes"),
         ));
     }
     for proxy in &ctx.fixture.proxies {
         proxy.set_delay(Duration::ZERO);
     }
-    ctx.wait_for_writes().await.or_violation("I14", "after the delay").map(drop)
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the delay").map(drop)
 }
 
 async fn dropped_responses(ctx: &mut ScenarioRun) -> Result<()> {
@@ -79,7 +80,7 @@ async fn dropped_responses(ctx: &mut ScenarioRun) -> Result<()> {
         let count = proxy.discarded_frames();
         proxy.discard_responses(false);
         ctx.record_activations(usize::from(count > 0));
-        ctx.wait_for_writes().await.or_violation("I14", "after responses were lost")?;
+        ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after responses were lost")?;
     }
     let hits = ctx.dedup_hits().await - before;
     ctx.add_note(format!("{hits} attempts arrived twice and were applied once"));
@@ -98,7 +99,7 @@ async fn corrupted_snapshot(ctx: &mut ScenarioRun) -> Result<()> {
         .realm
         .create_client_from(&ctx.node(follower)?.admin, &unchanged)
         .await
-        .or_violation("F31", "creating a client")?;
+        .or_violation(invariant::REQUESTS_SUCCEED, "creating a client")?;
     let before = ctx.read_metric(follower, "woad_snapshot_installs_total").await?;
     ctx.pause_until_log_purged(follower).await?;
     let proxy = ctx.fixture.proxies.get(follower).context("no proxy in front of the node")?;
@@ -113,7 +114,7 @@ async fn corrupted_snapshot(ctx: &mut ScenarioRun) -> Result<()> {
         ctx.fixture.cluster.nodes.iter().any(|node| node.log().contains(CHECKSUM_ERROR)).then_some(true)
     };
     let outcome = eventually("a snapshot is rejected or installed", TRANSFER_TIMEOUT, transfer_outcome).await;
-    let (is_rejected, _) = outcome.or_violation("I14", "catching up by snapshot")?;
+    let (is_rejected, _) = outcome.or_violation(invariant::RECOVERY_IN_TIME, "catching up by snapshot")?;
     if !is_rejected {
         // If the replicas are equal, the corruption missed and the scenario was not exercised.
         return ctx.check_replicas_equal().await;
@@ -123,14 +124,14 @@ async fn corrupted_snapshot(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.wait_for_snapshot_install(follower, before).await?;
     // A corrupted byte that got through would show in this comparison, not in the data that the scenario wrote itself.
     ctx.check_replicas_equal().await?;
-    ctx.wait_for_writes().await.or_violation("I14", "after the snapshot is installed").map(drop)
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the snapshot is installed").map(drop)
 }
 
 impl ScenarioRun {
-    /// I12: checks that all replicas are equal at one log index, during a scenario and under load.
+    /// Checks that all replicas are equal at one log index, during a scenario and under load.
     pub(crate) async fn check_replicas_equal(&mut self) -> Result<()> {
         let index = self.fixture.leader().await?;
-        agreement::check_replicas_equal(self.node(index)?).await.or_violation("I12", "digests")
+        agreement::check_replicas_equal(self.node(index)?).await.or_violation(invariant::REPLICAS_EQUAL, "digests")
     }
 
     /// Returns the number of duplicate attempts detected, summed over all nodes.

@@ -6,6 +6,7 @@ use woad_tests::peer::{self, CallOutcome, PeerIdentity};
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
@@ -58,23 +59,24 @@ async fn propose_malformed_entries(ctx: &mut ScenarioRun) -> Result<()> {
         for index in [leader, ctx.fixture.follower().await?] {
             let address = ctx.node(index)?.peer_address;
             let outcome = peer::call(address, Some(&identity), "Propose", &encode_proposal(entry)).await;
-            let outcome = outcome.or_violation("I18", "a proposal hangs")?;
+            let outcome = outcome.or_violation(invariant::NODE_WITHIN_LIMITS, "a proposal hangs")?;
             ctx.add_note(format!("{label} at node {}: {outcome:?}", index + 1));
             ctx.record_activations(usize::from(outcome != CallOutcome::Disconnected));
         }
     }
-    ctx.wait_for_writes().await.or_violation("I14", "after the malformed entries")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the malformed entries")?;
     for index in ctx.fixture.running_nodes() {
         let node = ctx.node(index)?;
         let log = node.log();
         let message =
             ["unknown guard", "unknown mutation", "panicked"].into_iter().find(|message| log.contains(message));
         if let Some(message) = message {
-            ctx.violations.push(Violation::new("I18", format!("node {} logged {message:?}", index + 1)));
+            ctx.violations
+                .push(Violation::new(invariant::NODE_WITHIN_LIMITS, format!("node {} logged {message:?}", index + 1)));
         }
     }
     let status: Value = ctx.node(leader)?.status().await?;
-    let after = status.get("last_log").and_then(Value::as_u64).context("last_log")?;
+    let after = status.get("last_log").and_then(Value::as_u64).context("the status has no last log index")?;
     ctx.add_note(format!("the log went from {before} to {after}"));
     // Restart every node from its own data, to show that nothing in the log prevents a start.
     ctx.restart_all().await
@@ -91,7 +93,10 @@ impl ScenarioRun {
             self.node_mut(*index)?.start(None)?;
         }
         for index in places {
-            self.node_mut(index)?.wait_until_ready().await.or_violation("I14", "restarting all nodes")?;
+            self.node_mut(index)?
+                .wait_until_ready()
+                .await
+                .or_violation(invariant::RECOVERY_IN_TIME, "restarting all nodes")?;
         }
         Ok(())
     }

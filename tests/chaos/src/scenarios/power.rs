@@ -7,6 +7,7 @@ use woad_tests::eventually;
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::testbed::boot_id::BootIdOverride;
@@ -77,7 +78,10 @@ impl ScenarioRun {
             self.node_mut(*index)?.start(None)?;
         }
         for index in indices {
-            self.node_mut(*index)?.wait_until_ready().await.or_violation("I14", "after the power cut")?;
+            self.node_mut(*index)?
+                .wait_until_ready()
+                .await
+                .or_violation(invariant::RECOVERY_IN_TIME, "after the power cut")?;
         }
         Ok(())
     }
@@ -89,9 +93,9 @@ async fn power_cut_of_one_node(ctx: &mut ScenarioRun) -> Result<()> {
     // Kill the leader, so that the restarted node has to take part in decisions despite anything that it has lost.
     let leader = ctx.fixture.leader().await?;
     ctx.node_mut(leader)?.kill().await?;
-    ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "without the old leader")?;
     ctx.restart_node(leader).await?;
-    ctx.wait_for_writes().await.or_violation("I14", "after the old leader is back")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the old leader is back")?;
     let leader = ctx.fixture.leader().await?;
     ctx.cut_power(&[leader]).await
 }
@@ -99,6 +103,6 @@ async fn power_cut_of_one_node(ctx: &mut ScenarioRun) -> Result<()> {
 async fn power_cut_of_all_nodes(ctx: &mut ScenarioRun) -> Result<()> {
     let indices = ctx.fixture.running_nodes();
     ctx.cut_power(&indices).await?;
-    ctx.wait_for_writes().await.or_violation("I14", "after the first power cut")?;
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after the first power cut")?;
     ctx.cut_power_during(&indices, HANGING_FLUSH).await
 }

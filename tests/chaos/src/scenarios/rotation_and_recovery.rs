@@ -10,6 +10,7 @@ use woad_tests::eventually;
 use super::corruption::copy_dir;
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
@@ -74,7 +75,8 @@ impl ScenarioRun {
         self.run_for(Duration::from_secs(3)).await;
         let ready = self.node(old)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
         if ready {
-            self.violations.push(Violation::new("I15", "a member of the previous incarnation is ready"));
+            self.violations
+                .push(Violation::new(invariant::FAIL_CLOSED, "a member of the previous incarnation is ready"));
         }
         let members = self.node(survivor)?.status().await?;
         ensure!(members.get("members").and_then(Value::as_array).is_some_and(|all| all.len() == 1), "{members}");
@@ -95,15 +97,18 @@ async fn rotate_key_and_ca(ctx: &mut ScenarioRun) -> Result<()> {
         ctx.register_bundle_secrets(&response);
         ctx.record_activations(1);
         for index in ctx.fixture.running_nodes() {
-            ctx.wait_for_rotation(index).await.or_violation("F48", operation)?;
+            ctx.wait_for_rotation(index).await.or_violation(invariant::ROTATION_WITHOUT_OUTAGE, operation)?;
         }
         let running = ctx.fixture.running_nodes();
         let gap = ctx.longest_write_gap(&running, start);
         ctx.add_note(format!("{operation} took {:.2?}; longest gap between writes: {gap:.2?}", start.elapsed()));
         if gap > super::kills::MAX_WRITE_GAP {
-            ctx.violations.push(Violation::new("F48", format!("no write for {gap:?} during {operation}")));
+            ctx.violations.push(Violation::new(
+                invariant::ROTATION_WITHOUT_OUTAGE,
+                format!("no write for {gap:?} during {operation}"),
+            ));
         }
-        ctx.wait_for_writes().await.or_violation("I14", "after a rotation")?;
+        ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after a rotation")?;
     }
     // A node must be able to start with the rotated key and CA.
     let index = ctx.fixture.follower().await?;
@@ -125,7 +130,7 @@ async fn expire_all_certificates(ctx: &mut ScenarioRun) -> Result<()> {
     let response = ctx.node(follower)?.admin.post_empty("/v1/cluster/rotate-ca").await?;
     ctx.register_bundle_secrets(&response.expect_status(202)?.json()?);
     for index in &running {
-        ctx.wait_for_rotation(*index).await.or_violation("F47", "rotate-ca")?;
+        ctx.wait_for_rotation(*index).await.or_violation(invariant::ROTATION_WITHOUT_OUTAGE, "rotate-ca")?;
     }
     let mut remaining_secs = 0.0_f64;
     for index in &running {
@@ -144,10 +149,10 @@ async fn expire_all_certificates(ctx: &mut ScenarioRun) -> Result<()> {
         let poll = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 200).map(drop);
         eventually("the node is ready again", RENEWAL_TIMEOUT, poll)
             .await
-            .or_violation("F47", "renewing certificates without a restart")?;
+            .or_violation(invariant::PEER_CERTIFICATE_EXPIRY, "renewing certificates without a restart")?;
     }
     ctx.add_note(format!("all nodes ready {:.2?} after they resumed", since.elapsed()));
-    ctx.wait_for_writes().await.or_violation("I14", "with new certificates").map(drop)
+    ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "with new certificates").map(drop)
 }
 
 async fn recover_from_quorum_loss(ctx: &mut ScenarioRun) -> Result<()> {
@@ -185,7 +190,11 @@ async fn recover_from_quorum_loss(ctx: &mut ScenarioRun) -> Result<()> {
     fs::remove_dir_all(&saved_dir)?;
     for index in lost_nodes {
         ctx.wipe_data_dir(index)?;
-        ctx.fixture.cluster.join(index).await.or_violation("I14", "joining the recovered cluster")?;
+        ctx.fixture
+            .cluster
+            .join(index)
+            .await
+            .or_violation(invariant::RECOVERY_IN_TIME, "joining the recovered cluster")?;
     }
     ctx.fixture.monitor.reset();
     Ok(())

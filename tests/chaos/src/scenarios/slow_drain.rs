@@ -12,6 +12,7 @@ use woad_tests::{HttpsEndpoint, PeerProxy, eventually};
 
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
+use crate::invariant;
 use crate::oracle::WriteOutcome;
 use crate::oracle::revocation::TokenHistory;
 use crate::scenario::Scenario;
@@ -98,8 +99,10 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
     let at_follower = endpoint(ctx, follower)?;
     let client = ctx.fixture.client.clone();
     let issue = async || at_follower.obtain_token(&client).await.ok();
-    let token =
-        eventually("a token is issued", recovery_timeout(), issue).await.or_violation("I14", "before the fault")?.0;
+    let token = eventually("a token is issued", recovery_timeout(), issue)
+        .await
+        .or_violation(invariant::RECOVERY_IN_TIME, "before the fault")?
+        .0;
     let fillers = try_join_all((0..WRITES).map(|_| at_follower.obtain_token(&client))).await?;
 
     // Only appends name the realm, so heartbeats still pass and the leader keeps accepting writes.
@@ -127,7 +130,11 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
         proxy(ctx, *follower)?.drop_requests(node_ip(leader).into());
     }
     let partitioned_at = Instant::now();
-    ctx.fixture.cluster.wait_for_leader(&followers).await.or_violation("I14", "electing a new leader")?;
+    ctx.fixture
+        .cluster
+        .wait_for_leader(&followers)
+        .await
+        .or_violation(invariant::RECOVERY_IN_TIME, "electing a new leader")?;
 
     let revoke = async || {
         let (interval, response) = timed(at_follower.revoke(&client, &token)).await;
@@ -135,7 +142,7 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
     };
     let revoked = eventually("the token is revoked", recovery_timeout(), revoke)
         .await
-        .or_violation("I14", "without the old leader")?
+        .or_violation(invariant::RECOVERY_IN_TIME, "without the old leader")?
         .0;
     ctx.run_for(drain_start.saturating_sub(partitioned_at.elapsed())).await;
     let old_leader = ctx.node(leader)?;

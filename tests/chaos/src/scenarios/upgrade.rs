@@ -8,6 +8,7 @@ use woad_tests::{LeaderOrder, eventually, run_rolling_upgrade};
 use super::membership::RetryingClients;
 use crate::cli::Profile;
 use crate::fixture::{ClusterSetup, released_binary};
+use crate::invariant;
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::OrViolation as _;
@@ -30,12 +31,14 @@ async fn rolling_upgrade(ctx: &mut ScenarioRun) -> Result<()> {
     for (program, leader_order) in rounds {
         run_rolling_upgrade(&mut ctx.fixture.cluster, program, leader_order)
             .await
-            .or_violation("I14", "restarting every node with the other binary")?;
+            .or_violation(invariant::RECOVERY_IN_TIME, "restarting every node with the other binary")?;
         ctx.record_activations(ctx.fixture.cluster.nodes.len());
-        ctx.wait_for_writes().await.or_violation("I14", "after every node changed version")?;
+        ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after every node changed version")?;
     }
     let admin = ctx.node(0)?.admin.clone();
     let finalise = async || admin.post_empty("/v1/cluster/upgrade/finalise").await.ok()?.expect_status(200).ok();
-    eventually("the upgrade is finalised", FINALISE_TIMEOUT, finalise).await.or_violation("F42", "finalising")?;
-    clients.stop_and_check(ctx, "F42").await
+    eventually("the upgrade is finalised", FINALISE_TIMEOUT, finalise)
+        .await
+        .or_violation(invariant::UPGRADE_FINALISED, "finalising")?;
+    clients.stop_and_check(ctx).await
 }

@@ -11,7 +11,7 @@ const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
 /// Returns a new UUID on every read.
 const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
 
-/// Replaces the boot ID in the lab's mount namespace until it is dropped.
+/// Replaces the boot ID in the sandbox's mount namespace until it is dropped.
 ///
 /// A node that starts meanwhile records the replacement, so its next start also counts as a reboot. Its cluster must
 /// therefore not be reused for scenarios that damage files.

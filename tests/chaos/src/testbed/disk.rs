@@ -95,7 +95,7 @@ impl LoopDisk {
 
     /// Frees the space that [`Self::fill`] allocated.
     pub(crate) fn free(&self) -> Result<()> {
-        fs::remove_file(self.ballast_path()).context("ballast")
+        fs::remove_file(self.ballast_path()).context("cannot delete the ballast file")
     }
 
     fn ballast_path(&self) -> PathBuf {

@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result};
 use super::{MAX_NODES, Testbed, netns_path, node_ip};
 use woad_tests::tools::run;
 
-/// Matches all nodes, but not the lab.
+/// Matches all nodes, but not the test harness.
 const NODE_SUBNET: &str = "10.77.0.0/28";
 /// Ports from here on are ephemeral client ports (Linux's default).
 const FIRST_EPHEMERAL_PORT: u16 = 32_768;

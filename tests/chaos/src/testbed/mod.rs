@@ -1,7 +1,7 @@
 //! The infrastructure that the nodes run on: a bridge, a network namespace and a disk for each node, and the means to
 //! inject faults into them.
 //!
-//! The lab's own side of the bridge is never cut off, because the clients run where the load generator does.
+//! The harness's side of the bridge is never cut off, because the clients run where the load generator does.
 
 pub(crate) mod bandwidth;
 pub(crate) mod boot_id;
@@ -19,8 +19,8 @@ use woad_tests::NodeSpec;
 use disk::LoopDisk;
 use woad_tests::tools::run_line;
 
-/// The lab's own IP address. Node addresses are below .15, so that one firewall rule matches all of them.
-pub(crate) const LAB_IP: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 254);
+/// The harness's IP address. Node addresses are below .15, so that one firewall rule matches all of them.
+pub(crate) const HARNESS_IP: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 254);
 /// Number of nodes in the largest cluster.
 pub(crate) const MAX_NODES: usize = 5;
 
@@ -55,7 +55,7 @@ impl Testbed {
         run_line("mount -t tmpfs tmpfs /run/netns")?;
         run_line("ip link set lo up")?;
         run_line("ip link add bridge type bridge")?;
-        run_line(&format!("ip addr add {LAB_IP}/24 dev bridge"))?;
+        run_line(&format!("ip addr add {HARNESS_IP}/24 dev bridge"))?;
         run_line("ip link set bridge up")?;
         for node_index in 0..MAX_NODES {
             let name = format!("node{}", node_index + 1);
@@ -69,7 +69,7 @@ impl Testbed {
         Ok(Self { dir: dir.to_owned(), cluster_count: AtomicU16::new(0) })
     }
 
-    /// Returns the lab's directory.
+    /// Returns the harness's directory.
     pub(crate) fn dir(&self) -> &Path {
         &self.dir
     }

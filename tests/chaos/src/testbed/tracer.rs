@@ -31,7 +31,7 @@ impl SyscallTracer {
             .stdout(Stdio::null())
             .stderr(Stdio::null())
             .spawn()
-            .context("strace")?;
+            .context("cannot run strace")?;
         let tracer = Self { child, log };
         let start = Instant::now();
         while !is_traced(process_id) {

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use woad_tests::HttpResponse;
 
 use super::{NodeEndpoints, Worker, timed};
+use crate::invariant;
 use crate::oracle::WriteOutcome;
 use crate::verdict::Violation;
 
@@ -66,13 +67,13 @@ impl Worker {
         tokio::join!(self.check_user_visible(target, &id), self.check_user_visible(next, &id));
     }
 
-    /// I10, extended to other nodes: checks that a node that responds at all finds a user who was just created.
+    /// Checks that a node that responds at all finds a user who was just created.
     async fn check_user_visible(&self, target: &NodeEndpoints, id: &str) {
         let response = target.scim.send(Method::GET, &format!("/Users/{id}"), None).await;
         self.recorder.record_read(&response);
         if response.is_ok_and(|response| response.status == 404) {
             let message = format!("node {} does not find a user who was just created", target.index + 1);
-            self.recorder.lock().violations.push(Violation::new("I10", message));
+            self.recorder.lock().violations.push(Violation::new(invariant::READ_YOUR_WRITES, message));
         }
     }
 }

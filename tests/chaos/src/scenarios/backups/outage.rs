@@ -10,6 +10,7 @@ use serde_json::Value;
 use woad_tests::eventually;
 
 use super::{BACKUP_TIMEOUT, run_restore};
+use crate::invariant;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
 
@@ -55,7 +56,11 @@ impl ScenarioRun {
         let output = run_restore(self.node(target)?, Some(scratch_dir), from, bundle, &args)?;
         if !output.status.success() {
             let stderr = String::from_utf8_lossy(&output.stderr);
-            return Err(Violation::new("I19", format!("restore {}: {stderr}", options.join(" "))).into());
+            return Err(Violation::new(
+                invariant::BACKUP_RESTORABLE,
+                format!("restore {}: {stderr}", options.join(" ")),
+            )
+            .into());
         }
         Ok(serde_json::from_slice(&fs::read(report)?)?)
     }
@@ -80,8 +85,12 @@ pub(super) async fn target_outage(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.wait_for_compaction(follower).await?;
     ctx.node_mut(leader)?.kill().await?;
     let survivors = ctx.fixture.running_nodes();
-    let new_leader =
-        ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    let new_leader = ctx
+        .fixture
+        .cluster
+        .wait_for_leader(&survivors)
+        .await
+        .or_violation(invariant::RECOVERY_IN_TIME, "electing a new leader")?;
     let until_index = ctx.node(new_leader)?.status_number("applied").await?;
     ctx.wait_for_compaction(new_leader).await?;
     ctx.restart_node(leader).await?;
@@ -95,14 +104,19 @@ pub(super) async fn target_outage(ctx: &mut ScenarioRun) -> Result<()> {
         ctx.restore_to_scratch_dir(new_leader, &partial_dir, &dir, &bundle, &["--until", &until_index.to_string()])?;
     let reached = state.get("index").and_then(Value::as_u64);
     if reached.is_none_or(|index| index <= outage_index) {
-        ctx.violations.push(Violation::new("I19", format!("restored to index {reached:?} instead of {until_index}")));
+        ctx.violations.push(Violation::new(
+            invariant::BACKUP_RESTORABLE,
+            format!("restored to index {reached:?} instead of {until_index}"),
+        ));
     }
     // From the first backup to the last one, the log leads to the very same state.
     let proof = ctx.restore_to_scratch_dir(new_leader, &full_dir, &dir, &bundle, &["--prove"])?;
     let from = proof.pointer("/proven/from");
     if from != first_backup.as_ref() {
-        ctx.violations
-            .push(Violation::new("I19", format!("the shipped log has a gap: it is only continuous from {from:?}")));
+        ctx.violations.push(Violation::new(
+            invariant::BACKUP_RESTORABLE,
+            format!("the shipped log has a gap: it is only continuous from {from:?}"),
+        ));
     }
     ctx.run_woadctl(new_leader, &["settings", "unset", "backup", "--yes"]).map(drop)
 }
