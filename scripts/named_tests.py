@@ -8,8 +8,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = ("docs/reference/security-model.md", "docs/internals/security-tests.md", "docs/reference/standards.md")
-# The last cell of a row, in a table whose last column is headed "tests".
-TABLE = re.compile(r"^\|.*\| tests \|\n((?:\|.*\n)+)", re.MULTILINE)
+# The last cell of a row, in a table whose last column is headed "Tests".
+TABLE = re.compile(r"^\|.*\| Tests \|\n((?:\|.*\n)+)", re.MULTILINE)
 NAME = re.compile(r"`([a-z0-9_]+)`")
 
 

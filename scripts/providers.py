@@ -69,7 +69,7 @@ def table(good: set[str]) -> str:
             return ""
         return cell.says if cell.test in good else UNTESTED
 
-    rows = [("product", *PROTOCOLS), ("---",) * (len(PROTOCOLS) + 1)]
+    rows = [("Product", *PROTOCOLS), ("---",) * (len(PROTOCOLS) + 1)]
     rows += [(product, *map(word, cells)) for product, cells in PRODUCTS.items()]
     return "".join(f"| {' | '.join(row)} |\n" for row in rows)
 

@@ -1,42 +1,34 @@
-//! The table of all constant limits, collected from the components that define them.
+//! The page of all constant limits, collected from the components that define them.
 
 use std::time::Duration;
 
 use raft_store_core::limits as store;
 
-/// One row of the table of limits.
-struct LimitEntry {
-    name: String,
-    value: String,
-    reason: String,
-}
-
-/// Returns all limits, grouped by component.
-fn list_all() -> Vec<LimitEntry> {
-    let rows = node_limits()
-        .into_iter()
-        .chain(peer_limits())
-        .chain(transaction_limits())
-        .chain(user_limits())
-        .chain(login_limits())
-        .chain(grant_limits());
-    let rows = rows.chain(client_key_limits()).chain(message_limits()).chain(monitoring_limits());
-    let rows = rows.map(|(name, value, reason)| LimitEntry { name: name.to_owned(), value, reason: reason.to_owned() });
-    let tables = [
-        woad_http::limits::REFERENCE_TABLE,
-        woad_scim_resources::limits::TABLE,
-        woad_scim::limits::TABLE,
-        woad_indigo::limits::TABLE,
-    ];
-    let fixed = tables.into_iter().flatten().map(|(name, value, reason)| LimitEntry {
-        name: (*name).to_owned(),
-        value: (*value).to_owned(),
-        reason: (*reason).to_owned(),
-    });
-    rows.chain(fixed).collect()
-}
-
+/// One row of a table: the limit, its value and the reason for it.
 type LimitRow = (&'static str, String, &'static str);
+
+/// Returns the sections of the page: a heading and its rows.
+fn list_sections() -> Vec<(&'static str, Vec<LimitRow>)> {
+    vec![
+        ("Nodes", node_limits()),
+        ("Peer connections", peer_limits()),
+        ("Transactions", transaction_limits()),
+        ("Users, groups and realms", user_limits()),
+        ("Sign-in and sessions", sign_in_limits()),
+        ("Grants and client registration", grant_limits()),
+        ("Client assertions and keys", client_key_limits()),
+        ("Emails and webhooks", message_limits()),
+        ("Consistency checks and the audit log", monitoring_limits()),
+        ("HTTP", table_rows(woad_http::limits::REFERENCE_TABLE)),
+        ("SCIM", [table_rows(woad_scim_resources::limits::TABLE), table_rows(woad_scim::limits::TABLE)].concat()),
+        ("INDIGO IAM API", table_rows(woad_indigo::limits::TABLE)),
+    ]
+}
+
+/// Converts the table of a crate that formats its own values.
+fn table_rows(table: &[(&'static str, &'static str, &'static str)]) -> Vec<LimitRow> {
+    table.iter().map(|&(name, value, reason)| (name, value.to_owned(), reason)).collect()
+}
 
 fn node_limits() -> Vec<LimitRow> {
     use crate::health::{MAX_APPLY_LAG, MAX_CLOCK_OFFSET_MS, MAX_QUORUM_AGE};
@@ -46,7 +38,7 @@ fn node_limits() -> Vec<LimitRow> {
     vec![
         (
             "Readiness: time since a quorum last responded",
-            format!("{} s", MAX_QUORUM_AGE.as_secs_f64()),
+            format_duration(MAX_QUORUM_AGE),
             "a partitioned node leaves the load balancer within 2 s",
         ),
         (
@@ -124,12 +116,12 @@ fn monitoring_limits() -> Vec<LimitRow> {
             "bounds memory and log size",
         ),
         (
-            "Audit events after which a chain's head is signed",
+            "Audit events between signed checkpoints",
             audit::CHECKPOINT_AFTER_EVENTS.to_string(),
             "bounds what could be rewritten undetected",
         ),
         (
-            "Time after which a chain's head is signed",
+            "Time between signed audit checkpoints",
             format_millis(audit::CHECKPOINT_AFTER_MS),
             "signing adds at most one log entry per minute",
         ),
@@ -160,8 +152,8 @@ fn transaction_limits() -> Vec<LimitRow> {
             "bounds the writes needed to apply a transaction",
         ),
         (
-            "Bytes per transaction",
-            store::MAX_ENTRY_BYTES.to_string(),
+            "Size of a transaction",
+            format_bytes(store::MAX_ENTRY_BYTES),
             "a transaction must fit in one Raft append message",
         ),
         (
@@ -205,7 +197,7 @@ fn transaction_limits() -> Vec<LimitRow> {
             "waiting requests use memory; further ones get 503",
         ),
         (
-            "Records removed per sweep transaction",
+            "Expired records deleted per transaction",
             store::SWEEP_STEP.to_string(),
             "lets other transactions run in between",
         ),
@@ -241,8 +233,8 @@ fn peer_limits() -> Vec<LimitRow> {
             "a new one evicts the oldest",
         ),
         (
-            "Bytes per join request",
-            MAX_ANONYMOUS_BYTES.to_string(),
+            "Size of a join request",
+            format_bytes(MAX_ANONYMOUS_BYTES),
             "a join request contains only a certificate request and a token",
         ),
         ("Concurrent join requests", MAX_CONCURRENT_JOINS.to_string(), "further nodes try another member"),
@@ -261,8 +253,8 @@ fn user_limits() -> Vec<LimitRow> {
         ("Characters of a user name", limits::USER_NAME.to_string(), "the size of INDIGO IAM's column"),
         ("Characters of a user's name or other text field", limits::TEXT.to_string(), "no real name is longer"),
         (
-            "Bytes of a user's name or other text field",
-            limits::TEXT_BYTES.to_string(),
+            "Size of a user's name or other text field",
+            format_bytes(limits::TEXT_BYTES),
             "the same bound, regardless of script",
         ),
         ("Characters of an email address", limits::EMAIL.to_string(), "RFC 5321"),
@@ -285,16 +277,24 @@ fn user_limits() -> Vec<LimitRow> {
         ("Characters of a group's full name", MAX_FULL_NAME.to_string(), "the size of INDIGO IAM's column"),
         ("Managers per group", MAX_MANAGERS.to_string(), "a larger number is not useful in practice"),
         ("Pending group requests per user", MAX_PENDING.to_string(), "an approver has to review each request"),
-        ("Bytes of a password", MAX_PASSWORD_BYTES.to_string(), "attackers must not be able to make hashing expensive"),
+        (
+            "Size of a password",
+            format_bytes(MAX_PASSWORD_BYTES),
+            "attackers must not be able to make hashing expensive",
+        ),
         ("Scope policies per realm", MAX_POLICIES.to_string(), "every policy is read when a user's token is issued"),
         ("Scopes per policy", MAX_POLICY_SCOPES.to_string(), "each scope has to be compared"),
         ("Characters of a policy's scope", MAX_POLICY_SCOPE_BYTES.to_string(), "the size of INDIGO IAM's column"),
-        ("Policies with patterns", MAX_PATTERNS.to_string(), "each pattern has to be compiled"),
-        ("Bytes of a realm's logo", MAX_LOGO_BYTES.to_string(), "it is stored in the replicated state"),
+        (
+            "Regular expressions in scope policies, per realm",
+            MAX_PATTERNS.to_string(),
+            "each expression has to be compiled",
+        ),
+        ("Size of a realm's logo", format_bytes(MAX_LOGO_BYTES), "it is stored in the replicated state"),
     ]
 }
 
-fn login_limits() -> Vec<LimitRow> {
+fn sign_in_limits() -> Vec<LimitRow> {
     use woad_identity::authentication::signin::{
         COUNTER_LIFETIME_MS, DEVICE_COOKIE_LIFETIME, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
         FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_USER_CODE_ATTEMPTS, MAX_DELAY_MS,
@@ -303,22 +303,22 @@ fn login_limits() -> Vec<LimitRow> {
     use woad_identity::protocols::oauth::authorize;
     vec![
         (
-            "Login attempts without delay: per user name and network",
+            "Sign-in attempts without delay: per user name and network",
             FREE_ATTEMPTS_PER_NAME_AND_NETWORK.to_string(),
             "allows for typing errors",
         ),
         (
-            "Login attempts without delay: per known browser",
+            "Sign-in attempts without delay: per browser in which the user has signed in before",
             FREE_ATTEMPTS_PER_DEVICE.to_string(),
             "allows for typing errors",
         ),
         (
-            "Login attempts without delay: per account",
+            "Sign-in attempts without delay: per account",
             FREE_ATTEMPTS_PER_ACCOUNT.to_string(),
             "with the delays, at most 100 attempts are possible in twelve hours",
         ),
         (
-            "Login attempts without delay: per network",
+            "Sign-in attempts without delay: per network",
             FREE_ATTEMPTS_PER_NETWORK.to_string(),
             "a whole institution may share one IP address",
         ),
@@ -332,16 +332,16 @@ fn login_limits() -> Vec<LimitRow> {
             FREE_ATTEMPTS_PER_NETWORK.to_string(),
             "a whole institution may share one IP address",
         ),
-        ("Maximum login delay", format_millis(MAX_DELAY_MS), "no user is locked out permanently"),
+        ("Maximum sign-in delay", format_millis(MAX_DELAY_MS), "no user is locked out permanently"),
         (
-            "Time for which login attempts are remembered",
+            "Time for which sign-in attempts are remembered",
             format_millis(COUNTER_LIFETIME_MS),
             "old typing errors must not delay a user",
         ),
         (
-            "Time for which a browser stays known",
+            "Lifetime of the cookie that identifies a browser in which the user has signed in",
             format_duration(DEVICE_COOKIE_LIFETIME),
-            "a browser is forgotten after half a year without a login",
+            "a browser is forgotten after half a year without a sign-in",
         ),
         ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
         (
@@ -353,7 +353,7 @@ fn login_limits() -> Vec<LimitRow> {
         (
             "Time that an authorization request waits for the user",
             format_duration(authorize::REQUEST_LIFETIME),
-            "clients discard their own state",
+            "by then, the client has usually discarded its sign-in state",
         ),
     ]
 }
@@ -412,8 +412,8 @@ fn grant_limits() -> Vec<LimitRow> {
             "a whole institution may share one IP address",
         ),
         (
-            "Bytes of client metadata",
-            woad_oauth::MAX_METADATA_BYTES.to_string(),
+            "Size of client metadata",
+            format_bytes(woad_oauth::MAX_METADATA_BYTES),
             "clients send less than a tenth of this",
         ),
         (
@@ -423,7 +423,7 @@ fn grant_limits() -> Vec<LimitRow> {
         ),
         (
             "Lifetime of a dynamically registered client after its last use",
-            format!("{} days", IDLE_LIFETIME_MS / 86_400_000),
+            format_millis(IDLE_LIFETIME_MS),
             "the client is kept longer while it has valid refresh tokens",
         ),
     ]
@@ -436,7 +436,7 @@ fn client_key_limits() -> Vec<LimitRow> {
     let limits = woad_outgoing::ConcurrencyLimits::CLIENT_KEYS;
     let format_seconds = |seconds| format_duration(Duration::from_secs(seconds));
     vec![
-        ("Bytes of a client assertion", MAX_ASSERTION_BYTES.to_string(), "the same as for an access token"),
+        ("Size of a client assertion", format_bytes(MAX_ASSERTION_BYTES), "the same as for an access token"),
         (
             "Remaining lifetime of a client assertion",
             format_seconds(MAX_LIFETIME_SECONDS),
@@ -448,7 +448,7 @@ fn client_key_limits() -> Vec<LimitRow> {
             "clients' clocks are not exactly synchronised",
         ),
         ("Keys per client", MAX_KEYS.to_string(), "a client has two during a rotation"),
-        ("Bytes of a fetched key set", MAX_KEY_SET_BYTES.to_string(), "key sets are cached in memory"),
+        ("Size of a fetched key set", format_bytes(MAX_KEY_SET_BYTES), "key sets are cached in memory"),
         (
             "Delay before a client's keys are fetched again",
             format_duration(REFETCH_INTERVAL),
@@ -489,7 +489,7 @@ fn message_limits() -> Vec<LimitRow> {
             "few mail servers accept more connections from one sender",
         ),
         (
-            "Concurrent emails, including stalled ones",
+            "Concurrent emails, including those that the SMTP server has not finished 2 s after accepting the sender",
             crate::jobs::MAX_SMTP_CONNECTIONS.to_string(),
             "a slow recipient must not delay others",
         ),
@@ -505,17 +505,17 @@ fn message_limits() -> Vec<LimitRow> {
         ),
         (
             "Emails to one recipient triggered by anonymous requests",
-            email_rate_limit::ADDRESS_BURST.to_string(),
-            "then one every 20 minutes: enough for a lost link, but not for a flood",
+            format!("{}, then one every 20 min", email_rate_limit::ADDRESS_BURST),
+            "enough for a lost link, but not for a flood",
         ),
         (
             "Emails triggered by anonymous requests from one network",
-            email_rate_limit::NETWORK_BURST.to_string(),
-            "then one every 30 seconds: a whole class may register from one network",
+            format!("{}, then one every 30 s", email_rate_limit::NETWORK_BURST),
+            "a whole class may register from one network",
         ),
         (
-            "Bytes of a custom email template",
-            woad_enrolment::email::MAX_SOURCE_BYTES.to_string(),
+            "Size of a custom email template",
+            format_bytes(woad_enrolment::email::MAX_SOURCE_BYTES),
             "enough for any email of a readable length",
         ),
         (
@@ -529,7 +529,7 @@ fn message_limits() -> Vec<LimitRow> {
         ),
         (
             "Size of a message's content",
-            format!("{} KiB", outbox::MAX_CONTENT_BYTES / 1024),
+            format_bytes(outbox::MAX_CONTENT_BYTES),
             "a message is written in the same transaction as its cause",
         ),
         (
@@ -545,12 +545,31 @@ fn message_limits() -> Vec<LimitRow> {
     ]
 }
 
+/// Formats a duration in the largest unit of which it is a whole number, such as `90 s`, `1 min` or `180 days`.
 fn format_duration(duration: Duration) -> String {
-    humantime::format_duration(duration).to_string()
+    if duration.subsec_nanos() != 0 {
+        return format!("{} s", duration.as_secs_f64());
+    }
+    match duration.as_secs() {
+        86_400 => "1 day".to_owned(),
+        seconds => format_in_largest_unit(seconds, &[(86_400, "days"), (3600, "h"), (60, "min")], "s"),
+    }
 }
 
 fn format_millis(millis: u64) -> String {
     format_duration(Duration::from_millis(millis))
+}
+
+fn format_bytes(bytes: usize) -> String {
+    format_in_largest_unit(bytes as u64, &[(1024 * 1024, "MiB"), (1024, "KiB")], "bytes")
+}
+
+/// Formats an amount in the first of `units` that divides it, or else in `base_unit`.
+fn format_in_largest_unit(amount: u64, units: &[(u64, &str)], base_unit: &str) -> String {
+    match units.iter().find(|(size, _)| amount.is_multiple_of(*size)) {
+        Some((size, unit)) => format!("{} {unit}", amount / *size),
+        None => format!("{amount} {base_unit}"),
+    }
 }
 
 /// Renders the reference of fixed limits as Markdown.
@@ -560,11 +579,15 @@ pub fn render_limits() -> String {
                    generated by\n`woad limits-reference`. Some features list further limits on their own pages, \
                    such as\n[VOMS](../administer/voms.md#limits) and \
                    [OpenID Federation](../administer/openid-federation.md#limits).\n\n\
-                   | limit | value | reason |\n|---|---|---|\n"
+                   A *network* is one IPv4 address or one IPv6 /56 prefix. The [glossary](glossary.md) defines the \
+                   other terms.\n"
         .to_owned();
-    for limit in list_all() {
-        let cells = [limit.name, limit.value, limit.reason].map(|cell| super::escape_cell(&cell));
-        out.push_str(&["| ", &cells.join(" | "), " |\n"].concat());
+    for (heading, rows) in list_sections() {
+        out.push_str(&["\n## ", heading, "\n\n| Limit | Value | Reason |\n|---|---|---|\n"].concat());
+        for (name, value, reason) in rows {
+            let cells = [name, value.as_str(), reason].map(super::escape_cell);
+            out.push_str(&["| ", &cells.join(" | "), " |\n"].concat());
+        }
     }
     out
 }
@@ -576,6 +599,13 @@ mod tests {
         let source = include_str!("../../../raft-store/core/src/limits.rs");
         let constants = source.lines().filter(|line| line.starts_with("pub const")).count();
         assert_eq!(super::transaction_limits().len(), constants);
+    }
+
+    #[test]
+    fn values_are_formatted_in_the_largest_whole_unit() {
+        let durations = [1500, 90_000, 60_000, 43_200_000, 86_400_000, 180 * 86_400_000].map(super::format_millis);
+        assert_eq!(durations, ["1.5 s", "90 s", "1 min", "12 h", "1 day", "180 days"]);
+        assert_eq!([1000, 65_536, 1_048_576].map(super::format_bytes), ["1000 bytes", "64 KiB", "1 MiB"]);
     }
 
     #[test]

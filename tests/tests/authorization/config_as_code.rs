@@ -187,7 +187,7 @@ async fn manual_change_is_reported_with_its_author_and_not_overwritten() -> Resu
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() -> Result<()> {
+async fn client_applies_only_permitted_config_and_can_retry_after_a_kill() -> Result<()> {
     let mut fixture = Fixture::new(3).await?;
     let ci = json!({ "client_name": "CI", "grant_types": ["client_credentials"], "scope": "iam:admin.read iam:admin.write" });
     let robot = fixture

@@ -6,11 +6,11 @@ pub const MAX_FILTER_BYTES: usize = 8 * 1024;
 pub const MAX_FILTER_DEPTH: usize = 32;
 /// The maximum number of comparisons in a filter. Each is evaluated for every scanned resource.
 pub const MAX_FILTER_TERMS: usize = 64;
-/// The maximum length of a path or attribute name in bytes. The longest one served is a third of this.
+/// The maximum length of a path or attribute name in bytes. It is three times the longest supported name.
 pub const MAX_PATH_BYTES: usize = 1024;
 /// The maximum number of resources in a page. A user with every attribute takes about 10 KiB.
 pub const MAX_COUNT: usize = 100;
-/// The maximum number of attributes that a request may name. Fewer than this exist.
+/// The maximum number of attributes that a request may name. The schema has fewer attributes.
 pub const MAX_ATTRIBUTES: usize = 100;
 /// The maximum number of records read for a filter or sort order that neither an index nor the in-memory lists can
 /// serve: about 100 ms of CPU time.
@@ -33,31 +33,35 @@ pub const MAX_OPERATIONS: usize = 200;
 /// The maximum number of purge steps that a delete request waits for; a job does the rest.
 pub const MAX_PURGE_STEPS: usize = 4;
 
-/// The limits above as (name, value, reason), for the configuration reference.
+/// The limits above as (name, value, reason), for the limits reference.
 pub const TABLE: &[(&str, &str, &str)] = &[
-    ("SCIM: filter length", "8 KiB", "no client sends a tenth of this"),
-    ("SCIM: nesting depth of a filter", "32", "parsing and evaluation recurse to this depth"),
-    ("SCIM: comparisons per filter", "64", "each is evaluated for every scanned resource"),
-    ("SCIM: length of a path or attribute name", "1 KiB", "the longest one served is a third of this"),
-    ("SCIM: resources per page", "100", "a user with every attribute takes about 10 KiB"),
-    ("SCIM: attributes named in a request", "100", "fewer than this exist"),
+    ("Filter length", "8 KiB", "no client sends a tenth of this"),
+    ("Nesting depth of a filter", "32", "parsing and evaluation recurse to this depth"),
+    ("Comparisons per filter", "64", "each is evaluated for every scanned resource"),
+    ("Length of a path or attribute name", "1 KiB", "three times the longest supported attribute name"),
+    ("Resources per page", "100", "a user with every attribute takes about 10 KiB"),
+    ("Attributes named in a request", "100", "more than the number of attributes in the schema"),
     (
-        "SCIM: resources scanned to filter or sort by attributes other than names, email addresses, `active` \
+        "Resources scanned to filter or sort by attributes other than names, email addresses, `active` \
          and timestamps",
         "10000",
         "about 100 ms of CPU time; use a cursor to go further",
     ),
     (
-        "SCIM: resources counted in the first seconds after a node starts",
+        "Resources counted in the first seconds after a node starts",
         "100000",
         "about 500 ms of CPU time; above this, the response is 503",
     ),
-    ("SCIM: members returned unless explicitly requested", "1000", "a group is read more often than its members"),
-    ("SCIM: members per response", "10000", "some 2 MiB"),
-    ("SCIM: memberships scanned without an index", "30000", "about 200 ms of CPU time"),
-    ("SCIM: members added or removed per request", "100", "each takes four or more of a transaction's 1024 records"),
-    ("SCIM: operations per PATCH", "200", "twice the number of attributes and members that can be changed"),
-    ("SCIM: purge steps that a request to delete a user waits for", "4", "a job does the rest"),
+    ("Members returned unless explicitly requested", "1000", "a group is read more often than its members"),
+    ("Members per response", "10000", "about 2 MiB"),
+    ("Memberships scanned without an index", "30000", "about 200 ms of CPU time"),
+    ("Members added or removed per request", "100", "each takes four or more of a transaction's 1024 records"),
+    ("Operations per PATCH", "200", "twice the number of attributes and members that can be changed"),
+    (
+        "Cleanup transactions before `DELETE /Users/{id}` responds",
+        "4",
+        "a background job removes the remaining records",
+    ),
 ];
 
 #[cfg(test)]

@@ -5,8 +5,8 @@ pub(crate) const MAX_SCANNED_RECORDS: usize = 50_000;
 /// Maximum number of users that one bulk request creates or updates. Each is a transaction, and may include a password.
 pub(crate) const MAX_BULK_OPERATIONS: usize = 500;
 
-/// The limits above as rows of the configuration reference: name, value and rationale.
+/// The limits above as rows of the limits reference: name, value and rationale.
 pub const TABLE: &[(&str, &str, &str)] = &[
-    ("INDIGO IAM API: clients or refresh tokens scanned for a list", "50000", "each record is read"),
-    ("SCIM: operations per bulk request at `/scim`", "500", "each is a transaction"),
+    ("Clients or refresh tokens scanned for a list", "50000", "each record is read"),
+    ("Operations per SCIM bulk request at `/scim`", "500", "each is a transaction"),
 ];

@@ -9,15 +9,15 @@ pub(crate) const MAX_VALUES: usize = 100;
 /// The maximum nesting depth of arrays and objects in a body. No resource reaches a third of it.
 pub(crate) const MAX_JSON_DEPTH: usize = 16;
 
-/// The limits above as (name, value, reason), for the configuration reference.
+/// The limits above as (name, value, reason), for the limits reference.
 pub const TABLE: &[(&str, &str, &str)] = &[
     (
-        "SCIM: concurrent searches that scan all resources",
+        "Concurrent searches that scan all resources",
         "4",
         "leaves capacity for the node's other work; further searches wait",
     ),
-    ("SCIM: values per attribute in a PATCH", "100", "each value is compared with all others; a record holds 10"),
-    ("SCIM: nesting depth of a request body", "16", "no resource reaches a third of this"),
+    ("Values per attribute in a PATCH", "100", "each value is compared with all others; a record holds 10"),
+    ("Nesting depth of a request body", "16", "no resource reaches a third of this"),
 ];
 
 #[cfg(test)]

@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn entry_is_used_only_if_a_trusted_proxy_wrote_it() {
+    fn forwarded_ip_is_used_only_from_a_trusted_proxy() {
         for (peer, lines, expected) in [
             ("192.0.2.1", &["203.0.113.9"][..], "192.0.2.1"),
             ("10.0.0.1", &[], "10.0.0.1"),

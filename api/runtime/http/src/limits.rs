@@ -89,7 +89,7 @@ pub const FRAME_CREDIT: u32 = 1_000;
 pub const FRAME_CREDIT_PER_SECOND: u32 = 20;
 /// Units of frame credit restored by each request, which has its own limits. A download comes with window updates.
 pub const FRAME_CREDIT_PER_REQUEST: u32 = 4;
-/// Units of frame credit that a `RST_STREAM` costs: more than its request earned.
+/// Units of frame credit that a `RST_STREAM` costs: more than [`FRAME_CREDIT_PER_REQUEST`].
 pub const RESET_COST: u32 = 8;
 /// Interval between HTTP/2 keep-alive pings.
 pub const PING_INTERVAL: Duration = Duration::from_secs(20);
@@ -113,14 +113,14 @@ pub const DEVICE_CODE_LIMITS: ThrottleLimits = ThrottleLimits { burst: 1_000, pe
 /// Maximum length of an error description in bytes. The rest is truncated.
 pub const MAX_DESCRIPTION: usize = 256;
 
-/// The limits above as rows of the configuration reference: name, value and rationale.
+/// The limits above as rows of the limits reference: name, value and rationale.
 pub const REFERENCE_TABLE: &[(&str, &str, &str)] = &[
     ("Form body", "64 KiB", "a token and a few hundred scopes"),
     ("Form body with an image or long text", "256 KiB", "a logo, or an AUP in which every character is encoded"),
     (
         "JSON body (admin API)",
-        "1 MiB",
-        "a client with all its scopes and keys; 8 MiB for the simulation of `config plan`",
+        "1 MiB (8 MiB for the simulation of `config plan`)",
+        "a client with all its scopes and keys",
     ),
     ("Form parameters", "64", "no grant uses a third of this"),
     ("Form parameter name", "128 bytes", "no name needs a third of this"),
@@ -140,7 +140,7 @@ pub const REFERENCE_TABLE: &[(&str, &str, &str)] = &[
     ("Minimum rate for reading pending responses", "16 KiB in 10 s", "a slow reader holds memory in the meantime"),
     (
         "Time from a request's head to the last byte of its response",
-        "60 s",
+        "1 min",
         "far more than any response needs; applies to each chunk of a streamed file",
     ),
     ("Kernel send buffer per connection", "128 KiB", "holds the data that a peer has not read"),
@@ -155,7 +155,11 @@ pub const REFERENCE_TABLE: &[(&str, &str, &str)] = &[
     ("Concurrent HTTP/2 streams", "128", "bounds a connection's memory"),
     ("HTTP/2 resets before acceptance", "20", "more indicate a rapid reset attack"),
     ("HTTP/2 control frames", "1000, plus 20 per second and 4 per request", "stops floods of PING or SETTINGS"),
-    ("Cost of an HTTP/2 reset, in control frames", "8", "more than its request earned"),
+    (
+        "Cost of an HTTP/2 reset, in control frames",
+        "8",
+        "more than the 4 frames that each request adds to the allowance",
+    ),
     ("HTTP/2 resets caused by the peer's errors", "64", "more indicate an attack"),
     (
         "Device codes per IP address, without credentials",

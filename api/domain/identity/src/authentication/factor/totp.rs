@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn the_qr_code_names_the_organisation_and_no_algorithm() {
+    fn totp_uri_has_the_issuer_and_omits_the_algorithm() {
         let uri = TotpSecret::from_random(&[0; 20]).provisioning_uri("CMS: Genève & co", "a+b@c");
         let issuer = "CMS%20%20Gen%C3%A8ve%20%26%20co";
         let secret = "A".repeat(32);

@@ -19,7 +19,7 @@ mod tests {
     use crate::text::fold;
 
     #[test]
-    fn the_list_is_folded_sorted_and_long_enough() {
+    fn password_block_list_is_normalised_sorted_and_has_3000_entries() {
         let lines: Vec<&str> = TEXT.lines().collect();
         assert!(lines.len() >= 3000, "{}", lines.len());
         assert!(lines.is_sorted_by(|one, next| one < next), "the list must be sorted and have no duplicates");

@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn passwords_need_length_and_nothing_else() {
+    fn password_policy_has_no_composition_rules() {
         for good in ["tea-pot at 5", "jabberwocky", "ｐaßwörter", "🫠🤔🐒🫠🤔🐒🫠🤔", &"x y".repeat(341)]
         {
             assert_eq!(check_for_alice(&realm(), good), Ok(()), "{good}");

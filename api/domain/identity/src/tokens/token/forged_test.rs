@@ -56,7 +56,7 @@ fn verification_error(fixture: &TestRealm, token: &str) -> Option<TokenVerificat
 }
 
 #[test]
-fn header_with_other_members_than_kid_and_alg_is_rejected() {
+fn token_with_unexpected_header_parameters_is_rejected() {
     let fixture = setup();
     let claims = valid_claims(&fixture);
     assert_eq!(verification_error(&fixture, &sign_token(HEADER, &claims)), None, "the signature itself is valid");
