@@ -16,8 +16,9 @@ use crate::report::{CpuShare, Report, ResultRow};
 
 /// The connection counts to measure. Each connection has one request in flight.
 const CONNECTIONS: [usize; 8] = [1, 2, 4, 8, 16, 32, 64, 128];
-/// The duration of the warm-up before each run, and of the run itself.
+/// The duration of the warm-up before each run.
 const WARM_UP: Duration = Duration::from_millis(300);
+/// The duration of each run.
 const RUN_DURATION: Duration = Duration::from_millis(1500);
 /// For each point, the number of concurrent transactions and their total.
 const TRANSACTIONS: [(usize, usize); 6] = [(1, 600), (4, 2000), (16, 4000), (64, 6000), (128, 6000), (256, 8000)];

@@ -21,15 +21,17 @@ use crate::{
     tokens, userinfo, voms,
 };
 
-/// The CPUs of the server and of the load generator, when each can have its own.
+/// The server's CPU, when it can have its own.
 pub(crate) const SERVER_CPU: usize = 0;
+/// The load generator's CPU, when it can have its own.
 pub(crate) const LOAD_CPU: usize = 1;
 
 /// The number of users who can sign in: enough for a sign-in burst and for [`MORE_FAMILIES`], and so that no user signs
 /// in too often.
 const USER_COUNT: usize = 200;
-/// The number of refresh token families for most rows, and for the row that shows whether their number matters.
+/// The number of refresh token families for most rows.
 const FAMILIES: usize = 1_000;
+/// The number of refresh token families for the row that shows whether their number matters.
 const MORE_FAMILIES: usize = 10_000;
 /// The numbers of concurrent refreshes.
 const REFRESHES: [usize; 2] = [1, 64];

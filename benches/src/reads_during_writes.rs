@@ -12,8 +12,9 @@ use crate::load;
 use crate::report::{Report, ResultRow, format_duration};
 use crate::sign_in_burst::{CLIENTS, THINK_TIME, UntilWorkload};
 
-/// The number of concurrent revocations, too few to saturate the CPUs, and their total.
+/// The number of concurrent revocations, too few to saturate the CPUs.
 const WRITERS: usize = 16;
+/// The total number of revocations.
 const WRITES: usize = 2000;
 /// The duration of the run without revocations.
 const BASELINE_DURATION: Duration = Duration::from_secs(3);

@@ -102,7 +102,7 @@ pub(crate) async fn run(
     let run = runs.median()?;
     let hash = measure_hash_time()?;
     let threads = POOL_THREADS.min(in_flight);
-    let max_rate = f64::from(u32::try_from(threads).context("threads")?) / hash.as_secs_f64();
+    let max_rate = f64::from(u32::try_from(threads).context("too many threads")?) / hash.as_secs_f64();
     let name = format!("sign-in, {in_flight} in flight, one follower, {POOL_THREADS} password threads");
     report.add(
         ResultRow::from_runs(name, &runs, WaitCause::PasswordPool)?

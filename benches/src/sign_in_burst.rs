@@ -21,8 +21,9 @@ use crate::sign_in::fill_login_forms;
 
 /// The number of users who sign in simultaneously.
 const BURST_SIZE: usize = 200;
-/// The number of introspection clients, and the pause between two requests of each: far below the node's capacity.
+/// The number of introspection clients. Their load is far below the node's capacity.
 pub(crate) const CLIENTS: usize = 8;
+/// The pause between two requests of an introspection client.
 pub(crate) const THINK_TIME: Duration = Duration::from_millis(10);
 /// The duration of the run without sign-ins.
 const BASELINE_DURATION: Duration = Duration::from_secs(3);

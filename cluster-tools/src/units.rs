@@ -32,8 +32,8 @@ pub(crate) fn format_relative_time(ms: u64) -> Option<String> {
     format_offset(Timestamp::now().as_millisecond(), i64::try_from(ms).ok()?)
 }
 
-fn format_offset(now: i64, timestamp_ms: i64) -> Option<String> {
-    let seconds = timestamp_ms.checked_sub(now)? / 1000;
+fn format_offset(now_ms: i64, timestamp_ms: i64) -> Option<String> {
+    let seconds = timestamp_ms.checked_sub(now_ms)? / 1000;
     let span = match seconds.unsigned_abs() {
         0 => return Some("now".to_owned()),
         1..60 => Span::new().try_seconds(seconds),

@@ -132,7 +132,7 @@ fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
     let log_guard = log::init(&config.log)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_name("http").build()?;
     let outcome = runtime.block_on(async {
-        controls.install_signal_handlers().context("signals")?;
+        controls.install_signal_handlers().context("cannot install signal handlers")?;
         runtime::run(config, Arc::from(store::default_opener()), controls).await?;
         anyhow::Ok(ExitCode::SUCCESS)
     });

@@ -11,9 +11,9 @@ use tokio::task::AbortHandle;
 
 use crate::status::ProcessStatus;
 
-/// The interval at which a node that is still loading its data extends its startup timeout. The next constant is the
-/// length of each extension.
+/// The interval at which a node that is still loading its data extends its startup timeout.
 const EXTEND_INTERVAL: Duration = Duration::from_secs(5);
+/// The length of each extension of the startup timeout, in microseconds.
 const EXTEND_USEC: u32 = 30_000_000;
 
 fn notify(states: &[NotifyState<'_>]) {

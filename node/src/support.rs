@@ -10,8 +10,9 @@ use crate::config::Config;
 use crate::metrics::NodeMetrics;
 use crate::{VERSION, log, resources};
 
-/// The size limits for failed requests and for one chunk of metrics. A response to another node holds 64 KiB in total.
+/// The size limit for failed requests. A response to another node holds 64 KiB in total.
 const MAX_FAILED_REQUEST_BYTES: usize = 32 * 1024;
+/// The size limit for one chunk of metrics, which must also fit in a response to another node.
 const MAX_CHUNK_BYTES: usize = 60 * 1024;
 
 /// Builds this node's support report from the configuration and data directory that it started with.

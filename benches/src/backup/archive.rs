@@ -30,7 +30,7 @@ impl Archive {
         command.args(["-euo", "pipefail", "-c", script]).current_dir(&self.dir);
         command.env("AGE", &self.age_binary).env("CHECKPOINT", checkpoint);
         let start = Instant::now();
-        ensure!(command.status().context("bash")?.success(), "command failed: {script}");
+        ensure!(command.status().context("cannot run bash")?.success(), "command failed: {script}");
         Ok(start.elapsed())
     }
 

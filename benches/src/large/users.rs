@@ -9,8 +9,9 @@ use crate::memory::add_memory_row;
 use crate::report::{Report, ResultRow, print_progress};
 use crate::scim::{self, Provisioner};
 
-/// The user counts at which baseline reads are measured, and at which memory is sampled along the way.
+/// The user count at which baseline reads are measured.
 const BASELINE_USERS: usize = 1_000;
+/// The user count at which memory is sampled along the way.
 const MEMORY_CHECKPOINT_USERS: usize = 100_000;
 const CONCURRENT_CREATES: usize = 64;
 /// The number of creates between two progress messages.

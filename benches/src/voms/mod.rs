@@ -25,14 +25,16 @@ use client::VomsClient;
 
 /// The number of concurrent clients.
 const CLIENTS: usize = 4;
-/// The duration of a run, and the time that a server may take to start serving.
+/// The duration of a run.
 const RUN_DURATION: Duration = Duration::from_secs(1);
+/// The time that a server may take to start serving.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long the clients run before and after the leader is killed.
 const MARGIN: Duration = Duration::from_secs(3);
 
-/// The CPUs of the servers and of the load generator, when each can have its own.
+/// The servers' CPU, when they can have their own.
 const SERVER_CPU: usize = 0;
+/// The load generator's CPU, when it can have its own.
 const LOAD_CPU: usize = 1;
 
 /// Runs the benchmarks and adds their rows.

@@ -34,8 +34,9 @@ use pairs::Pairs;
 use service::KvService;
 
 const USAGE: &str = "usage: woad-bench-store [--flush-delay MILLISECONDS] DIR PEER_PORT CLIENT_PORT [JOIN_TOKEN]";
-/// The files that hold the join tokens of the second and third member, and how long these tokens are valid.
+/// The files that hold the join tokens of the second and third member.
 const JOIN_TOKEN_FILES: [&str; 2] = ["token-2", "token-3"];
+/// How long the join tokens are valid.
 const JOIN_TOKEN_LIFETIME: Duration = Duration::from_secs(600);
 
 fn build_options(dir: &Path, port: u16, flush_delay: Option<Duration>) -> NodeOptions {
@@ -97,9 +98,10 @@ fn main() -> ExitCode {
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     let start = || {
         let (delay, args) = match args.as_slice() {
-            ["--flush-delay", delay, rest @ ..] => {
-                (Some(Duration::from_millis(delay.parse().context("milliseconds")?)), rest)
-            }
+            ["--flush-delay", delay, rest @ ..] => (
+                Some(Duration::from_millis(delay.parse().context("--flush-delay takes a number of milliseconds")?)),
+                rest,
+            ),
             rest => (None, rest),
         };
         let (dir, peer, client, token) = match args {

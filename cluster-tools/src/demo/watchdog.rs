@@ -15,8 +15,9 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::env_file;
 
-/// The number of attempts to remove the directory, and the delay between them.
+/// The number of attempts to remove the directory.
 const REMOVE_ATTEMPTS: u32 = 50;
+/// The delay between attempts to remove the directory.
 const REMOVE_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// The write end of the watchdog's pipe. Dropping it kills the registered processes.

@@ -1,6 +1,6 @@
 //! CSV export for spreadsheets (RFC 4180).
 //!
-//! Spreadsheets interpret some cell values as formulas, which can be harmful. Such values, and values that start with
+//! Spreadsheets interpret some cell values as formulas (CSV injection). Such values, and values that start with
 //! an apostrophe, are therefore prefixed with an apostrophe. `woadctl import` removes it again.
 
 /// A cell that starts with one of these characters is prefixed with an apostrophe.

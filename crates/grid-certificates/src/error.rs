@@ -256,12 +256,16 @@ impl CertificateValidationError {
 
 impl Certificate {
     /// Rejects the certificate outside its validity period.
-    pub(crate) fn check_validity(&self, role: CertificateRole, now: i64) -> Result<(), CertificateValidationError> {
+    pub(crate) fn check_validity(
+        &self,
+        role: CertificateRole,
+        now_secs: i64,
+    ) -> Result<(), CertificateValidationError> {
         let (from, until) = self.validity;
-        if now > until {
+        if now_secs > until {
             return Err(CertificateValidationError::Expired { role, not_after: until });
         }
-        if now.saturating_add(MAX_CLOCK_SKEW_SECS) < from || from > until {
+        if now_secs.saturating_add(MAX_CLOCK_SKEW_SECS) < from || from > until {
             return Err(CertificateValidationError::NotYetValid { role, not_before: from });
         }
         Ok(())

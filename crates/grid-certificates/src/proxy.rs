@@ -95,7 +95,7 @@ pub(crate) fn parse_attribute_certificates(value: &[u8]) -> Result<Vec<Vec<u8>>,
 
 /// Validates the proxies from the presented certificate, the first of `chain`, up to the certificate of the user or
 /// host.
-pub(crate) fn validate_chain(chain: &[Certificate], now: i64) -> Result<ProxyChain, CertificateValidationError> {
+pub(crate) fn validate_chain(chain: &[Certificate], now_secs: i64) -> Result<ProxyChain, CertificateValidationError> {
     let mut current = chain.first().ok_or(CertificateValidationError::NoCertificate)?;
     let mut proxy_chain = ProxyChain { end_entity_index: 0, proxy_indexes: Vec::new(), limited: false };
     while let Some(info) = &current.proxy {
@@ -105,7 +105,7 @@ pub(crate) fn validate_chain(chain: &[Certificate], now: i64) -> Result<ProxyCha
         if proxy_count == MAX_PROXIES {
             return Err(invalid_proxy(InvalidProxyError::TooMany));
         }
-        current.check_validity(CertificateRole::Proxy, now)?;
+        current.check_validity(CertificateRole::Proxy, now_secs)?;
         if let Some(error) = current.key.unusable_reason() {
             return Err(CertificateValidationError::UnusableKey { role: CertificateRole::Proxy, cause: error });
         }

@@ -91,15 +91,15 @@ impl TrustedCas {
         &self,
         chain: &[Certificate],
         caller_kind: CallerKind,
-        now: i64,
+        now_secs: i64,
     ) -> Result<ValidatedChain, CertificateValidationError> {
-        let proxy_chain = proxy::validate_chain(chain, now)?;
+        let proxy_chain = proxy::validate_chain(chain, now_secs)?;
         let ProxyChain { end_entity_index: end_entity, proxy_indexes: proxies, limited } = &proxy_chain;
         let proxies: Vec<_> = proxies.iter().filter_map(|index| chain.get(*index)).collect();
         let leaf = chain.get(*end_entity).ok_or(CertificateValidationError::NoCertificate)?;
-        check_end_entity(leaf, caller_kind, now)?;
-        let path = self.build_path(leaf, chain, caller_kind, now)?;
-        path.validate(self, now)?;
+        check_end_entity(leaf, caller_kind, now_secs)?;
+        let path = self.build_path(leaf, chain, caller_kind, now_secs)?;
+        path.validate(self, now_secs)?;
         let chain_not_after = proxies.iter().chain(&path.certificates()).map(|item| item.validity.1).min();
         Ok(ValidatedChain {
             certificate: leaf.der.clone(),
@@ -125,7 +125,7 @@ impl TrustedCas {
         leaf: &'a Certificate,
         sent: &'a [Certificate],
         caller_kind: CallerKind,
-        now: i64,
+        now_secs: i64,
     ) -> Result<CertificationPath<'a>, CertificateValidationError> {
         let mut visited = vec![false; sent.len()];
         let mut pending = vec![vec![leaf]];
@@ -151,7 +151,7 @@ impl TrustedCas {
                     continue;
                 }
                 let result = match last.verify_signed_by(candidate) {
-                    Ok(()) => check_intermediate_ca(candidate, last, caller_kind, now),
+                    Ok(()) => check_intermediate_ca(candidate, last, caller_kind, now_secs),
                     // Another certificate with the same name may have signed it.
                     Err(SignatureError::Mismatch) => continue,
                     Err(error) => {
@@ -186,7 +186,7 @@ impl<'a> CertificationPath<'a> {
 
     /// Checks the restrictions that CAs place on the certificates below them, for the installed CA and for the
     /// installed CAs above it.
-    fn validate(&self, cas: &TrustedCas, now: i64) -> Result<(), CertificateValidationError> {
+    fn validate(&self, cas: &TrustedCas, now_secs: i64) -> Result<(), CertificateValidationError> {
         let Some(nearest) = self.chain.last() else { return Ok(()) };
         if !self.trusted_ca.can_certify(&nearest.subject) {
             let ca = self.trusted_ca.certificate.subject.clone();
@@ -195,9 +195,9 @@ impl<'a> CertificationPath<'a> {
         let mut full_chain = self.chain.clone();
         for ca in [self.trusted_ca].into_iter().chain(cas.ancestors(self.trusted_ca)) {
             let certificate = &ca.certificate;
-            certificate.check_validity(CertificateRole::Ca(certificate.subject.clone()), now)?;
+            certificate.check_validity(CertificateRole::Ca(certificate.subject.clone()), now_secs)?;
             if let Some(nearest) = full_chain.last() {
-                cas.check_revocation(ca, nearest, certificate_role(nearest, full_chain.len()), now)?;
+                cas.check_revocation(ca, nearest, certificate_role(nearest, full_chain.len()), now_secs)?;
             }
             full_chain.push(certificate);
         }
@@ -237,14 +237,18 @@ fn parse_chain(
 }
 
 /// Checks the requirements that an end-entity certificate must meet on its own.
-fn check_end_entity(leaf: &Certificate, caller_kind: CallerKind, now: i64) -> Result<(), CertificateValidationError> {
+fn check_end_entity(
+    leaf: &Certificate,
+    caller_kind: CallerKind,
+    now_secs: i64,
+) -> Result<(), CertificateValidationError> {
     if leaf.is_draft_proxy {
         return Err(CertificateValidationError::InvalidProxy {
             subject: leaf.subject.clone(),
             cause: InvalidProxyError::Legacy,
         });
     }
-    leaf.check_validity(CertificateRole::EndEntity, now)?;
+    leaf.check_validity(CertificateRole::EndEntity, now_secs)?;
     if let Some(error) = leaf.key.unusable_reason() {
         return Err(CertificateValidationError::UnusableKey { role: CertificateRole::EndEntity, cause: error });
     }
@@ -261,7 +265,7 @@ fn check_intermediate_ca(
     ca: &Certificate,
     issued_certificate: &Certificate,
     caller_kind: CallerKind,
-    now: i64,
+    now_secs: i64,
 ) -> Result<(), CertificateValidationError> {
     if ca.is_ca != Some(true) || ca.key_usage.is_some_and(|usage| !usage.key_cert_sign) {
         let subject = issued_certificate.subject.clone();
@@ -273,7 +277,7 @@ fn check_intermediate_ca(
         });
     }
     let ca_role = || CertificateRole::Ca(ca.subject.clone());
-    ca.check_validity(ca_role(), now)?;
+    ca.check_validity(ca_role(), now_secs)?;
     check_extensions(ca, ca_role())?;
     if has_purpose(ca, caller_kind) { Ok(()) } else { Err(CertificateValidationError::WrongPurpose(ca_role())) }
 }

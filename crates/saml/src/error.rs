@@ -21,6 +21,9 @@ pub enum SamlError {
     /// This element or attribute is missing or occurs more than once.
     #[error("exactly one {0} is required")]
     NotExactlyOne(&'static str),
+    /// This element or attribute is missing.
+    #[error("{0} is required")]
+    Missing(&'static str),
     /// The input uses this unsupported algorithm or feature.
     #[error("{0} is not accepted")]
     Unsupported(String),

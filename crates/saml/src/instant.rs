@@ -24,19 +24,19 @@ pub(crate) fn parse_required(element: &Element, attribute: &'static str) -> Resu
 }
 
 /// Checks `NotBefore` and `NotOnOrAfter`, if the element has them.
-pub(crate) fn check_window(element: &Element, now: u64) -> Result<(), SamlError> {
+pub(crate) fn check_window(element: &Element, now_secs: u64) -> Result<(), SamlError> {
     check_validity(
         parse_optional(element, "NotBefore")?.unwrap_or_default(),
         parse_optional(element, "NotOnOrAfter")?.unwrap_or(u64::MAX),
-        now,
+        now_secs,
     )
 }
 
-/// Checks that `now` is between two times from another server's clock, allowing for skew.
-pub(crate) const fn check_validity(not_before: u64, not_on_or_after: u64, now: u64) -> Result<(), SamlError> {
-    if not_before > now + CLOCK_SKEW_SECS {
+/// Checks that `now_secs` is between two times from another server's clock, allowing for skew.
+pub(crate) const fn check_validity(not_before: u64, not_on_or_after: u64, now_secs: u64) -> Result<(), SamlError> {
+    if not_before > now_secs + CLOCK_SKEW_SECS {
         Err(SamlError::NotYetValid)
-    } else if not_on_or_after.saturating_add(CLOCK_SKEW_SECS) <= now {
+    } else if not_on_or_after.saturating_add(CLOCK_SKEW_SECS) <= now_secs {
         Err(SamlError::Expired)
     } else {
         Ok(())

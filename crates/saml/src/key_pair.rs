@@ -76,14 +76,14 @@ impl SamlKeyPairs {
     ///
     /// # Errors
     /// When no randomness is available.
-    pub fn generate(name: &str, now: u64) -> Result<Zeroizing<String>, KeyPairError> {
+    pub fn generate(name: &str, now_secs: u64) -> Result<Zeroizing<String>, KeyPairError> {
         let key = rcgen::KeyPair::generate_rsa_for(&PKCS_RSA_SHA256, RsaKeySize::_3072)
             .map_err(|_| KeyPairError::GenerationFailed)?;
         let mut parameters = CertificateParams::default();
         parameters.distinguished_name = DistinguishedName::new();
         parameters.distinguished_name.push(DnType::CommonName, name);
-        parameters.not_before = instant::to_datetime(now);
-        parameters.not_after = instant::to_datetime(now + CERTIFICATE_LIFETIME_SECS);
+        parameters.not_before = instant::to_datetime(now_secs);
+        parameters.not_after = instant::to_datetime(now_secs + CERTIFICATE_LIFETIME_SECS);
         let certificate = parameters.self_signed(&key).map_err(|_| KeyPairError::GenerationFailed)?;
         Ok(Zeroizing::new([Zeroizing::new(key.serialize_pem()).as_str(), &certificate.pem()].concat()))
     }

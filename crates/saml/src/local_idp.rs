@@ -99,14 +99,14 @@ impl LocalIdp {
         request: &VerifiedAuthnRequest,
         content: &AssertionContent,
         id: &str,
-        now: u64,
+        now_secs: u64,
     ) -> Result<ElementBuilder, SamlError> {
-        let not_on_or_after = instant::format_datetime(now + ASSERTION_LIFETIME_SECS);
+        let not_on_or_after = instant::format_datetime(now_secs + ASSERTION_LIFETIME_SECS);
         let head = ElementBuilder::new("saml:Assertion")
             .attribute("xmlns:saml", ASSERTION)
             .attribute("ID", &format!("{id}-a"))
             .attribute("Version", "2.0")
-            .attribute("IssueInstant", &instant::format_datetime(now))
+            .attribute("IssueInstant", &instant::format_datetime(now_secs))
             .child(ElementBuilder::new("saml:Issuer").text(&self.entity_id));
         let data = ElementBuilder::new("saml:SubjectConfirmationData")
             .attribute("NotOnOrAfter", &not_on_or_after)
@@ -117,7 +117,7 @@ impl LocalIdp {
         let mut rest = vec![
             ElementBuilder::new("saml:Subject").child(content.name_id.to_xml()).child(bearer.child(data)),
             ElementBuilder::new("saml:Conditions")
-                .attribute("NotBefore", &instant::format_datetime(now.saturating_sub(NOT_BEFORE_SKEW_SECS)))
+                .attribute("NotBefore", &instant::format_datetime(now_secs.saturating_sub(NOT_BEFORE_SKEW_SECS)))
                 .attribute("NotOnOrAfter", &not_on_or_after)
                 .child(
                     ElementBuilder::new("saml:AudienceRestriction")
@@ -152,19 +152,19 @@ impl LocalIdp {
         request: &VerifiedAuthnRequest,
         content: Result<&AssertionContent, FailureStatus>,
         id: &str,
-        now: u64,
+        now_secs: u64,
     ) -> Result<String, SamlError> {
         let failure_status = |code| vec![message::build_status("Responder", Some(code))];
         let rest = match content {
             Ok(content) => {
-                vec![message::build_status("Success", None), self.build_assertion(request, content, id, now)?]
+                vec![message::build_status("Success", None), self.build_assertion(request, content, id, now_secs)?]
             }
             Err(FailureStatus::RequestDenied) => failure_status("RequestDenied"),
             Err(FailureStatus::NoPassive) => failure_status("NoPassive"),
             Err(FailureStatus::NoAuthnContext) => failure_status("NoAuthnContext"),
             Err(FailureStatus::InvalidNameIdPolicy) => failure_status("InvalidNameIDPolicy"),
         };
-        let head = message::begin("samlp:Response", id, &self.entity_id, &request.acs_url, now);
+        let head = message::begin("samlp:Response", id, &self.entity_id, &request.acs_url, now_secs);
         Ok(BASE64_STANDARD
             .encode(sign_element(head.attribute("InResponseTo", &request.id), rest, &self.keys)?.to_string()))
     }

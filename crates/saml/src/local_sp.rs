@@ -40,12 +40,12 @@ pub struct AuthnRequest<'a> {
 impl LocalSp<'_> {
     /// Builds the URL to which the browser is redirected to sign in.
     #[must_use]
-    pub fn build_sign_in_url(&self, idp: &SamlIdp, request: &AuthnRequest<'_>, now: u64) -> String {
+    pub fn build_sign_in_url(&self, idp: &SamlIdp, request: &AuthnRequest<'_>, now_secs: u64) -> String {
         let classes =
             request.authn_contexts.iter().map(|class| ElementBuilder::new("saml:AuthnContextClassRef").text(class));
         let contexts =
             ElementBuilder::new("samlp:RequestedAuthnContext").attribute("Comparison", "exact").children(classes);
-        let message = message::begin("samlp:AuthnRequest", request.id, &self.entity_id, &idp.sign_in_url, now)
+        let message = message::begin("samlp:AuthnRequest", request.id, &self.entity_id, &idp.sign_in_url, now_secs)
             .attribute("AssertionConsumerServiceURL", &self.acs_url)
             .attribute("ProtocolBinding", POST)
             .attribute("ForceAuthn", if request.force_authn { "true" } else { "" })

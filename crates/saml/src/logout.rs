@@ -42,7 +42,7 @@ impl SingleLogout<'_> {
     ///
     /// # Errors
     /// See [`SamlError`].
-    pub fn verify_request(&self, received: &ReceivedMessage, now: u64) -> Result<LogoutRequest, SamlError> {
+    pub fn verify_request(&self, received: &ReceivedMessage, now_secs: u64) -> Result<LogoutRequest, SamlError> {
         let request = &received.root;
         if !request.is(PROTOCOL, "LogoutRequest") {
             return Err(SamlError::NotExactlyOne("LogoutRequest"));
@@ -53,8 +53,8 @@ impl SingleLogout<'_> {
         SamlError::ensure_equal("Issuer", &request.required_child(ASSERTION, "Issuer")?.text(), self.peer_entity_id)?;
         SamlError::ensure_equal("Destination", request.attribute_or_empty("Destination"), self.local.1)?;
         let issued = instant::parse_required(request, "IssueInstant")?;
-        instant::check_validity(issued, issued + MAX_REQUEST_AGE_SECS, now)?;
-        instant::check_window(request, now)?;
+        instant::check_validity(issued, issued + MAX_REQUEST_AGE_SECS, now_secs)?;
+        instant::check_window(request, now_secs)?;
         Ok(LogoutRequest {
             id: request.attribute("ID").ok_or(SamlError::NotExactlyOne("ID"))?.to_owned(),
             expires_at: issued + MAX_REQUEST_AGE_SECS + CLOCK_SKEW_SECS,
@@ -66,19 +66,25 @@ impl SingleLogout<'_> {
     /// Builds the URL that tells the peer that its request was carried out. Returns `None` if the peer has no logout
     /// endpoint.
     #[must_use]
-    pub fn build_response_url(&self, request: &str, relay_state: &str, id: &str, now: u64) -> Option<String> {
+    pub fn build_response_url(
+        &self,
+        in_response_to: &str,
+        relay_state: &str,
+        id: &str,
+        now_secs: u64,
+    ) -> Option<String> {
         let endpoint = [self.response_url, self.request_url].into_iter().find(|url| !url.is_empty())?;
-        let response = message::begin("samlp:LogoutResponse", id, self.local.0, endpoint, now)
-            .attribute("InResponseTo", request)
+        let response = message::begin("samlp:LogoutResponse", id, self.local.0, endpoint, now_secs)
+            .attribute("InResponseTo", in_response_to)
             .child(message::build_status("Success", None));
         Some(binding::build_redirect_url(endpoint, RESPONSE, &response, relay_state, self.keys))
     }
 
     /// Builds the URL that asks the peer to terminate a session. Returns `None` if the peer has no logout endpoint.
     #[must_use]
-    pub fn build_request_url(&self, name: &NameId, session_index: &str, id: &str, now: u64) -> Option<String> {
+    pub fn build_request_url(&self, name: &NameId, session_index: &str, id: &str, now_secs: u64) -> Option<String> {
         let endpoint = Some(self.request_url).filter(|url| !url.is_empty())?;
-        let request = message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now)
+        let request = message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now_secs)
             .children(session_elements(name, session_index));
         Some(binding::build_redirect_url(endpoint, REQUEST, &request, "", self.keys))
     }
@@ -93,9 +99,9 @@ impl SingleLogout<'_> {
         name: &NameId,
         session_index: &str,
         id: &str,
-        now: u64,
+        now_secs: u64,
     ) -> Result<String, SamlError> {
-        let head = message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now);
+        let head = message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now_secs);
         let body = ElementBuilder::new("soap:Body").child(sign_element(
             head,
             session_elements(name, session_index),

@@ -5,13 +5,13 @@ use crate::namespaces::{ASSERTION, PROTOCOL};
 use crate::xml::ElementBuilder;
 
 /// Starts a message from an issuer to a destination, up to and including its `Issuer`.
-pub(crate) fn begin(name: &'static str, id: &str, issuer: &str, destination: &str, now: u64) -> ElementBuilder {
+pub(crate) fn begin(name: &'static str, id: &str, issuer: &str, destination: &str, now_secs: u64) -> ElementBuilder {
     ElementBuilder::new(name)
         .attribute("xmlns:samlp", PROTOCOL)
         .attribute("xmlns:saml", ASSERTION)
         .attribute("ID", id)
         .attribute("Version", "2.0")
-        .attribute("IssueInstant", &instant::format_datetime(now))
+        .attribute("IssueInstant", &instant::format_datetime(now_secs))
         .attribute("Destination", destination)
         .child(ElementBuilder::new("saml:Issuer").text(issuer))
 }

@@ -29,7 +29,7 @@ struct DocumentHead<R> {
 }
 
 impl<R: BufRead> DocumentHead<R> {
-    fn read(input: R, certificates: &[Vec<u8>], now: u64) -> Result<Self, SamlError> {
+    fn read(input: R, certificates: &[Vec<u8>], now_secs: u64) -> Result<Self, SamlError> {
         let mut reader = XmlReader::new(input, NamespaceScope::default());
         let root = reader.read_root()?;
         if !root.is(METADATA, ENTITY) && !root.is(METADATA, GROUP) {
@@ -50,7 +50,7 @@ impl<R: BufRead> DocumentHead<R> {
                 _ => return Err(SamlError::Unsigned),
             }
         }
-        if valid_until.is_some_and(|expiry| expiry <= now) {
+        if valid_until.is_some_and(|expiry| expiry <= now_secs) {
             Err(SamlError::Expired)
         } else {
             Ok(Self { reader, root, leading_tokens: leading, signed_digest, valid_until })
@@ -63,8 +63,8 @@ impl<R: BufRead> DocumentHead<R> {
 ///
 /// # Errors
 /// See [`SamlError`].
-pub fn verify_head(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result<(), SamlError> {
-    DocumentHead::read(input, certificates, now).map(drop)
+pub fn verify_head(input: impl BufRead, certificates: &[Vec<u8>], now_secs: u64) -> Result<(), SamlError> {
+    DocumentHead::read(input, certificates, now_secs).map(drop)
 }
 
 /// Verifies that one of these certificates signed the whole document, and returns the document's expiry. If there are
@@ -72,9 +72,9 @@ pub fn verify_head(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> R
 ///
 /// # Errors
 /// See [`SamlError`].
-pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result<Option<u64>, SamlError> {
+pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now_secs: u64) -> Result<Option<u64>, SamlError> {
     let DocumentHead { mut reader, root, leading_tokens: leading, signed_digest, valid_until } =
-        DocumentHead::read(input, certificates, now)?;
+        DocumentHead::read(input, certificates, now_secs)?;
     let Some(signed_digest) = signed_digest else { return Ok(valid_until) };
     let mut hasher = signed_digest.hasher();
     let mut canonical = Canonicalizer::new(&signed_digest.prefixes, |chunk| hasher.update(chunk.as_bytes()));
@@ -96,16 +96,16 @@ pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result
 /// When the document is not valid XML or exceeds a limit.
 pub fn read_idps(
     input: impl BufRead,
-    now: u64,
+    now_secs: u64,
     mut visit: impl FnMut(Result<SamlIdp, UnusableIdpError>) -> bool,
 ) -> Result<(), SamlError> {
-    let DocumentHead { mut reader, root, .. } = DocumentHead::read(input, &[], now)?;
+    let DocumentHead { mut reader, root, .. } = DocumentHead::read(input, &[], now_secs)?;
     if root.is(METADATA, ENTITY) {
         let entity = reader.read_element(root)?;
         reader.finish()?;
         // The document's expiry is not stored with the identity provider, because it changes every time the document is
         // published.
-        SamlIdp::from_entity(&entity, None, now)
+        SamlIdp::from_entity(&entity, None, now_secs)
             .map(|parsed| visit(parsed.map(|idp| SamlIdp { valid_until: None, ..idp })));
         return Ok(());
     }
@@ -119,7 +119,7 @@ pub fn read_idps(
             XmlToken::Start(other) => {
                 let other = reader.read_element(other)?;
                 if other.is(METADATA, ENTITY)
-                    && SamlIdp::from_entity(&other, limit, now).is_some_and(|parsed| !visit(parsed))
+                    && SamlIdp::from_entity(&other, limit, now_secs).is_some_and(|parsed| !visit(parsed))
                 {
                     return Ok(());
                 }
@@ -135,13 +135,13 @@ pub fn read_idps(
 ///
 /// # Errors
 /// When the document is unusable. The error describes the problem.
-pub fn parse_single_idp(document: &[u8], now: u64) -> Result<SamlIdp, String> {
+pub fn parse_single_idp(document: &[u8], now_secs: u64) -> Result<SamlIdp, String> {
     let mut idps = Vec::new();
     let visit = |parsed| {
         idps.push(parsed);
         idps.len() < 2
     };
-    read_idps(document, now, visit).map_err(|error| error.to_string())?;
+    read_idps(document, now_secs, visit).map_err(|error| error.to_string())?;
     match (idps.pop(), idps.pop()) {
         (Some(idp), None) => idp.map_err(|unusable| unusable.to_string()),
         (None, _) => Err("the metadata does not describe a SAML 2 identity provider".to_owned()),

@@ -43,7 +43,7 @@ impl LocalSp<'_> {
         &self,
         received: &ReceivedMessage,
         idp: &SamlIdp,
-        now: u64,
+        now_secs: u64,
     ) -> Result<VerifiedAssertion, SamlError> {
         let response = &received.root;
         let certificates = idp.certificates.as_slice();
@@ -52,7 +52,8 @@ impl LocalSp<'_> {
         }
         check_status(response)?;
         check_structure(response)?;
-        let request = Some(received.in_response_to()).filter(|id| !id.is_empty()).ok_or(SamlError::Unsolicited)?;
+        let in_response_to =
+            Some(received.in_response_to()).filter(|id| !id.is_empty()).ok_or(SamlError::Unsolicited)?;
         SamlError::ensure_equal("Issuer", &received.issuer(), &idp.entity_id)?;
         let is_response_signed = received.verify_signature(certificates)?;
         if is_response_signed || response.attribute("Destination").is_some() {
@@ -68,6 +69,6 @@ impl LocalSp<'_> {
         if !verify_enveloped(assertion, certificates)? && !is_response_signed {
             return Err(SamlError::Unsigned);
         }
-        VerifiedAssertion::from_element(assertion, self, &idp.entity_id, request, now)
+        VerifiedAssertion::from_element(assertion, self, &idp.entity_id, in_response_to, now_secs)
     }
 }

@@ -88,11 +88,12 @@ impl SamlIdp {
     pub(crate) fn from_entity(
         entity: &Element,
         limit: Option<u64>,
-        now: u64,
+        now_secs: u64,
     ) -> Option<Result<Self, UnusableIdpError>> {
         let role = role_descriptor::find(entity, "IDPSSODescriptor")?;
         let parsed = Self::parse(entity, role, limit).map_err(|error| error.to_string());
-        let checked = parsed.and_then(|idp| idp.find_problem(now).map_or(Ok(idp), |reason| Err(reason.to_owned())));
+        let checked =
+            parsed.and_then(|idp| idp.find_problem(now_secs).map_or(Ok(idp), |reason| Err(reason.to_owned())));
         Some(
             checked.map_err(|reason| UnusableIdpError {
                 entity_id: sanitize(entity.attribute_or_empty("entityID")),
@@ -140,13 +141,13 @@ impl SamlIdp {
         })
     }
 
-    fn find_problem(&self, now: u64) -> Option<&'static str> {
+    fn find_problem(&self, now_secs: u64) -> Option<&'static str> {
         let checks = [
             (
                 !(1..=MAX_ENTITY_ID_BYTES).contains(&self.entity_id.len()) || self.entity_id.contains(char::is_control),
                 "its entity ID is not a URI of at most 1024 bytes",
             ),
-            (self.valid_until.is_some_and(|expiry| expiry <= now), "its validUntil has passed"),
+            (self.valid_until.is_some_and(|expiry| expiry <= now_secs), "its validUntil has passed"),
             (self.certificates.is_empty(), "it has no signing certificate"),
             (self.certificates.len() > MAX_CERTIFICATES, "it has more than 8 signing certificates"),
             (self.sign_in_url.is_empty(), "it has no https sign-in endpoint for HTTP-Redirect"),

@@ -134,7 +134,7 @@ impl SamlSp {
         &self,
         received: &ReceivedMessage,
         destination: &str,
-        now: u64,
+        now_secs: u64,
     ) -> Result<VerifiedAuthnRequest, SamlError> {
         let request = &received.root;
         if !request.is(PROTOCOL, "AuthnRequest") {
@@ -149,7 +149,7 @@ impl SamlSp {
         SamlError::ensure_equal("Destination", request.attribute("Destination").unwrap_or(destination), destination)?;
         SamlError::ensure_equal("ProtocolBinding", request.attribute("ProtocolBinding").unwrap_or(POST), POST)?;
         let issued = instant::parse_required(request, "IssueInstant")?;
-        instant::check_validity(issued, issued + MAX_REQUEST_AGE_SECS, now)?;
+        instant::check_validity(issued, issued + MAX_REQUEST_AGE_SECS, now_secs)?;
         let consumer = match request.attribute("AssertionConsumerServiceIndex") {
             Some(index) => {
                 self.acs_urls.get(index).ok_or_else(|| SamlError::unsupported("this AssertionConsumerServiceIndex"))?

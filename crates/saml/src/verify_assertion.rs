@@ -27,19 +27,21 @@ pub struct VerifiedAssertion {
     /// The identity provider's entity ID.
     pub issuer: String,
     /// The ID of the request that the assertion responds to.
-    pub request: String,
-    /// The time from which the assertion would be rejected.
+    #[serde(rename = "request")]
+    pub in_response_to: String,
+    /// The time from which the assertion would be rejected, in seconds since the Unix epoch.
     #[serde(rename = "ends")]
     pub expires_at: u64,
     /// The subject's name ID.
     pub name_id: Option<NameId>,
     /// The user's session at the identity provider, or empty if it is not given.
     pub session_index: String,
-    /// The time at which the user authenticated at the identity provider.
+    /// The time at which the user authenticated at the identity provider, in seconds since the Unix epoch.
     #[serde(rename = "authenticated")]
     pub authn_instant: u64,
     /// The authentication method (`AuthnContextClassRef`), or empty if it is not given.
-    pub context: String,
+    #[serde(rename = "context")]
+    pub authn_context_class: String,
     /// The user's attributes, keyed by [`attribute::canonical_uri`].
     pub attributes: BTreeMap<String, Vec<String>>,
 }
@@ -48,22 +50,26 @@ pub struct VerifiedAssertion {
 fn check_subject_confirmation(
     confirmation: &Element,
     sp: &LocalSp<'_>,
-    request: &str,
-    now: u64,
+    in_response_to: &str,
+    now_secs: u64,
 ) -> Result<u64, SamlError> {
     let data = confirmation.required_child(ASSERTION, "SubjectConfirmationData")?;
     SamlError::ensure_equal("Recipient", data.attribute_or_empty("Recipient"), &sp.acs_url)?;
-    SamlError::ensure_equal("InResponseTo", data.attribute("InResponseTo").ok_or(SamlError::Unsolicited)?, request)?;
-    instant::check_window(data, now)?;
+    SamlError::ensure_equal(
+        "InResponseTo",
+        data.attribute("InResponseTo").ok_or(SamlError::Unsolicited)?,
+        in_response_to,
+    )?;
+    instant::check_window(data, now_secs)?;
     instant::parse_required(data, "NotOnOrAfter")
 }
 
-fn check_conditions(conditions: &Element, sp: &LocalSp<'_>, now: u64) -> Result<(), SamlError> {
-    instant::check_window(conditions, now)?;
+fn check_conditions(conditions: &Element, sp: &LocalSp<'_>, now_secs: u64) -> Result<(), SamlError> {
+    instant::check_window(conditions, now_secs)?;
     conditions
         .children_named(ASSERTION, "AudienceRestriction")
         .next()
-        .ok_or(SamlError::NotExactlyOne("AudienceRestriction"))?;
+        .ok_or(SamlError::Missing("AudienceRestriction"))?;
     for condition in conditions.children() {
         if condition.is(ASSERTION, "AudienceRestriction") {
             let audiences: Vec<String> = condition.children_named(ASSERTION, "Audience").map(Element::text).collect();
@@ -116,14 +122,14 @@ impl VerifiedAssertion {
         element: &Element,
         sp: &LocalSp<'_>,
         issuer: &str,
-        request: &str,
-        now: u64,
+        in_response_to: &str,
+        now_secs: u64,
     ) -> Result<Self, SamlError> {
         SamlError::ensure_equal("Version", element.attribute_or_empty("Version"), "2.0")?;
         SamlError::ensure_equal("Issuer", &element.required_child(ASSERTION, "Issuer")?.text(), issuer)?;
         let issued = instant::parse_required(element, "IssueInstant")?;
-        instant::check_validity(issued, issued + MAX_ASSERTION_AGE_SECS, now)?;
-        check_conditions(element.required_child(ASSERTION, "Conditions")?, sp, now)?;
+        instant::check_validity(issued, issued + MAX_ASSERTION_AGE_SECS, now_secs)?;
+        check_conditions(element.required_child(ASSERTION, "Conditions")?, sp, now_secs)?;
         let subject = element.required_child(ASSERTION, "Subject")?;
         let bearers = subject
             .children_named(ASSERTION, "SubjectConfirmation")
@@ -131,31 +137,31 @@ impl VerifiedAssertion {
         let bearers: Vec<_> = bearers.collect();
         // With several confirmations, the assertion could stay valid longer than the record of its use.
         let [bearer] = bearers.as_slice() else { return Err(SamlError::NotExactlyOne("bearer SubjectConfirmation")) };
-        let expires_at = check_subject_confirmation(bearer, sp, request, now)?.min(issued + MAX_ASSERTION_AGE_SECS)
+        let expires_at = check_subject_confirmation(bearer, sp, in_response_to, now_secs)?
+            .min(issued + MAX_ASSERTION_AGE_SECS)
             + CLOCK_SKEW_SECS;
-        let statement = element
-            .children_named(ASSERTION, "AuthnStatement")
-            .next()
-            .ok_or(SamlError::NotExactlyOne("AuthnStatement"))?;
+        let statement =
+            element.children_named(ASSERTION, "AuthnStatement").next().ok_or(SamlError::Missing("AuthnStatement"))?;
         let class =
             statement.required_child(ASSERTION, "AuthnContext")?.optional_child(ASSERTION, "AuthnContextClassRef")?;
         if statement.attribute_or_empty("SessionIndex").len() > MAX_PART_BYTES {
             return Err(SamlError::TooLarge("1024 bytes in a SessionIndex"));
         }
         Ok(Self {
-            id: element.attribute("ID").filter(|id| !id.is_empty()).ok_or(SamlError::NotExactlyOne("ID"))?.to_owned(),
+            id: element.attribute("ID").filter(|id| !id.is_empty()).ok_or(SamlError::Missing("ID"))?.to_owned(),
             issuer: issuer.to_owned(),
-            request: request.to_owned(),
+            in_response_to: in_response_to.to_owned(),
             expires_at,
             name_id: NameId::find_in(subject, sp.keys)?,
             session_index: statement.attribute_or_empty("SessionIndex").to_owned(),
             authn_instant: instant::parse_required(statement, "AuthnInstant")?,
-            context: class.map(Element::text).unwrap_or_default(),
+            authn_context_class: class.map(Element::text).unwrap_or_default(),
             attributes: read_attributes(element)?,
         })
     }
 
-    /// Returns whether the user authenticated at or after `time`, allowing for clock skew.
+    /// Returns whether the user authenticated at or after `time` (in seconds since the Unix epoch), allowing for clock
+    /// skew.
     #[must_use]
     pub const fn is_authenticated_since(&self, time: u64) -> bool {
         self.authn_instant + CLOCK_SKEW_SECS >= time

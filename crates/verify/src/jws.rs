@@ -11,6 +11,11 @@ use serde_json::{Map, Value};
 /// A public key together with the only algorithm that it may be used with.
 pub(crate) struct VerificationKey(DecodingKey, Algorithm);
 
+/// Returns the SHA-256 of `bytes` in base64url.
+pub(crate) fn sha256_base64url(bytes: &[u8]) -> String {
+    BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, bytes).as_ref())
+}
+
 /// Returns the SHA-256 of `bytes`, truncated to `length` bytes, in base64url.
 pub(crate) fn truncated_sha256(bytes: &[u8], length: usize) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, bytes).as_ref().get(..length).unwrap_or_default())

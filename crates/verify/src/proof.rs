@@ -12,6 +12,8 @@ use crate::settings::CLOCK_SKEW_SECS;
 
 /// Maximum number of remembered proofs. If more arrive within two minutes, they are rejected.
 const MAX_PROOFS: usize = 1_000_000;
+/// Maximum size of a proof.
+const MAX_PROOF_BYTES: usize = 8192;
 
 /// The parts of an HTTP request that the verifier needs. For tokens that are not sender-constrained, `authorization` is
 /// enough.
@@ -50,8 +52,8 @@ pub(crate) struct ReplayCache(Mutex<BTreeSet<(u64, String)>>);
 
 impl ReplayCache {
     /// Accepts and records the request's proof if it is valid, unused, and signed by the key with this thumbprint.
-    fn accept_dpop_proof(&self, request: &Request<'_>, token: &str, thumbprint: &str, now: u64) -> Option<()> {
-        let text = request.dpop.filter(|text| text.len() <= 8192)?;
+    fn accept_dpop_proof(&self, request: &Request<'_>, token: &str, thumbprint: &str, now_secs: u64) -> Option<()> {
+        let text = request.dpop.filter(|text| text.len() <= MAX_PROOF_BYTES)?;
         let header =
             jws::parse_header(text).filter(|header| header.get("typ").is_some_and(|kind| kind == "dpop+jwt"))?;
         let jwk = Jwk::deserialize(header.get("jwk").filter(|jwk| jwk.get("d").is_none())?).ok()?;
@@ -59,10 +61,10 @@ impl ReplayCache {
         let issued_at = std::time::Duration::try_from_secs_f64(proof.iat).ok()?.as_secs();
         let is_valid = jwk.thumbprint(ThumbprintHash::SHA256).ok()? == thumbprint
             && (proof.htm.as_str(), Some(proof.htu.as_str())) == (request.method, request.url.split(['?', '#']).next())
-            && proof.ath == jws::truncated_sha256(token.as_bytes(), 32)
-            && issued_at.abs_diff(now) <= CLOCK_SKEW_SECS;
+            && proof.ath == jws::sha256_base64url(token.as_bytes())
+            && issued_at.abs_diff(now_secs) <= CLOCK_SKEW_SECS;
         let mut used = self.0.lock();
-        *used = used.split_off(&(now.saturating_sub(2 * CLOCK_SKEW_SECS), String::new()));
+        *used = used.split_off(&(now_secs.saturating_sub(2 * CLOCK_SKEW_SECS), String::new()));
         let id = jws::truncated_sha256(format!("{thumbprint} {}", proof.jti).as_bytes(), 16);
         (is_valid && used.len() < MAX_PROOFS && used.insert((issued_at, id))).then_some(())
     }
@@ -72,17 +74,17 @@ impl ReplayCache {
     pub(crate) fn verify_binding(
         &self,
         request: &Request<'_>,
-        is_dpop: bool,
+        uses_dpop_scheme: bool,
         token: &str,
         cnf: Option<&Value>,
-        now: u64,
+        now_secs: u64,
     ) -> bool {
-        let Some(cnf) = cnf else { return !is_dpop };
+        let Some(cnf) = cnf else { return !uses_dpop_scheme };
         let sole_member = |name| cnf.as_object().filter(|members| members.len() == 1)?.get(name)?.as_str();
         match (sole_member("jkt"), sole_member("x5t#S256")) {
-            (Some(key), _) => is_dpop && self.accept_dpop_proof(request, token, key, now).is_some(),
+            (Some(key), _) => uses_dpop_scheme && self.accept_dpop_proof(request, token, key, now_secs).is_some(),
             (_, Some(certificate)) => {
-                !is_dpop && request.certificate.is_some_and(|der| jws::truncated_sha256(der, 32) == certificate)
+                !uses_dpop_scheme && request.certificate.is_some_and(|der| jws::sha256_base64url(der) == certificate)
             }
             _ => false,
         }

@@ -96,27 +96,27 @@ impl RevocationList {
 }
 
 impl RealmState {
-    /// Fetches the keys, and the revocations since `old` was fetched. `now` is the time before the first request is
-    /// sent.
+    /// Fetches the keys, and the revocations since `old` was fetched. `now_secs` is the time before the first request
+    /// is sent.
     pub(crate) async fn fetch(
         http: &Client,
         settings: &Settings,
         old: Option<&Self>,
-        now: u64,
+        now_secs: u64,
     ) -> Result<Self, NotRead> {
         let address = settings.address.trim_end_matches('/');
         let (id, secret) = &settings.client;
         let keys = KeySet::fetch(http, address).await?;
-        let mut fetched_at = now;
+        let mut fetched_at = now_secs;
         let base = old
             .map(|old| &old.revocations)
-            .filter(|list| now.saturating_sub(list.fully_fetched_at) < FULL_FETCH_INTERVAL_SECS);
+            .filter(|list| now_secs.saturating_sub(list.fully_fetched_at) < FULL_FETCH_INTERVAL_SECS);
         let since = base.map_or(0, |list| list.position);
         let not_before = base.map(|list| list.not_before.clone()).unwrap_or_default();
         let mut list = RevocationList {
             not_before,
             position: u64::MAX,
-            fully_fetched_at: base.map_or(now, |list| list.fully_fetched_at),
+            fully_fetched_at: base.map_or(now_secs, |list| list.fully_fetched_at),
             ..RevocationList::default()
         };
         let mut next = Some(String::new());
@@ -134,7 +134,7 @@ impl RealmState {
                 return Err(NotRead::List);
             }
             if base.is_some_and(|list| list.sector != page.sector) {
-                return Box::pin(Self::fetch(http, settings, None, now)).await;
+                return Box::pin(Self::fetch(http, settings, None, now_secs)).await;
             }
             for (lookup_keys, first) in page.not_before {
                 list.not_before

@@ -119,11 +119,11 @@ impl Verifier {
             .split_once(' ')
             .filter(|(_, text)| text.len() <= MAX_TOKEN_BYTES)
             .ok_or(Refused::Invalid)?;
-        let is_dpop = scheme.eq_ignore_ascii_case("DPoP");
+        let uses_dpop_scheme = scheme.eq_ignore_ascii_case("DPoP");
         let claims = state
             .keys
             .verify(text, &[None, Some("at+jwt")])
-            .filter(|_| is_dpop || scheme.eq_ignore_ascii_case("Bearer"));
+            .filter(|_| uses_dpop_scheme || scheme.eq_ignore_ascii_case("Bearer"));
         let token =
             claims.map(Token).filter(|token| token.string_claim("iss") == settings.issuer).ok_or(Refused::Invalid)?;
         let (revision, lookup_keys) = revocation_keys(&token).ok_or(Refused::Invalid)?;
@@ -149,7 +149,7 @@ impl Verifier {
         if state.revocations.is_revoked(revision, &lookup_keys) {
             return Err(Refused::Revoked);
         }
-        if replay_cache.verify_binding(request, is_dpop, text, token.0.get("cnf"), now) {
+        if replay_cache.verify_binding(request, uses_dpop_scheme, text, token.0.get("cnf"), now) {
             Ok(token)
         } else {
             Err(Refused::Unproved)

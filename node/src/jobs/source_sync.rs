@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use raft_store_core::{AbortError, Freshness, StoreError, TxDecision, View};
 use tokio::task::JoinSet;
-use woad_connectors::{SourceConnector, SourceRequestContext, saml_sp, sync};
+use woad_connectors::{SourceConnector, SourceRequestContext, ldap_sync, saml_sp};
 use woad_identity::realms::realm;
 use woad_identity::{RealmId, SourceId};
 use woad_identity_sources::saml_sp::metadata_sync;
@@ -64,7 +64,7 @@ async fn sync_source(ctx: JobContext, remote: Arc<SourceConnector>, plan: SyncPl
     let source_ctx = SourceRequestContext { services: &ctx.services, request: ctx.request(), caller: ctx.caller() };
     let result = match remote.source().kind {
         SourceKind::Saml => saml_sp::load_metadata(&source_ctx, &remote, &plan, &ctx.data_dir).await,
-        _ => sync::run(&source_ctx, &remote, &plan).await,
+        _ => ldap_sync::run(&source_ctx, &remote, &plan).await,
     };
     match result {
         Ok(_) => {

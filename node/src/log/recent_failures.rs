@@ -15,8 +15,9 @@ use tracing_subscriber::registry::LookupSpan;
 
 /// The number of failed requests that are kept.
 const MAX_REQUESTS: usize = 2_000;
-/// The maximum number of reasons kept per request. The next constant limits their length.
+/// The maximum number of reasons kept per request.
 const MAX_REASONS: usize = 8;
+/// The maximum length of a reason.
 const MAX_REASON_CHARS: usize = 400;
 
 /// The number of trailing characters of a request ID that error pages show. These are random and identify the request;

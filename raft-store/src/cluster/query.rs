@@ -10,8 +10,9 @@ use crate::proto;
 
 /// How long to wait for a response.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
-/// Maximum size of a query, and of a response, in bytes.
+/// Maximum size of a query.
 const MAX_QUERY_BYTES: usize = 1024;
+/// Maximum size of a response.
 const MAX_RESPONSE_BYTES: usize = 64 * 1024;
 
 impl Cluster {

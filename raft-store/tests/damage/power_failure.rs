@@ -7,11 +7,13 @@ use raft_store::recovery::survey;
 
 use crate::data_dir::{DataDirCopy, flip_bit};
 
-/// Sizes of a block of RocksDB's write-ahead log and of a record header, in bytes.
+/// The size of a block of RocksDB's write-ahead log.
 const WAL_BLOCK_BYTES: usize = 32 * 1024;
+/// The size of a record header in the write-ahead log.
 const WAL_HEADER_BYTES: usize = 7;
-/// Size of a sentinel slot, and the offset of its record, in bytes.
+/// The size of a sentinel slot.
 const SLOT_BYTES: usize = 4096;
+/// The offset of the record in a sentinel slot, in bytes.
 const RECORD_OFFSET: usize = 16;
 
 fn boot_id() -> String {

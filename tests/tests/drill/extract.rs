@@ -94,8 +94,11 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
     let report = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.code() == Some(1) && report.contains("no group chemistry") && !path.exists(), "{report}");
     ensure!(fs::read_dir(&fixture.temp_dir)?.next().is_none(), "the extraction left temporary files");
-    let records: Vec<Value> =
-        fs::read_to_string(&file)?.lines().map(serde_json::from_str).collect::<Result<_, _>>().context("records")?;
+    let records: Vec<Value> = fs::read_to_string(&file)?
+        .lines()
+        .map(serde_json::from_str)
+        .collect::<Result<_, _>>()
+        .context("an extracted record is not valid JSON")?;
     ensure!(records.iter().all(|record| record.get("password").is_none()));
     fixture.cluster.finish().await
 }

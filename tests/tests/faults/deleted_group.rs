@@ -30,7 +30,7 @@ async fn new_leader_completes_a_group_deletion_that_a_killed_leader_started() ->
     for number in 0..MEMBERS {
         // The users have no password, because hashing so many would dominate the test's run time.
         let mut body = ScimClient::user_body(&format!("user{number}"));
-        body.as_object_mut().context("body")?.remove("password");
+        body.as_object_mut().context("the request body is not a JSON object")?.remove("password");
         let created = scim.send(Method::POST, "/Users", Some(&body)).await?.expect_status(201)?.json()?;
         users.push(created.get("id").and_then(Value::as_str).context("no id")?.to_owned());
     }

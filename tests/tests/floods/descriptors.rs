@@ -24,7 +24,7 @@ fn set_file_limit(files: u64) -> Result<()> {
 /// Returns the CPU time that a process has used, in seconds.
 fn cpu_seconds(pid: &str) -> Result<u64> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat"))?;
-    let after = stat.rsplit(')').next().context("stat")?;
+    let after = stat.rsplit(')').next().context("cannot parse the process status")?;
     let fields: Vec<&str> = after.split_whitespace().collect();
     let parse_ticks = |index: usize| fields.get(index).and_then(|field| field.parse::<u64>().ok()).context("no ticks");
     Ok((parse_ticks(11)? + parse_ticks(12)?) / 100)

@@ -123,7 +123,7 @@ pub(crate) async fn connect_from(from: IpAddr, to: SocketAddr) -> Result<TcpStre
     let socket = TcpSocket::new_v4()?;
     socket.set_reuseaddr(true)?;
     socket.bind(SocketAddr::new(from, 0))?;
-    tokio::time::timeout(TIMEOUT, socket.connect(to)).await.context("no connection")?.context("connect")
+    tokio::time::timeout(TIMEOUT, socket.connect(to)).await.context("no connection")?.context("cannot connect")
 }
 
 /// Opens `count` connections that send nothing.

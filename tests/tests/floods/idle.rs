@@ -12,8 +12,9 @@ use crate::fixture::{
 
 /// The number that the fault matrix specifies.
 const CONNECTIONS: usize = 5_000;
-/// The defaults of `limits.connections_per_source` and `limits.connections`.
+/// The default of `limits.connections_per_source`.
 const MAX_PER_SOURCE: f64 = 1024.0;
+/// The default of `limits.connections`.
 const MAX_TOTAL: f64 = 4096.0;
 /// The maximum number of connections open on a peer port at any instant: 64 handshakes, 16 evicted ones that are
 /// closing, and the members' own.

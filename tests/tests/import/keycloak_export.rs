@@ -37,7 +37,13 @@ fn password_credential(value: &str, data: &Value) -> Value {
 pub(crate) fn pbkdf2_credential(name: &str, iterations: u32) -> Result<Value> {
     let algorithm = if name == "pbkdf2" { pbkdf2::PBKDF2_HMAC_SHA1 } else { pbkdf2::PBKDF2_HMAC_SHA256 };
     let mut hash = [0; 64];
-    pbkdf2::derive(algorithm, NonZeroU32::new(iterations).context("zero")?, SALT, PASSWORD.as_bytes(), &mut hash);
+    pbkdf2::derive(
+        algorithm,
+        NonZeroU32::new(iterations).context("the iteration count is zero")?,
+        SALT,
+        PASSWORD.as_bytes(),
+        &mut hash,
+    );
     Ok(password_credential(&BASE64_STANDARD.encode(hash), &json!({ "algorithm": name, "hashIterations": iterations })))
 }
 

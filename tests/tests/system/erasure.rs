@@ -17,8 +17,9 @@ use woad_tests::{
 use crate::secrets_at_rest::collect_files;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
-/// The user's IP address and user agent.
+/// The user's IP address.
 const USER_IP: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 9);
+/// The user's user agent.
 const RARE_USER_AGENT: &str = "Zeppelin/7.3";
 /// The log size, in bytes, after which a snapshot is built. A quarter of that size is retained behind the snapshot.
 const SNAPSHOT_BYTES: u64 = 64 * 1024;

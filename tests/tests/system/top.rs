@@ -8,8 +8,9 @@ use tokio::process::Command;
 use woad_tests::{Cluster, eventually, find_program};
 
 const TIMEOUT: Duration = Duration::from_secs(30);
-/// The escape sequences that switch a terminal to the alternate screen and back.
+/// The escape sequence that switches a terminal to the alternate screen.
 const ENTER_ALT_SCREEN: &str = "\u{1b}[?1049h";
+/// The escape sequence that switches a terminal back to the normal screen.
 const LEAVE_ALT_SCREEN: &str = "\u{1b}[?1049l";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

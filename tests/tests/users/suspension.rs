@@ -42,7 +42,7 @@ async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn acknowledged_suspension_is_in_effect_on_every_node() -> Result<()> {
     let fixture = Arc::new(Fixture::new().await?);
-    crate::roles::assert_role_revocation_is_immediate(&fixture).await.context("roles")?;
+    crate::roles::assert_role_revocation_is_immediate(&fixture).await.context("the check of role revocation failed")?;
     let remaining = Arc::new(AtomicUsize::new(quick_or_full(40, 1_000)));
     let mut tasks = JoinSet::new();
     for number in 0..USER_COUNT {

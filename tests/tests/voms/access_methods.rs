@@ -164,7 +164,11 @@ impl AccessFixture {
                     .expect_status(201)?
                     .json()?;
                 let url = created["url"].as_str().context("no link")?;
-                HeldCredential::Link(url.strip_prefix(&self.fixture.realm.issuer).context("elsewhere")?.to_owned())
+                HeldCredential::Link(
+                    url.strip_prefix(&self.fixture.realm.issuer)
+                        .context("the link does not start with the realm's issuer")?
+                        .to_owned(),
+                )
             }
             "session" => {
                 let mut browser = self.browser();

@@ -32,9 +32,10 @@ pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * 86_400);
 const WEEK_MS: u64 = 7 * 86_400_000;
 /// The number of records that are read at a time.
 const PAGE_SIZE: usize = 500;
-/// The maximum number of members that one batch scans, and the maximum that it notifies. Each email takes about ten of
-/// the 1024 mutations that a transaction may hold.
+/// The maximum number of members that one batch scans.
 const MAX_SCANNED: usize = 5_000;
+/// The maximum number of members that one batch notifies. Each email takes about ten of the 1024 mutations that a
+/// transaction may hold.
 const MAX_NOTIFIED: usize = 50;
 /// The maximum number of users listed in the email to the group's managers.
 const MAX_LISTED_USERS: usize = 10;

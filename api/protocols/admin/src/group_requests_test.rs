@@ -11,7 +11,7 @@ use crate::testing::TestNode;
 
 const REQUESTS: &str = "/v1/realms/vo/group-requests";
 
-/// Creates two users who have requested to join `team`.
+/// Creates two users with pending requests to join `team`, and returns the request IDs.
 async fn setup_with_requests() -> (TestNode, [String; 2]) {
     let node = TestNode::with_realm().await;
     let created = node.post("/v1/realms/vo/groups", r#"{"full_name":"team"}"#).await.json();
@@ -40,16 +40,16 @@ async fn list_requests(node: &TestNode, query: &str) -> Vec<String> {
 
 #[tokio::test]
 async fn requests_are_listed_approved_and_rejected() {
-    let (node, [alice, bob]) = setup_with_requests().await;
+    let (node, [alice_request, bob_request]) = setup_with_requests().await;
     assert_eq!(list_requests(&node, "").await, ["alice pending", "bob pending"]);
-    let approved = node.post(&format!("{REQUESTS}/{alice}/approve"), "").await;
+    let approved = node.post(&format!("{REQUESTS}/{alice_request}/approve"), "").await;
     assert_eq!((approved.status.as_u16(), approved.json()["state"].as_str()), (200, Some("approved")));
     let reject = async |id: &str, reason: &str| {
         node.post(&format!("{REQUESTS}/{id}/refuse"), &json!({ "reason": reason }).to_string()).await
     };
-    assert_eq!(reject(&alice, "x").await.problem(), (409, "already-decided".to_owned()));
-    assert_eq!(reject(&bob, " ").await.problem(), (400, "invalid-reason".to_owned()));
-    assert_eq!(reject(&bob, "Not yet.").await.json()["reason"], "Not yet.");
+    assert_eq!(reject(&alice_request, "x").await.problem(), (409, "already-decided".to_owned()));
+    assert_eq!(reject(&bob_request, " ").await.problem(), (400, "invalid-reason".to_owned()));
+    assert_eq!(reject(&bob_request, "Not yet.").await.json()["reason"], "Not yet.");
     assert_eq!(reject("x", "x").await.problem(), (404, "no-such-request".to_owned()));
     assert!(list_requests(&node, "").await.is_empty());
     assert_eq!(list_requests(&node, "?group=team").await, ["alice approved", "bob refused"]);

@@ -23,7 +23,7 @@ pub(crate) struct ClusterSettingsView {
     version: u64,
     /// The time at which this version was created; null if the settings have never been changed.
     changed_ms: Option<u64>,
-    /// The operator who created this version; empty if the cluster did.
+    /// The operator who created this version; empty if it was created automatically.
     changed_by: String,
     settings: ClusterSettings,
     /// The revision of the settings, for `If-Match`.
@@ -51,7 +51,7 @@ impl ClusterSettingsView {
 struct SettingsVersionView {
     version: u64,
     changed_ms: u64,
-    /// The operator who created this version; empty if the cluster did.
+    /// The operator who created this version; empty if it was created automatically.
     changed_by: String,
     /// The changes from the previous version; null if that version is no longer stored.
     changes: Option<Vec<SettingDifference>>,
@@ -119,20 +119,21 @@ pub(crate) async fn update(call: AdminCall<UpdateSettingsRequest>) -> Result<Jso
 pub(crate) async fn roll_back(call: AdminCall<RollBackSettingsRequest>) -> Result<Json<ClusterSettingsView>, Problem> {
     let if_revision = call.if_match()?;
     let version = call.body.version;
-    let previous = call.read(|view| Ok(cluster_settings::load_previous(view, version)?));
-    if let Some(previous) = previous.await? {
-        verify_backup_target(&call, |settings| settings.clone_from(&previous)).await?;
+    let target = call.read(|view| Ok(cluster_settings::load_earlier_version(view, version)?));
+    if let Some(target) = target.await? {
+        verify_backup_target(&call, |settings| settings.clone_from(&target)).await?;
     }
     let result =
         call.transact(|tx| Ok(cluster_settings::roll_back(tx, version, if_revision, &call.caller).into_result()?));
     load_view(&call, Freshness::AtLeast(result.await?.revision)).await
 }
 
-/// Has the nodes verify the backup target of a schedule that is about to be saved.
+/// Asks the nodes to verify the backup target before the schedule is saved.
 async fn verify_backup_target(call: &ClusterCall, edit: impl Fn(&mut ClusterSettings) + Sync) -> Result<(), Problem> {
     let Some(backups) = &call.node.backups else { return Ok(()) };
-    let planned = call.read(|view| Ok(cluster_settings::find_new_backup_target(view, &edit, &call.caller)?)).await?;
-    let Some(schedule) = planned else { return Ok(()) };
+    let new_schedule =
+        call.read(|view| Ok(cluster_settings::find_new_backup_target(view, &edit, &call.caller)?)).await?;
+    let Some(schedule) = new_schedule else { return Ok(()) };
     let verified = backups.verify_target(&*call.node.control, &schedule).await;
     verified.map_err(|reason| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, reason).with_kind("place-not-usable"))
 }

@@ -31,8 +31,9 @@ const USERS_WITH_ROLES: [(UserId, &str, Role); 3] = [
     (USER_ADMIN, "pia", Role::UserAdministrator),
     (CLIENT_ADMIN, "cleo", Role::ClientAdministrator),
 ];
-/// The group `cms`, which [`MANAGER`] manages and [`MIRA`] is a member of, and its subgroup `cms/prod`.
+/// The group `cms`, which [`MANAGER`] manages and [`MIRA`] is a member of.
 pub(crate) const CMS: GroupId = GroupId([0x2a; 16]);
+/// The subgroup `cms/prod`.
 pub(crate) const PROD: GroupId = GroupId([0x2b; 16]);
 
 /// The way in which a test request authenticates.

@@ -17,7 +17,7 @@ use woad_identity::realms::realm::{self, Realms};
 use woad_identity::tokens::discovery;
 use woad_identity::transaction_step::HandlerError;
 use woad_identity::{Caller, RealmId, SourceId};
-use woad_identity_sources::scim_provisioning::ScimSource;
+use woad_identity_sources::inbound_scim::ScimSource;
 use woad_scim_resources::projection::ProjectionParams;
 use woad_scim_resources::schema::ResourceType;
 

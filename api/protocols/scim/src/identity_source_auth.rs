@@ -9,8 +9,8 @@ use woad_http::{BearerError, ErrorFormat, IncomingRequest, Rejection, RequestCon
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realms;
 use woad_identity::{Caller, SourceId};
+use woad_identity_sources::inbound_scim::ScimSource;
 use woad_identity_sources::scim_keys;
-use woad_identity_sources::scim_provisioning::ScimSource;
 
 use crate::error::ScimApiError;
 

@@ -12,10 +12,10 @@ mod error;
 pub mod federation;
 mod key_generation;
 mod ldap;
+pub mod ldap_sync;
 pub mod oidc_upstream;
 mod password;
 pub mod saml_sp;
-pub mod sync;
 mod user_refresh;
 
 pub use connector::SourceConnector;

@@ -1,6 +1,6 @@
-//! Parses variable references in the syntax of the programs that pass variables to INDIGO IAM: `${NAME}` (all of them),
-//! `${NAME:default}` (Spring), `$NAME`, `${NAME:-default}` and its variants (shells, Docker Compose), and `$(NAME)`
-//! (Kubernetes). `$$` is a literal `$`.
+//! Parses variable references in the syntax of the programs that pass variables to INDIGO IAM: `${NAME}` (supported by
+//! all these programs), `${NAME:default}` (Spring), `$NAME`, `${NAME:-default}` and its variants (shells, Docker
+//! Compose), and `$(NAME)` (Kubernetes). `$$` is a literal `$`.
 
 /// A part of a value: literal text or a reference.
 #[derive(Debug, PartialEq, Eq)]
@@ -58,7 +58,7 @@ pub(super) fn refers_to(value: &str, name: &str) -> bool {
     })
 }
 
-/// Escapes a literal text. Only Spring's references stay active, because INDIGO IAM itself expands those.
+/// Escapes `$` in a literal value. `${…}` is left as it is, because INDIGO IAM (Spring) expands it itself.
 pub(super) fn escape_literal(text: &str) -> String {
     text.replace('$', "$$").replace("$${", "${")
 }
@@ -78,7 +78,7 @@ fn parse_reference(input: &str) -> Option<(VariableReference<'_>, &str)> {
     (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit())).then(|| plain_reference(name, after))
 }
 
-/// Returns the position of the brace that closes the one opened before this text.
+/// Returns the position of the matching `}`. `text` starts just after the opening `{`.
 fn find_closing_brace(text: &str) -> Option<usize> {
     let mut depth = 0_usize;
     for (offset, ch) in text.char_indices() {
@@ -103,16 +103,16 @@ fn parse_braced(content: &str) -> VariableReference<'_> {
     let is_property = |name: &str| name.contains('.') && name.starts_with(|first: char| first.is_ascii_lowercase());
     let before = content.split(':').next().unwrap_or_default();
     let (name, operator) = content.split_at(if is_property(before) { before.len() } else { name_length(content) });
-    let (empty_is_unset, text) = operator.strip_prefix(':').map_or((false, operator), |text| (true, text));
+    let (has_colon, text) = operator.strip_prefix(':').map_or((false, operator), |text| (true, text));
     let (empty_is_unset, fallback) = match (text.chars().next(), text.get(1..).unwrap_or_default()) {
-        (None, _) if !empty_is_unset => (false, Fallback::None),
-        (Some('-' | '='), default) => (empty_is_unset, Fallback::Default(default)),
-        (Some('+'), alternative) => (empty_is_unset, Fallback::Alternative(alternative)),
-        (Some('?'), _) => (empty_is_unset, Fallback::None),
-        _ if empty_is_unset => (false, Fallback::Default(text)),
+        (None, _) if !has_colon => (false, Fallback::None),
+        (Some('-' | '='), default) => (has_colon, Fallback::Default(default)),
+        (Some('+'), alternative) => (has_colon, Fallback::Alternative(alternative)),
+        (Some('?'), _) => (has_colon, Fallback::None),
+        _ if has_colon => (false, Fallback::Default(text)),
         // A shell would trim or rewrite the value. Use the whole text as the name, which no variable has, so it stays
         // unresolved.
-        _ => return VariableReference { name: content, empty_is_unset, fallback: Fallback::None },
+        _ => return VariableReference { name: content, empty_is_unset: has_colon, fallback: Fallback::None },
     };
     VariableReference { name, empty_is_unset, fallback }
 }

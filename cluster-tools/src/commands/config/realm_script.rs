@@ -11,8 +11,9 @@ const MAX_REALM_ID_LENGTH: usize = 63;
 /// INDIGO IAM's default signing algorithm.
 const DEFAULT_ALGORITHM: &str = "RS256";
 const DEFAULT_KEY_ID: &str = "rsa1";
-/// The internal port of a VOMS server behind a proxy, and the conventional VOMS port.
+/// The internal port of a VOMS server behind a proxy.
 const PROXIED_VOMS_PORT: &str = "8080";
+/// The conventional VOMS port.
 const DEFAULT_VOMS_PORT: &str = "15000";
 /// The largest numbers of days that the realm settings accept.
 const MAX_GRACE_DAYS: u32 = 366;

@@ -15,8 +15,9 @@ use crate::error::describe_io_error;
 
 /// The timeout for external programs, none of which should take long.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(15);
-/// The maximum number of lines and bytes taken from the end of the log.
+/// The maximum number of lines taken from the end of the log.
 const MAX_LOG_LINES: &str = "20000";
+/// The maximum number of bytes taken from the end of the log.
 const MAX_LOG_BYTES: usize = 4 * 1024 * 1024;
 
 /// Returns the output of a program, or an error if it cannot be run or times out.

@@ -14,9 +14,9 @@ use super::super::{ImportPlan, RowVerdict};
 use super::realm::{map_attributes, map_labels};
 use super::{IndigoDatabase, group_key, user_key};
 
-/// The ID of the account that every installation starts with, and its password, which is published in INDIGO IAM's
-/// source code.
+/// The ID of the account that every installation starts with.
 pub(super) const DEFAULT_ADMIN_ID: &str = "73f16d93-2441-4a50-88ff-85360d78c6b5";
+/// The password of the default account, which is published in INDIGO IAM's source code.
 const DEFAULT_ADMIN_PASSWORD: &str = "password";
 
 /// The tables with account details, indexed by row ID.

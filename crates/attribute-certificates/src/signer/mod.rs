@@ -87,8 +87,8 @@ impl AttributeCertificateSigner {
     ///
     /// # Errors
     /// [`SignerError::HostMismatch`], [`SignerError::Expired`].
-    pub fn validate(&self, host: &str, now: i64) -> Result<Vec<SignerWarning>, SignerError> {
-        if self.certificate.not_after <= now {
+    pub fn validate(&self, host: &str, now_secs: i64) -> Result<Vec<SignerWarning>, SignerError> {
+        if self.certificate.not_after <= now_secs {
             return Err(SignerError::Expired(format_date(self.certificate.not_after)));
         }
         if !self.certificate.matches_host(host) {

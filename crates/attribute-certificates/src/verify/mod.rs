@@ -22,7 +22,7 @@ const MAX_SERIAL_BYTES: usize = 20;
 #[derive(Clone, Copy, Debug)]
 pub struct SiteContext<'a> {
     /// The site's current time, in seconds since the Unix epoch.
-    pub now: i64,
+    pub now_secs: i64,
     /// The DER-encoded certificate that the user presents: their own, not a proxy.
     pub holder: &'a [u8],
     /// The contents of the file `VO/HOST.lsc`, or `None` if the site does not have it.
@@ -48,12 +48,12 @@ impl AttributeCertificate<'_> {
             }
         };
         check(
-            self.not_before < site.now + MAX_CLOCK_SKEW_SECS,
-            SiteVerificationError::NotYetValid(self.not_before - site.now),
+            self.not_before < site.now_secs + MAX_CLOCK_SKEW_SECS,
+            SiteVerificationError::NotYetValid(self.not_before - site.now_secs),
         );
         check(
-            self.not_after > site.now - MAX_CLOCK_SKEW_SECS,
-            SiteVerificationError::Expired(site.now - self.not_after),
+            self.not_after > site.now_secs - MAX_CLOCK_SKEW_SECS,
+            SiteVerificationError::Expired(site.now_secs - self.not_after),
         );
         self.check_holder(library, &ParsedCertificate::parse(site.holder)?, &mut check);
         self.check_extensions(library, &mut check);

@@ -15,7 +15,7 @@ fn alice() -> CertificateDer<'static> {
 
 /// Returns a site that accepts the sample certificates.
 fn site<'a>(sample: &AttributeCertificate<'_>, alice: &'a [u8]) -> SiteContext<'a> {
-    SiteContext { now: sample.not_before, holder: alice, lsc: Some(LSC), host: Some("se01.test.example") }
+    SiteContext { now_secs: sample.not_before, holder: alice, lsc: Some(LSC), host: Some("se01.test.example") }
 }
 
 #[test]
@@ -68,15 +68,15 @@ fn site_errors_are_reported_with_their_cause() {
     let lower = LSC.to_lowercase();
     let quoted = "\"/C=IT/O=Test Grid/CN=voms.test.example\"\n\"/C=IT/O=Test Grid/CN=Test Grid CA\"\n";
     for (site, cpp, java) in [
-        (SiteContext { now: valid_site.now - 299, ..valid_site }, None, None),
+        (SiteContext { now_secs: valid_site.now_secs - 299, ..valid_site }, None, None),
         (
-            SiteContext { now: valid_site.now - 300, ..valid_site },
+            SiteContext { now_secs: valid_site.now_secs - 300, ..valid_site },
             Some(SiteVerificationError::NotYetValid(300)),
             Some(SiteVerificationError::NotYetValid(300)),
         ),
-        (SiteContext { now: sample.not_after + 299, ..valid_site }, None, None),
+        (SiteContext { now_secs: sample.not_after + 299, ..valid_site }, None, None),
         (
-            SiteContext { now: sample.not_after + 300, ..valid_site },
+            SiteContext { now_secs: sample.not_after + 300, ..valid_site },
             Some(SiteVerificationError::Expired(300)),
             Some(SiteVerificationError::Expired(300)),
         ),

@@ -51,7 +51,7 @@ impl CaLoader<'_> {
     /// Ranks certificates for the same key: a currently valid one wins, then the one with the later start date.
     fn rank(&self, certificate: &Certificate) -> (bool, i64) {
         let (from, until) = certificate.validity;
-        ((from..=until).contains(&self.now), from)
+        ((from..=until).contains(&self.now_secs), from)
     }
 
     fn report_problems(&mut self, ca: &TrustedCa) {
@@ -59,7 +59,7 @@ impl CaLoader<'_> {
         let file = ca.file_stems.first().map(String::as_str).unwrap_or_default();
         self.schedule_reload_after(*from);
         self.schedule_reload_after(*until);
-        if *until < self.now {
+        if *until < self.now_secs {
             self.add_finding(
                 file,
                 format!("the certificate of {subject} expired on {}: its users are rejected", DisplayTime(*until)),

@@ -79,7 +79,7 @@ impl<'f> CaLoader<'f> {
         if let Some(list) = candidates.max_by_key(|list| (list.signer == *key, list.this_update)).cloned() {
             if let Some(next) = list.next_update {
                 self.schedule_reload_after(next);
-                if next < self.now {
+                if next < self.now_secs {
                     self.add_finding(
                         file,
                         format!(

@@ -35,7 +35,7 @@ impl TrustedCas {
     ) -> Self {
         let mut loader = CaLoader {
             dir,
-            now: to_seconds(now),
+            now_secs: to_seconds(now),
             previous,
             last_good: LastGoodFiles::default(),
             findings: Vec::new(),
@@ -96,7 +96,7 @@ pub(super) const PREVIOUS_CONTENTS_KEPT: &str = "its previous contents remain in
 /// The working state while a CA directory is loaded.
 pub(super) struct CaLoader<'f> {
     pub(super) dir: &'f CaDirectory,
-    pub(super) now: i64,
+    pub(super) now_secs: i64,
     pub(super) previous: &'f LastGoodFiles,
     pub(super) last_good: LastGoodFiles,
     findings: Vec<CaFinding>,
@@ -113,7 +113,7 @@ impl CaLoader<'_> {
 
     /// Requests a reload once the given second has passed.
     pub(super) fn schedule_reload_after(&mut self, timestamp: i64) {
-        if timestamp >= self.now {
+        if timestamp >= self.now_secs {
             self.next_change = Some(self.next_change.map_or(timestamp, |next| next.min(timestamp)));
         }
     }

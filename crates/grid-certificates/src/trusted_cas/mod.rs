@@ -101,7 +101,7 @@ impl TrustedCas {
         ca: &TrustedCa,
         certificate: &Certificate,
         role: CertificateRole,
-        now: i64,
+        now_secs: i64,
     ) -> Result<(), CertificateValidationError> {
         let ca_name = || ca.certificate.subject.clone();
         let list = match &ca.revocation {
@@ -116,7 +116,7 @@ impl TrustedCas {
             return Err(CertificateValidationError::Revoked { role, ca: ca_name() });
         }
         match list.next_update {
-            Some(next) if next < now && self.expired_crl_policy == ExpiredCrlPolicy::Reject => {
+            Some(next) if next < now_secs && self.expired_crl_policy == ExpiredCrlPolicy::Reject => {
                 Err(CertificateValidationError::UnusableCrl { ca: ca_name(), cause: CrlError::Expired(next) })
             }
             _ => Ok(()),

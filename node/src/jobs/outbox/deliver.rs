@@ -5,15 +5,13 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use axum::http::header::CONTENT_TYPE;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use bytes::Bytes;
+use raft_store_core::StoreError;
 use raft_store_core::limits::DEFAULT_DEADLINE;
-use raft_store_core::{Freshness, StoreError};
 use tokio::time::{sleep, timeout};
-use woad_identity::authentication::backchannel_logout;
 use woad_identity::events::outbox::{
-    self, DeliveryOutcome, EmailContent, LogoutContent, MessageContent, MessageKey, MessageKind, MessageState,
-    OutboxEntryView, WebhookContent,
+    self, DeliveryOutcome, EmailContent, MessageContent, MessageKey, MessageKind, MessageState, OutboxEntryView,
+    WebhookContent,
 };
-use woad_identity::protocols::saml_idp;
 use woad_outgoing::{EmailDeliveryError, FetchError, OutgoingEmail, sign_webhook};
 
 use super::dispatcher::MessageDispatcher;
@@ -36,7 +34,7 @@ pub(super) struct DeliveryAttempt<'a> {
 }
 
 /// How far a delivery attempt got.
-enum AttemptProgress {
+pub(super) enum AttemptProgress {
     /// The attempt has an outcome that is not recorded yet. The flag is `true` if the message was marked as in
     /// progress.
     Finished(DeliveryOutcome, bool),
@@ -111,37 +109,7 @@ impl DeliveryAttempt<'_> {
         self.post(&webhook.url, headers, webhook.body.clone()).await
     }
 
-    async fn send_logout(&self, logout: &LogoutContent) -> AttemptProgress {
-        let services = &self.ctx.services;
-        let request = self.ctx.request();
-        let Ok(random) = services.random() else { return AttemptProgress::Skipped };
-        let signed = services.store.view(&request, Freshness::Local, |view| {
-            if logout.name_id.is_some() {
-                let envelope = saml_idp::logout::build_soap_request(view, &self.key.0, logout, random)?;
-                return Ok(envelope.map(|envelope| ("text/xml", envelope)));
-            }
-            // A JWT contains no characters that need form encoding.
-            let token = backchannel_logout::sign_logout_token(view, &self.key.0, &services.keys, logout, random)?;
-            Ok(token.map(|token| ("application/x-www-form-urlencoded", format!("logout_token={token}"))))
-        });
-        match self.dispatcher.throttled(signed).await.map(|result| result.value) {
-            Ok(Some((kind, body))) => {
-                self.post(&logout.url, HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(kind))]), body)
-                    .await
-            }
-            Ok(None) => {
-                let reason =
-                    "the client was deleted, has a different logout URI now, or has no key that signs its tokens";
-                AttemptProgress::Finished(DeliveryOutcome::Rejected(reason.to_owned()), false)
-            }
-            Err(_) => {
-                self.back_off().await;
-                AttemptProgress::Skipped
-            }
-        }
-    }
-
-    async fn post(&self, url: &str, headers: HeaderMap, body: String) -> AttemptProgress {
+    pub(super) async fn post(&self, url: &str, headers: HeaderMap, body: String) -> AttemptProgress {
         let Some(permit) = self.claim().await else { return AttemptProgress::Skipped };
         let result = permit.post(&self.key.0, url, headers, Bytes::from(body)).await;
         AttemptProgress::Finished(webhook_outcome(result), true)
@@ -170,7 +138,7 @@ impl DeliveryAttempt<'_> {
     }
 
     /// Holds the connection slot for a while after a store error.
-    async fn back_off(&self) {
+    pub(super) async fn back_off(&self) {
         self.ctx.record_failure();
         let _ = timeout(STORE_ERROR_DELAY, self.dispatcher.stop.cancelled()).await;
     }

@@ -9,6 +9,7 @@ mod lanes;
 mod metrics;
 mod pool;
 mod rotation;
+mod send_logout;
 
 use std::time::{Duration, Instant};
 

@@ -1,8 +1,8 @@
 //! The job that delivers events to subscriptions (see [`woad_events`]). Each subscription has its own task, so that a
 //! slow receiver does not delay the others.
 
+mod outbound_scim;
 mod post_events;
-mod provision;
 mod scim_client;
 mod send;
 
@@ -16,7 +16,7 @@ use woad_http::WorkPacer;
 
 use super::{Job, JobContext};
 use crate::leadership::FenceError;
-use provision::ReconciliationState;
+use outbound_scim::ReconciliationState;
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::receivers";
@@ -101,7 +101,7 @@ async fn run_turn(
     let Some((events, target, now, last_event)) = loaded.await?.0 else { return Ok(false) };
     reconciliation.record_first_turn(last_event);
     let attempt = match target.kind {
-        SubscriptionKind::Scim => provision::run_turn(ctx, &target, now, &events, reconciliation).await?,
+        SubscriptionKind::Scim => outbound_scim::run_turn(ctx, &target, now, &events, reconciliation).await?,
         SubscriptionKind::Webhook | SubscriptionKind::Ssf => post_events::run_turn(ctx, &target, &events).await?,
     };
     if attempt.failure.is_some() {

@@ -19,19 +19,26 @@ fn replica_with_account(number: u8, row: Account) -> Replica {
     replica
 }
 
-fn sweep(replica: &Replica, number: u64, now: u64) -> Result<Option<wire::TxEntry>, AbortError> {
+fn sweep(replica: &Replica, number: u64, now_ms: u64) -> Result<Option<wire::TxEntry>, AbortError> {
     let tables = [TableDescriptor::for_table::<Accounts>()];
-    sweep::build_next_entry(&replica.snapshot(), &tables, 1, Timestamp(now), attempt(number), Timestamp(now + 1_000))
+    sweep::build_next_entry(
+        &replica.snapshot(),
+        &tables,
+        1,
+        Timestamp(now_ms),
+        attempt(number),
+        Timestamp(now_ms + 1_000),
+    )
 }
 
 #[test]
 fn record_is_live_until_the_millisecond_of_its_expiry() {
     let replica = replica_with_account(1, account_expiring_at("a", 2_000));
     assert!(replica.with_view(1_999, |view| view.get::<Accounts>(&key(1))).is_some());
-    for now in [2_000, 2_001] {
-        assert!(replica.with_view(now, |view| view.get::<Accounts>(&key(1))).is_none());
-        assert!(replica.with_view(now, |view| view.find::<ByEmail>(&(REALM.to_owned(), "a".to_owned()))).is_none());
-        assert!(replica.with_view(now, |view| view.all::<InRealm>(&(REALM.to_owned(),))).is_empty());
+    for now_ms in [2_000, 2_001] {
+        assert!(replica.with_view(now_ms, |view| view.get::<Accounts>(&key(1))).is_none());
+        assert!(replica.with_view(now_ms, |view| view.find::<ByEmail>(&(REALM.to_owned(), "a".to_owned()))).is_none());
+        assert!(replica.with_view(now_ms, |view| view.all::<InRealm>(&(REALM.to_owned(),))).is_empty());
     }
 }
 

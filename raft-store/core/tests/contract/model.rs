@@ -13,14 +13,14 @@ pub(crate) struct Model {
     pub(crate) last_uses: BTreeMap<u8, (u64, u64)>,
     pub(crate) markers: BTreeMap<u8, u64>,
     pub(crate) events: Vec<(u64, u8)>,
-    now: u64,
+    now_ms: u64,
     timestamp: u64,
 }
 
 impl Model {
-    /// Runs a script as the transaction at `index`. It is evaluated at `now` and commits at `timestamp`.
-    pub(crate) fn commit(&mut self, script: &Script, now: u64, timestamp: u64, index: u64) -> Vec<Observation> {
-        self.now = now;
+    /// Runs a script as the transaction at `index`. It is evaluated at `now_ms` and commits at `timestamp`.
+    pub(crate) fn commit(&mut self, script: &Script, now_ms: u64, timestamp: u64, index: u64) -> Vec<Observation> {
+        self.now_ms = now_ms;
         self.timestamp = timestamp;
         let observations = run_script(self, script).unwrap();
         let accounts = self.accounts.values_mut().map(|(_, revision)| revision);
@@ -38,19 +38,19 @@ impl Model {
     }
 
     /// Runs a script and discards its writes.
-    pub(crate) fn run_read_only(&self, script: &Script, now: u64) -> Vec<Observation> {
-        self.clone().commit(script, now, now, u64::MAX)
+    pub(crate) fn run_read_only(&self, script: &Script, now_ms: u64) -> Vec<Observation> {
+        self.clone().commit(script, now_ms, now_ms, u64::MAX)
     }
 
-    /// Returns the records that a reader sees at `now`.
-    pub(crate) fn visible_rows(&self, now: u64) -> Vec<AccountRow> {
-        Self { timestamp: now, ..self.clone() }.live_rows().collect()
+    /// Returns the records that a reader sees at `now_ms`.
+    pub(crate) fn visible_rows(&self, now_ms: u64) -> Vec<AccountRow> {
+        Self { timestamp: now_ms, ..self.clone() }.live_rows().collect()
     }
 
     /// Returns the live records. Expiry is checked at the commit timestamp for other transactions' records, and at the
     /// evaluation time for this transaction's own.
     fn live_rows(&self) -> impl Iterator<Item = AccountRow> + '_ {
-        let time_for = |revision| if revision == u64::MAX { self.now } else { self.timestamp };
+        let time_for = |revision| if revision == u64::MAX { self.now_ms } else { self.timestamp };
         let live = self
             .accounts
             .iter()
@@ -61,7 +61,7 @@ impl Model {
 
 impl ScriptTarget for Model {
     fn now(&self) -> u64 {
-        self.now
+        self.now_ms
     }
     fn get(&self, number: u8) -> Result<Option<AccountRow>, AbortError> {
         Ok(self.live_rows().find(|row| row.0.1 == number))

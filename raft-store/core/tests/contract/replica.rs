@@ -68,12 +68,12 @@ impl Replica {
     pub(crate) fn evaluate<A>(
         &self,
         number: u64,
-        now: u64,
+        now_ms: u64,
         deadline: u64,
         f: impl FnOnce(&mut Tx<'_>) -> Result<A, AbortError>,
     ) -> Result<(A, wire::TxEntry), AbortError> {
         let snapshot = self.kv.snapshot();
-        let mut tx = Tx::new(View::open(&snapshot, &PlainSealer, Timestamp(now))?);
+        let mut tx = Tx::new(View::open(&snapshot, &PlainSealer, Timestamp(now_ms))?);
         let result = f(&mut tx)?;
         let entry = tx.finish(attempt(number), Timestamp(deadline))?;
         Ok((result, wire::TxEntry::decode(entry.encode_to_vec().as_slice()).unwrap()))
@@ -83,28 +83,28 @@ impl Replica {
     pub(crate) fn build_entry<A>(
         &self,
         number: u64,
-        now: u64,
+        now_ms: u64,
         deadline: u64,
         f: impl FnOnce(&mut Tx<'_>) -> Result<A, AbortError>,
     ) -> wire::TxEntry {
-        self.evaluate(number, now, deadline, f).unwrap().1
+        self.evaluate(number, now_ms, deadline, f).unwrap().1
     }
 
     /// Reads the current state.
-    pub(crate) fn with_view<A>(&self, now: u64, f: impl FnOnce(&View<'_>) -> Result<A, AbortError>) -> A {
+    pub(crate) fn with_view<A>(&self, now_ms: u64, f: impl FnOnce(&View<'_>) -> Result<A, AbortError>) -> A {
         let snapshot = self.kv.snapshot();
-        f(&View::open(&snapshot, &PlainSealer, Timestamp(now)).unwrap()).unwrap()
+        f(&View::open(&snapshot, &PlainSealer, Timestamp(now_ms)).unwrap()).unwrap()
     }
 
-    /// Evaluates a transaction, gives it the timestamp `now` and applies it immediately.
+    /// Evaluates a transaction, gives it the timestamp `now_ms` and applies it immediately.
     pub(crate) fn commit<A>(
         &mut self,
         number: u64,
-        now: u64,
+        now_ms: u64,
         f: impl FnOnce(&mut Tx<'_>) -> Result<A, AbortError>,
     ) -> (A, AppliedEntry) {
-        let (result, mut entry) = self.evaluate(number, now, now + 5_000, f).unwrap();
-        entry.timestamp_ms = now;
+        let (result, mut entry) = self.evaluate(number, now_ms, now_ms + 5_000, f).unwrap();
+        entry.timestamp_ms = now_ms;
         let applied = self.apply_one(&entry);
         (result, applied)
     }

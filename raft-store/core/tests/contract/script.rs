@@ -8,7 +8,7 @@ use crate::tables::{
     REALM, key,
 };
 
-/// The fields of a new record. It expires `ttl` ms after the evaluation's `now`.
+/// The fields of a new record. It expires `ttl` ms after the evaluation's `now_ms`.
 #[derive(Clone, Debug)]
 pub(crate) struct AccountDraft {
     pub(crate) email: u8,
@@ -88,7 +88,7 @@ fn name(number: u8) -> String {
         .map_or_else(|| format!("n{number}"), |text| (*text).to_owned())
 }
 
-fn account(draft: &AccountDraft, now: u64) -> Account {
+fn account(draft: &AccountDraft, now_ms: u64) -> Account {
     let mut aliases: Vec<String> = draft.aliases.iter().map(|alias| name(*alias)).collect();
     aliases.dedup();
     Account {
@@ -96,7 +96,7 @@ fn account(draft: &AccountDraft, now: u64) -> Account {
         group: u32::from(draft.group),
         aliases,
         balance: u64::from(draft.balance),
-        expires_ms: draft.ttl.map(|ttl| now + u64::from(ttl)),
+        expires_ms: draft.ttl.map(|ttl| now_ms + u64::from(ttl)),
     }
 }
 
@@ -105,7 +105,7 @@ pub(crate) fn run_script<S: ScriptTarget>(target: &mut S, script: &[Command]) ->
 }
 
 fn run_command<S: ScriptTarget>(target: &mut S, command: &Command) -> Result<Observation, AbortError> {
-    let now = target.now();
+    let now_ms = target.now();
     Ok(match command {
         Command::Get(number) => Observation::Account(target.get(*number)?),
         Command::FindEmail(email) => Observation::Account(target.find_email(&name(*email))?),
@@ -115,8 +115,8 @@ fn run_command<S: ScriptTarget>(target: &mut S, command: &Command) -> Result<Obs
         Command::AllAliased => Observation::Accounts(target.aliased()?),
         Command::Marker(number) => Observation::Marker(target.marker(*number)?),
         Command::LastUse(number) => Observation::LastUse(target.last_use(*number)?),
-        Command::Insert(number, draft) => Observation::Write(target.insert(*number, account(draft, now))?),
-        Command::Put(number, draft) => Observation::Write(target.put(*number, account(draft, now))?),
+        Command::Insert(number, draft) => Observation::Write(target.insert(*number, account(draft, now_ms))?),
+        Command::Put(number, draft) => Observation::Write(target.put(*number, account(draft, now_ms))?),
         Command::Delete(number) => Observation::Deleted(target.delete(*number)?),
         Command::Pay(from, to) => match (target.get(*from)?, target.get(*to)?) {
             (Some((_, mut payer, _)), Some((_, mut payee, _))) if from != to => {
@@ -142,7 +142,7 @@ fn run_command<S: ScriptTarget>(target: &mut S, command: &Command) -> Result<Obs
         },
         Command::FirstOfGroup(number, draft) => {
             if target.in_group(u32::from(draft.group))?.is_empty() {
-                Observation::Write(target.insert(*number, account(draft, now))?)
+                Observation::Write(target.insert(*number, account(draft, now_ms))?)
             } else {
                 Observation::Nothing
             }

@@ -29,7 +29,7 @@ pub fn target(data: &[u8]) {
         }
     }
     let site = SiteContext {
-        now: certificate.not_before,
+        now_secs: certificate.not_before,
         holder: HOLDER_CERTIFICATE,
         lsc: Some("/CN=a\n/CN=b\n"),
         host: Some("a"),

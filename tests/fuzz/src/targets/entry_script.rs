@@ -48,8 +48,8 @@ fn arbitrary_revision(script: &mut InputScript<'_>, current_revision: u64) -> u6
     current_revision.saturating_sub(u64::from(script.next_below(4)))
 }
 
-fn arbitrary_guard(script: &mut InputScript<'_>, current_revision: u64, now: u64) -> guard::Kind {
-    let near = now.saturating_add(u64::from(script.next_byte())).saturating_sub(20);
+fn arbitrary_guard(script: &mut InputScript<'_>, current_revision: u64, now_ms: u64) -> guard::Kind {
+    let near = now_ms.saturating_add(u64::from(script.next_byte())).saturating_sub(20);
     match script.next_below(8) {
         0..3 => guard::Kind::Unchanged(KeyRevision {
             key: arbitrary_row_key(script),
@@ -66,20 +66,20 @@ fn arbitrary_guard(script: &mut InputScript<'_>, current_revision: u64, now: u64
     }
 }
 
-fn arbitrary_expiry(script: &mut InputScript<'_>, now: u64) -> u64 {
+fn arbitrary_expiry(script: &mut InputScript<'_>, now_ms: u64) -> u64 {
     match script.next_below(8) {
         0..4 => 0,
         4 => u64::MAX,
-        _ => now.saturating_add(u64::from(script.next_byte()) * 100),
+        _ => now_ms.saturating_add(u64::from(script.next_byte()) * 100),
     }
 }
 
-fn arbitrary_mutation(script: &mut InputScript<'_>, current_revision: u64, now: u64) -> mutation::Kind {
+fn arbitrary_mutation(script: &mut InputScript<'_>, current_revision: u64, now_ms: u64) -> mutation::Kind {
     match script.next_below(8) {
         0..3 => mutation::Kind::Put(Put {
             key: arbitrary_row_key(script),
             fields: script.next_bytes(6).to_vec(),
-            expires_ms: arbitrary_expiry(script, now),
+            expires_ms: arbitrary_expiry(script, now_ms),
         }),
         3 => mutation::Kind::Delete(arbitrary_row_key(script)),
         4 => mutation::Kind::IndexPut(IndexPut { key: arbitrary_index_key(script), record_key: vec![b'a'] }),
@@ -88,33 +88,33 @@ fn arbitrary_mutation(script: &mut InputScript<'_>, current_revision: u64, now: 
         _ => mutation::Kind::DeleteIf(DeleteIf {
             key: arbitrary_row_key(script),
             revision: arbitrary_revision(script, current_revision),
-            not_before_ms: now.saturating_sub(u64::from(script.next_byte())),
+            not_before_ms: now_ms.saturating_sub(u64::from(script.next_byte())),
             index_entries: (0..script.next_below(3)).map(|_| arbitrary_index_key(script)).collect(),
         }),
     }
 }
 
-fn arbitrary_entry(script: &mut InputScript<'_>, current_revision: u64, now: &mut u64) -> TxEntry {
+fn arbitrary_entry(script: &mut InputScript<'_>, current_revision: u64, now_ms: &mut u64) -> TxEntry {
     // Time mostly advances a little, sometimes beyond every retention period, and sometimes goes back.
-    *now = match script.next_below(16) {
-        0 => now.saturating_add(100_000),
-        1 => now.saturating_sub(50),
-        _ => now.saturating_add(u64::from(script.next_byte())),
+    *now_ms = match script.next_below(16) {
+        0 => now_ms.saturating_add(100_000),
+        1 => now_ms.saturating_sub(50),
+        _ => now_ms.saturating_add(u64::from(script.next_byte())),
     };
-    let guards = (0..script.next_below(3)).map(|_| Guard { kind: Some(arbitrary_guard(script, current_revision, *now)) }).collect();
+    let guards = (0..script.next_below(3)).map(|_| Guard { kind: Some(arbitrary_guard(script, current_revision, *now_ms)) }).collect();
     let mutations =
-        (0..script.next_below(4)).map(|_| Mutation { kind: Some(arbitrary_mutation(script, current_revision, *now)) }).collect();
+        (0..script.next_below(4)).map(|_| Mutation { kind: Some(arbitrary_mutation(script, current_revision, *now_ms)) }).collect();
     let audit = (0..script.next_below(2))
         .map(|_| AuditEvent { chain: "vo".into(), body: script.next_bytes(3).to_vec() })
         .collect();
     TxEntry {
         attempt: vec![script.next_below(24); 16],
-        deadline_ms: now.saturating_add(100).saturating_sub(u64::from(script.next_below(2)) * 200),
+        deadline_ms: now_ms.saturating_add(100).saturating_sub(u64::from(script.next_below(2)) * 200),
         level: if script.next_below(12) == 0 { 2 } else { 1 },
         guards,
         mutations,
         audit,
-        timestamp_ms: *now,
+        timestamp_ms: *now_ms,
         origin: 1,
     }
 }
@@ -152,9 +152,9 @@ fn check_sweep_terminates(replica: &mut Replica) {
 pub fn target(data: &[u8]) {
     let mut script = InputScript::new(data);
     let mut entries = Vec::new();
-let mut now = 1_000_000_u64;
+let mut now_ms = 1_000_000_u64;
     while !script.is_exhausted() && entries.len() < MAX_ENTRIES {
-        let entry = arbitrary_entry(&mut script, entries.len() as u64, &mut now);
+        let entry = arbitrary_entry(&mut script, entries.len() as u64, &mut now_ms);
         validate_entry(&entry, |table| table == TABLE).expect("a generated entry must be valid");
         entries.push(entry);
     }

@@ -177,11 +177,11 @@ fn the_weak_report_lists_a_registered_client_outside_its_pairwise_sector() {
 const ROLES: [&str; 3] = ["wiki/reader", "wiki/editor", "staff"];
 
 /// Attempts a change, which may be rejected.
-fn try_change(fixture: &Fixture, now: u64, operation: u8, first_index: u8, other: u8, hours: [u64; 2]) {
+fn try_change(fixture: &Fixture, now_ms: u64, operation: u8, first_index: u8, other: u8, hours: [u64; 2]) {
     let user = [MIRA, BEN][usize::from(first_index % 2)];
     let group = gid(other + 1);
     let role = role_name(ROLES[usize::from(other)]);
-    let [starts_ms, ends_ms] = hours.map(|hours| if hours < 2 { 0 } else { now + (hours - 1) * HOUR_MS });
+    let [starts_ms, ends_ms] = hours.map(|hours| if hours < 2 { 0 } else { now_ms + (hours - 1) * HOUR_MS });
     let validity = MembershipPeriod { starts_ms, ends_ms };
     let holder = if operation.is_multiple_of(2) { User(user) } else { Group(gid(first_index + 1)) };
     let _ = match operation {

@@ -19,9 +19,10 @@ use crate::message_id::derive_randomness;
 const RUN_INTERVAL_MS: u64 = 3_600_000;
 /// The number of users that are read at a time.
 const PAGE_SIZE: usize = 500;
-/// The maximum number of users that one batch scans, and the maximum that it notifies. Each email takes about ten of
-/// the 1024 mutations that a transaction may hold.
+/// The maximum number of users that one batch scans.
 const MAX_SCANNED: usize = 2_000;
+/// The maximum number of users that one batch notifies. Each email takes about ten of the 1024 mutations that a
+/// transaction may hold.
 const MAX_NOTIFIED: usize = 50;
 
 /// One batch of an AUP reminder run.
@@ -73,7 +74,7 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId) -> Result<Option<AupReminder
 fn current_run(
     aup: &AcceptableUsePolicy,
     previous_progress: Option<&ReminderProgress>,
-    now: u64,
+    now_ms: u64,
 ) -> Option<ReminderProgress> {
     let through_ms = match previous_progress {
         Some(running) if running.run_until_ms != 0 => return Some(running.clone()),
@@ -84,8 +85,8 @@ fn current_run(
     if aup.terms.validity_days == 0 && through_ms >= aup.terms.grace_until_ms {
         return None;
     }
-    let is_run_due = now >= through_ms.saturating_add(RUN_INTERVAL_MS) || aup.terms.effective_at_ms > through_ms;
-    is_run_due.then_some(ReminderProgress { sent_until_ms: through_ms, run_until_ms: now, last_user: Vec::new() })
+    let is_run_due = now_ms >= through_ms.saturating_add(RUN_INTERVAL_MS) || aup.terms.effective_at_ms > through_ms;
+    is_run_due.then_some(ReminderProgress { sent_until_ms: through_ms, run_until_ms: now_ms, last_user: Vec::new() })
 }
 
 fn find_due_notice(

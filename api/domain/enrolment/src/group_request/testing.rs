@@ -22,8 +22,9 @@ pub(crate) const MIRA: UserId = UserId([0xa4; 16]);
 pub(crate) const PAT: UserId = UserId([0xa5; 16]);
 const USERS: [(UserId, &str); 5] = [(ADA, "ada"), (MAX, "max"), (PETRA, "petra"), (MIRA, "mira"), (PAT, "pat")];
 
-/// The group `cms` and its subgroup `cms/prod`.
+/// The group `cms`.
 pub(crate) const CMS: GroupId = GroupId([0xb1; 16]);
+/// The subgroup `cms/prod`.
 pub(crate) const PROD: GroupId = GroupId([0xb2; 16]);
 /// A group without managers.
 pub(crate) const UNMANAGED: GroupId = GroupId([0xb3; 16]);

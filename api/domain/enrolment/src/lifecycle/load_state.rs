@@ -64,7 +64,7 @@ pub(super) fn for_user(
         last_seen.max(row.created_ms).max(row.status_changed_ms).max(known_since)
     };
     Ok(LifecycleState {
-        now: now.0,
+        now_ms: now.0,
         days,
         end_time_ms: row.end_time_ms,
         idle_since_ms,
@@ -93,7 +93,7 @@ pub(super) fn for_client(
     };
     let expires_automatically = last_seen.registration(id)?.is_some_and(|registration| registration.expires_at_ms != 0);
     Ok(LifecycleState {
-        now: read.now().0,
+        now_ms: read.now().0,
         days,
         end_time_ms: 0,
         idle_since_ms: row.last_used_ms.max(row.created_ms).max(row.status_changed_ms).max(known_since.0),

@@ -143,9 +143,9 @@ pub fn scan_clients(
 }
 
 impl<Id> LifecycleScanPage<Id> {
-    fn record(&mut self, subject: LifecycleSubject, state: LifecycleState, now: u64) {
+    fn record(&mut self, subject: LifecycleSubject, state: LifecycleState, now_ms: u64) {
         self.tally
-            .count(state.expiry.is_some_and(|expiry| expiry.needs_approval_by(now.saturating_add(RUN_WINDOW_MS))));
+            .count(state.expiry.is_some_and(|expiry| expiry.needs_approval_by(now_ms.saturating_add(RUN_WINDOW_MS))));
         let approved = state.expiry.is_some_and(|expiry| expiry.approved);
         self.due.extend(state.next_action().map(|action| DueAction { subject, action, approved }));
     }

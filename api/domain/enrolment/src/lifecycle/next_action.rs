@@ -102,7 +102,7 @@ impl ExpiryState {
 /// The lifecycle facts about a user's account or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct LifecycleState {
-    pub(super) now: u64,
+    pub(super) now_ms: u64,
     pub(super) days: LifecycleDays,
     /// The end time in ms; zero if there is none.
     pub(super) end_time_ms: u64,
@@ -123,13 +123,13 @@ impl LifecycleState {
         if self.is_exempt {
             return cancel;
         }
-        if has_end && self.end_time_ms <= self.now {
+        if has_end && self.end_time_ms <= self.now_ms {
             return self.next_action_for(ExpiryCause::EndTime);
         }
         let is_unused =
-            self.days.unused_days != 0 && self.idle_since_ms + u64::from(self.days.unused_days) * DAY_MS <= self.now;
+            self.days.unused_days != 0 && self.idle_since_ms + u64::from(self.days.unused_days) * DAY_MS <= self.now_ms;
         let expires_soon =
-            has_end && self.end_time_ms - self.now <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
+            has_end && self.end_time_ms - self.now_ms <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
         match self.expiry.map(|expiry_state| (expiry_state.stage, expiry_state.cause)) {
             Some((_, ExpiryCause::Unused)) if self.days.unused_days != 0 && (is_unused || !self.is_usable) => {
                 self.next_action_for(ExpiryCause::Unused)
@@ -189,7 +189,7 @@ mod tests {
 
     const NOW: u64 = 1_000 * DAY_MS;
     const DEFAULT_STATE: LifecycleState = LifecycleState {
-        now: NOW,
+        now_ms: NOW,
         days: LifecycleDays { grace_days: 7, removal_days: 30, unused_days: 0 },
         end_time_ms: 0,
         idle_since_ms: NOW,

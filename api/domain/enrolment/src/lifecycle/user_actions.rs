@@ -29,7 +29,7 @@ struct NextStage {
 fn plan_stage(
     action: LifecycleAction,
     days: LifecycleDays,
-    now: u64,
+    now_ms: u64,
     realm: &StoredRecord<Realms>,
     account: &StoredRecord<Users>,
 ) -> Option<NextStage> {
@@ -45,7 +45,7 @@ fn plan_stage(
             email: Some((EmailKind::AccountExpiring, template_values(format_last_day(end_ms)))),
         },
         LifecycleAction::Warn(cause) => {
-            let until_ms = now + days.grace_ms(cause);
+            let until_ms = now_ms + days.grace_ms(cause);
             let until = format_last_full_day(until_ms);
             let content = match cause {
                 ExpiryCause::EndTime => (EmailKind::AccountInGrace, template_values(until)),
@@ -59,7 +59,7 @@ fn plan_stage(
             NextStage { stage: ExpiryStage::PendingSuspension, cause, until_ms, email: Some(content) }
         }
         LifecycleAction::Suspend(cause) | LifecycleAction::AnnounceRemoval(cause) => {
-            let until_ms = Some(days.removal_ms()).filter(|ms| *ms != 0).map(|ms| now + ms);
+            let until_ms = Some(days.removal_ms()).filter(|ms| *ms != 0).map(|ms| now_ms + ms);
             let stage = if until_ms.is_some() { ExpiryStage::PendingRemoval } else { ExpiryStage::Suspended };
             let unused = cause == ExpiryCause::Unused;
             let values =
@@ -99,10 +99,10 @@ pub(super) fn apply(
         update_stage_labels(tx, realm, &account, expiry.as_ref(), caller)?;
         return Ok(Ok(true));
     }
-    let now = tx.now().0;
+    let now_ms = tx.now().0;
     let recipient = EmailRecipient::from_user(&account.row);
     let topic = format!("end {id}");
-    let Some(mut next_stage) = plan_stage(action, state.days, now, realm, &account) else {
+    let Some(mut next_stage) = plan_stage(action, state.days, now_ms, realm, &account) else {
         if action == LifecycleAction::Cancel {
             expiry::delete(tx, &realm.key, LifecycleSubject::User(id))?;
             update_stage_labels(tx, realm, &account, None, caller)?;
@@ -137,7 +137,7 @@ pub(super) fn apply(
             Err(UserStatusError::NotFound | UserStatusError::ManagedBySource(_)) => return Ok(Ok(false)),
         }
     }
-    let expiry = ExpiryState::new(next_stage.stage, next_stage.cause, now).with_notice(next_stage.until_ms, message);
+    let expiry = ExpiryState::new(next_stage.stage, next_stage.cause, now_ms).with_notice(next_stage.until_ms, message);
     update_stage_labels(tx, realm, &account, Some(&expiry), caller)?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExpiryStates>((realm.key.clone(), LifecycleSubject::User(id)), expiry)?;

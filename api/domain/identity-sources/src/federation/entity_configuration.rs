@@ -42,7 +42,7 @@ pub fn generate_client_key() -> Option<Zeroizing<String>> {
 
 /// Converts an authorization request's query for automatic registration. All parameters go into a signed request object
 /// with this `jti`, and those that OAuth 2.0 requires are repeated in the query.
-pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str, now: u64) -> String {
+pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str, now_secs: u64) -> String {
     let to_claim_value =
         |name: &str, value: &str| if name == "max_age" { json!(value.parse::<u32>().ok()) } else { json!(value) };
     let pairs = form_urlencoded::parse(query.as_bytes());
@@ -53,8 +53,8 @@ pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str
         ("iss", json!(client_id)),
         ("aud", json!(issuer)),
         ("jti", json!(jti)),
-        ("iat", json!(now)),
-        ("exp", json!(now + 300)),
+        ("iat", json!(now_secs)),
+        ("exp", json!(now_secs + 300)),
     ];
     claims.extend(jwt_claims.map(|(name, value)| (name.to_owned(), value)));
     let object =
@@ -96,7 +96,7 @@ fn build_relying_party_metadata(realm: &StoredRecord<Realms>, sources: &[SourceC
 /// When storage fails, or this node is sealed.
 pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &EntityKey) -> Result<Value, AbortError> {
     let row = &realm.row;
-    let now = read.now().seconds();
+    let now_secs = read.now().seconds();
     let mut metadata =
         JsonObject::from_iter([("federation_entity".to_owned(), json!({ "organization_name": row.display_name }))]);
     if !row.federation_anchors.is_empty()
@@ -119,7 +119,7 @@ pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &Entity
     let trust_mark_entry =
         |trust_mark| json!({ "trust_mark_type": trust_mark_type(trust_mark), "trust_mark": trust_mark });
     let mut claims = json!({
-        "iss": row.issuer, "sub": row.issuer, "iat": now, "exp": now + LIFETIME_SECONDS, "jwks": { "keys": [key.to_public_jwk()] }, "metadata": metadata,
+        "iss": row.issuer, "sub": row.issuer, "iat": now_secs, "exp": now_secs + LIFETIME_SECONDS, "jwks": { "keys": [key.to_public_jwk()] }, "metadata": metadata,
         "authority_hints": row.federation_authorities.split_whitespace().collect::<Vec<_>>(),
         "trust_marks": row.federation_trust_marks.split_whitespace().map(trust_mark_entry).collect::<Vec<_>>(),
     });

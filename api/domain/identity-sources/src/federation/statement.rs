@@ -75,9 +75,9 @@ pub(super) fn is_signed_by(keys: &KeySet, jwt: &str, typ: &str) -> bool {
 
 /// Returns the expiry time if a JWT with these `iat` and `exp` values is currently valid.
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the casts saturate")]
-pub(super) fn expiry_if_current(issued_at: Option<f64>, expires_at: Option<f64>, now: u64) -> Option<u64> {
+pub(super) fn expiry_if_current(issued_at: Option<f64>, expires_at: Option<f64>, now_secs: u64) -> Option<u64> {
     let expires_at = expires_at.map_or(u64::MAX, |expires_at| expires_at as u64);
-    (issued_at? as u64 <= now + LEEWAY_SECONDS && now < expires_at).then_some(expires_at)
+    (issued_at? as u64 <= now_secs + LEEWAY_SECONDS && now_secs < expires_at).then_some(expires_at)
 }
 
 impl EntityStatement {
@@ -85,12 +85,12 @@ impl EntityStatement {
     ///
     /// # Errors
     /// A description of why the statement is invalid.
-    pub fn parse(jwt: &str, now: u64) -> Result<Self, String> {
+    pub fn parse(jwt: &str, now_secs: u64) -> Result<Self, String> {
         let claims = decode_unverified::<StatementClaims>(jwt.trim())
             .filter(|claims| is_entity_id(&claims.iss) && is_entity_id(&claims.sub));
         let claims = claims.ok_or("the document is not an entity statement whose iss and sub are https URLs")?;
         let describe_error = |reason| format!("the statement of {} about {} {reason}", claims.iss, claims.sub);
-        let expires_at = claims.exp.and_then(|_| expiry_if_current(claims.iat, claims.exp, now));
+        let expires_at = claims.exp.and_then(|_| expiry_if_current(claims.iat, claims.exp, now_secs));
         let expires_at =
             expires_at.ok_or_else(|| describe_error("has expired, is not valid yet, or lacks iat or exp"))?;
         let keys = KeySet::parse(&claims.jwks.to_string()).map_err(|_| describe_error("has no public key in jwks"))?;
@@ -105,8 +105,8 @@ impl EntityStatement {
     ///
     /// # Errors
     /// A description of why the configuration is invalid.
-    pub fn parse_configuration(jwt: &str, now: u64) -> Result<Self, String> {
-        let statement = Self::parse(jwt, now)?;
+    pub fn parse_configuration(jwt: &str, now_secs: u64) -> Result<Self, String> {
+        let statement = Self::parse(jwt, now_secs)?;
         if statement.claims.iss != statement.claims.sub {
             return Err(format!("the statement of {} is not about itself", statement.claims.iss));
         }
@@ -140,10 +140,11 @@ impl EntityStatement {
 
     /// Returns whether this statement is addressed only to the entity `id` and was issued within the last hour.
     #[must_use]
-    pub fn is_recent_request_for(&self, id: &str, now: u64) -> bool {
+    pub fn is_recent_request_for(&self, id: &str, now_secs: u64) -> bool {
         let audience = self.claims.aud.as_array().map_or(std::slice::from_ref(&self.claims.aud), Vec::as_slice);
         audience == [id]
-            && expiry_if_current(self.claims.iat, self.claims.iat.map(|issued_at| issued_at + 3600.0), now).is_some()
+            && expiry_if_current(self.claims.iat, self.claims.iat.map(|issued_at| issued_at + 3600.0), now_secs)
+                .is_some()
     }
 
     /// Returns the URL at which the subject publishes its statement about a subordinate.

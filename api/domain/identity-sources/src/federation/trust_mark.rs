@@ -35,20 +35,20 @@ pub struct TrustMark {
 
 /// Returns the unverified claims and the expiry time of a JWT, if it has this trust mark type and subject and is
 /// currently valid.
-fn parse_current_claims(jwt: &str, mark_type: &str, subject: &str, now: u64) -> Option<(TrustMarkClaims, u64)> {
+fn parse_current_claims(jwt: &str, mark_type: &str, subject: &str, now_secs: u64) -> Option<(TrustMarkClaims, u64)> {
     let claims = decode_unverified::<TrustMarkClaims>(jwt)
         .filter(|claims| claims.trust_mark_type == mark_type && claims.sub == subject)?;
-    expiry_if_current(claims.iat, claims.exp, now).map(|expires_at| (claims, expires_at))
+    expiry_if_current(claims.iat, claims.exp, now_secs).map(|expires_at| (claims, expires_at))
 }
 
 impl TrustChain {
     /// Returns the leaf's trust marks of one type. If the trust anchor lists no issuers for the type, only the anchor
     /// may issue it.
     #[must_use]
-    pub fn trust_marks(&self, mark_type: &str, now: u64) -> Vec<TrustMark> {
+    pub fn trust_marks(&self, mark_type: &str, now_secs: u64) -> Vec<TrustMark> {
         let anchor = &self.anchor.claims;
         let parse_mark = |text: &str| {
-            let (claims, mut expires_at) = parse_current_claims(text, mark_type, self.leaf.subject(), now)?;
+            let (claims, mut expires_at) = parse_current_claims(text, mark_type, self.leaf.subject(), now_secs)?;
             let issuers = anchor.trust_mark_issuers.get(mark_type);
             issuers
                 .map_or(claims.iss == anchor.sub, |list| list.is_empty() || list.contains(&claims.iss))
@@ -56,7 +56,7 @@ impl TrustChain {
             if let Some(owner) = anchor.trust_mark_owners.get(mark_type) {
                 let jwt = claims.delegation.as_ref()?;
                 let keys = KeySet::parse(&owner.get("jwks")?.to_string()).ok()?;
-                let (delegation, delegation_expires_at) = parse_current_claims(jwt, mark_type, &claims.iss, now)?;
+                let (delegation, delegation_expires_at) = parse_current_claims(jwt, mark_type, &claims.iss, now_secs)?;
                 (*owner.get("sub")? == delegation.iss && is_signed_by(&keys, jwt, "trust-mark-delegation+jwt"))
                     .then_some(())?;
                 expires_at = expires_at.min(delegation_expires_at);

@@ -86,7 +86,7 @@ fn is_valid_subject(subject: &str) -> bool {
     subject.trim() == subject && text::validate(subject, 1, limits::IDENTITY).is_ok()
 }
 
-/// Verifies the ID token that a provider returned for this sign-in's authorization code. `now` is in seconds.
+/// Verifies the ID token that a provider returned for this sign-in's authorization code.
 ///
 /// # Errors
 /// See [`UpstreamIdTokenError`].
@@ -95,7 +95,7 @@ pub fn verify_id_token(
     login_state: &UpstreamLoginState,
     token: &str,
     keys: &KeySet,
-    now: u64,
+    now_secs: u64,
 ) -> Result<UpstreamIdentity, UpstreamIdTokenError> {
     let algorithms: Vec<AssertionAlg> =
         source.items(identity_source::ALGORITHMS).filter_map(AssertionAlg::from_name).collect();
@@ -113,14 +113,14 @@ pub fn verify_id_token(
     let claimed = Claims::from_json(&claims);
     let audiences = claimed.get_all("aud").unwrap_or_default();
     let to_float = |seconds: u64| f64::from(u32::try_from(seconds).unwrap_or(u32::MAX));
-    let now = to_float(now);
+    let now_secs = to_float(now_secs);
     let min_auth_time = login_state.min_auth_time.map(to_float);
     let checks = [
         ("aud", audiences.iter().any(|audience| audience == client)),
         ("azp", string_claim("azp").map_or(audiences.len() == 1, |party| party == client)),
-        ("exp", time_claim("exp").is_some_and(|expires_at| now < expires_at + LEEWAY_SECONDS)),
-        ("iat", time_claim("iat").is_some_and(|issued_at| issued_at <= now + LEEWAY_SECONDS)),
-        ("nbf", time_claim("nbf").is_none_or(|not_before| not_before <= now + LEEWAY_SECONDS)),
+        ("exp", time_claim("exp").is_some_and(|expires_at| now_secs < expires_at + LEEWAY_SECONDS)),
+        ("iat", time_claim("iat").is_some_and(|issued_at| issued_at <= now_secs + LEEWAY_SECONDS)),
+        ("nbf", time_claim("nbf").is_none_or(|not_before| not_before <= now_secs + LEEWAY_SECONDS)),
         (
             "nonce",
             string_claim("nonce").is_some_and(|nonce| nonce.as_bytes().ct_eq(login_state.nonce().as_bytes()).into()),

@@ -199,7 +199,7 @@ impl UpstreamLoginState {
         source: &SourceConfig,
         metadata: &ProviderMetadata,
         destination: &str,
-        now: u64,
+        now_secs: u64,
     ) -> String {
         let mut state = self.derive("state");
         if self.return_to != destination {
@@ -225,7 +225,7 @@ impl UpstreamLoginState {
         let endpoint = &metadata.authorization_endpoint;
         let mut query = query.finish();
         if entity_configuration::is_federated(source) {
-            query = entity_configuration::build_signed_request(source, &query, &self.derive("request"), now);
+            query = entity_configuration::build_signed_request(source, &query, &self.derive("request"), now_secs);
         }
         format!("{endpoint}{}{query}", if endpoint.contains('?') { '&' } else { '?' })
     }

@@ -53,7 +53,7 @@ fn build_claims(source: &SourceConfig, idp: &SamlIdp, assertion: &VerifiedAssert
     let name = find_identifier(assertion, "nameID").map(|(_, value)| value);
     let extra_claims = [
         ("idpEntityId", json!(assertion.issuer)),
-        ("authnContextClassRef", json!(assertion.context)),
+        ("authnContextClassRef", json!(assertion.authn_context_class)),
         ("nameID", json!(name)),
     ];
     claims.extend(extra_claims.map(|(name, value)| (name.to_owned(), value)));
@@ -100,7 +100,7 @@ pub fn map_assertion(
     let claims = build_claims(source, idp, assertion);
     let attributes =
         SourceAttributes { id: Some(id), claims: Claims::from_json(&claims), ..SourceAttributes::default() };
-    let used_mfa = source.items(identity_source::SECOND_FACTOR).any(|class| class == assertion.context);
+    let used_mfa = source.items(identity_source::SECOND_FACTOR).any(|class| class == assertion.authn_context_class);
     Ok((
         UpstreamIdentity {
             account: to_identity(first),

@@ -40,9 +40,9 @@ pub fn is_listed(source: &SourceConfig, entity_id: &str) -> bool {
     listed.is_empty() || listed.lines().any(|line| line == entity_id)
 }
 
-fn is_eligible(source: &SourceConfig, idp: &SamlIdp, now: u64) -> bool {
+fn is_eligible(source: &SourceConfig, idp: &SamlIdp, now_secs: u64) -> bool {
     is_listed(source, &idp.entity_id)
-        && idp.valid_until.is_none_or(|expiry| expiry > now)
+        && idp.valid_until.is_none_or(|expiry| expiry > now_secs)
         && source
             .items(identity_source::CATEGORIES)
             .all(|word| idp.categories.iter().any(|uri| uri == category_uri(word)))

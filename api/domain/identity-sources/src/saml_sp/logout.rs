@@ -43,7 +43,7 @@ pub fn build_request_url(
     idp: &SamlIdp,
     idp_session: &SamlIdpSession,
     id: &str,
-    now: u64,
+    now_secs: u64,
 ) -> Option<String> {
     let SamlIdpSession { name_id: value, format, name_qualifier, sp_name_qualifier, session_index: index, .. } =
         idp_session.clone();
@@ -51,6 +51,6 @@ pub fn build_request_url(
         &NameId { value, format, name_qualifier, sp_name_qualifier },
         &index,
         id,
-        now,
+        now_secs,
     )
 }

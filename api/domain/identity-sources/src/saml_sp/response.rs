@@ -87,11 +87,12 @@ impl VerifiedResponse {
     pub fn validate(&self, source: &SourceConfig, login_state: &UpstreamLoginState) -> Result<(), CallbackError> {
         let assertion = &self.assertion;
         let contexts = source.text(identity_source::AUTHN_CONTEXTS);
-        if !bool::from(assertion.request.as_bytes().ct_eq(login_state.request_id(&assertion.issuer).as_bytes())) {
+        if !bool::from(assertion.in_response_to.as_bytes().ct_eq(login_state.request_id(&assertion.issuer).as_bytes()))
+        {
             Err(CallbackError::StateMismatch)
         } else if login_state.min_auth_time.is_some_and(|time| !assertion.is_authenticated_since(time)) {
             Err(CallbackError::NotReauthenticated)
-        } else if !contexts.is_empty() && !contexts.split(' ').any(|class| class == assertion.context) {
+        } else if !contexts.is_empty() && !contexts.split(' ').any(|class| class == assertion.authn_context_class) {
             Err(CallbackError::AuthnContextMismatch)
         } else {
             Ok(())

@@ -68,7 +68,7 @@ pub fn build_sign_in_url(
     idp: &SamlIdp,
     login_state: &UpstreamLoginState,
     destination: &str,
-    now: u64,
+    now_secs: u64,
 ) -> String {
     let request = AuthnRequest {
         id: &login_state.request_id(&idp.entity_id),
@@ -81,5 +81,5 @@ pub fn build_sign_in_url(
         authn_contexts: source.items(identity_source::AUTHN_CONTEXTS).collect(),
         relay_state: if login_state.continuation("") == destination { "" } else { destination },
     };
-    sp.build_sign_in_url(idp, &request, now)
+    sp.build_sign_in_url(idp, &request, now_secs)
 }

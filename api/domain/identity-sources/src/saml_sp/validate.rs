@@ -15,14 +15,14 @@ const MAX_DOCUMENT_BYTES: usize = 128 * 1024;
 const MAX_FEEDS: usize = 100;
 
 /// Validates the `metadata` setting on its own.
-pub(crate) fn validate_metadata(document: &str, now: u64) -> Result<(), InvalidSettingError> {
+pub(crate) fn validate_metadata(document: &str, now_secs: u64) -> Result<(), InvalidSettingError> {
     if document.len() > MAX_DOCUMENT_BYTES {
         return Err(InvalidSettingError::new(
             identity_source::METADATA,
             "must be at most 128 KiB: use metadata_urls for larger documents",
         ));
     }
-    metadata::parse_single_idp(document.as_bytes(), now)
+    metadata::parse_single_idp(document.as_bytes(), now_secs)
         .map(drop)
         .map_err(|reason| InvalidSettingError::new(identity_source::METADATA, reason))
 }

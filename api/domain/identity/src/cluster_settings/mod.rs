@@ -43,7 +43,7 @@ pub fn load_latest_version(read: &impl Read) -> Result<Option<StoredRecord<Lates
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_previous(read: &impl Read, version: u64) -> Result<Option<ClusterSettings>, AbortError> {
+pub fn load_earlier_version(read: &impl Read, version: u64) -> Result<Option<ClusterSettings>, AbortError> {
     read.get::<PreviousSettings>(&version)?.map(|former| former.row.settings()).transpose()
 }
 

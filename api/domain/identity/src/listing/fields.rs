@@ -6,8 +6,9 @@ use crate::text::fold;
 use crate::users::group::Groups;
 use crate::users::user::{Authority, Label, UserStatus, Users};
 
-/// The encoded values of the active flag. Suspended users sort first.
+/// The encoded active flag of an active user.
 pub(super) const ACTIVE: &[u8] = b"1";
+/// The encoded active flag of a suspended user, which sorts first.
 const SUSPENDED: &[u8] = b"0";
 /// The latest time that [`encode_timestamp`] can encode.
 const LATEST_MS: u64 = (1 << 48) - 1;

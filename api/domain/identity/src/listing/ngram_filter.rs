@@ -17,9 +17,9 @@ const BUCKETS: usize = 512;
 /// The number of buckets for a label or an authority. Such a value is not split into n-grams, and a single bucket would
 /// let a tenth of all rows pass.
 const BUCKETS_PER_VALUE: u8 = 4;
-/// The maximum number of buckets computed for a search text, and the number of those that are checked. Checking more
-/// excludes no further rows.
+/// The maximum number of buckets computed for a search text.
 const MAX_TEXT_BUCKETS: usize = 50;
+/// The maximum number of buckets that are checked. Checking more excludes no further rows.
 const MAX_CHECKED_BUCKETS: usize = 4;
 
 /// The buckets that matching rows must be in.

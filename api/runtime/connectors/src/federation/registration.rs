@@ -48,7 +48,7 @@ async fn resolve_and_register(
     services: &Services,
     (context, realm): RealmContext<'_>,
     id: &ClientId,
-    now: u64,
+    now_secs: u64,
     request: Option<(EntityStatement, String)>,
 ) -> Result<(ResolvedEntity, RegisteredClient, ClientSecret), FederationRegistrationError> {
     let outgoing = services.outgoing.as_deref().ok_or_else(|| {
@@ -61,7 +61,7 @@ async fn resolve_and_register(
         entity_type: RELYING_PARTY_ENTITY_TYPE,
         trust_marks: &realm.row.federation_required_marks,
     };
-    let resolved = TrustChainResolver::new(outgoing, RequestPurpose::ClientKeys, "", now)
+    let resolved = TrustChainResolver::new(outgoing, RequestPurpose::ClientKeys, "", now_secs)
         .resolve(id.as_str(), configuration, requirements)
         .await
         .map_err(FederationRegistrationError::InvalidTrustChain)?;
@@ -133,12 +133,12 @@ pub async fn register_explicitly(
     (context, realm): RealmContext<'_>,
     statement: &str,
 ) -> Result<Value, FederationRegistrationError> {
-    let now =
+    let now_secs =
         services.store.view(&context.store_request(), Freshness::Local, |view| Ok(view.now().seconds())).await?.value;
-    let configuration =
-        EntityStatement::parse_configuration(statement, now).map_err(FederationRegistrationError::InvalidRequest)?;
+    let configuration = EntityStatement::parse_configuration(statement, now_secs)
+        .map_err(FederationRegistrationError::InvalidRequest)?;
     let issuer = &realm.row.issuer;
-    if !configuration.is_recent_request_for(issuer, now) {
+    if !configuration.is_recent_request_for(issuer, now_secs) {
         return Err(FederationRegistrationError::InvalidRequest(format!(
             "the request must have {issuer} as its aud, and an iat within the last hour"
         )));
@@ -150,7 +150,7 @@ pub async fn register_explicitly(
     let name = BASE64_URL_SAFE_NO_PAD
         .encode(digest(&SHA256, statement.rsplit_once('.').unwrap_or_default().0.trim().as_bytes()));
     let (resolved, registered, secret) =
-        resolve_and_register(services, (context, realm), &id, now, Some((configuration, name))).await?;
+        resolve_and_register(services, (context, realm), &id, now_secs, Some((configuration, name))).await?;
     let client = &registered.client;
     let mut metadata = resolved.metadata;
     let expires_at = client.trust_chain_ends_ms.unwrap_or_default() / 1000;
@@ -168,7 +168,7 @@ pub async fn register_explicitly(
             .map(|(name, value)| (name.to_owned(), value)),
     );
     Ok(json!({
-        "iss": issuer, "sub": id.as_str(), "aud": id.as_str(), "iat": now, "exp": expires_at, "metadata": { RELYING_PARTY_ENTITY_TYPE: metadata },
+        "iss": issuer, "sub": id.as_str(), "aud": id.as_str(), "iat": now_secs, "exp": expires_at, "metadata": { RELYING_PARTY_ENTITY_TYPE: metadata },
         "trust_anchor": resolved.chain.anchor(), "authority_hints": [resolved.chain.superior()],
         // INDIGO IAM uses this spelling.
         "trust-anchor": resolved.chain.anchor(),

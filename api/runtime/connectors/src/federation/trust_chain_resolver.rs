@@ -64,19 +64,24 @@ pub(crate) struct TrustChainResolver<'a> {
     purpose: RequestPurpose,
     /// CA certificates in PEM that are trusted for HTTPS in addition to the node's.
     ca_certificates_pem: &'a str,
-    now: u64,
+    now_secs: u64,
     fetched: HashMap<String, Result<String, String>>,
     /// The reasons that the paths tried so far failed.
     failure_reasons: Vec<String>,
 }
 
 impl<'a> TrustChainResolver<'a> {
-    pub(crate) fn new(outgoing: &'a OutgoingClient, purpose: RequestPurpose, certificates: &'a str, now: u64) -> Self {
+    pub(crate) fn new(
+        outgoing: &'a OutgoingClient,
+        purpose: RequestPurpose,
+        certificates: &'a str,
+        now_secs: u64,
+    ) -> Self {
         Self {
             outgoing,
             purpose,
             ca_certificates_pem: certificates,
-            now,
+            now_secs,
             fetched: HashMap::new(),
             failure_reasons: Vec::new(),
         }
@@ -116,7 +121,8 @@ impl<'a> TrustChainResolver<'a> {
     }
 
     async fn fetch_configuration(&mut self, id: &str) -> Result<EntityStatement, String> {
-        let statement = EntityStatement::parse_configuration(&self.fetch(&configuration_url(id)).await?, self.now)?;
+        let statement =
+            EntityStatement::parse_configuration(&self.fetch(&configuration_url(id)).await?, self.now_secs)?;
         if statement.subject() == id {
             Ok(statement)
         } else {
@@ -136,7 +142,7 @@ impl<'a> TrustChainResolver<'a> {
         let url =
             configuration.fetch_url(statements.last().map_or(search.configuration.subject(), EntityStatement::issuer));
         let url = url.ok_or_else(|| format!("{superior} has no federation_fetch_endpoint"))?;
-        statements.push(EntityStatement::parse(&self.fetch(&url).await?, self.now)?);
+        statements.push(EntityStatement::parse(&self.fetch(&url).await?, self.now_secs)?);
         if statements.len() <= MAX_INTERMEDIATES {
             let is_new = |id: &&str| *id != superior && statements.iter().all(|below| below.subject() != *id);
             let capacity = MAX_PATHS.saturating_sub(search.paths_tried + search.paths.len());
@@ -169,7 +175,7 @@ impl<'a> TrustChainResolver<'a> {
     /// Returns the expiry of the entity's trust mark of this type, if it has one whose issuer is under the same trust
     /// anchor.
     async fn find_trust_mark_expiry(&mut self, chain: &TrustChain, kind: &str, anchors: &[TrustAnchor]) -> Option<u64> {
-        for trust_mark in chain.trust_marks(kind, self.now) {
+        for trust_mark in chain.trust_marks(kind, self.now_secs) {
             if chain.has_issued(&trust_mark) {
                 return Some(trust_mark.expires_at);
             }

@@ -51,8 +51,12 @@ fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
     Some(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(signature)))
 }
 
-/// Returns the `Authorization` header and the form parameters for client authentication. `now` is in seconds.
-fn build_credentials(source: &SourceConfig, audience: &str, now: u64) -> Result<(String, FormParams), ConnectorError> {
+/// Returns the `Authorization` header and the form parameters for client authentication.
+fn build_credentials(
+    source: &SourceConfig,
+    audience: &str,
+    now_secs: u64,
+) -> Result<(String, FormParams), ConnectorError> {
     let id = source.text(setting::CLIENT_ID);
     let secret = source.secret(setting::CLIENT_SECRET);
     let reason = "must be an RSA or P-256 private key in PEM (PKCS 8) format".to_owned();
@@ -68,15 +72,19 @@ fn build_credentials(source: &SourceConfig, audience: &str, now: u64) -> Result<
                 client_id,
                 (
                     "client_secret",
-                    sign(json!({ "iss": team, "sub": id, "aud": apple, "iat": now, "exp": now + JWT_LIFETIME_SECS }))?,
+                    sign(json!({
+                        "iss": team, "sub": id, "aud": apple,
+                        "iat": now_secs, "exp": now_secs + JWT_LIFETIME_SECS
+                    }))?,
                 ),
             ]
         }
         "private-key" | "federation" => {
             let jti = uuid::Uuid::new_v4().to_string();
-            let assertion = sign(
-                json!({ "iss": id, "sub": id, "aud": audience, "jti": jti, "iat": now, "exp": now + JWT_LIFETIME_SECS }),
-            )?;
+            let assertion = sign(json!({
+                "iss": id, "sub": id, "aud": audience, "jti": jti,
+                "iat": now_secs, "exp": now_secs + JWT_LIFETIME_SECS
+            }))?;
             let kind = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer".to_owned();
             vec![client_id, ("client_assertion_type", kind), ("client_assertion", assertion)]
         }
@@ -102,9 +110,9 @@ impl SourceConnector {
         url: &str,
         audience: &str,
         form: &[(&str, &str)],
-        now: u64,
+        now_secs: u64,
     ) -> Result<Map<String, Value>, ConnectorError> {
-        let (authorization, credential_params) = build_credentials(self.source(), audience, now)?;
+        let (authorization, credential_params) = build_credentials(self.source(), audience, now_secs)?;
         let authorization = Zeroizing::new(authorization);
         let form = Serializer::new(String::new()).extend_pairs(form).extend_pairs(credential_params).finish();
         let response = self

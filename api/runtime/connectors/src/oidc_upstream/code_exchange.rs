@@ -38,14 +38,14 @@ impl SourceConnector {
         }
     }
 
-    /// Redeems an authorization code. `now` is in seconds.
+    /// Redeems an authorization code.
     pub(super) async fn exchange_code(
         &self,
         metadata: &ProviderMetadata,
         login_state: &UpstreamLoginState,
         code: &str,
         redirect_uri: &str,
-        now: u64,
+        now_secs: u64,
     ) -> Result<UpstreamIdentity, UpstreamLoginError> {
         let source = self.source();
         let verifier = login_state.code_verifier();
@@ -56,7 +56,7 @@ impl SourceConnector {
             ("redirect_uri", redirect_uri),
             ("code_verifier", &verifier),
         ];
-        let tokens = self.post(url, url, &form, now).await?;
+        let tokens = self.post(url, url, &form, now_secs).await?;
         if source.kind == SourceKind::OAuth2 {
             let identity = self
                 .fetch_userinfo(&metadata.userinfo_endpoint, &tokens)
@@ -67,14 +67,14 @@ impl SourceConnector {
             })?);
         }
         let token = required_field(&tokens, "id_token")?;
-        let mut identity = match self.cached_keys().map(|keys| verify_id_token(source, login_state, token, &keys, now))
-        {
-            // The provider may have rotated its keys.
-            None | Some(Err(UpstreamIdTokenError::InvalidSignature)) => {
-                verify_id_token(source, login_state, token, &*self.fetch_keys(metadata).await?, now)?
-            }
-            Some(checked) => checked?,
-        };
+        let mut identity =
+            match self.cached_keys().map(|keys| verify_id_token(source, login_state, token, &keys, now_secs)) {
+                // The provider may have rotated its keys.
+                None | Some(Err(UpstreamIdTokenError::InvalidSignature)) => {
+                    verify_id_token(source, login_state, token, &*self.fetch_keys(metadata).await?, now_secs)?
+                }
+                Some(checked) => checked?,
+            };
         let claims = Claims::from_json(&identity.claims);
         let lacks_claims = self.mapping.referenced_names().into_iter().any(|name| claims.get_all(name).is_none());
         if lacks_claims

@@ -25,7 +25,7 @@ pub struct TrustedProvider {
     connector: Arc<SourceConnector>,
     issuer: String,
     /// The current time, in seconds.
-    now: u64,
+    now_secs: u64,
 }
 
 /// Finds the provider at which to introspect a token that we did not issue. The token's unverified claims are used only
@@ -48,7 +48,7 @@ pub fn find_trusted_provider(
     let is_candidate =
         |source: &SourceConfig| source.is_on(setting::INTROSPECTION) && is_accepted_issuer(source, &issuer);
     let connector = SourceConnector::list_enabled(services, read, &realm.key, is_candidate)?.into_iter().next();
-    Ok(connector.map(|connector| TrustedProvider { connector, issuer, now: read.now().0 / 1000 }))
+    Ok(connector.map(|connector| TrustedProvider { connector, issuer, now_secs: read.now().0 / 1000 }))
 }
 
 /// Returns the provider's introspection response for an active token, or `None` if the token is inactive or not meant
@@ -61,7 +61,7 @@ pub async fn introspect(
     token: &str,
     audience: Option<&str>,
 ) -> Result<Option<Map<String, Value>>, ConnectorError> {
-    let TrustedProvider { connector, issuer, now } = provider;
+    let TrustedProvider { connector, issuer, now_secs } = provider;
     let response = async {
         let metadata = connector.metadata().await?;
         if metadata.introspection_endpoint.is_empty() {
@@ -69,7 +69,7 @@ pub async fn introspect(
                 "the provider's discovery document has no introspection_endpoint".to_owned(),
             ));
         }
-        connector.post(&metadata.introspection_endpoint, &metadata.token_endpoint, &[("token", token)], now).await
+        connector.post(&metadata.introspection_endpoint, &metadata.token_endpoint, &[("token", token)], now_secs).await
     };
     let mut claims = response.await.inspect_err(|error| connector.record_failure("introspection", error))?;
     let has_audience = |audience: &str| {

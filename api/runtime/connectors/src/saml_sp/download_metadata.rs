@@ -50,7 +50,7 @@ pub(super) async fn to_temp_file(connector: &SourceConnector, url: &str, dir: &P
     Ok(file.into_std().await)
 }
 
-async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now: u64) -> Result<(), ConnectorError> {
+async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now_secs: u64) -> Result<(), ConnectorError> {
     let (sender, mut chunks) = mpsc::channel::<Bytes>(CHANNEL_CAPACITY);
     let reading = async move {
         let mut prefix = Vec::new();
@@ -63,23 +63,24 @@ async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now: u64) ->
     };
     let ((), prefix) = tokio::try_join!(connector.stream_metadata(&feed.url, sender), reading)?;
     if prefix.len() >= TEST_PREFIX_BYTES {
-        return Ok(metadata::verify_head(&prefix[..], &feed.certificates, now)?);
+        return Ok(metadata::verify_head(&prefix[..], &feed.certificates, now_secs)?);
     }
-    metadata::verify(&prefix[..], &feed.certificates, now)?;
+    metadata::verify(&prefix[..], &feed.certificates, now_secs)?;
     let source = connector.source();
     if source.is_on(setting::FEDERATION) || !source.text(setting::IDPS).is_empty() {
         return Ok(());
     }
-    metadata::parse_single_idp(&prefix, now).map(drop).map_err(ConnectorError::BadResponse)
+    metadata::parse_single_idp(&prefix, now_secs).map(drop).map_err(ConnectorError::BadResponse)
 }
 
 /// Checks that each feed returns metadata with the expected signature. Only the beginning of a large feed is fetched.
-pub(crate) async fn test_feeds(connector: &SourceConnector, now: u64) -> Result<(), ConnectorError> {
+pub(crate) async fn test_feeds(connector: &SourceConnector, now_secs: u64) -> Result<(), ConnectorError> {
     let feeds = feeds::parse_settings(connector.source())?;
     let mut tests = Vec::new();
     for feed in &feeds {
         tests.push(
-            test_feed(connector, feed, now).map_err(|error| ConnectorError::Server(feed.url.clone(), Box::new(error))),
+            test_feed(connector, feed, now_secs)
+                .map_err(|error| ConnectorError::Server(feed.url.clone(), Box::new(error))),
         );
     }
     try_join_all(tests).await.map(drop)

@@ -38,12 +38,12 @@ fn verify_document(
     file: &File,
     source: &SourceConfig,
     feed: &FeedSetting,
-    now: u64,
+    now_secs: u64,
 ) -> Result<Option<u64>, ConnectorError> {
-    let valid_until = metadata::verify(rewound_reader(file)?, &feed.certificates, now)?;
+    let valid_until = metadata::verify(rewound_reader(file)?, &feed.certificates, now_secs)?;
     let mut usable = 0;
     let mut unusable = None;
-    metadata::read_idps(rewound_reader(file)?, now, |parsed| {
+    metadata::read_idps(rewound_reader(file)?, now_secs, |parsed| {
         match parsed {
             Ok(idp) => usable += u64::from(idps::is_listed(source, &idp.entity_id)),
             Err(reason) => unusable = Some(reason),
@@ -143,14 +143,15 @@ impl MetadataLoader<'_> {
 
     async fn load_feed(&mut self, feed: &FeedSetting, dir: &Path) -> Result<MetadataFeed, ConnectorError> {
         let file = download_metadata::to_temp_file(self.connector, &feed.url, dir).await?;
-        let now = self.report.began_ms / 1000;
+        let now_secs = self.report.began_ms / 1000;
         let source = self.connector.source().clone();
         let setting = feed.clone();
-        let verified = spawn_blocking(move || verify_document(&file, &source, &setting, now).map(|end| (file, end)));
+        let verified =
+            spawn_blocking(move || verify_document(&file, &source, &setting, now_secs).map(|end| (file, end)));
         let (file, valid_until) = verified.await.map_err(io::Error::other)??;
         let (sender, parsed) = mpsc::channel(BATCH_LIMITS.0);
         let reading = spawn_blocking(move || {
-            Ok::<_, ConnectorError>(metadata::read_idps(rewound_reader(&file)?, now, |idp| {
+            Ok::<_, ConnectorError>(metadata::read_idps(rewound_reader(&file)?, now_secs, |idp| {
                 sender.blocking_send(idp).is_ok()
             })?)
         });

@@ -7,7 +7,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::time_format;
 
 /// Returns a summary such as "All three nodes are up. The last backup is 40 minutes old."
-pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now: u64) -> Option<String> {
+pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now_ms: u64) -> Option<String> {
     let health = services.cluster.as_ref().filter(|_| realm.cluster_health)?.health_summary()?;
     let ClusterHealthSummary { nodes, reachable: answering, last_backup_ms: saved_ms } = health;
     let mut args = FluentArgs::new();
@@ -15,9 +15,11 @@ pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now: u64
     args.set("answering", answering);
     let nodes = lang.format(if answering == nodes { "overview-nodes" } else { "overview-nodes-some" }, &args);
     let backup = match saved_ms {
-        Some(at) => {
-            lang.with("overview-backup", "duration", time_format::format_duration(lang, now.saturating_sub(at) / 1000))
-        }
+        Some(at) => lang.with(
+            "overview-backup",
+            "duration",
+            time_format::format_duration(lang, now_ms.saturating_sub(at) / 1000),
+        ),
         None => lang.text("overview-no-backup"),
     };
     Some(format!("{nodes} {backup}"))

@@ -49,7 +49,7 @@ struct ChangeRow {
 /// The dashboard's data, read from one view.
 struct DashboardData {
     layout: PageLayout,
-    now: u64,
+    now_ms: u64,
     tasks: Vec<AdminTask>,
     usage: UsageStats,
     changes: Vec<ChangeRow>,
@@ -60,7 +60,7 @@ struct DashboardData {
 
 fn load_dashboard(view: &View<'_>, request: &AuthenticatedRequest) -> Result<DashboardData, AbortError> {
     let lang = request.lang();
-    let now = view.now().0;
+    let now_ms = view.now().0;
     let realm = &request.page.call.realm;
     if !access::check_permissions(view, &realm.key, &request.caller, MenuSection::Overview.permissions())?
         .contains(&true)
@@ -72,15 +72,15 @@ fn load_dashboard(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Das
     let changes = recent_changes(view, request, MAX_CHANGES)?.into_iter().map(|line| ChangeRow {
         description: line.description,
         actor: line.actor,
-        time: FormattedTime { text: format_relative_time(lang, now, line.at_ms), ..line.time },
+        time: FormattedTime { text: format_relative_time(lang, now_ms, line.at_ms), ..line.time },
     });
     Ok(DashboardData {
         layout: request.layout(view, MenuSection::Overview)?,
-        now,
+        now_ms,
         tasks,
         usage: load_usage(view, &realm.key, &request.caller)?,
         changes: changes.collect(),
-        health: health::summarise(lang, &realm.row, &request.page.services, now),
+        health: health::summarise(lang, &realm.row, &request.page.services, now_ms),
         user_permissions: (
             request.has_permission(view, Permission::ReadUsers)?,
             request.has_permission(view, Permission::Provision)?,
@@ -89,8 +89,8 @@ fn load_dashboard(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Das
 }
 
 /// Formats a time as "10 minutes ago", or as a date if it is older.
-fn format_relative_time(lang: Lang, now: u64, timestamp_ms: u64) -> String {
-    let elapsed = now.saturating_sub(timestamp_ms);
+fn format_relative_time(lang: Lang, now_ms: u64, timestamp_ms: u64) -> String {
+    let elapsed = now_ms.saturating_sub(timestamp_ms);
     if elapsed > RELATIVE_TIME_MS {
         time_format::format_date(lang, timestamp_ms).text
     } else {
@@ -105,7 +105,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let (can_read_users, can_provision) = data.user_permissions;
     let (user_count, expiring) = if can_read_users {
         let read = request.read_listings(Permission::ReadUsers, |reader, lists| {
-            let expiring = if can_provision { tasks::expiring_accounts(lang, data.now, reader, lists)? } else { None };
+            let expiring =
+                if can_provision { tasks::expiring_accounts(lang, data.now_ms, reader, lists)? } else { None };
             Ok((Some(lists.users.len()), expiring))
         });
         read.await?

@@ -4,8 +4,9 @@ use fluent_bundle::FluentArgs;
 use woad_identity::events::stats::{DailySeries, UsageStats};
 use woad_ui::i18n::Lang;
 
-/// The width of one day in SVG units. `HEIGHT` is the height of the sparkline.
+/// The width of one day in SVG units.
 const DAY_WIDTH: usize = 10;
+/// The height of the sparkline in SVG units.
 const HEIGHT: u64 = 26;
 /// The margin above and below the sparkline, so that it is not clipped.
 const MARGIN: u64 = 2;

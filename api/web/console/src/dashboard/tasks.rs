@@ -43,12 +43,12 @@ impl AdminTask {
 /// Lists the requests that await the caller's decision.
 pub(super) fn pending_decisions(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Vec<AdminTask>, AbortError> {
     let lang = request.lang();
-    let now = view.now().0;
+    let now_ms = view.now().0;
     let waiting = PendingCounts::count(view, &request.page.call.realm, &request.caller)?;
     let describe_wait = |count: usize, first: Option<u64>| {
         let mut args = FluentArgs::new();
         args.set("count", count);
-        args.set("duration", time_format::format_duration(lang, now.saturating_sub(first.unwrap_or(now)) / 1000));
+        args.set("duration", time_format::format_duration(lang, now_ms.saturating_sub(first.unwrap_or(now_ms)) / 1000));
         lang.format("overview-waited", &args)
     };
     let mut tasks = Vec::new();
@@ -131,11 +131,11 @@ pub(super) fn administrator_tasks(
 /// Builds the task for accounts that expire soon.
 pub(super) fn expiring_accounts(
     lang: Lang,
-    now: u64,
+    now_ms: u64,
     reader: ReadAccess<'_, View<'_>>,
     lists: &RealmLists,
 ) -> Result<Option<AdminTask>, AbortError> {
-    let expiring_users = filter::expiring_query(now).select_all(&lists.users);
+    let expiring_users = filter::expiring_query(now_ms).select_all(&lists.users);
     let count = expiring_users.len();
     if count == 0 {
         return Ok(None);
@@ -147,7 +147,8 @@ pub(super) fn expiring_accounts(
     } else {
         MAX_ACTIVITY_LOOKUPS
     }) {
-        used += usize::from(reader.last_login(UserId(id))?.is_some_and(|last| last.plus_ms(RECENT_LOGIN_MS).0 > now));
+        used +=
+            usize::from(reader.last_login(UserId(id))?.is_some_and(|last| last.plus_ms(RECENT_LOGIN_MS).0 > now_ms));
     }
     let detail = if used == 0 { String::new() } else { lang.with("overview-accounts-used", "count", used) };
     let message = lang.with("overview-accounts", "count", count);

@@ -131,7 +131,7 @@ struct GroupListing {
 fn member_row(
     request: &AuthenticatedRequest,
     reader: ReadAccess<'_, View<'_>>,
-    now: u64,
+    now_ms: u64,
     membership: &StoredRecord<Memberships>,
 ) -> Result<Option<MemberRow>, AbortError> {
     let lang = request.lang();
@@ -140,7 +140,7 @@ fn member_row(
     Ok(Some(MemberRow {
         name: display_name(&user),
         user_name: user.user_name,
-        from: (membership.row.starts_ms > now).then(|| time_format::format_date(lang, membership.row.starts_ms)),
+        from: (membership.row.starts_ms > now_ms).then(|| time_format::format_date(lang, membership.row.starts_ms)),
         // An expiry at midnight is shown as the day before.
         until: (membership.row.ends_ms != 0).then(|| time_format::format_date(lang, membership.row.ends_ms - 1)),
         selected: request.form().has(&format!("{USER_PREFIX}{id}")),
@@ -157,7 +157,7 @@ async fn load_listing(
         let batch = query.find(reader, lists, context.id)?;
         let mut members = Vec::with_capacity(batch.rows.len());
         for membership in &batch.rows {
-            members.extend(member_row(request, reader, query.now, membership)?);
+            members.extend(member_row(request, reader, query.now_ms, membership)?);
         }
         let subgroups = lists.child_groups(Some(&context.id.0), 0..MAX_LISTED_SUBGROUPS);
         let mut links = Vec::with_capacity(subgroups.ids.len());
@@ -204,8 +204,8 @@ pub(super) async fn render(
     let call = &request.page.call;
     let text = request.query_param("search");
     let is_expiring_only = request.query_param("only") == "soon";
-    let now = request.read(|view| Ok(view.now().0)).await?;
-    let query = MemberQuery { text, expiring_only: is_expiring_only, after: request.query_param("after"), now };
+    let now_ms = request.read(|view| Ok(view.now().0)).await?;
+    let query = MemberQuery { text, expiring_only: is_expiring_only, after: request.query_param("after"), now_ms };
     let GroupListing { batch, members, subgroups, subgroup_count } = load_listing(request, context, query).await?;
     let is_filtered = is_expiring_only || !text.is_empty();
     let frame = request.read(|view| {

@@ -42,7 +42,7 @@ pub(super) struct MemberQuery<'a> {
     /// The cursor of the previous page; empty for the first page.
     pub(super) after: &'a str,
     /// The cluster time in ms.
-    pub(super) now: u64,
+    pub(super) now_ms: u64,
 }
 
 /// One page of members.
@@ -65,7 +65,7 @@ impl MemberQuery<'_> {
     }
 
     fn expires_soon(&self, membership: &StoredRecord<Memberships>) -> bool {
-        membership.row.ends_ms != 0 && membership.row.ends_ms <= self.now + SOON_MS
+        membership.row.ends_ms != 0 && membership.row.ends_ms <= self.now_ms + SOON_MS
     }
 
     /// Returns one page of matching members.
@@ -186,8 +186,8 @@ struct CsvExport {
 impl CsvExport {
     /// Returns the next rows, and the member after whom to continue.
     async fn next_rows(&self) -> Result<(String, Option<UserId>), PageError> {
-        let now = self.request.read(|view| Ok(view.now().0)).await?;
-        let member_query = MemberQuery { text: &self.text, expiring_only: self.expiring_only, after: "", now };
+        let now_ms = self.request.read(|view| Ok(view.now().0)).await?;
+        let member_query = MemberQuery { text: &self.text, expiring_only: self.expiring_only, after: "", now_ms };
         let rows = self.request.read_listings(Permission::ReadGroup(self.group), |reader, lists| {
             let batch = reader.members(self.group, self.after, BATCH_SIZE)?;
             let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(RecordKey::user_id);

@@ -11,7 +11,7 @@ use woad_http::{Route, Services};
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/requests", registrations::list::show),
-        Route::post("/requests", registrations::approve_reject::submit),
+        Route::post("/requests", registrations::submit::submit),
         Route::get("/requests/{id}", registrations::detail::show),
         Route::post("/requests/{id}", registrations::detail::submit),
         Route::get("/requests/groups", groups::show),

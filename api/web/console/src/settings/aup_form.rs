@@ -12,8 +12,9 @@ use woad_ui::input::{FormInput, InputChoice, InputKind};
 pub(super) const TEXT: &str = "lines-text";
 const URL: &str = "url";
 const DAYS: &str = "days";
-/// The form field that decides what happens to existing signatures. `LAST_DAY` is the deadline for signing again.
+/// The form field that decides what happens to existing signatures.
 const RENEWAL: &str = "renewal";
+/// The form field with the deadline for signing again.
 const LAST_DAY: &str = "last-day";
 
 /// Builds the inputs for the stored fields, with their current values.

@@ -9,8 +9,9 @@ use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::section::{SettingChange, SettingFormError};
 
-/// The reason for joining, and the certificate. Both are asked for only at registration.
+/// The reason for joining, which is asked for only at registration.
 const NOTES: &str = "notes";
+/// The certificate, which is asked for only at registration.
 const CERTIFICATE: &str = "certificate";
 /// The form field for adding a custom attribute.
 const NEW_ATTRIBUTE: &str = "attribute";

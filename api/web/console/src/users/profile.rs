@@ -64,8 +64,7 @@ impl ExtraField {
     }
 }
 
-/// The fields that are always shown; `COLLAPSED_FIELDS` has the collapsed ones. Each comes with its form name and the
-/// message key for its label.
+/// The fields that are always shown, each with its form name and the message key for its label.
 const PRIMARY_FIELDS: [(ProfileInput, &str, &str); 6] = [
     (ProfileInput::GivenName, "given", "register-given-name"),
     (ProfileInput::FamilyName, "family", "register-family-name"),
@@ -74,6 +73,7 @@ const PRIMARY_FIELDS: [(ProfileInput, &str, &str); 6] = [
     (ProfileInput::UserName, "user-name", "account-user-name"),
     (ProfileInput::Extra(ExtraField::Affiliation), "affiliation", "field-affiliation"),
 ];
+/// The fields that are collapsed, each with its form name and the message key for its label.
 const COLLAPSED_FIELDS: [(ProfileInput, &str, &str); 7] = [
     (ProfileInput::Extra(ExtraField::Title), "title", "field-title"),
     (ProfileInput::Extra(ExtraField::Phone), "phone", "field-phone"),

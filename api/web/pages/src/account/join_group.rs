@@ -18,9 +18,11 @@ use crate::page;
 
 pub(super) const GROUP: &str = "group";
 pub(super) const NOTES: &str = "notes";
-/// The maximum number of groups suggested for a mistyped name. The next two constants limit the scan for them.
+/// The maximum number of groups suggested for a mistyped name.
 const MAX_SUGGESTIONS: usize = 10;
+/// The maximum number of groups scanned for suggestions.
 const MAX_SCANNED_GROUPS: usize = 5_000;
+/// The number of groups that the scan reads at a time.
 const SCAN_BATCH_SIZE: usize = 500;
 
 /// Suggests groups whose own names contain the last segment of the entered name.

@@ -24,8 +24,9 @@ use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::{language, login, page, support, time_format};
 
-/// The form fields for an authenticator app's code and for a recovery code.
+/// The form field for an authenticator app's code.
 const CODE: &str = "code";
+/// The form field for a recovery code.
 const RECOVERY: &str = "recovery";
 
 #[derive(Template)]

@@ -202,8 +202,8 @@ fn verify_attribute_certificate(
         return;
     };
     let lsc = certificate.vo_and_host().and_then(|(vo, host)| read_lsc(args, vo, host));
-    let now_seconds = i64::try_from(now.as_secs()).unwrap_or(i64::MAX);
-    let site = SiteContext { now: now_seconds, holder: &user.certificate, lsc: lsc.as_deref(), host: None };
+    let now_secs = i64::try_from(now.as_secs()).unwrap_or(i64::MAX);
+    let site = SiteContext { now_secs, holder: &user.certificate, lsc: lsc.as_deref(), host: None };
     let find_errors = |program| certificate.list_site_errors(program, &site);
     match (find_errors(VomsLibrary::Cpp), find_errors(VomsLibrary::Java)) {
         (Ok(cpp), Ok(java)) => {
@@ -228,7 +228,7 @@ fn verify_attribute_certificate(
             "dCache ignores /{vo}, because it is not a long FQAN: `woadctl voms set {vo} --short-fqans false`"
         ));
     }
-    report.set_certificate(&certificate, now_seconds);
+    report.set_certificate(&certificate, now_secs);
 }
 
 /// Describes the sites whose software reports this error.

@@ -45,11 +45,11 @@ impl CheckReport {
         self.findings.push(finding);
     }
 
-    pub(super) fn set_certificate(&mut self, certificate: &AttributeCertificate<'_>, now: i64) {
+    pub(super) fn set_certificate(&mut self, certificate: &AttributeCertificate<'_>, now_secs: i64) {
         self.certificate = Some(CertificateSummary {
             vo: certificate.vo_and_host().map(|(vo, _)| sanitise_text(vo)).unwrap_or_default(),
             signer: X500Name::from_der(certificate.issuer).map(|name| name.to_openssl()).unwrap_or_default(),
-            valid_seconds: u64::try_from(certificate.not_after - now).unwrap_or_default(),
+            valid_seconds: u64::try_from(certificate.not_after - now_secs).unwrap_or_default(),
             fqans: certificate.fqans.iter().map(|fqan| sanitise_text(fqan)).collect(),
             attributes: certificate
                 .attributes

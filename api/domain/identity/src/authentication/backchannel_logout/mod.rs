@@ -6,16 +6,16 @@
 //! it remains one small write. A job moves marked entries into the [outbox](crate::events::outbox), and each delivery attempt
 //! signs a fresh logout token with [`sign_logout_token`].
 
+mod enqueue;
 mod logout_token;
-mod notify;
 mod record;
 mod sid;
 
 #[cfg(test)]
 mod tests;
 
+pub use enqueue::{enqueue_notifications, list_due};
 pub use logout_token::sign_logout_token;
-pub use notify::{enqueue_notifications, list_due};
 pub use record::{LogoutsDue, SessionClients, SessionParticipant, SessionParticipants};
 pub use sid::client_sid;
 

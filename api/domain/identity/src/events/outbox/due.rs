@@ -32,9 +32,9 @@ pub struct DueMessages {
 }
 
 impl DueMessages {
-    fn add_page(&mut self, page: Vec<StoredMessage>, now: u64) {
-        for stored in page.into_iter().filter(|stored| stored.row.next_ms <= now) {
-            if stored.row.deadline_ms <= now {
+    fn add_page(&mut self, page: Vec<StoredMessage>, now_ms: u64) {
+        for stored in page.into_iter().filter(|stored| stored.row.next_ms <= now_ms) {
+            if stored.row.deadline_ms <= now_ms {
                 self.expired.push(stored.key);
             } else {
                 self.due.push(stored);
@@ -52,11 +52,11 @@ pub fn list_due(view: &View<'_>) -> Result<DueMessages, AbortError> {
         return list_due_by_destination(view);
     }
     let mut messages = DueMessages::default();
-    let now = view.now().0;
+    let now_ms = view.now().0;
     for head in queue::list_heads(view)? {
-        if head.row.has_state(MessageState::Waiting) && head.row.next_ms <= now {
+        if head.row.has_state(MessageState::Waiting) && head.row.next_ms <= now_ms {
             let prefix = (Queue::from_message(&head.key, &head.row)?.to_key(), head.row.priority().stored());
-            messages.add_page(view.page_index::<MessagesByQueue>(&prefix, None, PAGE_SIZE)?, now);
+            messages.add_page(view.page_index::<MessagesByQueue>(&prefix, None, PAGE_SIZE)?, now_ms);
         }
     }
     Ok(messages)
@@ -69,7 +69,7 @@ fn list_due_by_destination(view: &View<'_>) -> Result<DueMessages, AbortError> {
     if !is_available(view) {
         return Ok(messages);
     }
-    let now = view.now().0;
+    let now_ms = view.now().0;
     // Skipping past the last message for a destination yields the first one for the next.
     let mut cursor: Option<(u8, String, u64)> = None;
     let last = (String::new(), MessageId([0xff; 16]));
@@ -77,8 +77,8 @@ fn list_due_by_destination(view: &View<'_>) -> Result<DueMessages, AbortError> {
         let after = cursor.as_ref().map(|key| (key, &last));
         let Some(first) = view.page_index::<MessagesByDueTime>(&(), after, 1)?.pop() else { return Ok(messages) };
         let lane = (first.row.kind()?.stored(), first.row.host().to_owned());
-        if first.row.next_ms <= now {
-            messages.add_page(view.page_index::<MessagesByDueTime>(&lane, None, PAGE_SIZE)?, now);
+        if first.row.next_ms <= now_ms {
+            messages.add_page(view.page_index::<MessagesByDueTime>(&lane, None, PAGE_SIZE)?, now_ms);
         }
         cursor = Some((lane.0, lane.1, u64::MAX));
     }
@@ -136,10 +136,10 @@ pub fn is_email_stuck(view: &View<'_>) -> Result<bool, AbortError> {
     if !is_available(view) {
         return Ok(false);
     }
-    let now = view.now().0;
+    let now_ms = view.now().0;
     let first = view.page_index::<MessagesByDueTime>(&(MessageKind::Mail.stored(),), None, PAGE_SIZE)?;
     Ok(first.iter().any(|stored| {
         let threshold_ms = if stored.row.deferrals == 0 { STUCK_AFTER_MS } else { DEFERRED_STUCK_AFTER_MS };
-        stored.row.created_ms.saturating_add(threshold_ms) <= now
+        stored.row.created_ms.saturating_add(threshold_ms) <= now_ms
     }))
 }

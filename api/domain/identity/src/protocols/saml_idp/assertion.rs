@@ -21,7 +21,7 @@ use crate::users::access_blocker::AccessMethod;
 ///
 /// # Errors
 /// When storage fails.
-pub fn redeem(
+pub fn redeem_code_for_assertion(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     pending: &PendingSamlRequest,
@@ -42,22 +42,22 @@ pub fn redeem(
         return Ok(TxDecision::NoWrite(None));
     }
     tx.delete::<Codes>(&code.key)?;
-    let statement = build_statement(tx, realm, pending, grant, session)?;
-    if let Ok(statement) = &statement {
+    let content = build_assertion_content(tx, realm, pending, grant, session)?;
+    if let Ok(content) = &content {
         backchannel_logout::add_participant(
             tx,
             &session.user().key,
             &session.sid(),
             &grant.sid,
             &grant.client()?,
-            Some(statement.name_id.clone()),
+            Some(content.name_id.clone()),
         )?;
         registration::record_use(tx, realm, &grant.client()?)?;
     }
-    Ok(TxDecision::Commit(Some(statement)))
+    Ok(TxDecision::Commit(Some(content)))
 }
 
-fn build_statement(
+fn build_assertion_content(
     tx: &Tx<'_>,
     realm: &StoredRecord<Realms>,
     pending: &PendingSamlRequest,
@@ -74,7 +74,7 @@ fn build_statement(
     let Some((saml, active)) = active.and_then(|active| Some((active.client.row.saml.clone()?, active))) else {
         return Ok(Err(FailureStatus::RequestDenied));
     };
-    if pending.request.force_authn && session.auth_time_ms() < pending.came_ms {
+    if pending.request.force_authn && session.auth_time_ms() < pending.received_ms {
         return Ok(Err(if pending.request.passive { FailureStatus::NoPassive } else { FailureStatus::RequestDenied }));
     }
     let Some(context) = pending.select_authn_context(session.amr()) else {

@@ -2,8 +2,8 @@
 //!
 //! Such an application is a [client](crate::clients::client::SamlSettings). [`begin_login`] converts its request to an
 //! authorization request, so that login, second factors, the AUP, consent and scope policies work as for any client.
-//! The code goes not to the application but to one of Woad's own pages, which calls [`redeem`] to get the content of
-//! the assertion.
+//! The code goes not to the application but to one of Woad's own pages, which calls [`redeem_code_for_assertion`] to
+//! get the content of the assertion.
 
 mod assertion;
 mod attributes;
@@ -11,7 +11,7 @@ pub mod logout;
 mod provider;
 mod request;
 
-pub use assertion::redeem;
+pub use assertion::redeem_code_for_assertion;
 pub use provider::{load_provider, store_key_if_absent};
 pub use request::{PendingSamlRequest, SamlRequestError, begin_idp_initiated_login, begin_login};
 pub use woad_saml::{AssertionContent, FailureStatus, LocalIdp, ReceivedMessage, SamlError, SamlKeyPairs};

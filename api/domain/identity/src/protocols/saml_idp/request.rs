@@ -46,7 +46,7 @@ pub struct PendingSamlRequest {
     pub relay_state: String,
     /// When the request arrived, in ms of cluster time.
     #[serde(skip)]
-    pub(super) came_ms: u64,
+    pub(super) received_ms: u64,
 }
 
 fn is_mfa_class(class: &str) -> bool {
@@ -65,7 +65,7 @@ impl PendingSamlRequest {
         };
         Ok(serde_json::from_slice(&verified.payload)
             .ok()
-            .map(|pending| Self { came_ms: verified.issued_ms, ..pending }))
+            .map(|pending| Self { received_ms: verified.issued_ms, ..pending }))
     }
 
     /// Returns the authentication context class under which a login with these methods satisfies the request, or `None`
@@ -115,7 +115,7 @@ fn build_authorization_url(
         client: client.client_id().to_string(),
         request,
         relay_state: relay_state.to_owned(),
-        came_ms: 0,
+        received_ms: 0,
     };
     let state = continuation::sign(
         read,
@@ -142,7 +142,8 @@ fn build_authorization_url(
 }
 
 /// Verifies a request and returns the URL of the equivalent authorization request. Tampering with that URL gains
-/// nothing, because [`redeem`](super::redeem) checks the login against the original request.
+/// nothing, because [`redeem_code_for_assertion`](super::redeem_code_for_assertion) checks the login against the
+/// original request.
 ///
 /// # Errors
 /// Inner error: see [`SamlRequestError`]. Outer error: when storage fails.

@@ -55,29 +55,29 @@ fn is_denying_group(states: &StateComparison<'_>, realm: &RealmId, id: GroupId) 
     Ok(false)
 }
 
-/// Returns whether the new period lacks a part of `(starts_ms, ends_ms)` that falls after `now`. An end of zero means
-/// that the period does not end.
-const fn is_shorter(starts_ms: u64, ends_ms: u64, new_start: u64, new_end: u64, now: u64) -> bool {
-    (new_start > starts_ms && new_start > now) || (new_end != 0 && (ends_ms == 0 || new_end < ends_ms))
+/// Returns whether the new period lacks a part of `(starts_ms, ends_ms)` that falls after `now_ms`. An end of zero
+/// means that the period does not end.
+const fn is_shorter(starts_ms: u64, ends_ms: u64, new_start: u64, new_end: u64, now_ms: u64) -> bool {
+    (new_start > starts_ms && new_start > now_ms) || (new_end != 0 && (ends_ms == 0 || new_end < ends_ms))
 }
 
 pub(crate) fn compare_membership(states: &StateComparison<'_>, change: &RowChange<Memberships>) -> ComparisonResult {
     let (realm, user, group) = &change.key;
-    let now = states.last_state.now().0;
+    let now_ms = states.last_state.now().0;
     if group::get(states.restore_point, realm, *group)?.is_none() || !states.has_user(realm, *user)? {
         return Ok(None);
     }
     let name = states.group_name(realm, *group)?;
     let description = match (&change.before, &change.after) {
         // An expired membership is reported with the held end times.
-        (Some(before), None) if !(1..=now).contains(&before.ends_ms) && !states.has_left(realm, *user, *group) => {
+        (Some(before), None) if !(1..=now_ms).contains(&before.ends_ms) && !states.has_left(realm, *user, *group) => {
             format!("removed from {name}")
         }
-        (Some(old), Some(new)) if is_shorter(old.starts_ms, old.ends_ms, new.starts_ms, new.ends_ms, now) => {
+        (Some(old), Some(new)) if is_shorter(old.starts_ms, old.ends_ms, new.starts_ms, new.ends_ms, now_ms) => {
             format!("the membership in {name} was shortened")
         }
         (Some(old), Some(new))
-            if is_shorter(new.starts_ms, new.ends_ms, old.starts_ms, old.ends_ms, now)
+            if is_shorter(new.starts_ms, new.ends_ms, old.starts_ms, old.ends_ms, now_ms)
                 && is_denying_group(states, realm, *group)? =>
         {
             format!("a longer membership in {name}, which a denying policy or the MFA requirement names")
@@ -108,14 +108,14 @@ pub(crate) fn compare_assignment(
     change: &RowChange<RoleAssignments>,
 ) -> ComparisonResult {
     let (realm, holder, role) = &change.key;
-    let now = states.last_state.now().0;
+    let now_ms = states.last_state.now().0;
     let description = match (&change.before, &change.after) {
-        (Some(before), Some(after)) if is_shorter(before.starts_ms, 0, after.starts_ms, 0, now) => {
+        (Some(before), Some(after)) if is_shorter(before.starts_ms, 0, after.starts_ms, 0, now_ms) => {
             format!("the role {role} starts later")
         }
         (Some(old), Some(new))
             if (old.created_revision != new.created_revision
-                || is_shorter(new.starts_ms, new.ends_ms, old.starts_ms, old.ends_ms, now))
+                || is_shorter(new.starts_ms, new.ends_ms, old.starts_ms, old.ends_ms, now_ms))
                 && is_denying_role(states, realm, role)? =>
         {
             format!("granted {role} for longer, which a denying policy names")

@@ -21,12 +21,12 @@ pub struct AuditExportPage {
     pub next: Option<u64>,
 }
 
-/// Exports the events that refer to a user: what happened, when, whether the user did it themselves, and if so from
-/// where. The identity of any other actor is only for those who may [read the audit log](Permission::ReadAudit), and is
-/// omitted. `before` is the cursor from the previous call.
+/// Exports the audit events about a user. The IP address and details are included only for the user's own actions.
+/// Other actors are shown by kind, not by identity. `before` is the cursor from the previous call.
 ///
 /// # Errors
-/// When the caller may not act for the user, or storage fails.
+/// When the caller may not manage the user's sessions, when a caller other than the user may not read the audit log, or
+/// when storage fails.
 pub fn export_audit_events(
     view: &View<'_>,
     realm: &RealmId,
@@ -38,8 +38,8 @@ pub fn export_audit_events(
     if caller.user_id() != Some(id) {
         access::authorize(view, realm, caller, Permission::ReadAudit)?;
     }
-    let search = AuditFilter { user: Some(id), before, limit: MAX_EVENTS, ..AuditFilter::default() };
-    let page = audit::search_chain(view, &AuditChain::Realm(realm.to_string()), &search, None)?;
+    let filter = AuditFilter { user: Some(id), before, limit: MAX_EVENTS, ..AuditFilter::default() };
+    let page = audit::search_chain(view, &AuditChain::Realm(realm.to_string()), &filter, None)?;
     let events = page.events.iter().filter_map(|event| {
         let body: AuditEventBody<'_> = serde_json::from_slice(&event.body).ok()?;
         let is_own = body.actor.kind == "user" && body.actor.id == id.to_string();

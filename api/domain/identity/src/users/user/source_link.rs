@@ -3,10 +3,11 @@
 use crate::ids::{SourceId, UserId};
 use crate::text::fold;
 
-/// Key kinds in the index of linked identities: by the source's external ID, by the SCIM user name, and by the user's
-/// own ID.
+/// The key kind for the source's external ID in the index of linked identities.
 const EXTERNAL_ID: u8 = 5;
+/// The key kind for the SCIM user name.
 const LOGIN: u8 = 6;
+/// The key kind for the user's own ID.
 pub(super) const MEMBER: u8 = 7;
 
 /// A user's link to their identity source, and the data that came from it.

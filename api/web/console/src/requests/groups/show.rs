@@ -79,9 +79,9 @@ pub(super) struct GroupRequestsPageState {
 }
 
 impl GroupRequestRow {
-    fn new(page_request: &PageRequest, now: u64, request: ResolvedGroupRequest) -> Self {
+    fn new(page_request: &PageRequest, now_ms: u64, request: ResolvedGroupRequest) -> Self {
         let duration =
-            time_format::format_duration(page_request.lang, now.saturating_sub(request.row.created_ms) / 1000);
+            time_format::format_duration(page_request.lang, now_ms.saturating_sub(request.row.created_ms) / 1000);
         Self {
             id: request.id.to_string(),
             name: request.display_name(),
@@ -143,12 +143,12 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
         all_succeeded &= decided;
         outcomes.push(text);
     }
-    let now = view.now().0;
+    let now_ms = view.now().0;
     let mut rows = Vec::new();
     for stored in list_pending(view, realm, caller)? {
         rows.extend(
             build_view(view, &realm.key, stored)?
-                .map(|group_request| GroupRequestRow::new(page_request, now, group_request)),
+                .map(|group_request| GroupRequestRow::new(page_request, now_ms, group_request)),
         );
     }
     let total = rows.len();

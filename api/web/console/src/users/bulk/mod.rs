@@ -1,7 +1,7 @@
 //! Bulk actions on users: the actions, their confirmation page, and how they are applied.
 
 mod action;
-mod apply;
+mod apply_to_all;
 mod confirm;
 mod submit;
 

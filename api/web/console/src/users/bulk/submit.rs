@@ -23,15 +23,16 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 
 use super::action::{BulkAction, BulkActionKind};
-use super::apply::{self, undo_memberships};
+use super::apply_to_all::{apply_to_all, undo_memberships};
 use super::confirm::{self, BulkPrompt};
 use crate::groups::picker::{self, GroupScope, GroupSelection};
 use crate::users::filter::UserFilter;
 
 /// The prefix of the checkbox names, which is followed by the user ID.
 const USER_PREFIX: &str = "person-";
-/// The form field that selects a group. `DAY` is the field for a date.
+/// The form field that selects a group.
 pub(super) const GROUP: &str = "group";
+/// The form field for a date.
 pub(super) const DAY: &str = "day";
 /// Users are listed by name if there are at most this many.
 pub(super) const MAX_LISTED_NAMES: usize = 10;
@@ -258,7 +259,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             .await;
         }
     };
-    let result = apply::apply_to_all(&request, &targets.ids, action).await?;
+    let result = apply_to_all(&request, &targets.ids, action).await?;
     let last = result.last();
     let outcome = result.into_outcome(&request, action, &return_target).await?;
     // The time limit may have been reached: offer to continue with the remaining users.

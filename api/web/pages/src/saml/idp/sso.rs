@@ -87,7 +87,7 @@ async fn resolve_outcome(
         return Ok(Some(Err(if needs_interaction { FailureStatus::NoPassive } else { FailureStatus::RequestDenied })));
     };
     let redeemed = page_request.transact(|tx| match page_request.session(tx)? {
-        Some(session) => saml_idp::redeem(tx, &page_request.call.realm, pending, code, &session),
+        Some(session) => saml_idp::redeem_code_for_assertion(tx, &page_request.call.realm, pending, code, &session),
         None => Ok(TxDecision::NoWrite(None)),
     });
     redeemed.await

@@ -31,8 +31,9 @@ const VERSION: &str = "wr1";
 const TAG_PURPOSE: &[u8] = b"woad refresh token v1";
 /// Domain separation label for this use of a secret.
 const SUCCESSOR_PURPOSE: &[u8] = b"woad refresh successor v1";
-/// Domain separation labels for the grant ID and the secret of an imported token.
+/// The domain separation label for the grant ID of an imported token.
 const IMPORTED_GRANT_PURPOSE: &[u8] = b"woad former refresh grant v1";
+/// The domain separation label for the secret of an imported token.
 const IMPORTED_SECRET_PURPOSE: &[u8] = b"woad former refresh secret v1";
 /// Length of the secret in bytes.
 pub(super) const SECRET_LEN: usize = 32;

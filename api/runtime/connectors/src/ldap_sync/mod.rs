@@ -1,4 +1,4 @@
-//! Directory sync: reads a directory and updates the accounts of all its users.
+//! LDAP sync: reads a directory and updates the accounts of all its users.
 //!
 //! A sync writes only differences, so the next leader can simply repeat a sync that was interrupted by a node failure.
 
