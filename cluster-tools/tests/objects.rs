@@ -175,14 +175,23 @@ fn exchange_update_keeps_the_fields_that_are_not_given() {
         ("--to-any --scope openid", json!({"description": "d", "rule": "PERMIT", "from": "a", "scopes": openid})),
         ("--rule deny --all-scopes", json!({"description": "d", "rule": "DENY", "from": "a", "to_scope": "s"})),
     ] {
-        let node = FakeNode::with_responses(&[EXCHANGE_POLICIES, EMPTY]);
+        let node = FakeNode::with_responses(&[EXCHANGE_POLICIES, (200, r#"{"client_id":"b"}"#)]);
         assert_eq!(run(&node, &format!("exchange update 1 {options}")).0, 0, "{options}");
-        assert_eq!(node.requests()[1], "PUT /v1/realms/vo/exchange-policies/1");
-        assert_eq!(serde_json::from_str::<Value>(&node.bodies()[1]).unwrap(), expected, "{options}");
+        assert_eq!(node.requests().pop().unwrap(), "PUT /v1/realms/vo/exchange-policies/1");
+        assert_eq!(serde_json::from_str::<Value>(&node.bodies().pop().unwrap()).unwrap(), expected, "{options}");
     }
     let node = FakeNode::with_responses(&[EXCHANGE_POLICIES]);
     let (code, text) = run(&node, "exchange update 1 --rule deny");
     assert!(code == 2 && text.contains("add --all-scopes") && methods(&node) == "GET", "{text}");
+}
+
+#[test]
+fn exchange_update_does_not_look_up_a_deleted_client_by_name() {
+    let no_client = (422, r#"{"type":"urn:woad:problem:no-such-client","detail":"no such client: a"}"#);
+    let node = FakeNode::with_responses(&[EXCHANGE_POLICIES, no_client]);
+    let (code, text) = run(&node, "exchange update 1 --description new");
+    assert!(code == 1 && text.contains("no such client"), "{text}");
+    assert_eq!(methods(&node), "GET PUT");
 }
 
 #[test]

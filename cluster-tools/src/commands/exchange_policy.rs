@@ -254,38 +254,28 @@ async fn fetch(operator: &OperatorContext, realm: &str, id: u64) -> Result<Value
     policy.ok_or_else(|| not_found_error(&format!("exchange policy {id} in realm {realm}"), "exchange list"))
 }
 
-/// Sends a policy and prints the result. If the node knows no client with the given ID, the clients are looked up by
-/// name and the policy is sent again.
-async fn save(
-    operator: &OperatorContext,
-    realm: &str,
-    mut policy: ExchangePolicy,
-    build_call: impl Fn(&ExchangePolicy) -> ApiCall,
-) -> Result<(), CliError> {
-    let mut response = operator.call(build_call(&policy)).await;
-    if response.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
-        for client in [&mut policy.from, &mut policy.to].into_iter().flatten() {
-            *client = resolve_client_id(operator, realm, client).await?;
-        }
-        response = operator.call(build_call(&policy)).await;
-    }
-    operator.output.print(&response?, render_policy)
-}
-
 async fn create(operator: &OperatorContext, args: ExchangePolicyArgs, rule: ExchangeRule) -> Result<(), CliError> {
     let ExchangePolicyArgs { realm, from, from_scope, to, to_scope, scopes, description, idempotency } = args;
     let rule = rule.api_name().to_owned();
     let scopes = to_scope_rules(&scopes);
-    let policy = ExchangePolicy { description, rule, from, from_scope, to, to_scope, scopes };
+    let mut policy = ExchangePolicy { description, rule, from, from_scope, to, to_scope, scopes };
     let build_call = |policy: &ExchangePolicy| {
         ApiCall::with_body(&CREATE, &[&realm], policy).with_idempotency_key(idempotency.key())
     };
-    save(operator, &realm, policy, build_call).await.map_err(|failure| idempotency.add_retry_hint(failure))
+    let mut response = operator.call(build_call(&policy)).await;
+    if response.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
+        for client in [&mut policy.from, &mut policy.to].into_iter().flatten() {
+            *client = resolve_client_id(operator, &realm, client).await?;
+        }
+        response = operator.call(build_call(&policy)).await;
+    }
+    let response = response.map_err(|failure| idempotency.add_retry_hint(failure))?;
+    operator.output.print(&response, render_policy)
 }
 
 /// Reads the policy, then replaces it, because the API has no partial update. Fails if it was changed in between.
 async fn update(operator: &OperatorContext, args: UpdateExchangePolicyArgs) -> Result<(), CliError> {
-    let UpdateExchangePolicyArgs { realm, id, changes } = args;
+    let UpdateExchangePolicyArgs { realm, id, mut changes } = args;
     if changes == ExchangePolicyChanges::default() {
         return Err(empty_update_error("exchange update"));
     }
@@ -298,11 +288,13 @@ async fn update(operator: &OperatorContext, args: UpdateExchangePolicyArgs) -> R
     if changes.rule == Some(ExchangeRule::Deny) && !changes.all_scopes && !policy.scopes.is_empty() {
         return Err(CliError::Usage("a policy that denies applies to all scopes; add --all-scopes".to_owned()));
     }
+    // A stored ID is never looked up by name: if its client was deleted, it could match another client's name.
+    for client in [&mut changes.from, &mut changes.to].into_iter().flatten() {
+        *client = resolve_client_id(operator, &realm, client).await?;
+    }
     changes.apply_to(&mut policy);
-    let build_call = |policy: &ExchangePolicy| {
-        ApiCall::with_body(&REPLACE, &[&realm, &id.to_string()], policy).if_revision(revision)
-    };
-    save(operator, &realm, policy, build_call).await
+    let call = ApiCall::with_body(&REPLACE, &[&realm, &id.to_string()], &policy).if_revision(revision);
+    operator.call_and_show(call, render_policy).await
 }
 
 fn render_policy(policy: &Value) -> String {

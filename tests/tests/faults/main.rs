@@ -1,5 +1,5 @@
 //! System tests of a cluster's guarantees while its processes are stopped, replaced or partitioned. They complement the
-//! scenarios of the fault lab (`tests/chaos`), such as killed nodes and rolling restarts.
+//! scenarios of the chaos tests (`tests/chaos`), such as killed nodes and rolling restarts.
 
 #![expect(
     clippy::indexing_slicing,

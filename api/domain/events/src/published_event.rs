@@ -71,9 +71,7 @@ impl PublishedEvent {
             actor: Value::Null,
             details: Map::new(),
         };
-        let Ok(AuditEventBody { event_name, actor, object, changes, .. }) =
-            serde_json::from_slice(&event.body)
-        else {
+        let Ok(AuditEventBody { event_name, actor, object, changes, .. }) = serde_json::from_slice(&event.body) else {
             return empty;
         };
         // An operator's ID is a name, so it is not published.

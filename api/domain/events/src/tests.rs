@@ -25,8 +25,8 @@ const URL: &str = "https://crm.example/hook";
 
 impl Fixture {
     fn run_schedule(&self, mut cursor: ScheduleCursor) -> ScheduleCursor {
-        while self..with_view(|view| cursor.has_work(view, &vo())).unwrap() {
-            cursor = self..run(|tx| cursor.step(tx, &vo(), &root())).unwrap();
+        while self.memory_store.with_view(|view| cursor.has_work(view, &vo())).unwrap() {
+            cursor = self.memory_store.run(|tx| cursor.step(tx, &vo(), &root())).unwrap();
         }
         cursor
     }
@@ -37,7 +37,7 @@ impl Fixture {
     }
 
     fn target(&self) -> Option<DeliveryTarget> {
-        self..with_view(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))).unwrap()
+        self.memory_store.with_view(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))).unwrap()
     }
 
     fn subscription_view(&self) -> SubscriptionView {
@@ -45,7 +45,7 @@ impl Fixture {
     }
 
     fn record_attempt(&self, target: &DeliveryTarget, attempt: &DeliveryAttempt) -> bool {
-        self..run(|tx| record_attempt(tx, target, attempt, [1; 10], &root())).unwrap()
+        self.memory_store.run(|tx| record_attempt(tx, target, attempt, [1; 10], &root())).unwrap()
     }
 
     /// Delivers all pending events and returns their bodies.
@@ -53,9 +53,12 @@ impl Fixture {
         let target = self.target().unwrap();
         let mut attempt = DeliveryAttempt::start(&target);
         let mut bodies = Vec::new();
-        for event in self..with_view(|view| target.read_events(view)).unwrap() {
-            let message =
-                self..with_view(|view| target.build_message(view, &KeyCache::new(), &event)).unwrap().unwrap();
+        for event in self.memory_store.with_view(|view| target.read_events(view)).unwrap() {
+            let message = self
+                .memory_store
+                .with_view(|view| target.build_message(view, &KeyCache::new(), &event))
+                .unwrap()
+                .unwrap();
             bodies.extend(message.map(|message| message.body));
             attempt.position = event.resume_after;
         }
@@ -69,9 +72,10 @@ impl Fixture {
         let mut cursor = Some(ReconcileCursor::default());
         let mut sent = Vec::new();
         while let Some(current_cursor) = cursor {
-            let (users, next) = self..with_view(|view| target.next_users(view, current_cursor)).unwrap();
+            let (users, next) = self.memory_store.with_view(|view| target.next_users(view, current_cursor)).unwrap();
             for user in users {
-                let Some(task) = self..with_view(|view| target.plan_task(view, user, false)).unwrap() else {
+                let Some(task) = self.memory_store.with_view(|view| target.plan_task(view, user, false)).unwrap()
+                else {
                     continue;
                 };
                 let (state, outcome) = match task.desired {
@@ -79,7 +83,7 @@ impl Fixture {
                     DesiredScimUser::Inactive => ("off", ProvisioningOutcome::Accepted("1".into())),
                     DesiredScimUser::Deleted => ("gone", ProvisioningOutcome::Absent),
                 };
-                self..run(|tx| target.record_outcome(tx, &task, &outcome)).unwrap();
+                self.memory_store.run(|tx| target.record_outcome(tx, &task, &outcome)).unwrap();
                 sent.push((user, state));
             }
             cursor = next;
@@ -116,7 +120,7 @@ fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events(
         (fixture.subscription_view().state, fixture.subscription_view().last_error.unwrap().as_str()),
         ("off", "503: down")
     );
-    let emails = fixture..with_view(|view| view.scan::<outbox::Outbox>(&vo(), None, 9)).unwrap();
+    let emails = fixture.memory_store.with_view(|view| view.scan::<outbox::Outbox>(&vo(), None, 9)).unwrap();
     assert_eq!(emails.len(), 2, "one email per administrator");
 
     fixture.set_user_active(MIRA, true);
@@ -209,9 +213,9 @@ fn a_user_whose_deactivation_may_have_arrived_is_sent_again_when_resumed() {
     assert_eq!(fixture.provision(), [(MIRA, "active")]);
     fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
     let target = fixture.target().unwrap();
-    let task = fixture..with_view(|view| target.plan_task(view, MIRA, false)).unwrap().unwrap();
+    let task = fixture.memory_store.with_view(|view| target.plan_task(view, MIRA, false)).unwrap().unwrap();
     // The leader exits before it can record the outcome.
-    fixture..run(|tx| target.record_outcome(tx, &task, &ProvisioningOutcome::Started)).unwrap();
+    fixture.memory_store.run(|tx| target.record_outcome(tx, &task, &ProvisioningOutcome::Started)).unwrap();
     fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, true, &root()));
     assert_eq!(fixture.provision(), [(MIRA, "active")]);
 }
@@ -219,7 +223,7 @@ fn a_user_whose_deactivation_may_have_arrived_is_sent_again_when_resumed() {
 #[test]
 fn target_is_stale_once_its_position_or_subscription_has_changed() {
     let fixture = Fixture::new();
-    let is_current = |target: &DeliveryTarget| fixture..with_view(|view| target.is_current(view)).unwrap();
+    let is_current = |target: &DeliveryTarget| fixture.memory_store.with_view(|view| target.is_current(view)).unwrap();
     fixture.set_subscription(&json!({ "url": URL })).unwrap();
     fixture.create_group(1, "cms", None);
     let target = fixture.target().unwrap();
@@ -281,7 +285,7 @@ fn erasure_is_delivered_as_a_deletion_with_the_id_that_the_subscriber_knows() {
         fixture.set_subscription(&fields).unwrap();
         fixture.run_operation(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &root()));
         let events = fixture
-            .
+            .memory_store
             .with_view(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))?.unwrap().read_events(view))
             .unwrap();
         let [.., deletion, erasure] = &events[..] else { panic!("{events:?}") };
@@ -298,7 +302,10 @@ fn erasure_is_delivered_as_a_deletion_with_the_id_that_the_subscriber_knows() {
         }
         assert!(bodies[0].contains(&MIRA.to_string()), "{bodies:?}");
         fixture.advance_time(Duration::from_hours(14 * 24));
-        assert_eq!(fixture..with_view(|view| erasure::load_original_id(view, &vo(), pseudonym)).unwrap(), None);
+        assert_eq!(
+            fixture.memory_store.with_view(|view| erasure::load_original_id(view, &vo(), pseudonym)).unwrap(),
+            None
+        );
     }
 }
 

@@ -60,7 +60,7 @@ pub(super) fn apply(
     let (mut stage, cause, mut until_ms, content) = match action {
         LifecycleAction::Warn(cause) => {
             let until = now + state.days.grace_ms(cause);
-            let values = json!({ "client": name, "id": id.as_str(), "days": state.days.unused_days, "until": format_last_full_day(until) });
+            let values = json!({ "client": name, "id": id.as_str(), "days": state.days.unused, "until": format_last_full_day(until) });
             (ExpiryStage::PendingSuspension, cause, until, Some((EmailKind::ClientUnused, values)))
         }
         LifecycleAction::Suspend(cause) | LifecycleAction::AnnounceRemoval(cause) => {

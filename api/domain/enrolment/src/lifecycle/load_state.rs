@@ -30,15 +30,11 @@ fn load_expiry_state(
 
 impl LifecycleDays {
     pub(super) const fn for_users(realm: &Realm) -> Self {
-        Self {
-            grace_days: realm.end_grace_days,
-            removal_days: realm.removal_days,
-            unused_days: realm.unused_account_days,
-        }
+        Self { grace: realm.end_grace_days, removal: realm.removal_days, unused: realm.unused_account_days }
     }
 
     pub(super) const fn for_clients(realm: &Realm) -> Self {
-        Self { unused_days: realm.unused_client_days, ..Self::for_users(realm) }
+        Self { unused: realm.unused_client_days, ..Self::for_users(realm) }
     }
 }
 
@@ -54,7 +50,7 @@ pub(super) fn for_user(
     let days = LifecycleDays::for_users(&realm.row);
     let is_usable =
         row.status()? == UserStatus::Active && (!has_expired(row, now) || expiry::is_in_grace_period(read, user)?);
-    let idle_since_ms = if days.unused_days == 0 {
+    let idle_since_ms = if days.unused == 0 {
         now.0
     } else {
         let last_seen = [last_login(read, &realm.key, id)?, last_use::get(read, &realm.key, TimestampKey::Used(id))?];
@@ -86,7 +82,7 @@ pub(super) fn for_client(
     let row = &client.row;
     let id = client.client_id();
     let days = LifecycleDays::for_clients(&realm.row);
-    let known_since = if days.unused_days == 0 {
+    let known_since = if days.unused == 0 {
         read.now()
     } else {
         last_use::tracked_since(read, &realm.key, TimestampKey::ClientExpiryEnabled)?

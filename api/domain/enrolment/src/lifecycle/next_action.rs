@@ -52,23 +52,23 @@ impl LifecycleAction {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct LifecycleDays {
     /// How long users keep access after their end time.
-    pub(super) grace_days: u32,
+    pub(super) grace: u32,
     /// The time from suspension to removal.
-    pub(super) removal_days: u32,
+    pub(super) removal: u32,
     /// The time without use after which an account or client counts as unused.
-    pub(super) unused_days: u32,
+    pub(super) unused: u32,
 }
 
 impl LifecycleDays {
     /// Returns the length of the grace period, in ms.
     pub(super) fn grace_ms(self, cause: ExpiryCause) -> u64 {
-        let days = if self.grace_days == 0 && cause == ExpiryCause::Unused { IDLE_GRACE_DAYS } else { self.grace_days };
+        let days = if self.grace == 0 && cause == ExpiryCause::Unused { IDLE_GRACE_DAYS } else { self.grace };
         u64::from(days) * DAY_MS
     }
 
     /// Returns the time until removal, in ms; zero if removal is disabled.
     pub(super) fn removal_ms(self) -> u64 {
-        u64::from(self.removal_days) * DAY_MS
+        u64::from(self.removal) * DAY_MS
     }
 }
 
@@ -119,7 +119,7 @@ impl LifecycleState {
     /// Returns the action that is due, if any.
     pub(super) fn next_action(&self) -> Option<LifecycleAction> {
         let cancel = self.expiry.map(|_| LifecycleAction::Cancel);
-        let has_end = self.end_time_ms != 0 && (self.days.grace_days != 0 || self.days.removal_days != 0);
+        let has_end = self.end_time_ms != 0 && (self.days.grace != 0 || self.days.removal != 0);
         if self.is_exempt {
             return cancel;
         }
@@ -127,11 +127,11 @@ impl LifecycleState {
             return self.next_action_for(ExpiryCause::EndTime);
         }
         let is_unused =
-            self.days.unused_days != 0 && self.idle_since_ms + u64::from(self.days.unused_days) * DAY_MS <= self.now_ms;
+            self.days.unused != 0 && self.idle_since_ms + u64::from(self.days.unused) * DAY_MS <= self.now_ms;
         let expires_soon =
             has_end && self.end_time_ms - self.now_ms <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
         match self.expiry.map(|expiry_state| (expiry_state.stage, expiry_state.cause)) {
-            Some((_, ExpiryCause::Unused)) if self.days.unused_days != 0 && (is_unused || !self.is_usable) => {
+            Some((_, ExpiryCause::Unused)) if self.days.unused != 0 && (is_unused || !self.is_usable) => {
                 self.next_action_for(ExpiryCause::Unused)
             }
             Some((ExpiryStage::Announced, _)) if expires_soon => None,
@@ -143,7 +143,7 @@ impl LifecycleState {
 
     /// Returns the next action of an expiry with this cause.
     fn next_action_for(&self, cause: ExpiryCause) -> Option<LifecycleAction> {
-        let removes = self.days.removal_days != 0;
+        let removes = self.days.removal != 0;
         let expiry_state = self
             .expiry
             .filter(|expiry_state| expiry_state.cause == cause && expiry_state.stage != ExpiryStage::Announced);
@@ -190,7 +190,7 @@ mod tests {
     const NOW: u64 = 1_000 * DAY_MS;
     const DEFAULT_STATE: LifecycleState = LifecycleState {
         now_ms: NOW,
-        days: LifecycleDays { grace_days: 7, removal_days: 30, unused_days: 0 },
+        days: LifecycleDays { grace: 7, removal: 30, unused: 0 },
         end_time_ms: 0,
         idle_since_ms: NOW,
         is_usable: true,
@@ -253,7 +253,7 @@ mod tests {
         let expired = LifecycleState {
             end_time_ms: NOW - 1,
             is_usable: false,
-            days: LifecycleDays { grace_days: 0, ..DEFAULT_STATE.days },
+            days: LifecycleDays { grace: 0, ..DEFAULT_STATE.days },
             ..DEFAULT_STATE
         };
         assert_eq!(expired.next_action(), Some(LifecycleAction::AnnounceRemoval(EndTime)));
@@ -262,8 +262,7 @@ mod tests {
             None,
             "no action without lifecycle settings, as in release 0.2"
         );
-        let with_grace =
-            LifecycleState { days: LifecycleDays { grace_days: 7, ..LifecycleDays::default() }, ..expired };
+        let with_grace = LifecycleState { days: LifecycleDays { grace: 7, ..LifecycleDays::default() }, ..expired };
         assert_eq!(
             with_grace.next_action(),
             None,
@@ -276,7 +275,7 @@ mod tests {
         let state = LifecycleState {
             end_time_ms: NOW - 1,
             is_usable: false,
-            days: LifecycleDays { removal_days: 0, ..DEFAULT_STATE.days },
+            days: LifecycleDays { removal: 0, ..DEFAULT_STATE.days },
             ..DEFAULT_STATE
         };
         let pending = LifecycleState { expiry: Some(expiry_at(PendingRemoval, EndTime, true)), ..state };
@@ -287,7 +286,7 @@ mod tests {
     #[test]
     fn unused_account_expires_and_a_use_cancels_the_expiry() {
         let idle = LifecycleState {
-            days: LifecycleDays { grace_days: 0, removal_days: 30, unused_days: 100 },
+            days: LifecycleDays { grace: 0, removal: 30, unused: 100 },
             idle_since_ms: NOW - 100 * DAY_MS,
             ..DEFAULT_STATE
         };

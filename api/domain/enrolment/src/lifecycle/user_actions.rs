@@ -50,7 +50,7 @@ fn plan_stage(
             let content = match cause {
                 ExpiryCause::EndTime => (EmailKind::AccountInGrace, template_values(until)),
                 ExpiryCause::Unused => {
-                    let days = days.unused_days;
+                    let days = days.unused;
                     let link = email::absolute_url(&realm.row, "/account");
                     let values = json!({ "user": user, "days": days, "until": until, "help": help, "link": link });
                     (EmailKind::AccountUnused, values)

@@ -24,7 +24,7 @@ pub(crate) struct InheritedEnd {
     pub(crate) new_ms: u64,
 }
 
-/// Keeps the held end times of these memberships pending. Otherwise `apply_held_end_date` would treat an inherited end
+/// Keeps the held end times of these memberships pending. Otherwise `apply_held_end_time` would treat an inherited end
 /// time as a renewal, and the membership would last as long as the parent's.
 pub(crate) fn keep_held_dates(
     tx: &mut Tx<'_>,

@@ -45,7 +45,7 @@ const VERIFIED_PROOF: PasswordProof = PasswordProof { verified: true, rehash: No
 /// A realm with the user Anna, who has a password and a certificate and is in the VO `cms`. The client `web` may use
 /// every grant, and `other` may exchange its tokens.
 struct Fixture {
-    device_fixture: DeviceFixture,
+    device_flow: DeviceFixture,
     certificate: CertificateIdentity,
     vo: VoName,
 }
@@ -53,7 +53,7 @@ struct Fixture {
 impl Fixture {
     fn new() -> Self {
         let certificate = CertificateIdentity::from_names("CN=Anna,O=Lab", "CN=CA").unwrap();
-        let fixture = Self { device_fixture: DeviceFixture::new(), certificate, vo: VoName::parse("cms").unwrap() };
+        let fixture = Self { device_flow: DeviceFixture::new(), certificate, vo: VoName::parse("cms").unwrap() };
         let world = fixture.test_realm();
         for client in ["web", "other"] {
             let grants = GrantType::ALL.iter().filter(|grant| **grant != GrantType::Implicit);
@@ -87,7 +87,7 @@ impl Fixture {
     }
 
     fn flow(&self) -> &FlowFixture {
-        &self.device_fixture.flow
+        &self.device_flow.flow
     }
 
     fn test_realm(&self) -> &TestRealm {
@@ -249,8 +249,8 @@ impl Fixture {
                 Box::new(move || flow.redeem(&code).is_ok())
             }
             AccessMethod::DeviceCode => {
-                let approved = self.device_fixture.request_and_approve("web");
-                Box::new(move || self.device_fixture.poll("web", &approved).is_ok())
+                let approved = self.device_flow.request_and_approve("web");
+                Box::new(move || self.device_flow.poll("web", &approved).is_ok())
             }
             AccessMethod::AccessToken => {
                 let token = self.access_token();
