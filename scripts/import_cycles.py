@@ -17,10 +17,6 @@ from typing import ClassVar
 CRATES = ("api/*/*", "crates/*", "node", "raft-store", "raft-store/core", "cluster-tools")
 # The files of each crate that are still in a cycle with another module.
 KNOWN: dict[str, set[str]] = {
-    "api/domain/enrolment": {
-        "lifecycle/mod.rs",
-        "lifecycle/next_action.rs",
-    },
     "api/domain/identity-sources": {
         "federation/entity_configuration.rs",
         "mapping.rs",

@@ -159,8 +159,10 @@ fn value_aliases_map_to_the_released_values() {
         assert_eq!(parsed_value::<Value>(&root, &format!("realm update vo {option}"), field), expected, "{option}");
     }
     assert_eq!(parsed_value::<String>(&root, "source update vo corp --jit reject", "newcomers"), "refuse");
-    let role: RoleName = parsed_value(&root, "role grant vo user-administrator --user u", "role");
-    assert_eq!(role.name(), "people-administrator");
+    for spelling in ["user-administrator", "people-administrator"] {
+        let role: RoleName = parsed_value(&root, &format!("role grant vo {spelling} --user u"), "role");
+        assert_eq!(role.name(), "people-administrator");
+    }
 }
 
 #[test]

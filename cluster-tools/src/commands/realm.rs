@@ -18,7 +18,7 @@ use crate::error::CliError;
 use crate::input;
 use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
 
-/// The maximum number of bytes read from a logo. The node's limit is lower, so that it is the node that rejects a large
+/// The maximum size of a logo file that `woadctl` reads. It exceeds the node's limit, so the node reports an oversized
 /// logo.
 const MAX_LOGO_BYTES: u64 = 512 * 1024;
 

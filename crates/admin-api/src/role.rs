@@ -1,6 +1,5 @@
 //! A realm's administrative roles, which permit users to do more than use their own account.
 
-use clap::ValueEnum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -15,9 +14,9 @@ pub enum RoleName {
     Reader,
     /// View everything, including the audit log.
     Auditor,
-    /// Create, update and approve users, help with their passwords, and manage groups. Can also be given as
-    /// `user-administrator`.
-    #[value(name = "people-administrator", alias = "user-administrator")]
+    /// Create, update and approve users, help with their passwords, and manage groups. Shown as
+    /// `people-administrator` in output and files.
+    #[value(name = "user-administrator", alias = "people-administrator")]
     UserAdministrator,
     /// Manage clients.
     ClientAdministrator,
@@ -26,10 +25,18 @@ pub enum RoleName {
 }
 
 impl RoleName {
-    /// Returns the role's name.
+    /// Returns the role's name in the API.
     #[must_use]
     pub fn name(self) -> String {
-        self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
+        let name = match self {
+            Self::Administrator => "administrator",
+            Self::Reader => "reader",
+            Self::Auditor => "auditor",
+            Self::UserAdministrator => "people-administrator",
+            Self::ClientAdministrator => "client-administrator",
+            Self::Manager => "manager",
+        };
+        name.to_owned()
     }
 }
 

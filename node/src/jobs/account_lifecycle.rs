@@ -1,10 +1,10 @@
-//! Expires accounts whose end time has passed, and unused accounts and clients: see [`woad_enrolment::lifecycle`].
+//! Expires accounts whose end time has passed, and unused accounts and clients: see [`woad_enrolment::account_expiry`].
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant, SystemTime};
 
 use raft_store_core::{Freshness, StoreError, StoredRecord, TxDecision, View};
-use woad_enrolment::lifecycle::{self, DueAction, ExpiryTally, LifecycleActionError};
+use woad_enrolment::account_expiry::{self, DueAction, ExpiryTally, LifecycleActionError};
 use woad_identity::events::outbox::{self, OutboxError};
 use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::realms::realm::{self, Realms};
@@ -58,7 +58,7 @@ impl Job for LifecycleJob {
         let realms = ctx.store().view(&request, Freshness::Local, |view| {
             let mut enabled_realms = Vec::new();
             for realm in realm::list(view)? {
-                if lifecycle::is_enabled(view, &realm)? {
+                if account_expiry::is_enabled(view, &realm)? {
                     enabled_realms.push(realm);
                 }
             }
@@ -107,7 +107,7 @@ async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<Run
     let started = Instant::now();
     let mut after = None;
     loop {
-        let page = read_page(ctx, |view| lifecycle::scan_users(view, realm, after, PAGE_SIZE, &caller)).await?;
+        let page = read_page(ctx, |view| account_expiry::scan_users(view, realm, after, PAGE_SIZE, &caller)).await?;
         due_actions.extend(page.due);
         users.merge(page.tally);
         after = page.next;
@@ -117,7 +117,7 @@ async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<Run
     }
     let mut after = None;
     loop {
-        let page = read_page(ctx, |view| lifecycle::scan_clients(view, realm, after.as_ref(), &caller)).await?;
+        let page = read_page(ctx, |view| account_expiry::scan_clients(view, realm, after.as_ref(), &caller)).await?;
         due_actions.extend(page.due);
         clients.merge(page.tally);
         after = page.next;
@@ -149,8 +149,8 @@ async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<Run
     let waiting = users.awaiting_approval() + clients.awaiting_approval();
     let request = ctx.request();
     let recorded = ctx.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
-        Some(realm) if waiting != 0 => lifecycle::request_approval(tx, &realm, users, clients, random, &caller),
-        Some(realm) => lifecycle::clear_approval_request(tx, &realm, &caller),
+        Some(realm) if waiting != 0 => account_expiry::request_approval(tx, &realm, users, clients, random, &caller),
+        Some(realm) => account_expiry::clear_approval_request(tx, &realm, &caller),
         None => Ok(TxDecision::NoWrite(())),
     });
     recorded.await?;
@@ -187,7 +187,7 @@ async fn apply_step(
         }
     }
     let applied = ctx.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
-        Some(realm) => lifecycle::apply_action(tx, &realm, due_action, random, &caller),
+        Some(realm) => account_expiry::apply_action(tx, &realm, due_action, random, &caller),
         None => Ok(TxDecision::NoWrite(Ok(false))),
     });
     if applied.await?.value? {
@@ -265,10 +265,10 @@ mod tests {
 
         let realm = RealmId::parse("vo").unwrap();
         let caller = Caller::system();
-        let records = memory.with_view(|view| lifecycle::list(view, &realm, None, 9_999, &caller)).unwrap();
+        let records = memory.with_view(|view| account_expiry::list(view, &realm, None, 9_999, &caller)).unwrap();
         assert!(records.len() == 300 && records.iter().all(|record| record.awaits_approval));
         let ends: Vec<_> = records.into_iter().map(|record| (record.subject, record.stage)).collect();
-        assert_eq!(memory.run(|tx| lifecycle::approve(tx, &realm, &ends, &caller)).unwrap(), 300);
+        assert_eq!(memory.run(|tx| account_expiry::approve(tx, &realm, &ends, &caller)).unwrap(), 300);
         assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 700));
     }
 

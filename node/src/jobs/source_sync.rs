@@ -57,14 +57,14 @@ fn list_sources(view: &View<'_>) -> Result<Vec<SourceConfig>, AbortError> {
     Ok(sources)
 }
 
-async fn sync_source(ctx: JobContext, remote: Arc<SourceConnector>, plan: SyncPlan, running: SyncGuard) {
+async fn sync_source(ctx: JobContext, connector: Arc<SourceConnector>, plan: SyncPlan, running: SyncGuard) {
     if ctx.read_and_permit_send(|_| Ok(())).await.is_err() {
         return ctx.record_failure();
     }
     let source_ctx = SourceRequestContext { services: &ctx.services, request: ctx.request(), caller: ctx.caller() };
-    let result = match remote.source().kind {
-        SourceKind::Saml => saml_sp::load_metadata(&source_ctx, &remote, &plan, &ctx.data_dir).await,
-        _ => ldap_sync::run(&source_ctx, &remote, &plan).await,
+    let result = match connector.source().kind {
+        SourceKind::Saml => saml_sp::load_metadata(&source_ctx, &connector, &plan, &ctx.data_dir).await,
+        _ => ldap_sync::run(&source_ctx, &connector, &plan).await,
     };
     match result {
         Ok(_) => {
@@ -72,9 +72,9 @@ async fn sync_source(ctx: JobContext, remote: Arc<SourceConnector>, plan: SyncPl
             ctx.record_success();
         }
         Err(error) => {
-            let realm = &remote.source().realm;
-            let manager = &remote.source().id;
-            tracing::warn!(target: LOG_TARGET, %realm, %manager, %error, "the synchronisation of an identity source did not complete; will retry");
+            let realm = &connector.source().realm;
+            let source_id = &connector.source().id;
+            tracing::warn!(target: LOG_TARGET, %realm, manager = %source_id, %error, "the synchronisation of an identity source did not complete; will retry");
             ctx.record_failure();
         }
     }
@@ -116,7 +116,8 @@ impl Job for SourceSyncJob {
                 )?);
                 if let Some(plan) = plan.filter(|_| !running.contains(&key)) {
                     due_syncs.extend(
-                        SourceConnector::get(&ctx.services, view, &key.0, &key.1)?.map(|remote| (key, remote, plan)),
+                        SourceConnector::get(&ctx.services, view, &key.0, &key.1)?
+                            .map(|connector| (key, connector, plan)),
                     );
                 }
             }
@@ -131,9 +132,9 @@ impl Job for SourceSyncJob {
                 ctx.record_failure();
             }
         }
-        for (key, remote, plan) in due_syncs.into_iter().take(MAX_CONCURRENT_SYNCS.saturating_sub(running.len())) {
+        for (key, connector, plan) in due_syncs.into_iter().take(MAX_CONCURRENT_SYNCS.saturating_sub(running.len())) {
             self.progress.lock().running.insert(key.clone());
-            self.runs.spawn(sync_source(ctx.clone(), remote, plan, SyncGuard(Arc::clone(&self.progress), key)));
+            self.runs.spawn(sync_source(ctx.clone(), connector, plan, SyncGuard(Arc::clone(&self.progress), key)));
         }
     }
 }

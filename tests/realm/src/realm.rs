@@ -137,7 +137,8 @@ impl TestRealm {
         let settings = settings.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
         let source = IdentitySource { kind: "oidc".into(), settings, ..IdentitySource::default() };
         let mut stored = self.read_as_system(|reader| reader.user(id)).unwrap();
-        stored.row.managed = Some(Box::new(user::SourceLink { manager: "uni".into(), ..user::SourceLink::default() }));
+        stored.row.managed =
+            Some(Box::new(user::SourceLink { source_id: "uni".into(), ..user::SourceLink::default() }));
         self.commit(|tx| {
             tx.put::<IdentitySources>((vo(), "uni".parse().unwrap()), source.clone()).unwrap().unwrap();
             tx.put::<user::Users>(stored.key.clone(), stored.row.clone()).unwrap().unwrap();
@@ -173,8 +174,9 @@ impl TestRealm {
         self.commit(|tx| {
             let realm = vo();
             let caller = Caller::system();
-            let allowed = woad_identity::unchecked::unchecked_access(&realm, &caller);
-            woad_identity::unchecked::record_event(tx, &allowed, event_name, object, serde_json::Value::Null).unwrap();
+            let write_access = woad_identity::unchecked::unchecked_access(&realm, &caller);
+            woad_identity::unchecked::record_event(tx, &write_access, event_name, object, serde_json::Value::Null)
+                .unwrap();
         });
     }
 

@@ -6,6 +6,7 @@
 //! implements the workflows that produce them. Emails are written to the [outbox](woad_identity::events::outbox) in the
 //! transaction that causes them.
 
+pub mod account_expiry;
 pub mod approver_digest;
 pub mod aup;
 mod dates;
@@ -14,7 +15,6 @@ pub mod email_change;
 pub mod forgotten_password;
 pub mod group_request;
 pub mod invitation;
-pub mod lifecycle;
 pub mod membership_expiry;
 mod message_id;
 pub mod mfa_setup_email;

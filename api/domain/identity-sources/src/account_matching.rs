@@ -101,10 +101,10 @@ fn match_by_name(
         let Some(stored) = unchecked::user::find_by_name(read, &source.realm, &name)? else { continue };
         let (is_candidate, login) = match &stored.row.managed {
             None => (from == LOCAL, &stored.row.user_name),
-            Some(managed) if managed.manager == source.id.as_str() => {
+            Some(managed) if managed.source_id == source.id.as_str() => {
                 (managed.external_id.is_empty() && !managed.provisioned, &managed.login)
             }
-            Some(managed) => (managed.manager == from, &managed.login),
+            Some(managed) => (managed.source_id == from, &managed.login),
         };
         if !is_candidate {
             continue;

@@ -143,7 +143,7 @@ impl ScimSource {
         login: Option<&str>,
     ) -> Result<StoredRecord<Users>, AbortError> {
         let before = new.row.managed.as_deref().cloned().unwrap_or_else(|| SourceLink {
-            manager: self.source.id.to_string(),
+            source_id: self.source.id.to_string(),
             suspended: new.row.status().is_ok_and(|status| status == user::UserStatus::Suspended),
             ..SourceLink::default()
         });

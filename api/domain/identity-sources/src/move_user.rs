@@ -87,7 +87,7 @@ pub(crate) fn reassign_user(
     let (realm, id) = &user.key;
     let old = user.row.managed.as_deref();
     let managed = to.map(|(source, external_id)| SourceLink {
-        manager: source.id.to_string(),
+        source_id: source.id.to_string(),
         external_id: external_id.to_owned(),
         login: old.map_or(&user.row.user_name, |old| &old.login).clone(),
         groups: old.map(|old| old.groups.clone()).unwrap_or_default(),
@@ -108,7 +108,7 @@ pub(crate) fn reassign_user(
         domain_user::delete_password(tx, user)?;
     }
     let changes = json!({
-        "from_manager": old.map_or(LOCAL, |old| &old.manager),
+        "from_manager": old.map_or(LOCAL, |old| &old.source_id),
         "to_manager": to.map_or(LOCAL, |(source, _)| source.id.as_str()),
     });
     unchecked::record_event(

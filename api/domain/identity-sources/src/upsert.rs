@@ -180,7 +180,7 @@ fn create_user(
             Err(CreateUserError::EmailTaken) => return Ok(Err(NoAccountReason::EmailTaken)),
             Err(_) => return Ok(Err(NoAccountReason::Invalid)),
         };
-    managed.manager = source.id.to_string();
+    managed.source_id = source.id.to_string();
     managed.external_id.clone_from(&update.user.external_id);
     // No user has this external ID; otherwise account matching would have found them.
     let created = domain_user::set_source_link(tx, &created, Some(managed))?

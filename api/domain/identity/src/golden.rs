@@ -60,7 +60,7 @@ fn claims_of_each_profile() {
         realm.settings.include_nbf = include_nbf;
         let fixture = TestRealm::from_realm(&realm);
         fixture.add_client("robot", "openid storage.read:/", ClientPatch::default());
-        let robot = fixture.login("robot").unwrap();
+        let robot = fixture.authenticate_with_secret("robot").unwrap();
         let mut lines = String::new();
         for (scopes, audience) in [(None, &[][..]), (Some("storage.read:/a"), &["one"]), (None, &["one two"])] {
             let token = fixture.prepare_token(&robot, scopes, audience, None).unwrap();

@@ -131,7 +131,7 @@ impl TestRealm {
         self.store.with_view(|view| client::authenticate(view, &vo(), &presented)).unwrap()
     }
 
-    pub(crate) fn login(&self, client: &str) -> Result<AuthenticatedClient, ClientAuthError> {
+    pub(crate) fn authenticate_with_secret(&self, client: &str) -> Result<AuthenticatedClient, ClientAuthError> {
         self.authenticate_client(client, Some(SECRET), AuthMethod::ClientSecretBasic)
     }
 
@@ -173,12 +173,12 @@ impl TestRealm {
 
     /// Issues an access token for the client, with the scopes that it gets when it requests none.
     pub(crate) fn issue_token(&self, client: &str) -> String {
-        self.sign(&self.prepare_token(&self.login(client).unwrap(), None, &[], None).unwrap())
+        self.sign(&self.prepare_token(&self.authenticate_with_secret(client).unwrap(), None, &[], None).unwrap())
     }
 
     pub(crate) fn introspect(&self, caller: &str, token: &str) -> Value {
         let realm = self.realm();
-        let caller = self.login(caller).unwrap();
+        let caller = self.authenticate_with_secret(caller).unwrap();
         let response =
             self.store.with_view(|view| token::introspect(view, &realm, &self.keys, &caller, token)).unwrap();
         response.unwrap().into_json()
@@ -195,7 +195,7 @@ impl TestRealm {
 
     pub(crate) fn revoke(&self, caller: &str, token: &str) -> RevocationOutcome {
         let realm = self.realm();
-        let caller = self.login(caller).unwrap();
+        let caller = self.authenticate_with_secret(caller).unwrap();
         let result: Result<_, StoreError> =
             self.store.run(|tx| token::revoke(tx, &realm, &self.keys, &caller, token, &root()));
         result.unwrap()

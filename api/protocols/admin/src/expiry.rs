@@ -4,7 +4,7 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::lifecycle::ExemptRequest;
-use woad_enrolment::lifecycle::{self, ExpiryListEntry};
+use woad_enrolment::account_expiry::{self, ExpiryListEntry};
 use woad_http::Problem;
 use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::transaction_step::TransactionStep;
@@ -99,7 +99,7 @@ async fn load_page(call: &ClusterCall) -> Result<(Vec<ExpiryListEntry>, Option<S
     let after = call.query_param("after").map(parse_cursor).transpose()?;
     let records = call.read(|view| {
         let realm = call.load_realm(view)?.key;
-        Ok(lifecycle::list(view, &realm, after.as_ref(), count, &call.caller)?)
+        Ok(account_expiry::list(view, &realm, after.as_ref(), count, &call.caller)?)
     });
     let records = records.await?;
     let last = records.last().filter(|_| records.len() == count);
@@ -123,7 +123,7 @@ pub(crate) async fn approve(call: AdminCall) -> Result<Json<ApproveExpiriesRespo
         .collect();
     let approved = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
-        Ok(lifecycle::approve(tx, &realm, &waiting, &call.caller)?.into_inner())
+        Ok(account_expiry::approve(tx, &realm, &waiting, &call.caller)?.into_inner())
     });
     Ok(Json(ApproveExpiriesResponse { approved: approved.await?.value, next }))
 }
@@ -139,7 +139,7 @@ pub(crate) async fn exempt(call: AdminCall<ExemptRequest>) -> Result<(), Problem
             (None, Some(client)) => LifecycleSubject::Client(ClientId::parse(client).map_err(|_| client_not_found())?),
             _ => return Err(bad_request("specify either a user or a client").into()),
         };
-        Ok(lifecycle::exempt(tx, &realm, &subject, &call.caller).into_result()?)
+        Ok(account_expiry::exempt(tx, &realm, &subject, &call.caller).into_result()?)
     });
     exempted.await?;
     Ok(())

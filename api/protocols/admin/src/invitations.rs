@@ -57,7 +57,7 @@ impl InvitationView {
             created_ms: invitation.row.created_ms,
             ends_ms: invitation.row.link_expires_ms,
             email_state: state.map(outbox::MessageState::name),
-            smtp_response: message.map(|message| message.answer).filter(|response| !response.is_empty()),
+            smtp_response: message.map(|message| message.last_response).filter(|response| !response.is_empty()),
             claimant: claimant.map(|user| user.user_name),
             email: invitation.row.email,
             name: invitation.row.name,

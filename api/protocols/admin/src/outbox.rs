@@ -66,12 +66,12 @@ impl OutboxMessageView {
             state: state.name(),
             since_ms: row.since_ms,
             to: row.to.clone(),
-            purpose: row.about.clone(),
+            purpose: row.purpose.clone(),
             priority: (row.priority != 0).then(|| row.priority().name()),
             created_ms: row.created_ms,
             next_ms: (state == MessageState::Waiting).then_some(row.next_ms),
             attempts: row.attempts,
-            last_response: row.answer.clone(),
+            last_response: row.last_response.clone(),
             node: Some(row.node).filter(|node| *node != 0),
         })
     }

@@ -124,9 +124,9 @@ impl<'a> SourceRequestContext<'a> {
         notes.extend(upserted.notes.iter().cloned());
         if !notes.is_empty() {
             let realm = &source.realm;
-            let manager = &source.id;
+            let source_id = &source.id;
             let detail = notes.join("; ");
-            tracing::info!(%realm, %manager, detail, "some of the data that an identity source returned for a user was not applied");
+            tracing::info!(%realm, manager = %source_id, detail, "some of the data that an identity source returned for a user was not applied");
         }
         Ok(upserted)
     }

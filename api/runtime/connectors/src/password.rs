@@ -139,9 +139,9 @@ async fn upsert_verified_user(
     let source = connector.source();
     let upserted = source_context.upsert_user(source, user_id, None, true, read_ms).await?;
     let Some(user) = upserted.user.filter(|_| user_id.active) else {
-        let manager = &source.id;
+        let source_id = &source.id;
         let detail = format!("{:?}", upserted.change);
-        tracing::info!(realm = %source.realm, %manager, detail, "the password is correct, but the user is not allowed to sign in");
+        tracing::info!(realm = %source.realm, manager = %source_id, detail, "the password is correct, but the user is not allowed to sign in");
         return Ok(false);
     };
     if source.duration_ms(setting::KEEP_FOR) != 0 {

@@ -16,12 +16,12 @@ pub fn is_undelivered(email: &OutboxMessage) -> bool {
 pub fn describe_problem(lang: Lang, email: &OutboxMessage) -> Option<String> {
     let key = match email.state() {
         Ok(MessageState::Failed) => "email-failed",
-        Ok(MessageState::Waiting) if !email.answer.is_empty() => "email-late",
+        Ok(MessageState::Waiting) if !email.last_response.is_empty() => "email-late",
         Ok(MessageState::InDoubt) => "email-in-doubt",
         Ok(MessageState::Dropped) => return Some(lang.text("email-dropped")),
         Ok(MessageState::Waiting | MessageState::InFlight | MessageState::Sent | MessageState::Replaced) | Err(_) => {
             return None;
         }
     };
-    Some(lang.with(key, "answer", email.answer.as_str()))
+    Some(lang.with(key, "answer", email.last_response.as_str()))
 }

@@ -198,6 +198,6 @@ mod tests {
         let waiting = memory
             .with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &ctx.caller()))
             .unwrap();
-        assert_eq!(waiting[0].row.answer, "node 1 has no mail server: set mail.host on every node");
+        assert_eq!(waiting[0].row.last_response, "node 1 has no mail server: set mail.host on every node");
     }
 }

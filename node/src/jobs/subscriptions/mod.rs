@@ -3,7 +3,6 @@
 
 mod outbound_scim;
 mod post_events;
-mod scim_client;
 mod send;
 
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The value read from a record was its value at some point between the request and the response.
+//! Checks linearizability: each read returns a value that the record had between the request and the response.
 //!
 //! A register is one user's display name, written with values that are never reused. A write with an unknown outcome
 //! whose value was never read is omitted, because it may as well have happened last.
@@ -97,12 +97,12 @@ mod tests {
         assert_eq!(check("r", &valid), None);
         let stale = vec![(interval(0, 10), RegisterOp::Write(1, SUCCEEDED)), (interval(11, 12), RegisterOp::Read(0))];
         assert!(check("r", &stale).is_some());
-        let stale_read_history = vec![
+        let new_then_old_read_history = vec![
             (interval(0, 10), RegisterOp::Write(1, SUCCEEDED)),
             (interval(2, 5), RegisterOp::Read(1)),
             (interval(6, 9), RegisterOp::Read(0)),
         ];
-        assert!(check("r", &stale_read_history).is_some());
+        assert!(check("r", &new_then_old_read_history).is_some());
     }
 
     #[test]
@@ -122,9 +122,9 @@ mod tests {
             (interval(9, 10), RegisterOp::Read(0)),
         ];
         assert!(check("r", &undone).is_some());
-        let error =
+        let rejected_write_history =
             vec![(interval(0, 1), RegisterOp::Write(1, WriteOutcome::Rejected)), (interval(5, 6), RegisterOp::Read(1))];
-        assert!(check("r", &error).is_some());
+        assert!(check("r", &rejected_write_history).is_some());
     }
 
     #[test]

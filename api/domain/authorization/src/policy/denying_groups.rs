@@ -91,7 +91,8 @@ impl MembershipPolicies {
                 unchecked::group::full_name(view, realm, group)?.map(|name| (("Group".to_owned(), name), group)),
             );
             for assignment in unchecked::app_role::list_assignments(view, realm, RoleHolder::Group(group))? {
-                let included = catalogues.expand(&assignment.key.2, assignment.row.created_revision, &|_| true)?;
+                let (_, _, assigned_role) = &assignment.key;
+                let included = catalogues.expand(assigned_role, assignment.row.created_revision, &|_| true)?;
                 roles.extend(included.into_iter().map(|role| (role, group)));
             }
         }

@@ -86,8 +86,9 @@ fn read_accesses(
     let mut catalogues = CatalogueCache::new(view, realm);
     let mut accesses = Vec::new();
     for assignment in page.iter().filter(|assignment| assignment.key.2.application() == review.row.application) {
-        if catalogues.find_live_role(&assignment.key.2, assignment.row.created_revision)?.is_some() {
-            accesses.push((assignment.key.1, assignment.key.2.to_string()));
+        let (_, holder, role) = &assignment.key;
+        if catalogues.find_live_role(role, assignment.row.created_revision)?.is_some() {
+            accesses.push((*holder, role.to_string()));
         }
     }
     Ok((

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_enrolment::lifecycle::ExpiryTally;
+use woad_enrolment::account_expiry::ExpiryTally;
 use woad_identity::users::access_review::ReviewItems;
 use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::{GroupId, RealmId, RecordKey, UserId, unchecked};

@@ -59,7 +59,7 @@ fn queued_emails(fixture: &TestRealm) -> BTreeMap<String, String> {
     };
     let emails = fixture.memory_store.with_view(list_emails).unwrap();
     let by_recipient: BTreeMap<_, _> =
-        emails.iter().map(|email| (email.row.to.clone(), email.row.about.clone())).collect();
+        emails.iter().map(|email| (email.row.to.clone(), email.row.purpose.clone())).collect();
     assert_eq!(by_recipient.len(), emails.len(), "one email per user");
     by_recipient
 }

@@ -60,7 +60,7 @@ impl Fixture {
             .memory_store
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
             .unwrap();
-        messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
+        messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.purpose)).collect()
     }
 
     fn is_group_member(&self, user: UserId, group: GroupId) -> bool {

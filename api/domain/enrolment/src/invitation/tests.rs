@@ -73,7 +73,7 @@ impl Fixture {
             .memory_store
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
             .unwrap();
-        invitations.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
+        invitations.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.purpose)).collect()
     }
 
     fn count_invitations_visible_to(&self, actor: UserId) -> usize {

@@ -37,7 +37,7 @@ fn email_summaries(fixture: &Fixture) -> Vec<String> {
         .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 999, &caller))
         .unwrap();
-    messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
+    messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.purpose)).collect()
 }
 
 fn join(fixture: &Fixture, user: UserId, group: GroupId, days: u32) {

@@ -43,7 +43,7 @@ fn email_kinds(fixture: &TestRealm) -> Vec<String> {
         .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &operator()))
         .unwrap();
-    messages.into_iter().rev().map(|email| email.row.about).collect()
+    messages.into_iter().rev().map(|email| email.row.purpose).collect()
 }
 
 fn new_fixture() -> TestRealm {

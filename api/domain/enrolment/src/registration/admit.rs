@@ -55,7 +55,7 @@ pub(crate) fn admit(
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, AdmitError> {
     let row = match new.build_record(tx, realm, user, false)? {
-        Ok(row) => RegistrationRequest { created_ms: tx.now().0, proved: true, ..row },
+        Ok(row) => RegistrationRequest { created_ms: tx.now().0, email_verified: true, ..row },
         Err(error) => return fail(error.into()),
     };
     let user = match account::create_account(tx, realm, &row, caller)? {

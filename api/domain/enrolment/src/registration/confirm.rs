@@ -54,12 +54,12 @@ pub fn confirm(
                 status: RequestStatus::Confirmed.stored().into(),
                 changed_ms: tx.now().0,
                 ends_ms: 0,
-                proved: true,
+                email_verified: true,
                 ..stored.row
             };
             auto_approve(tx, realm, id, confirmed, token, random, caller)?
         }
-        RequestStatus::Approved if !stored.row.proved => {
+        RequestStatus::Approved if !stored.row.email_verified => {
             let is_same_address = |address: &str| mailbox::is_same(address, &stored.row.email);
             unchecked::user::mark_email_verified(
                 tx,
@@ -68,7 +68,7 @@ pub fn confirm(
                 is_same_address,
                 &write_access,
             )?;
-            RegistrationRequest { proved: true, ..stored.row }
+            RegistrationRequest { email_verified: true, ..stored.row }
         }
         RequestStatus::Confirmed | RequestStatus::Approved | RequestStatus::Rejected => {
             return Ok(TxDecision::NoWrite(Ok(stored)));

@@ -213,7 +213,7 @@ impl NewRegistration {
 
 /// Builds the user fields of the account that a request asks for.
 pub(super) fn build_user_patch(row: &RegistrationRequest) -> Result<UserPatch, InvalidUserError> {
-    let email = Email { value: row.email.clone(), primary: true, verified: row.proved, ..Email::default() };
+    let email = Email { value: row.email.clone(), primary: true, verified: row.email_verified, ..Email::default() };
     let mut patch = UserPatch {
         user_name: Some(row.user_name.clone()),
         name: Some(NameParts {

@@ -28,7 +28,7 @@ pub fn import_request(
     let row = RegistrationRequest {
         notes: normalise_multiline(&row.notes, MAX_NOTES).unwrap_or_else(|_| to_single_line(&row.notes, MAX_NOTES)),
         status: RequestStatus::Confirmed.stored().into(),
-        proved: true,
+        email_verified: true,
         created_ms: row.created_ms.min(tx.now().0),
         changed_ms: tx.now().0,
         ..row.clone()

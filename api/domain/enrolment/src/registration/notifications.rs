@@ -174,7 +174,7 @@ pub(super) fn notify_rejected(
     row: &RegistrationRequest,
     random: [u8; 10],
 ) -> Result<Option<MessageId>, AbortError> {
-    if !row.proved {
+    if !row.email_verified {
         return Ok(None);
     }
     let reason = Some(&row.reason).filter(|reason| !reason.is_empty());

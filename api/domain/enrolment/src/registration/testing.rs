@@ -131,6 +131,6 @@ impl Fixture {
         let email_text = |content| {
             if let Some(MessageContent::Email(EmailContent { text, .. })) = content { text } else { String::new() }
         };
-        entries.map(|email| (email.message.row.to, email.message.row.about, email_text(email.content))).collect()
+        entries.map(|email| (email.message.row.to, email.message.row.purpose, email_text(email.content))).collect()
     }
 }

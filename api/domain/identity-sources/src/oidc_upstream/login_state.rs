@@ -50,7 +50,8 @@ pub struct UpstreamLoginState {
     /// The secret from which the state, the nonce and the PKCE code verifier are derived.
     secret: String,
     /// Whether the upstream account is to be linked instead of signing the user in.
-    pub links: bool,
+    #[serde(rename = "links")]
+    pub is_linking: bool,
     /// The earliest acceptable authentication time, in seconds, or `None` if an existing session at the provider is
     /// enough.
     #[serde(rename = "proved_after")]
@@ -102,7 +103,7 @@ impl UpstreamLoginState {
     pub fn new(
         source: &SourceConfig,
         random: &[u8; 32],
-        links: bool,
+        is_linking: bool,
         reauthenticate_at: Option<u64>,
         destination: &str,
     ) -> Self {
@@ -111,7 +112,7 @@ impl UpstreamLoginState {
         Self {
             source_id: source.id.to_string(),
             secret: BASE64_URL_SAFE_NO_PAD.encode(random),
-            links,
+            is_linking,
             min_auth_time: reauthenticate_at,
             return_to: destination,
         }

@@ -55,8 +55,9 @@ impl CurrentRoles {
             let mut roles: Vec<_> =
                 administrative.map(|held| (AnyRole::Administrative(held.role), held.ends_ms)).collect();
             for assignment in app_role::effective::list_assignments(read, realm, RoleHolder::Group(group))? {
-                if catalogues.find_live_role(&assignment.key.2, assignment.row.created_revision)?.is_some() {
-                    roles.push((AnyRole::Application(assignment.key.2), assignment.row.ends_ms));
+                let (_, _, role) = assignment.key;
+                if catalogues.find_live_role(&role, assignment.row.created_revision)?.is_some() {
+                    roles.push((AnyRole::Application(role), assignment.row.ends_ms));
                 }
             }
             if roles.iter().any(|(role, ends_ms)| {

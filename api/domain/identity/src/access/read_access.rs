@@ -27,7 +27,7 @@ use crate::users::admin_role::{self, AnyRole, EffectiveRole, Role, RoleGrants, R
 use crate::users::group::{
     self, EffectiveGroup, GroupManagers, Groups, GroupsOfUser, MembersOfGroup, Membership, Memberships,
 };
-use crate::users::user::{self, CertificateIdentity, DistinguishedName, Provenance, Users};
+use crate::users::user::{self, CertificateIdentity, DistinguishedName, IdentityKey, Provenance, Users};
 
 /// Read access to a realm at one state of the store. Obtained only from [`super::authorize_read`] and
 /// [`super::WriteAccess`].
@@ -112,7 +112,7 @@ impl<R: Read> ReadAccess<'_, R> {
 
     /// Returns the user that a certificate, SSH key or external account belongs to, given its kind and its two
     /// identifying parts.
-    pub fn user_by_identity(self, identity: (u8, String, String)) -> Result<Option<StoredRecord<Users>>, AbortError> {
+    pub fn user_by_identity(self, identity: IdentityKey) -> Result<Option<StoredRecord<Users>>, AbortError> {
         Ok(self.filter_users(user::find_by_identity(self.read, self.realm, identity)?).next())
     }
 

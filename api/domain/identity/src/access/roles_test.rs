@@ -409,7 +409,7 @@ fn a_role_stops_applying_immediately_however_it_is_lost() {
     assert_eq!(outcomes(), ['+'; 6]);
     fixture.advance_seconds(6);
     assert_eq!(outcomes(), ['-', '+', '+', '-', '+', '+'], "Ben's role has expired");
-    fixture.leave(1, 6);
+    fixture.remove_member(1, 6);
     assert_eq!(outcomes(), ['-', '-', '+', '-', '-', '+'], "Alice left the group");
     fixture
         .transact(|tx| admin_role::revoke(tx, &vo(), Role::UserAdministrator, RoleHolder::User(PIA), &root()))

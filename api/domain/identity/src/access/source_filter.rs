@@ -37,7 +37,7 @@ impl SourceFilter {
     /// Returns the user if they belong to the source, with the name and status that the source gave them. The source
     /// would mistake any other values for its own.
     pub(super) fn filter_user(&self, mut user: StoredRecord<Users>) -> Option<StoredRecord<Users>> {
-        let managed = user.row.managed.as_ref().filter(|managed| managed.manager == self.name())?;
+        let managed = user.row.managed.as_ref().filter(|managed| managed.source_id == self.name())?;
         user.row.status = if managed.suspended { UserStatus::Suspended } else { UserStatus::Active }.to_stored();
         user.row.user_name.clone_from(&managed.login);
         Some(user)

@@ -253,7 +253,8 @@ pub(super) fn user_token_caller(fixture: &TokenFixture, user: u8, scopes: &str) 
 /// Creates a client and returns a caller with its own token.
 pub(super) fn client_token_caller(fixture: &TokenFixture, name: &str, scopes: &str) -> Caller {
     fixture.add_client(name, scopes, ClientPatch::default());
-    let token = fixture.prepare_token(&fixture.login(name).unwrap(), Some(scopes), &[], None).unwrap();
+    let token =
+        fixture.prepare_token(&fixture.authenticate_with_secret(name).unwrap(), Some(scopes), &[], None).unwrap();
     Caller::token(&vo(), verify_token(fixture, &fixture.sign(&token)), None, "r")
 }
 

@@ -36,7 +36,7 @@ fn remove_reference(
     caller: &Caller,
 ) -> Result<(), AbortError> {
     let name = &reference.name;
-    let allowed = WriteAccess::from_verified_secret(realm, caller);
+    let write_access = WriteAccess::from_verified_secret(realm, caller);
     let parse_id = || name.parse().map_err(|_| AbortError::corrupt("id of a policy"));
     // No write here adds a key to a unique index, so none fails with `DuplicateKeyError`.
     match (reference.kind, &reference.target) {
@@ -49,7 +49,7 @@ fn remove_reference(
         (ReferrerKind::Subscription, ReferenceTarget::Client(_)) => {
             tx.delete::<Subscriptions>(&(realm.clone(), name.clone()))?;
             tx.delete::<DeliveryCursors>(&(realm.clone(), name.clone()))?;
-            allowed.record_event(tx, "receiver.delete", name, Value::Null)
+            write_access.record_event(tx, "receiver.delete", name, Value::Null)
         }
         (ReferrerKind::Organisation, ReferenceTarget::IdentitySource(id)) => {
             let Some(mut stored) = tx.find::<OrganisationBySource>(&(realm.clone(), id.clone()))? else {
@@ -57,7 +57,12 @@ fn remove_reference(
             };
             stored.row.source.clear();
             let _ = tx.put::<Organisations>(stored.key.clone(), stored.row)?;
-            allowed.record_event(tx, "organisation.set", &stored.key.1.to_string(), json!({ "identity_manager": "" }))
+            write_access.record_event(
+                tx,
+                "organisation.set",
+                &stored.key.1.to_string(),
+                json!({ "identity_manager": "" }),
+            )
         }
         (ReferrerKind::IdentitySource, ReferenceTarget::IdentitySource(_)) => {
             let Some(mut stored) = SourceId::parse(name).map_or(Ok(None), |id| identity_source::get(tx, realm, &id))?
@@ -67,7 +72,7 @@ fn remove_reference(
             stored.row.settings.remove(&reference.field);
             let changes = json!({ "kind": stored.row.kind, "values": { &reference.field: "" } });
             let _ = tx.put::<IdentitySources>(stored.key, stored.row)?;
-            allowed.record_event(tx, "idm.update", name, changes)
+            write_access.record_event(tx, "idm.update", name, changes)
         }
         (ReferrerKind::CedarPolicies, ReferenceTarget::Group(_)) => invalidate_compiled_policies(tx, realm, name),
         // The others are keyed or indexed by their target, whose own deletion removes them.

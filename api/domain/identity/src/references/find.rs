@@ -181,7 +181,8 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
         _ if read.level() < ClusterLevel::RELEASE_0_3 => {}
         ReferenceTarget::User(id) => {
             for assignment in effective::list_assignments(read, realm, RoleHolder::User(*id))? {
-                add(ReferrerKind::RoleAssignment, assignment.key.2.to_string(), "");
+                let (_, _, role) = &assignment.key;
+                add(ReferrerKind::RoleAssignment, role.to_string(), "");
             }
             for (client, file) in find_files_with_user(view, realm, *id)? {
                 add(ReferrerKind::CedarPolicies, client.to_string(), &file);
@@ -189,7 +190,8 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
         }
         ReferenceTarget::Group(id) => {
             for assignment in effective::list_assignments(read, realm, RoleHolder::Group(*id))? {
-                add(ReferrerKind::RoleAssignment, assignment.key.2.to_string(), "");
+                let (_, _, role) = &assignment.key;
+                add(ReferrerKind::RoleAssignment, role.to_string(), "");
             }
             if let Some(organisation) = organisation::get(read, realm, *id)? {
                 add(ReferrerKind::Organisation, organisation.row.name, "");

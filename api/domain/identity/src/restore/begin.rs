@@ -19,7 +19,7 @@ pub struct RestoreInfo {
     pub tag: IncarnationTag,
     /// The revision of the state that was restored.
     pub restored_revision: Revision,
-    /// The time of that state.
+    /// The time of the restore point.
     pub restore_point_time: Timestamp,
     /// The name of the backup.
     pub backup: String,

@@ -113,7 +113,10 @@ fn restore_does_not_make_a_client_public() {
     update_client(ClientPatch { token_endpoint_auth_method: Some("none".into()), ..ClientPatch::default() });
     let new = begin_restore(&restore_point, 1);
     assert_eq!(repeat_all(&new, &last, &find_revocations(&restore_point, &last)), 1);
-    assert!(new.login("robot").is_err() && new.authenticate_client("robot", None, AuthMethod::None).is_err());
+    assert!(
+        new.authenticate_with_secret("robot").is_err()
+            && new.authenticate_client("robot", None, AuthMethod::None).is_err()
+    );
 }
 
 #[test]

@@ -116,14 +116,14 @@ const CASES: &[RevocationCase] = &[
     (
         |last| last.flow.fixture.disable_client("web"),
         RevocationKind::ClientSuspension,
-        |new| new.flow.fixture.login("web").is_err(),
+        |new| new.flow.fixture.authenticate_with_secret("web").is_err(),
     ),
     (
         |last| {
             last.flow.fixture.transact(|tx| client::delete(tx, &vo(), &id("web"), &root())).unwrap();
         },
         RevocationKind::ClientDeletion,
-        |new| new.flow.fixture.login("web").is_err() && new.client_lost_access(),
+        |new| new.flow.fixture.authenticate_with_secret("web").is_err() && new.client_lost_access(),
     ),
     (
         |last| {
@@ -273,7 +273,7 @@ fn the_tokens_of_a_client_that_was_suspended_and_resumed_stay_revoked() {
     let new = begin_restore(&restore_point, 1);
     assert!(new.is_active(&token) && !last.is_active(&token));
     repeat_all(&new, &last, &find_revocations(&restore_point, &last));
-    assert!(!new.is_active(&token) && new.login("robot").is_ok());
+    assert!(!new.is_active(&token) && new.authenticate_with_secret("robot").is_ok());
 }
 
 #[test]

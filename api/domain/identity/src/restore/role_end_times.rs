@@ -81,7 +81,7 @@ impl AnyRoleGrant {
         tx: &mut Tx<'_>,
         (realm, holder, any_role): &HeldRoleKey,
         ends_ms: u64,
-        allowed: &WriteAccess<'_>,
+        write_access: &WriteAccess<'_>,
     ) -> Result<(), AbortError> {
         let is_user = matches!(holder, RoleHolder::User(_));
         // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
@@ -99,24 +99,26 @@ impl AnyRoleGrant {
             }
         };
         let changes = json!({ "role": any_role.to_string(), "starts_ms": starts_ms, "ends_ms": ends_ms });
-        allowed.record_event(tx, event_name, &holder.to_string(), changes)
+        write_access.record_event(tx, event_name, &holder.to_string(), changes)
     }
 
     fn revoke(
         &self,
         tx: &mut Tx<'_>,
         (realm, holder, _): &HeldRoleKey,
-        allowed: &WriteAccess<'_>,
+        write_access: &WriteAccess<'_>,
     ) -> Result<(), AbortError> {
         match self {
-            Self::Administrative(role, _) => admin_role::delete_grant(tx, realm, *role, *holder, allowed).map(drop),
+            Self::Administrative(role, _) => {
+                admin_role::delete_grant(tx, realm, *role, *holder, write_access).map(drop)
+            }
             Self::Application(role, _) => {
                 tx.delete::<RoleAssignments>(&(realm.clone(), *holder, role.clone()))?;
                 let event_name = match holder {
                     RoleHolder::User(_) => "user.withdraw_app_role",
                     RoleHolder::Group(_) => "group.withdraw_app_role",
                 };
-                allowed.record_event(tx, event_name, &holder.to_string(), json!({ "role": role.to_string() }))
+                write_access.record_event(tx, event_name, &holder.to_string(), json!({ "role": role.to_string() }))
             }
         }
     }
@@ -200,13 +202,13 @@ pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<Ho
 /// # Errors
 /// Inner error: [`HeldEndTimeError::NotHeld`].
 pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> TxResult<bool, HeldEndTimeError> {
-    let allowed = access::authorize(tx, &key.0, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, &key.0, caller, Permission::Administer)?;
     let Some(held_role_end) = tx.get::<HeldRoleEnds>(key)? else { return fail(HeldEndTimeError::NotHeld) };
     let grant = find_unchanged_grant(tx, &held_role_end)?;
     match &grant {
-        Some(grant) if held_role_end.row.end_ms <= tx.now().0 => grant.revoke(tx, key, &allowed)?,
-        Some(grant) => grant.put(tx, key, held_role_end.row.end_ms, &allowed)?,
-        None => record_drop(tx, &held_role_end, &allowed)?,
+        Some(grant) if held_role_end.row.end_ms <= tx.now().0 => grant.revoke(tx, key, &write_access)?,
+        Some(grant) => grant.put(tx, key, held_role_end.row.end_ms, &write_access)?,
+        None => record_drop(tx, &held_role_end, &write_access)?,
     }
     tx.delete::<HeldRoleEnds>(key)?;
     Ok(TxDecision::Commit(Ok(grant.is_some())))
@@ -234,9 +236,9 @@ pub(crate) fn held_role_end_status(
 /// # Errors
 /// Inner error: [`HeldEndTimeError::NotHeld`].
 pub fn drop_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> TxResult<(), HeldEndTimeError> {
-    let allowed = access::authorize(tx, &key.0, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, &key.0, caller, Permission::Administer)?;
     let Some(held_role_end) = tx.get::<HeldRoleEnds>(key)? else { return fail(HeldEndTimeError::NotHeld) };
-    record_drop(tx, &held_role_end, &allowed)?;
+    record_drop(tx, &held_role_end, &write_access)?;
     tx.delete::<HeldRoleEnds>(key)?;
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -244,10 +246,11 @@ pub fn drop_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -
 fn record_drop(
     tx: &mut Tx<'_>,
     held_role_end: &StoredRecord<HeldRoleEnds>,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
-    let changes = json!({ "role": held_role_end.key.2.to_string(), "end_ms": held_role_end.row.end_ms });
-    allowed.record_event(tx, "held_end_date.drop_role", &held_role_end.key.1.to_string(), changes)
+    let (_, holder, role) = &held_role_end.key;
+    let changes = json!({ "role": role.to_string(), "end_ms": held_role_end.row.end_ms });
+    write_access.record_event(tx, "held_end_date.drop_role", &holder.to_string(), changes)
 }
 
 /// Lists at most `limit` held end times of roles in a realm, or of one user's roles, starting after the key `after`.

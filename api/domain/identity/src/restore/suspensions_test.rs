@@ -40,7 +40,7 @@ fn build_states(before: &[StatusChange], after: &[StatusChange]) -> (TestRealm, 
         user::managed_fields::set_source_link(
             tx,
             &anna,
-            Some(SourceLink { manager: "hr".into(), ..SourceLink::default() }),
+            Some(SourceLink { source_id: "hr".into(), ..SourceLink::default() }),
         )
         .unwrap()
         .unwrap();

@@ -157,9 +157,9 @@ pub fn find_by_source(
 /// Removes the organisation of a group that is being deleted. Only administrators may do that.
 pub(crate) fn purge_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId, caller: &Caller) -> Result<(), AbortError> {
     if let Some(organisation) = get(tx, realm, group)? {
-        let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+        let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
         tx.delete::<Organisations>(&organisation.key)?;
-        allowed.record_event(tx, "organisation.delete", &group.to_string(), serde_json::Value::Null)?;
+        write_access.record_event(tx, "organisation.delete", &group.to_string(), serde_json::Value::Null)?;
     }
     Ok(())
 }

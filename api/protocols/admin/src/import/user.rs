@@ -11,7 +11,7 @@ use woad_identity::authentication::password::{self, PasswordHash};
 use woad_identity::lifecycle::import::{self, ImportedFactors, LedgerEntry};
 use woad_identity::realms::realm::Realm;
 use woad_identity::transaction_step::TransactionStep as _;
-use woad_identity::users::user::{self, Authority, Provenance, UserPatch};
+use woad_identity::users::user::{self, Authority, IdentityKey, Provenance, UserPatch};
 use woad_identity::{RecordKey, SourceId, UserId};
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_base64, describe_differences, reject};
@@ -281,7 +281,7 @@ impl Importer<'_, '_, '_> {
         )
     }
 
-    fn has_identity(&self, id: UserId, identity: (u8, String, String)) -> Result<bool, ImportError> {
+    fn has_identity(&self, id: UserId, identity: IdentityKey) -> Result<bool, ImportError> {
         Ok(self
             .call
             .authorize_read(self.tx, &self.realm.key)?

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Tx};
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
 use woad_identity::transaction_step::{HandlerError, OperationError};
-use woad_identity::users::user::UserPatch;
+use woad_identity::users::user::{IdentityKey, UserPatch};
 use woad_identity::{DomainError, ErrorClass, RecordKey as _, UserId};
 
 /// A value that a request assigns to a user and that only one user may have.
@@ -12,7 +12,7 @@ pub(super) enum UniqueValue<'a> {
     /// The user name and email addresses in this patch.
     Fields(&'a UserPatch),
     /// A certificate, an SSH key or a linked account.
-    Identity((u8, String, String)),
+    Identity(IdentityKey),
 }
 
 impl UniqueValue<'_> {

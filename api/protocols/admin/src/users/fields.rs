@@ -195,7 +195,7 @@ impl UserView {
             },
             fields: to_user_fields(user)?,
             ssh_keys: ssh_keys.collect(),
-            identity_source: row.managed.as_ref().map(|managed| managed.manager.clone()),
+            identity_source: row.managed.as_ref().map(|managed| managed.source_id.clone()),
             managed_fields: row.managed.as_ref().map(|managed| managed.fields.clone()),
             missing_at_source: row.managed.as_ref().and_then(|managed| managed.missing.then_some(true)),
             certificate_ends_ms: None,

@@ -9,8 +9,8 @@ use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, RemoveS
 use woad_http::Problem;
 use woad_identity::transaction_step::{HandlerError, OperationError, TransactionStep};
 use woad_identity::users::user::{
-    self, CertificateError, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey,
-    Provenance, SshPublicKey,
+    self, CertificateError, CertificateIdentity, IdentityKey, LinkIdentityError, LinkedIdentity, NewCertificate,
+    NewSshKey, Provenance, SshPublicKey,
 };
 use woad_identity::{DomainError, RealmId, UserId};
 
@@ -124,7 +124,7 @@ impl IdentityLinker<'_, '_, '_> {
     fn map_conflict<T>(
         &self,
         added: Result<T, OperationError>,
-        identity: (u8, String, String),
+        identity: IdentityKey,
     ) -> Result<(), HandlerError<Problem>> {
         let access = self.call.authorize_read(&*self.tx, self.realm)?;
         added.map(drop).map_err(|error| UniqueValue::Identity(identity).build_handler_error(error, access, self.id))

@@ -123,7 +123,7 @@ pub async fn handle_callback(
         let identity = connector.exchange_code(&metadata, login_state, code, &redirect_uri, now_ms / 1000).await?;
         let attributes =
             SourceAttributes { claims: Claims::from_json(&identity.claims), ..SourceAttributes::default() };
-        process_identity(source_context, connector, realm, identity, attributes, login_state.links, now_ms).await
+        process_identity(source_context, connector, realm, identity, attributes, login_state.is_linking, now_ms).await
     };
     connector.record_login(Box::pin(outcome).await)
 }

@@ -41,7 +41,7 @@ pub async fn handle_response(
                 return Err(UpstreamLoginError::AmbiguousIdentity);
             }
         }
-        process_identity(source_context, connector, realm, identity, attributes, login_state.links, now_ms).await
+        process_identity(source_context, connector, realm, identity, attributes, login_state.is_linking, now_ms).await
     };
     connector.record_login(Box::pin(outcome).await)
 }

@@ -7,7 +7,7 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
-use woad_enrolment::lifecycle::{self, ExemptError, ExpiryListEntry};
+use woad_enrolment::account_expiry::{self, ExemptError, ExpiryListEntry};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
@@ -97,7 +97,7 @@ async fn list_pending(request: &AuthenticatedRequest) -> Result<Vec<ExpiryListEn
     for _ in 0..MAX_BATCHES {
         let read = request.read(|view| {
             request.authorize_read(view, Permission::Administer)?;
-            lifecycle::list(view, request.realm(), after.as_ref(), BATCH_SIZE, &request.caller)
+            account_expiry::list(view, request.realm(), after.as_ref(), BATCH_SIZE, &request.caller)
         });
         let batch = read.await?;
         after = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.subject.clone());
@@ -164,7 +164,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         entries.into_iter().map(|entry| (entry.subject, entry.stage)).collect();
     let mut approved = 0;
     for batch in expiries.chunks(BATCH_SIZE) {
-        approved += request.transact(|tx| lifecycle::approve(tx, request.realm(), batch, &request.caller)).await?;
+        approved += request.transact(|tx| account_expiry::approve(tx, request.realm(), batch, &request.caller)).await?;
     }
     request
         .redirect_with_outcome(
@@ -181,7 +181,7 @@ async fn exempt(
     subject: &LifecycleSubject,
 ) -> Result<Response, PageError> {
     let result = request.transact(|tx| match realm::get(tx, request.realm())? {
-        Some(realm) => lifecycle::exempt(tx, &realm, subject, &request.caller),
+        Some(realm) => account_expiry::exempt(tx, &realm, subject, &request.caller),
         None => Ok(TxDecision::NoWrite(Err(ExemptError::ClientNotFound))),
     });
     let lang = request.lang();

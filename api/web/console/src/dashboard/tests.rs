@@ -3,7 +3,7 @@ use std::time::Duration;
 
 use prometheus::Registry;
 use raft_store_core::{DAY_MS, Read as _, Timestamp};
-use woad_enrolment::{group_request, lifecycle};
+use woad_enrolment::{account_expiry, group_request};
 use woad_http::{ClusterHealthProvider, ClusterHealthSummary, Metrics, Services};
 use woad_identity::authentication::session::{self, Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof, SignInProgress};
@@ -185,12 +185,12 @@ fn expire_accounts(fixture: &ConsoleFixture) {
     fixture.advance_time(Duration::from_millis(2 * DAY_MS));
     let due_entries = fixture.memory_store.with_view(|view| {
         let realm = realm::get(view, &vo())?.unwrap();
-        Ok(lifecycle::scan_users(view, &realm, None, 99, &system)?.due)
+        Ok(account_expiry::scan_users(view, &realm, None, 99, &system)?.due)
     });
     for (number, due_entry) in (0..).zip(&due_entries.unwrap()) {
         fixture.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            lifecycle::apply_action(tx, &realm, due_entry, [number; 10], &system)
+            account_expiry::apply_action(tx, &realm, due_entry, [number; 10], &system)
         });
     }
     fixture.advance_time(Duration::from_millis(7 * DAY_MS));

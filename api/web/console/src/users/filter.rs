@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, View};
-use woad_enrolment::lifecycle;
+use woad_enrolment::account_expiry;
 use woad_http::Form;
 use woad_identity::access::ReadAccess;
 use woad_identity::listing::users::{MAX_COUNTED, UserListQuery};
@@ -115,7 +115,7 @@ impl UserFilter {
 
 /// Returns the query for users whose account expires so soon that they have been notified, earliest first.
 pub(crate) fn expiring_query(now_ms: u64) -> UserListQuery {
-    let notice_period_ms = u64::try_from(lifecycle::NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
+    let notice_period_ms = u64::try_from(account_expiry::NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
     UserListQuery {
         end_time_range: Some(now_ms..now_ms.saturating_add(notice_period_ms)),
         active: Some(true),

@@ -394,7 +394,7 @@ async fn password_links_are_emailed_if_realm_sends_email() {
         .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
     let mut queued_emails: Vec<(String, String)> =
-        waiting.unwrap().into_iter().map(|email| (email.row.to, email.row.about)).collect();
+        waiting.unwrap().into_iter().map(|email| (email.row.to, email.row.purpose)).collect();
     queued_emails.sort();
     let expected = [("eva@lab.example", "account-created"), ("mira@example.org", "forgotten-password")];
     assert_eq!(queued_emails, expected.map(|(to, queued_emails)| (to.to_owned(), queued_emails.to_owned())));

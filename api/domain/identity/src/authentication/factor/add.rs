@@ -73,7 +73,7 @@ pub(crate) fn add_app(
     key: &<PendingAuthenticatorApps as Table>::Key,
     code: &str,
     options: FirstFactorOptions<'_>,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<Result<bool, AddFactorError>, AbortError> {
     let realm = &key.0;
     let user = key.1;
@@ -83,7 +83,8 @@ pub(crate) fn add_app(
     tx.delete::<PendingAuthenticatorApps>(key)?;
     let SealedValue(seed) = tx.seal::<SecondFactors>(&(realm.clone(), user), &seed.0)?;
     let app = AuthenticatorApp { sealed_secret: seed, created_ms: now.0, used_ms: now.0, last_step, failures: 0 };
-    store_factor(tx, realm, user, "app", |factors: &mut UserFactors| factors.app = Some(app), options, allowed).map(Ok)
+    store_factor(tx, realm, user, "app", |factors: &mut UserFactors| factors.app = Some(app), options, write_access)
+        .map(Ok)
 }
 
 /// Adds a passkey that was created for a challenge of the browser with this token. Returns whether this is the user's
@@ -95,7 +96,7 @@ pub(crate) fn add_passkey(
     browser: &TokenHash,
     new: &NewPasskey,
     options: FirstFactorOptions<'_>,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<Result<bool, AddFactorError>, AbortError> {
     let party = RelyingParty::from_realm(&realm.row).ok_or(PasskeyError::WrongOrigin);
     let (authenticator_response, passkey) = match party.and_then(|party| new.attestation.verify(&party)) {
@@ -125,7 +126,7 @@ pub(crate) fn add_passkey(
         "passkey",
         |factors: &mut UserFactors| factors.passkeys.push(passkey),
         options,
-        allowed,
+        write_access,
     )
     .map(Ok)
 }
@@ -137,7 +138,7 @@ fn store_factor(
     kind: &str,
     add: impl FnOnce(&mut UserFactors),
     options: FirstFactorOptions<'_>,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<bool, AbortError> {
     let mut factors = get(tx, realm, user)?;
     let is_first = factors.is_empty();
@@ -149,6 +150,6 @@ fn store_factor(
     }
     add(&mut factors);
     put(tx, realm, user, factors)?;
-    allowed.record_event(tx, "user.add_factor", &user.to_string(), json!({ "kind": kind }))?;
+    write_access.record_event(tx, "user.add_factor", &user.to_string(), json!({ "kind": kind }))?;
     Ok(is_first)
 }

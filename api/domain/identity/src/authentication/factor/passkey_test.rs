@@ -21,7 +21,7 @@ fn passwordless_sign_in_proves_two_factors_with_each_algorithm() {
         let mut passkey = enrol_passkey(&fixture, ANNA, algorithm);
         let mut response = sign_challenge(&fixture, &mut passkey);
         let session = expect_signed_in(sign_in(&fixture, &response).unwrap()).session;
-        assert_eq!(session.amr(), [Amr::Passkey, Amr::UserVerified]);
+        assert_eq!(session.amr(), [Amr::Passkey, Amr::MultiFactor]);
         assert_eq!(Acr::from_methods(session.amr()), Some(Acr::MultiFactor));
         response.client_data = sign_challenge(&fixture, &mut passkey).client_data;
         assert_eq!(sign_in(&fixture, &response), Err(PasskeyError::InvalidSignature.into()), "{algorithm:?}");

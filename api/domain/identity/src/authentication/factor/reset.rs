@@ -28,13 +28,13 @@ impl ClassifiedError for NoFactorError {
 /// # Errors
 /// Inner error: [`NoFactorError`].
 pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> TxResult<(), NoFactorError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ResetFactors(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ResetFactors(user))?;
     if get(tx, realm, user)?.is_empty() {
         return fail(NoFactorError);
     }
     put(tx, realm, user, UserFactors::default())?;
     ThrottleCounter::load(tx, realm, CounterKind::FactorCodes, Some(&AttemptTarget::User(user)), &[])?.clear(tx)?;
     session::terminate_others(tx, realm, user, None)?;
-    allowed.record_event(tx, "user.remove_factor", &user.to_string(), json!({ "kind": "all" }))?;
+    write_access.record_event(tx, "user.remove_factor", &user.to_string(), json!({ "kind": "all" }))?;
     Ok(TxDecision::Commit(Ok(())))
 }

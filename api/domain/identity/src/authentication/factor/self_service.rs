@@ -73,12 +73,12 @@ impl<'a> FactorOwner<'a> {
         let id = caller
             .user_id()
             .ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user's session or token")))?;
-        let allowed = access::authorize(read, &realm.key, caller, Permission::ManageSessions(id))?;
+        let write_access = access::authorize(read, &realm.key, caller, Permission::ManageSessions(id))?;
         let user =
             user::get(read, &realm.key, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
         let session = caller.session_hash().map(|hash| session::validate(read, &realm.key, hash)).transpose()?;
         Ok(Self {
-            access: allowed,
+            access: write_access,
             user,
             factors: get(read, &realm.key, id)?,
             session: session.and_then(Result::ok),

@@ -63,7 +63,7 @@ pub(crate) fn verify_code(
     realm: &RealmId,
     user: UserId,
     input: &str,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<Result<(), VerifyFactorError>, AbortError> {
     let code = normalise_code(input);
     let now = tx.now().0;
@@ -83,7 +83,7 @@ pub(crate) fn verify_code(
     let verdict = if is_totp {
         verify_totp_code(tx, realm, user, &mut factors, &code)?
     } else {
-        verify_recovery_code(tx, realm, user, &mut factors, &code, allowed)?
+        verify_recovery_code(tx, realm, user, &mut factors, &code, write_access)?
     };
     match verdict {
         Ok(()) => {
@@ -92,7 +92,7 @@ pub(crate) fn verify_code(
         }
         Err(VerifyFactorError::WrongCode) => {
             if counter.kind.count_attempt(&mut counter.row, now) {
-                allowed.record_event(
+                write_access.record_event(
                     tx,
                     "sign_in.delayed",
                     &user.to_string(),
@@ -139,7 +139,7 @@ fn verify_recovery_code(
     user: UserId,
     factors: &mut UserFactors,
     code: &str,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<Result<(), VerifyFactorError>, AbortError> {
     let hash = recovery::hash_code(tx, realm, user, code)?;
     let before = factors.recovery_codes.len();
@@ -148,7 +148,7 @@ fn verify_recovery_code(
     if remaining == before {
         return Ok(Err(VerifyFactorError::WrongCode));
     }
-    allowed.record_event(tx, "user.use_recovery_code", &user.to_string(), json!({ "codes_left": remaining }))?;
+    write_access.record_event(tx, "user.use_recovery_code", &user.to_string(), json!({ "codes_left": remaining }))?;
     Ok(Ok(()))
 }
 
@@ -162,7 +162,7 @@ pub(crate) fn verify_passkey(
     browser: &TokenHash,
     assertion: &Assertion,
     passwordless: bool,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<Result<Vec<Amr>, PasskeyError>, AbortError> {
     let mut factors = get(tx, &realm.key, user)?;
     let is_own_passkey = assertion.user_handle.is_empty() || assertion.user_id() == Some(user);
@@ -187,17 +187,13 @@ pub(crate) fn verify_passkey(
         ("backup", passkey.backup_eligible != authenticator_response.backup_eligible),
     ];
     for (kind, _) in changes.into_iter().filter(|(_, changed)| *changed) {
-        allowed.record_event(tx, "user.passkey_changed", &user.to_string(), json!({ "kind": kind }))?;
+        write_access.record_event(tx, "user.passkey_changed", &user.to_string(), json!({ "kind": kind }))?;
     }
     passkey.counter = authenticator_response.counter;
     passkey.backup_eligible = authenticator_response.backup_eligible;
     passkey.used_ms = tx.now().0;
     save_after_success(tx, &realm.key, user, factors)?;
-    Ok(Ok(if authenticator_response.user_verified {
-        vec![Amr::Passkey, Amr::UserVerified]
-    } else {
-        vec![Amr::Passkey]
-    }))
+    Ok(Ok(if authenticator_response.user_verified { vec![Amr::Passkey, Amr::MultiFactor] } else { vec![Amr::Passkey] }))
 }
 
 /// Returns the user whose passkey signed an assertion. The challenge is not checked, so this does not authenticate the

@@ -73,7 +73,7 @@ pub fn create(
     lifetime: Duration,
     caller: &Caller,
 ) -> TxResult<CreatedLink, CreateLinkError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if lifetime > kind.max_lifetime() || lifetime < Duration::from_secs(1) {
         return fail(CreateLinkError::InvalidLifetime);
     }
@@ -102,7 +102,7 @@ pub fn create(
         return fail(CreateLinkError::AlreadyExists);
     }
     let changes = json!({"kind": kind.name(), "expires_ms": expires_at.0});
-    allowed.record_event(tx, "link.create", &user.to_string(), changes)?;
+    write_access.record_event(tx, "link.create", &user.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(CreatedLink { expires_at })))
 }
 

@@ -90,10 +90,10 @@ pub fn redeem(
     let mailbox_digest = tx.get::<OneTimeLinks>(&link_key)?.map(|stored| stored.row.mailbox_digest).unwrap_or_default();
     tx.delete::<OneTimeLinks>(&link_key)?;
     let caller = caller.as_user(user);
-    let allowed = WriteAccess::from_verified_secret(realm, &caller);
-    allowed.record_event(tx, "link.redeem", &user.to_string(), json!({"kind": link.kind.name()}))?;
-    user::mark_email_verified(tx, realm, user, |address| mailbox::digest(address) == mailbox_digest, &allowed)?;
+    let write_access = WriteAccess::from_verified_secret(realm, &caller);
+    write_access.record_event(tx, "link.redeem", &user.to_string(), json!({"kind": link.kind.name()}))?;
+    user::mark_email_verified(tx, realm, user, |address| mailbox::digest(address) == mailbox_digest, &write_access)?;
     signin::reset_account_counter(tx, realm, user)?;
-    password::change(tx, realm, user, new_hash, &allowed)?;
+    password::change(tx, realm, user, new_hash, &write_access)?;
     Ok(TxDecision::Commit(Ok(user)))
 }

@@ -74,11 +74,11 @@ pub fn set(
     hash: &PasswordHash,
     caller: &Caller,
 ) -> TxResult<(), SetPasswordError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if let Err(error) = check_user(tx, realm, user)? {
         return fail(error);
     }
-    change(tx, realm, user, hash, &allowed)?;
+    change(tx, realm, user, hash, &write_access)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -93,7 +93,7 @@ pub fn set_temporary(
     hash: &PasswordHash,
     caller: &Caller,
 ) -> TxResult<(), SetPasswordError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if tx.level() < ClusterLevel::RELEASE_0_3 {
         return fail(SetPasswordError::UpgradeNotFinalised);
     }
@@ -103,7 +103,7 @@ pub fn set_temporary(
     let now = tx.now().0;
     put_with_temporary_flag(tx, realm, user, hash, now, true)?;
     user::revoke_access(tx, &(realm.clone(), user))?;
-    allowed.record_event(tx, "user.set_password", &user.to_string(), json!({"temporary": true}))?;
+    write_access.record_event(tx, "user.set_password", &user.to_string(), json!({"temporary": true}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -113,11 +113,11 @@ pub(crate) fn change(
     realm: &RealmId,
     user: UserId,
     hash: &PasswordHash,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
     put(tx, realm, user, hash, tx.now().0)?;
     user::revoke_access(tx, &(realm.clone(), user))?;
-    allowed.record_event(tx, "user.set_password", &user.to_string(), Value::Null)
+    write_access.record_event(tx, "user.set_password", &user.to_string(), Value::Null)
 }
 
 /// Removes a user's password, and revokes the same access as [`set`].
@@ -125,7 +125,7 @@ pub(crate) fn change(
 /// # Errors
 /// Inner error: the user does not exist, or has no password.
 pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> TxResult<(), RemovePasswordError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if user::get(tx, realm, user)?.is_none() {
         return fail(RemovePasswordError::UserNotFound);
     }
@@ -134,6 +134,6 @@ pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -
         return fail(RemovePasswordError::PasswordNotSet);
     }
     user::revoke_access(tx, &key)?;
-    allowed.record_event(tx, "user.remove_password", &user.to_string(), Value::Null)?;
+    write_access.record_event(tx, "user.remove_password", &user.to_string(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -175,13 +175,16 @@ pub fn add_factor(
     let user = pending.user.id();
     let session = TokenHash::from_stored(&pending.record.session);
     let caller = caller.as_user(user);
-    let allowed = WriteAccess::from_verified_secret(&realm.key, &caller);
+    let write_access = WriteAccess::from_verified_secret(&realm.key, &caller);
     let options = FirstFactorOptions { recovery_codes: Some(codes), keep_session: session.as_ref() };
     let (added, method) = match new {
-        NewFactor::App(code) => {
-            (factor::add_app(tx, &(realm.key.clone(), user, *token), code, options, &allowed)?, Amr::OneTimePassword)
+        NewFactor::App(code) => (
+            factor::add_app(tx, &(realm.key.clone(), user, *token), code, options, &write_access)?,
+            Amr::OneTimePassword,
+        ),
+        NewFactor::Passkey(new) => {
+            (factor::add_passkey(tx, realm, user, token, new, options, &write_access)?, Amr::Passkey)
         }
-        NewFactor::Passkey(new) => (factor::add_passkey(tx, realm, user, token, new, options, &allowed)?, Amr::Passkey),
     };
     let is_first = match added {
         Ok(is_first) => is_first,

@@ -56,13 +56,14 @@ pub fn verify_factor(
     };
     let user = pending.user.id();
     let caller = caller.as_user(user);
-    let allowed = WriteAccess::from_verified_secret(&realm.key, &caller);
+    let write_access = WriteAccess::from_verified_secret(&realm.key, &caller);
     let result = match presented {
         PresentedFactor::Code(input) => {
-            factor::verify_code(tx, &realm.key, user, input, &allowed)?.map(|()| vec![Amr::OneTimePassword])
+            factor::verify_code(tx, &realm.key, user, input, &write_access)?.map(|()| vec![Amr::OneTimePassword])
         }
         PresentedFactor::Passkey(assertion) => {
-            factor::verify_passkey(tx, realm, user, token, assertion, false, &allowed)?.map_err(VerifyFactorError::from)
+            factor::verify_passkey(tx, realm, user, token, assertion, false, &write_access)?
+                .map_err(VerifyFactorError::from)
         }
     };
     match result {

@@ -20,25 +20,25 @@ pub enum Amr {
     /// The key of a passkey. It is reported as `pop` (proof of possession), since the key may or may not be in
     /// hardware.
     Passkey,
-    /// The PIN, fingerprint or face that a passkey verified before it signed. It is reported as `mfa`, since that makes
-    /// the passkey two factors in one.
-    UserVerified,
+    /// Several factors were verified in one step: by a passkey with a PIN or biometrics, or by an identity provider.
+    /// Reported as `mfa`.
+    MultiFactor,
     /// A sign-in at an upstream provider, reported as `ext` like INDIGO IAM does. It is combined with
-    /// [`Self::UserVerified`] if the provider has verified two factors.
+    /// [`Self::MultiFactor`] if the provider has verified two factors.
     External,
 }
 
 impl Amr {
     const ALL: [Self; 6] =
-        [Self::Password, Self::Certificate, Self::OneTimePassword, Self::Passkey, Self::UserVerified, Self::External];
+        [Self::Password, Self::Certificate, Self::OneTimePassword, Self::Passkey, Self::MultiFactor, Self::External];
 
     /// Returns whether these methods together amount to two factors.
     #[must_use]
     pub fn is_multi_factor(methods: &[Self]) -> bool {
         let has_any = |candidates: &[Self]| candidates.iter().any(|item| methods.contains(item));
-        let first = has_any(&[Self::Password, Self::Certificate, Self::UserVerified, Self::External]);
+        let first = has_any(&[Self::Password, Self::Certificate, Self::MultiFactor, Self::External]);
         (first && has_any(&[Self::OneTimePassword, Self::Passkey]))
-            || (has_any(&[Self::External]) && has_any(&[Self::UserVerified]))
+            || (has_any(&[Self::External]) && has_any(&[Self::MultiFactor]))
     }
 
     /// Returns the value used in the `amr` claim.
@@ -49,7 +49,7 @@ impl Amr {
             Self::Certificate => "swk",
             Self::OneTimePassword => "otp",
             Self::Passkey => "pop",
-            Self::UserVerified => "mfa",
+            Self::MultiFactor => "mfa",
             Self::External => "ext",
         }
     }
@@ -60,7 +60,7 @@ impl Amr {
             Self::Certificate => 2,
             Self::OneTimePassword => 3,
             Self::Passkey => 4,
-            Self::UserVerified => 5,
+            Self::MultiFactor => 5,
             Self::External => 6,
         }
     }

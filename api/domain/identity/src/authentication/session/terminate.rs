@@ -43,7 +43,7 @@ fn remove(
     tx: &mut Tx<'_>,
     session: &StoredRecord<Sessions>,
     event_name: &str,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> TxResult<(), SessionNotFoundError> {
     tx.delete::<Sessions>(&session.key)?;
     let own_sid = session.row.sid(&session.key.1);
@@ -51,7 +51,7 @@ fn remove(
     let id = SessionId::from_hash(&session.key.1).to_string();
     // Clients know a session that has replaced another by the `sid` of the first one.
     let changes = if id == own_sid { json!({"session": id}) } else { json!({"session": id, "sid": own_sid}) };
-    allowed.record_event(tx, event_name, &session.row.user()?.to_string(), changes)?;
+    write_access.record_event(tx, event_name, &session.row.user()?.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -66,10 +66,10 @@ pub fn terminate(
     id: SessionId,
     caller: &Caller,
 ) -> TxResult<(), SessionNotFoundError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
     let stored = list(tx, realm, user)?.into_iter().find(|session| SessionId::from_hash(&session.key.1) == id);
     match stored {
-        Some(session) => remove(tx, &session, "session.end", &allowed),
+        Some(session) => remove(tx, &session, "session.end", &write_access),
         None => fail(SessionNotFoundError),
     }
 }
@@ -103,14 +103,14 @@ pub fn revoke_all_access(
     user: UserId,
     caller: &Caller,
 ) -> Result<TxDecision<usize>, AbortError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
     let valid_count = list(tx, realm, user)?.len();
     for session in list_records(tx, realm, user)? {
         tx.delete::<Sessions>(&session.key)?;
     }
     // This is needed even without a session, because clients keep their access without one.
     user::revoke_access(tx, &(realm.clone(), user))?;
-    allowed.record_event(tx, "user.end_access", &user.to_string(), json!({"sessions": valid_count}))?;
+    write_access.record_event(tx, "user.end_access", &user.to_string(), json!({"sessions": valid_count}))?;
     Ok(TxDecision::Commit(valid_count))
 }
 

@@ -46,8 +46,8 @@ pub fn with_passkey(
     };
     let id = user.id();
     let user_caller = caller.as_user(user.id());
-    let allowed = WriteAccess::from_verified_secret(&realm.key, &user_caller);
-    let amr = match factor::verify_passkey(tx, realm, id, browser, assertion, true, &allowed)? {
+    let write_access = WriteAccess::from_verified_secret(&realm.key, &user_caller);
+    let amr = match factor::verify_passkey(tx, realm, id, browser, assertion, true, &write_access)? {
         Ok(amr) => amr,
         Err(error) => return fail(error.into()),
     };

@@ -173,7 +173,7 @@ fn an_assertion_of_each_algorithm_authenticates_only_once() {
             Ok(alg.method()),
             "{alg:?}"
         );
-        assert!(fixture.login("robot").is_err(), "a secret is not accepted instead of an assertion");
+        assert!(fixture.authenticate_with_secret("robot").is_err(), "a secret is not accepted instead of an assertion");
         // An algorithm other than the registered one.
         let other = AssertionAlg::ALL.iter().find(|other| *other != alg && other.method() == alg.method()).unwrap();
         fixture.update_robot(json!({"token_endpoint_auth_signing_alg": other.name()})).unwrap();

@@ -41,7 +41,7 @@ fn declared_fields_are_stored_and_returned() {
 fn a_client_authenticates_with_its_secret_in_header_or_form() {
     let fixture = TestRealm::new();
     fixture.add_client("robot", "openid", ClientPatch::default());
-    let robot = fixture.login("robot").unwrap();
+    let robot = fixture.authenticate_with_secret("robot").unwrap();
     assert_eq!((robot.id().as_str(), robot.realm()), ("robot", &vo()));
     let posted = fixture.authenticate_client("robot", Some(SECRET), AuthMethod::ClientSecretPost).unwrap();
     assert_eq!(posted.method(), AuthMethod::ClientSecretPost);
@@ -67,7 +67,7 @@ fn suspension_is_reported_only_with_the_right_secret() {
     let fixture = TestRealm::new();
     fixture.add_client("robot", "openid", ClientPatch::default());
     fixture.disable_client("robot");
-    assert_eq!(fixture.login("robot"), Err(ClientAuthError::Suspended));
+    assert_eq!(fixture.authenticate_with_secret("robot"), Err(ClientAuthError::Suspended));
     let guess = fixture.authenticate_client("robot", Some("guess"), AuthMethod::ClientSecretBasic);
     assert_eq!(guess, Err(ClientAuthError::WrongSecret));
 }
@@ -122,7 +122,7 @@ fn a_new_secret_revokes_the_old_one() {
     let rotate =
         |revocation| fixture.transact(|tx| rotate_secret(tx, &vo(), &id("robot"), &new_secret, revocation, &root()));
     rotate(RevocationScope::SecretOnly).unwrap();
-    assert_eq!(fixture.login("robot"), Err(ClientAuthError::WrongSecret));
+    assert_eq!(fixture.authenticate_with_secret("robot"), Err(ClientAuthError::WrongSecret));
     assert!(fixture.authenticate_client("robot", Some(new_secret.reveal()), AuthMethod::ClientSecretBasic).is_ok());
     assert!(fixture.is_active(&token));
     rotate(RevocationScope::IncludingTokens).unwrap();
@@ -135,9 +135,9 @@ fn a_secret_may_expire() {
     let mut row = fixture.add_client("robot", "openid", ClientPatch::default());
     row.client_secret_expires_ms = START.plus_ms(1_000).0;
     fixture.commit(|tx| tx.put::<Clients>((vo(), id("robot")), row.clone()).unwrap().unwrap());
-    assert!(fixture.login("robot").is_ok());
+    assert!(fixture.authenticate_with_secret("robot").is_ok());
     fixture.advance_seconds(1);
-    assert_eq!(fixture.login("robot"), Err(ClientAuthError::WrongSecret));
+    assert_eq!(fixture.authenticate_with_secret("robot"), Err(ClientAuthError::WrongSecret));
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn an_update_keeps_omitted_fields_and_is_audited() {
     let realm = fixture.realm();
     let row = fixture.transact(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap();
     assert_eq!((row.client_name.as_str(), row.scope.as_str()), ("Client robot", "openid storage.read:/a"));
-    assert!(fixture.login("robot").is_ok());
+    assert!(fixture.authenticate_with_secret("robot").is_ok());
     let event = fixture.events().pop().unwrap();
     assert_eq!(event["what"], "client.update");
     assert_eq!(event["changes"], json!({"scope": "openid storage.read:/a", "allow_introspection": true}));
@@ -169,7 +169,7 @@ fn a_method_without_secret_drops_it() {
     };
     assert!(set_auth_method("none").secrets.is_empty());
     set_auth_method("client_secret_basic");
-    assert_eq!(fixture.login("robot"), Err(ClientAuthError::WrongSecret));
+    assert_eq!(fixture.authenticate_with_secret("robot"), Err(ClientAuthError::WrongSecret));
 }
 
 #[test]
@@ -244,7 +244,7 @@ fn a_deleted_client_is_gone_and_its_tokens_stay_revoked() {
     fixture.add_client("robot", "openid", ClientPatch::default());
     let token = fixture.issue_token("robot");
     fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
-    assert_eq!(fixture.login("robot"), Err(ClientAuthError::UnknownClient));
+    assert_eq!(fixture.authenticate_with_secret("robot"), Err(ClientAuthError::UnknownClient));
     assert_eq!(fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())), Err(ClientNotFoundError));
     fixture.add_client("robot", "openid", ClientPatch::default());
     assert!(!fixture.is_active(&token), "a new client with the same id does not reactivate the tokens");

@@ -137,7 +137,7 @@ pub fn mark_expired(tx: &mut Tx<'_>, key: &MessageKey) -> Result<TxDecision<()>,
     let is_expired =
         |stored: &StoredMessage| stored.row.has_state(MessageState::Waiting) && stored.row.deadline_ms <= tx.now().0;
     let Some(stored) = tx.get::<Outbox>(key)?.filter(is_expired) else { return Ok(TxDecision::NoWrite(())) };
-    let reason = stored.row.answer.is_empty().then(|| "the message expired before delivery".to_owned());
+    let reason = stored.row.last_response.is_empty().then(|| "the message expired before delivery".to_owned());
     finish(tx, stored, MessageState::Failed, reason)?;
     Ok(TxDecision::Commit(()))
 }
@@ -153,11 +153,11 @@ fn settle(tx: &mut Tx<'_>, mut stored: StoredMessage, outcome: DeliveryOutcome) 
         DeliveryOutcome::Deferred(response) | DeliveryOutcome::Unknown(response) => {
             stored.row.deferrals += 1;
             let next = now.plus_ms(backoff_ms(stored.row.deferrals));
-            stored.row.answer = truncate_response(response);
+            stored.row.last_response = truncate_response(response);
             requeue(tx, stored, next)
         }
         DeliveryOutcome::Unreachable(reason) => {
-            stored.row.answer = truncate_response(reason);
+            stored.row.last_response = truncate_response(reason);
             requeue(tx, stored, now.plus_ms(INITIAL_BACKOFF_MS))
         }
         DeliveryOutcome::NotAttempted => {
@@ -171,7 +171,7 @@ fn settle(tx: &mut Tx<'_>, mut stored: StoredMessage, outcome: DeliveryOutcome) 
 fn mark_in_doubt(tx: &mut Tx<'_>, mut stored: StoredMessage, reason: String) -> Result<(), AbortError> {
     stored.row.state = MessageState::InDoubt.stored().into();
     stored.row.since_ms = tx.now().0;
-    stored.row.answer = truncate_response(reason);
+    stored.row.last_response = truncate_response(reason);
     write_row(tx, &stored.key, stored.row)
 }
 
@@ -217,7 +217,7 @@ pub(super) fn finish(
     stored.row.since_ms = now.0;
     stored.row.retain_until_ms = kept_until_ms;
     if let Some(response) = response {
-        stored.row.answer = truncate_response(response);
+        stored.row.last_response = truncate_response(response);
     }
     write_row(tx, &stored.key, stored.row)
 }

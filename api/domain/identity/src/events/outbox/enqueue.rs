@@ -86,7 +86,7 @@ pub fn enqueue(
         kind: new.content.kind().stored().into(),
         state: MessageState::Waiting.stored().into(),
         to,
-        about: new.purpose.to_owned(),
+        purpose: new.purpose.to_owned(),
         created_ms: now.0,
         next_ms: now.0,
         deadline_ms: deadline_ms(now, valid_until_ms),

@@ -124,6 +124,6 @@ fn load_actionable(
 fn record_event(tx: &mut Tx<'_>, stored: &StoredMessage, action: &str, caller: &Caller) -> Result<(), AbortError> {
     let chain = if stored.key.0.is_empty() { AuditChain::Cluster } else { AuditChain::Realm(stored.key.0.clone()) };
     let row = &stored.row;
-    let changes = json!({ "kind": row.kind()?.name(), "about": row.about, "was": row.state()?.name() });
+    let changes = json!({ "kind": row.kind()?.name(), "about": row.purpose, "was": row.state()?.name() });
     event::record(tx, &chain, action, &stored.key.1.to_string(), changes, caller)
 }

@@ -128,7 +128,7 @@ pub struct OutboxMessage {
     pub to: String,
     /// The message's purpose, as a machine-readable word.
     #[prost(string, tag = "4")]
-    pub about: String,
+    pub purpose: String,
     /// The creation time. Like all times in this record, it is in milliseconds of cluster time.
     #[prost(uint64, tag = "5")]
     pub created_ms: u64,
@@ -146,7 +146,7 @@ pub struct OutboxMessage {
     pub attempts: u32,
     /// The recipient's last response, or the reason why there was none.
     #[prost(string, tag = "10")]
-    pub answer: String,
+    pub last_response: String,
     /// The node that is sending the message, or last did.
     #[prost(uint64, tag = "11")]
     pub node: u64,

@@ -79,7 +79,7 @@ fn a_message_is_sent_once_and_its_content_is_deleted() {
     assert_eq!(state_and_content(&fixture, &key), (MessageState::Sent, None));
     let listed =
         fixture.store.with_view(|view| list(view, MessageKind::Mail, &[MessageState::Sent], 9, &root())).unwrap();
-    assert_eq!((listed[0].row.answer.as_str(), listed[0].row.attempts), ("250 queued", 1));
+    assert_eq!((listed[0].row.last_response.as_str(), listed[0].row.attempts), ("250 queued", 1));
     fixture.advance_seconds(RETENTION.as_secs());
     assert!(fixture.store.with_view(|view| load_entry(view, &key, &root())).unwrap().is_none());
 }
@@ -355,13 +355,13 @@ fn bytes_of_the_record() {
         kind: 1,
         state: 2,
         to: "ann@example.org".into(),
-        about: "test".into(),
+        purpose: "test".into(),
         created_ms: 3,
         next_ms: 4,
         deadline_ms: 5,
         valid_until_ms: 6,
         attempts: 7,
-        answer: "451".into(),
+        last_response: "451".into(),
         node: 8,
         process: 9,
         since_ms: 10,

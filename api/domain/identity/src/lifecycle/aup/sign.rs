@@ -55,9 +55,9 @@ pub fn sign(
     shown_version: Option<u64>,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, SignAupError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
     let Some(user) = user::get(tx, realm, user)? else { return fail(SignAupError::UserNotFound) };
-    Ok(match accept(tx, user, shown_version, &allowed)? {
+    Ok(match accept(tx, user, shown_version, &write_access)? {
         Ok(signed) => TxDecision::Commit(Ok(signed)),
         Err(error) => TxDecision::NoWrite(Err(error)),
     })
@@ -68,7 +68,7 @@ pub(crate) fn accept(
     tx: &mut Tx<'_>,
     user: StoredRecord<Users>,
     shown_version: Option<u64>,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<Result<StoredRecord<Users>, SignAupError>, AbortError> {
     let Some(aup) = get(tx, user.realm_id())? else { return Ok(Err(SignAupError::AupNotFound)) };
     if shown_version.is_some_and(|shown_version| shown_version != aup.terms.effective_at_ms) {
@@ -76,7 +76,7 @@ pub(crate) fn accept(
     }
     let signed_at_ms = tx.now().0;
     let id = user.id();
-    allowed.record_event(tx, "rules.sign", &id.to_string(), Value::Null)?;
+    write_access.record_event(tx, "rules.sign", &id.to_string(), Value::Null)?;
     write_signature(tx, user, signed_at_ms).map(Ok)
 }
 
@@ -91,7 +91,7 @@ pub fn sign_on_behalf(
     at_ms: Option<u64>,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, SignAupError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(user) = user::get(tx, realm, user)? else { return fail(SignAupError::UserNotFound) };
     if get(tx, realm)?.is_none() {
         return fail(SignAupError::AupNotFound);
@@ -102,7 +102,7 @@ pub fn sign_on_behalf(
         return fail(SignAupError::TimestampInFuture);
     }
     let at_ms = at_ms.clamp(SIGNATURE_REQUESTED + 1, now);
-    allowed.record_event(tx, "rules.sign_for", &user.id().to_string(), json!({ "signed_ms": at_ms }))?;
+    write_access.record_event(tx, "rules.sign_for", &user.id().to_string(), json!({ "signed_ms": at_ms }))?;
     write_signature(tx, user, at_ms).map(|signed| TxDecision::Commit(Ok(signed)))
 }
 
@@ -117,7 +117,7 @@ pub fn require_new_signature(
     user: UserId,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, SignAupError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(user) = user::get(tx, realm, user)? else { return fail(SignAupError::UserNotFound) };
     if get(tx, realm)?.is_none() {
         return fail(SignAupError::AupNotFound);
@@ -125,7 +125,7 @@ pub fn require_new_signature(
     if user.row.aup_signed_ms == SIGNATURE_REQUESTED {
         return Ok(TxDecision::NoWrite(Ok(user)));
     }
-    allowed.record_event(tx, "rules.ask_again", &user.id().to_string(), Value::Null)?;
+    write_access.record_event(tx, "rules.ask_again", &user.id().to_string(), Value::Null)?;
     write_signature(tx, user, SIGNATURE_REQUESTED).map(|updated| TxDecision::Commit(Ok(updated)))
 }
 

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read};
 use crate::ids::{RealmId, UserId};
 use crate::realms::realm::secrets::load_client_secret_key;
 use crate::text::fold;
-use crate::users::user::{Certificate, LinkedIdentity, SshKey, User};
+use crate::users::user::{Certificate, IdentityKey, LinkedIdentity, SshKey, User};
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad erased people v1";
@@ -48,7 +48,7 @@ impl FingerprintHasher {
     }
 
     /// Hashes a certificate, an SSH key or an external account.
-    pub(super) fn hash_identity(&self, (kind, first, second): &(u8, String, String)) -> UserFingerprint {
+    pub(super) fn hash_identity(&self, (kind, first, second): &IdentityKey) -> UserFingerprint {
         self.hash(&[b"identity", &[*kind], first.as_bytes(), second.as_bytes()])
     }
 

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read, Table as _};
 use super::fingerprint::{FingerprintHasher, UserFingerprint};
 use super::record::{ErasedOfRealm, ErasedUsers, ErasedWithFingerprint};
 use crate::ids::{RealmId, UserId};
-use crate::users::user::{self, User};
+use crate::users::user::{self, IdentityKey, User};
 
 /// The erasure status of a prospective user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ pub(crate) fn is_name_of_erased(read: &impl Read, realm: &RealmId, name: &str) -
 pub(crate) fn is_identity_of_erased(
     read: &impl Read,
     realm: &RealmId,
-    identity: &(u8, String, String),
+    identity: &IdentityKey,
 ) -> Result<bool, AbortError> {
     match load_hasher_if_needed(read, realm)? {
         Some(hasher) => is_blocked(read, realm, hasher.hash_identity(identity)),

@@ -124,7 +124,7 @@ pub struct RegistrationRequest {
     pub message_id: Vec<u8>,
     /// Whether the applicant has verified the email address through the emailed link.
     #[prost(bool, tag = "19")]
-    pub proved: bool,
+    pub email_verified: bool,
     /// The reason for a rejection.
     #[prost(string, tag = "20")]
     pub reason: String,

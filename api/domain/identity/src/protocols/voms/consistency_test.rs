@@ -58,7 +58,7 @@ fn perform(fixture: &VoFixture, clock: &mut u64, operation: &Operation) {
                 group::add_member(tx, &realm(), uid(user), gid(group_number(group)), period, provenance, &root())
             });
         }
-        Operation::Leave { user, group } => fixture.leave(user, group_number(group)),
+        Operation::Leave { user, group } => fixture.remove_member(user, group_number(group)),
         Operation::Suspend { user, active } => {
             fixture.transact(|tx| user::set_status(tx, &realm(), uid(user), active, &root())).unwrap();
         }
@@ -160,7 +160,7 @@ proptest! {
                 fixture.add_user(user, &format!("user{user}"));
             } else {
                 // The fixture has already added her to groups.
-                fixture.leave(1, 1);
+                fixture.remove_member(1, 1);
             }
             fixture.add_certificate(user, &format!("CN=User {user}"));
         }

@@ -57,7 +57,7 @@ pub fn create(
     settings: &VoSettings,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Vos>, CreateVoError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     if realm::get(tx, realm)?.is_none() {
         return fail(CreateVoError::RealmNotFound);
     }
@@ -76,7 +76,7 @@ pub fn create(
         let port = duplicate_error.index == VoByPort::NAME;
         return fail(if port { CreateVoError::PortTaken } else { CreateVoError::AlreadyExists });
     }
-    allowed.record_event(tx, "vo.create", name.as_str(), settings_for_audit(&settings))?;
+    write_access.record_event(tx, "vo.create", name.as_str(), settings_for_audit(&settings))?;
     Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))))
 }
 

@@ -48,7 +48,7 @@ pub fn create_csr(
     new: Option<&NewSignerKey>,
     caller: &Caller,
 ) -> TxResult<String, VoError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     let corrupt = || AbortError::corrupt("key of a VO");
     let current = get_signer(tx, &vo, SignerSlot::Current)?;
@@ -68,6 +68,6 @@ pub fn create_csr(
     }
     let row = VoSigner { created_ms: tx.now().0, ..VoSigner::default() };
     put_signer(tx, &vo, SignerSlot::Requested, &signing_key, row)?;
-    allowed.record_event(tx, "vo.request_certificate", name.as_str(), Value::Null)?;
+    write_access.record_event(tx, "vo.request_certificate", name.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(csr_pem)))
 }

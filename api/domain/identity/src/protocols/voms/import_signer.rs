@@ -63,7 +63,7 @@ pub fn import(
     files: &SignerFiles,
     caller: &Caller,
 ) -> TxResult<SignerImport, VoError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     let now = tx.now();
     let (new, key_source) = match match_signer(tx, &vo, files)? {
@@ -94,7 +94,7 @@ pub fn import(
     }
     let is_pending = slot == SignerSlot::Next;
     let changes = json!({ "subject": subject, "issuer": issuer, "not_after": new.not_after(), "waits": is_pending });
-    allowed.record_event(tx, "vo.import_signer", name.as_str(), changes)?;
+    write_access.record_event(tx, "vo.import_signer", name.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(SignerImport { slot, warnings })))
 }
 

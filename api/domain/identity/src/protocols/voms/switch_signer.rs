@@ -16,7 +16,7 @@ use crate::{TxResult, fail};
 /// # Errors
 /// Returns [`VoError`] as the inner error, in which case nothing is written.
 pub fn switch_signer(tx: &mut Tx<'_>, realm: &RealmId, name: &VoName, caller: &Caller) -> TxResult<(), VoError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     let Some(next) = get_signer(tx, &vo, SignerSlot::Next)? else { return fail(VoError::NoNextSigner) };
     let now = tx.now();
@@ -33,6 +33,6 @@ pub fn switch_signer(tx: &mut Tx<'_>, realm: &RealmId, name: &VoName, caller: &C
     }
     put_signer(tx, &vo, SignerSlot::Current, new.key(), VoSigner { replaced_ms: 0, ..next.row })?;
     let changes = json!({ "subject": new.subject().to_openssl(), "issuer": new.issuer().to_openssl() });
-    allowed.record_event(tx, "vo.switch_signer", name.as_str(), changes)?;
+    write_access.record_event(tx, "vo.switch_signer", name.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

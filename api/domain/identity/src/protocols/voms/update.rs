@@ -25,7 +25,7 @@ pub fn update(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Vos>, VoError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     if if_revision.is_some_and(|expected| expected != vo.revision) {
         return fail(VoError::RevisionMismatch);
@@ -53,7 +53,7 @@ pub fn update(
         return fail(VoError::PortTaken);
     }
     let changes = json!({ "from": settings_for_audit(&old), "to": settings_for_audit(&new) });
-    allowed.record_event(tx, "vo.update", name.as_str(), changes)?;
+    write_access.record_event(tx, "vo.update", name.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(vo.key, row))))
 }
 
@@ -68,7 +68,7 @@ pub fn delete(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<(), VoError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     if if_revision.is_some_and(|expected| expected != vo.revision) {
         return fail(VoError::RevisionMismatch);
@@ -77,6 +77,6 @@ pub fn delete(
         tx.delete::<VoSigners>(&(realm.clone(), name.clone(), slot))?;
     }
     tx.delete::<Vos>(&vo.key)?;
-    allowed.record_event(tx, "vo.delete", name.as_str(), settings_for_audit(&vo.row.settings()))?;
+    write_access.record_event(tx, "vo.delete", name.as_str(), settings_for_audit(&vo.row.settings()))?;
     Ok(TxDecision::Commit(Ok(())))
 }

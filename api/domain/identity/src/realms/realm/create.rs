@@ -95,7 +95,7 @@ pub fn create(
     client_secret_key: &[u8; CLIENT_SECRET_KEY_LEN],
     caller: &Caller,
 ) -> TxResult<Realm, CreateRealmError> {
-    let allowed = access::authorize(tx, &new.id, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, &new.id, caller, Permission::Operate)?;
     if let Err(error) = validate(new, keys) {
         return fail(error);
     }
@@ -132,7 +132,7 @@ pub fn create(
         "hosts": row.hosts,
         "keys": keys.iter().map(|key| key.kid.as_str()).collect::<Vec<_>>(),
     });
-    allowed.record_event(tx, "realm.create", new.id.as_str(), changes)?;
+    write_access.record_event(tx, "realm.create", new.id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(row)))
 }
 

@@ -99,7 +99,7 @@ pub fn update(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Realms>, UpdateRealmError> {
-    let allowed = access::authorize(tx, realm, caller, patch.required_permission())?;
+    let write_access = access::authorize(tx, realm, caller, patch.required_permission())?;
     let Some(stored) = super::get(tx, realm)? else { return fail(UpdateRealmError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
         return fail(UpdateRealmError::RevisionMismatch);
@@ -171,7 +171,7 @@ pub fn update(
     if logo {
         changed.push("logo");
     }
-    allowed.record_event(tx, "realm.update", realm.as_str(), serde_json::json!({ "fields": changed }))?;
+    write_access.record_event(tx, "realm.update", realm.as_str(), serde_json::json!({ "fields": changed }))?;
     Ok(TxDecision::Commit(Ok(updated)))
 }
 

@@ -10,6 +10,7 @@ use crate::restore::revocation_kind::RevocationKind;
 use crate::users::user::{self, User, UserNotBefore, UserStatus, Users, is_active};
 
 /// Repeats a revocation for a user. `last` is `None` if the credentials of the last state must not be copied.
+/// Returns whether anything changed.
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,

@@ -37,6 +37,7 @@ pub(in crate::restore) fn lost_includes(
 }
 
 /// Deletes the role again. Its assignments no longer apply, and a job removes them.
+/// Returns whether the role existed.
 pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, AbortError> {
     let key = (realm.clone(), role.application().to_owned());
     let mut catalogue = CatalogueCache::new(tx, realm).get(role.application())?.clone();
@@ -52,6 +53,7 @@ pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Resul
 }
 
 /// Removes the included roles that the role lost after the restore point. Roles included since then are rolled back.
+/// Returns whether any role was removed.
 pub(super) fn remove_includes(
     tx: &mut Tx<'_>,
     last: &impl Read,

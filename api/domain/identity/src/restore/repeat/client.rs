@@ -8,6 +8,7 @@ use crate::restore::revocation::Revocation;
 use crate::restore::revocation_kind::RevocationKind;
 
 /// Repeats a revocation for a client. `last` is `None` if the credentials of the last state must not be copied.
+/// Returns whether anything changed.
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,

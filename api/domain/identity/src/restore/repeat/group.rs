@@ -38,6 +38,7 @@ fn lost_memberships(
 
 /// Removes the user from these groups again, even if an earlier step has revoked the groups' roles, because the removal
 /// was announced to the operator.
+/// Returns whether any membership was removed.
 pub(super) fn remove_memberships(
     tx: &mut Tx<'_>,
     last: &impl Read,

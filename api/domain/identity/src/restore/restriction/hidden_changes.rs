@@ -161,7 +161,7 @@ impl AuditedChange {
 }
 
 /// Returns whether two groups are the same or one contains the other. Also returns `true` if one of them does not exist
-/// in this state.
+/// in `view`.
 fn may_be_nested(view: &View<'_>, realm: &RealmId, left: GroupId, right: GroupId) -> Result<bool, AbortError> {
     let names = group::full_name(view, realm, left)?.zip(group::full_name(view, realm, right)?);
     Ok(names.is_none_or(|(left, right)| left.split('/').zip(right.split('/')).all(|(left, right)| left == right)))

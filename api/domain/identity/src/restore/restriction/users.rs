@@ -19,7 +19,7 @@ fn has_lost<T: PartialEq>(before: &[T], after: &[T]) -> bool {
 }
 
 fn identity_source(user: &User) -> Option<(&str, &str)> {
-    user.managed.as_ref().map(|managed| (managed.manager.as_str(), managed.external_id.as_str()))
+    user.managed.as_ref().map(|managed| (managed.source_id.as_str(), managed.external_id.as_str()))
 }
 
 pub(crate) fn compare_user(states: &StateComparison<'_>, change: &RowChange<Users>) -> ComparisonResult {

@@ -94,7 +94,8 @@ pub(crate) fn list_client_access(
 ) -> Result<ClientAccessList, AbortError> {
     let mut by_client: BTreeMap<ClientId, ClientAccessRecords> = BTreeMap::new();
     for consent in list(read, realm, user)? {
-        let Some(client) = client::get(read, realm, &consent.key.2)? else { continue };
+        let (_, _, client_id) = &consent.key;
+        let Some(client) = client::get(read, realm, client_id)? else { continue };
         let mut records = ClientAccessRecords::new(client);
         for entry in consent.row.approvals.iter().filter(|item| is_entry_valid(item, &records.client, read.now())) {
             let until_ms = Some(entry.expires_ms).filter(|at| *at != 0);
@@ -106,13 +107,8 @@ pub(crate) fn list_client_access(
             records.audiences.extend(entry.audiences.iter().cloned());
         }
         if let Some(exchange) = consent.row.exchange.filter(|exchange| read.now().0 < exchange.until_ms)
-            && grant::validate_user_grant(
-                read,
-                realm,
-                &exchange.to_grant(user, &consent.key.2),
-                AccessMethod::RefreshToken,
-            )?
-            .is_ok()
+            && grant::validate_user_grant(read, realm, &exchange.to_grant(user, client_id), AccessMethod::RefreshToken)?
+                .is_ok()
         {
             let since_ms = exchange.since_ms;
             let until_ms = Some(exchange.until_ms);

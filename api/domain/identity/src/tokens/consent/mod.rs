@@ -143,7 +143,7 @@ fn is_scope_covered(consented: &ScopeList, scope: &Scope) -> bool {
 
 /// Returns whether a consent entry is still valid and was given to this client, not to an earlier one with the same ID.
 fn is_entry_valid(entry: &ConsentEntry, client: &StoredRecord<Clients>, now: Timestamp) -> bool {
-    let is_authorized = !entry.for_everybody || client.row.approved_for_everybody;
+    let is_authorized = !entry.for_all_users || client.row.approved_for_everybody;
     is_authorized && entry.is_unexpired(now) && entry.given_ms >= client.row.created_ms
 }
 
@@ -215,7 +215,7 @@ pub(crate) fn store_entry(
     let mut row = tx.get::<Consents>(&key)?.map_or_else(Consent::default, |consent| consent.row);
     row.approvals.retain(|entry| entry.is_unexpired(now));
     let is_same_target =
-        |entry: &ConsentEntry| entry.redirect_uri == target.redirect_uri && entry.for_everybody == preapproved;
+        |entry: &ConsentEntry| entry.redirect_uri == target.redirect_uri && entry.for_all_users == preapproved;
     let before = row.approvals.iter().position(is_same_target);
     let before = before.map(|index| row.approvals.remove(index));
     let before = before.filter(|before| before.expires_ms == 0 && expires_ms == 0);
@@ -230,7 +230,7 @@ pub(crate) fn store_entry(
         scope: scopes.to_string(),
         expires_ms,
         given_ms: now.0,
-        for_everybody: preapproved,
+        for_all_users: preapproved,
         audiences,
     });
     let surplus = row.approvals.len().saturating_sub(MAX_ENTRIES);

@@ -26,7 +26,7 @@ pub struct ConsentEntry {
     /// Whether the user was not prompted because the client is approved for all users. Such an entry is valid only
     /// while the client stays approved.
     #[prost(bool, tag = "5")]
-    pub for_everybody: bool,
+    pub for_all_users: bool,
     /// The audiences that the consent page showed, the latest first.
     #[prost(string, repeated, tag = "6")]
     pub audiences: Vec<String>,

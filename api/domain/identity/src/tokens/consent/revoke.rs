@@ -38,7 +38,7 @@ pub fn revoke(
     client: &ClientId,
     caller: &Caller,
 ) -> TxResult<(), AccessNotFoundError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
     let key = (realm.clone(), user, client.clone());
     if client::get(tx, realm, client)?.is_none() {
         return fail(AccessNotFoundError);
@@ -52,7 +52,7 @@ pub fn revoke(
     let changes = json!({
         "client": client.as_str(), "remembered": remembered, "families": families, "exchanged": exchanged,
     });
-    allowed.record_event(tx, "consent.remove", &user.to_string(), changes)?;
+    write_access.record_event(tx, "consent.remove", &user.to_string(), changes)?;
     let had_access = remembered || exchanged || families > 0;
     Ok(TxDecision::Commit(if had_access { Ok(()) } else { Err(AccessNotFoundError) }))
 }

@@ -58,7 +58,7 @@ fn record_encodings_are_stable() {
         scope: "openid".into(),
         expires_ms: 10,
         given_ms: 11,
-        for_everybody: false,
+        for_all_users: false,
     };
     let exchange = ExchangeRecord { scope: "storage.read:/".into(), since_ms: 16, until_ms: 17, created_revision: 18 };
     let device = DeviceCode {

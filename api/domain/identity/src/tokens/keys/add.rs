@@ -49,7 +49,7 @@ pub fn import(
     active_kid: Option<&Kid>,
     caller: &Caller,
 ) -> TxResult<(), AddKeyError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     if let Some(kid) = active_kid.filter(|kid| !keys.iter().any(|key| key.kid == **kid)) {
         return fail(AddKeyError::SigningKeyNotInFile(kid.clone()));
     }
@@ -62,7 +62,7 @@ pub fn import(
     for key in keys {
         // Cannot fail with `DuplicateKeyError`: the key is not active.
         let _ = store(tx, realm, key, KeyState::Published)?;
-        allowed.record_event(tx, "key.import", key.kid.as_str(), json!({ "alg": key.alg.name() }))?;
+        write_access.record_event(tx, "key.import", key.kid.as_str(), json!({ "alg": key.alg.name() }))?;
         let record_key = (realm.clone(), key.kid.clone());
         let stored = tx.get::<SigningKeys>(&record_key)?.ok_or_else(|| AbortError::corrupt("new key"))?;
         if active_kid != Some(&key.kid) {
@@ -71,7 +71,7 @@ pub fn import(
             continue;
         }
         let active = tx.find::<ActiveKey>(&(realm.clone(), key.alg.stored().unsigned_abs()))?;
-        replace(tx, &allowed, active.ok_or_else(|| AbortError::corrupt("active key"))?, stored)?;
+        replace(tx, &write_access, active.ok_or_else(|| AbortError::corrupt("active key"))?, stored)?;
     }
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -87,7 +87,7 @@ pub fn allow_eddsa(
     generated: &GeneratedKey,
     caller: &Caller,
 ) -> TxResult<(), AddKeyError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     if tx.level() < super::EDDSA_SINCE {
         return fail(AddKeyError::UpgradeNotFinalised);
     }
@@ -96,6 +96,6 @@ pub fn allow_eddsa(
     }
     store(tx, realm, generated, KeyState::Active)?.map_err(|_| AbortError::corrupt("active key"))?;
     realm::add_id_token_alg(tx, realm, IdTokenAlg::EdDsa)?;
-    allowed.record_event(tx, "key.allow_eddsa", generated.kid.as_str(), json!({}))?;
+    write_access.record_event(tx, "key.allow_eddsa", generated.kid.as_str(), json!({}))?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -79,31 +79,36 @@ pub fn apply_due_rotation(
     generated: &[GeneratedKey],
     caller: &Caller,
 ) -> Result<TxDecision<()>, AbortError> {
-    let allowed = WriteAccess::from_verified_secret(realm, caller);
+    let write_access = WriteAccess::from_verified_secret(realm, caller);
     for step in list_due_steps(tx, realm)? {
         match step {
             RotationStep::Publish(alg) => {
                 let Some(key) = generated.iter().find(|key| key.alg == alg) else { continue };
-                publish(tx, &allowed, realm, key)?;
+                publish(tx, &write_access, realm, key)?;
             }
-            RotationStep::Replace { old, next } => replace(tx, &allowed, old, next)?,
-            RotationStep::Retire(key) => retire(tx, &allowed, key, "key.retire")?,
+            RotationStep::Replace { old, next } => replace(tx, &write_access, old, next)?,
+            RotationStep::Retire(key) => retire(tx, &write_access, key, "key.retire")?,
         }
     }
     Ok(if tx.has_written() { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
 }
 
-fn publish(tx: &mut Tx<'_>, allowed: &WriteAccess<'_>, realm: &RealmId, key: &GeneratedKey) -> Result<(), AbortError> {
+fn publish(
+    tx: &mut Tx<'_>,
+    write_access: &WriteAccess<'_>,
+    realm: &RealmId,
+    key: &GeneratedKey,
+) -> Result<(), AbortError> {
     // Cannot fail with `DuplicateKeyError`: the key is not active.
     let _ = store(tx, realm, key, KeyState::Published)?;
-    allowed.record_event(tx, "key.publish", key.kid.as_str(), json!({ "alg": key.alg.name() }))
+    write_access.record_event(tx, "key.publish", key.kid.as_str(), json!({ "alg": key.alg.name() }))
 }
 
 /// Makes `next` the active key in place of `old`. `old` is deactivated first, because only one key per algorithm may be
 /// active.
 pub(super) fn replace(
     tx: &mut Tx<'_>,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
     old: StoredRecord<SigningKeys>,
     next: StoredRecord<SigningKeys>,
 ) -> Result<(), AbortError> {
@@ -112,20 +117,20 @@ pub(super) fn replace(
     let replaced = old.key.1.to_string();
     put_key(tx, old.key, SigningKey { replaced_ms: now, ..with_state(old.row, KeyState::Published)? })?;
     put_key(tx, next.key, SigningKey { activated_ms: now, ..with_state(next.row, KeyState::Active)? })?;
-    allowed.record_event(tx, "key.activate", &kid, json!({ "replaces": replaced }))
+    write_access.record_event(tx, "key.activate", &kid, json!({ "replaces": replaced }))
 }
 
 /// Removes a key from the key set and deletes its private part.
 fn retire(
     tx: &mut Tx<'_>,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
     key: StoredRecord<SigningKeys>,
     event: &str,
 ) -> Result<(), AbortError> {
     let kid = key.key.1.clone();
     let row = with_state(key.row, KeyState::Retired)?;
     put_key(tx, key.key, SigningKey { private_key: Vec::new(), ..row })?;
-    allowed.record_event(tx, event, kid.as_str(), json!({}))
+    write_access.record_event(tx, event, kid.as_str(), json!({}))
 }
 
 fn with_state(row: SigningKey, to: KeyState) -> Result<SigningKey, AbortError> {
@@ -170,7 +175,7 @@ pub fn rotate(
     immediately: bool,
     caller: &Caller,
 ) -> TxResult<(), RotateError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let keys = super::list(tx, realm)?;
     let find = |state: KeyState| {
         let mut candidates =
@@ -183,13 +188,13 @@ pub fn rotate(
         Some(_) if !immediately => return fail(RotateError::NextKeyPending),
         Some(pending) => pending,
         None => {
-            publish(tx, &allowed, realm, generated)?;
+            publish(tx, &write_access, realm, generated)?;
             tx.get::<SigningKeys>(&(realm.clone(), generated.kid.clone()))?
                 .ok_or_else(|| AbortError::corrupt("new key"))?
         }
     };
     if immediately {
-        replace(tx, &allowed, old, next)?;
+        replace(tx, &write_access, old, next)?;
     }
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -220,7 +225,7 @@ impl ClassifiedError for RevokeKeyError {
 /// # Errors
 /// Inner error: see [`RevokeKeyError`]. Outer error: when storage fails.
 pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, kid: &Kid, caller: &Caller) -> TxResult<(), RevokeKeyError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(mut key) = super::get(tx, realm, kid)? else { return fail(RevokeKeyError::NotFound) };
     match key.row.state()? {
         KeyState::Retired => fail(RevokeKeyError::NotFound),
@@ -230,7 +235,7 @@ pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, kid: &Kid, caller: &Caller) -> T
                 key.row = with_state(key.row, KeyState::Published)?;
                 realm::remove_id_token_alg(tx, realm, IdTokenAlg::EdDsa)?;
             }
-            retire(tx, &allowed, key, "key.withdraw")?;
+            retire(tx, &write_access, key, "key.withdraw")?;
             Ok(TxDecision::Commit(Ok(())))
         }
     }

@@ -147,7 +147,7 @@ pub fn create(
     new: &NewRealmScope,
     caller: &Caller,
 ) -> TxResult<RealmScopeId, RealmScopeError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = new.validate() {
         return fail(error.into());
     }
@@ -162,7 +162,7 @@ pub fn create(
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RealmScopes>((realm.clone(), id), new.to_row(tx.now().0))?;
     sync_path_scopes(tx, realm)?;
-    allowed.record_event(tx, "scope.create", &id.to_string(), new.to_audit_json())?;
+    write_access.record_event(tx, "scope.create", &id.to_string(), new.to_audit_json())?;
     Ok(TxDecision::Commit(Ok(id)))
 }
 
@@ -177,7 +177,7 @@ pub fn replace(
     new: &NewRealmScope,
     caller: &Caller,
 ) -> TxResult<(), RealmScopeError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(old) = get(tx, realm, id)? else { return fail(RealmScopeNotFoundError.into()) };
     let new = NewRealmScope { value: old.value.clone(), ..new.clone() };
     if let Err(error) = new.validate() {
@@ -190,7 +190,7 @@ pub fn replace(
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RealmScopes>((realm.clone(), id), row)?;
     sync_path_scopes(tx, realm)?;
-    allowed.record_event(tx, "scope.update", &id.to_string(), new.to_audit_json())?;
+    write_access.record_event(tx, "scope.update", &id.to_string(), new.to_audit_json())?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -222,11 +222,11 @@ pub fn delete(
     id: RealmScopeId,
     caller: &Caller,
 ) -> TxResult<(), RealmScopeNotFoundError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(old) = get(tx, realm, id)? else { return fail(RealmScopeNotFoundError) };
     tx.delete::<RealmScopes>(&(realm.clone(), id))?;
     sync_path_scopes(tx, realm)?;
-    allowed.record_event(tx, "scope.delete", &id.to_string(), json!({ "scope": old.value }))?;
+    write_access.record_event(tx, "scope.delete", &id.to_string(), json!({ "scope": old.value }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

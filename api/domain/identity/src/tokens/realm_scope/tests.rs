@@ -24,8 +24,9 @@ fn discovery_scopes(fixture: &TestRealm) -> String {
 fn path_scope_allows_subpaths() {
     let fixture = TestRealm::new();
     fixture.add_client("early", "jobs:/a", ClientPatch::default());
-    let request_subpath =
-        |client: &str| fixture.prepare_token(&fixture.login(client).unwrap(), Some("jobs:/a/b"), &[], None);
+    let request_subpath = |client: &str| {
+        fixture.prepare_token(&fixture.authenticate_with_secret(client).unwrap(), Some("jobs:/a/b"), &[], None)
+    };
     assert!(
         matches!(request_subpath("early"), Err(IssueTokenError::Scope(_))),
         "compared exactly until the scope is declared to have paths"
@@ -33,7 +34,8 @@ fn path_scope_allows_subpaths() {
     let id = add_scope(&fixture, &NewRealmScope { path: true, ..new_scope("jobs") }).unwrap();
     assert_eq!(request_subpath("early").unwrap().scopes.to_string(), "jobs:/a/b");
     for outside in ["jobs:/ab", "jobs:/a/../b", "jobs:/", "jobs"] {
-        let result = fixture.prepare_token(&fixture.login("early").unwrap(), Some(outside), &[], None);
+        let result =
+            fixture.prepare_token(&fixture.authenticate_with_secret("early").unwrap(), Some(outside), &[], None);
         assert!(matches!(result, Err(IssueTokenError::Scope(_))), "{outside}");
     }
     fixture.transact(|tx| delete(tx, &vo(), id, &root())).unwrap();

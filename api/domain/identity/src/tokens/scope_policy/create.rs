@@ -60,7 +60,7 @@ pub fn create(
     fields: &PolicyFields,
     caller: &Caller,
 ) -> TxResult<(PolicyId, ScopePolicy), CreatePolicyError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let others = super::list(tx, realm)?;
     if others.len() >= MAX_POLICIES {
         return fail(CreatePolicyError::TooMany);
@@ -71,7 +71,7 @@ pub fn create(
     };
     let id = PolicyId(others.last().map_or(0, |last| last.id().0).saturating_add(1));
     let row = write_policy(tx, realm, id, &fields, tx.now().0)?;
-    allowed.record_event(tx, "scope_policy.create", &id.to_string(), to_audit_json(&fields))?;
+    write_access.record_event(tx, "scope_policy.create", &id.to_string(), to_audit_json(&fields))?;
     Ok(TxDecision::Commit(Ok((id, row))))
 }
 

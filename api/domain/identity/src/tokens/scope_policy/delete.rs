@@ -41,13 +41,13 @@ pub fn delete(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<(), DeletePolicyError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(old) = super::get(tx, realm, id)? else { return fail(DeletePolicyError::NotFound) };
     if if_revision.is_some_and(|expected| expected != old.revision) {
         return fail(DeletePolicyError::RevisionMismatch);
     }
     tx.delete::<ScopePolicies>(&(realm.clone(), id))?;
-    allowed.record_event(tx, "scope_policy.delete", &id.to_string(), to_audit_json(&old.row.to_fields()?))?;
+    write_access.record_event(tx, "scope_policy.delete", &id.to_string(), to_audit_json(&old.row.to_fields()?))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

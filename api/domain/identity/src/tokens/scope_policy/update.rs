@@ -47,7 +47,7 @@ pub fn update(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<ScopePolicy, UpdatePolicyError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let mut others = super::list(tx, realm)?;
     let Some(index) = others.iter().position(|policy| policy.id() == id) else {
         return fail(UpdatePolicyError::NotFound);
@@ -66,6 +66,6 @@ pub fn update(
     }
     let row = write_policy(tx, realm, id, &fields, old.row.created_ms)?;
     let changes = json!({"from": to_audit_json(&old_fields), "to": to_audit_json(&fields)});
-    allowed.record_event(tx, "scope_policy.update", &id.to_string(), changes)?;
+    write_access.record_event(tx, "scope_policy.update", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(row)))
 }

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::user_claims::ASSURANCE;
-use super::wlcg_groups::TokenGroup;
+use super::wlcg_claims::TokenGroup;
 use crate::ids::UserId;
 use crate::realms::realm::Realm;
 use crate::tokens::scope::ScopeList;

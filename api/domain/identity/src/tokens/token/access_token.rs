@@ -7,9 +7,10 @@ use serde_json::{Map, Value};
 use super::decide::{DelegatedSubject, ExchangedSubject, IssueTokenError, TokenPermit, UserLogin};
 use super::group_limit::PROXY_GROUPS;
 use super::jti::Jti;
-use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE, WLCG_VERSION};
-use super::user_claims::{ROLES, WLCG_GROUPS};
-use super::{act, roles, wlcg_groups};
+use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE};
+use super::user_claims::ROLES;
+use super::wlcg_claims::{self, WLCG_VERSION};
+use super::{act, roles};
 use crate::authentication::session::Amr;
 use crate::tokens::keys::{JwtType, MAX_TOKEN_BYTES, SignError, Signer};
 use crate::tokens::scope::ScopeList;
@@ -198,12 +199,9 @@ impl TokenPermit {
         }
     }
 
-    /// Adds the groups of a WLCG token. The claim is omitted if no groups were requested or there are none.
+    /// Adds the user's groups if this is a WLCG token.
     pub(super) fn add_wlcg_groups(&self, out: &mut Map<String, Value>) {
         let Some(user_login) = self.login.as_ref().filter(|_| self.profile == JwtProfile::Wlcg) else { return };
-        let groups = wlcg_groups::select(&self.scopes, user_login.user.groups());
-        if !groups.is_empty() {
-            out.insert(WLCG_GROUPS.into(), groups.into());
-        }
+        wlcg_claims::add_groups(out, &self.scopes, user_login.user.groups());
     }
 }

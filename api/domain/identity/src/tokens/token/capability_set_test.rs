@@ -49,12 +49,12 @@ fn set_expands_to_the_groups_scopes_that_client_and_user_may_have() {
         .add_policy(PolicyRule::Deny, MatchingPolicy::Equal, UserSelector::Account(uid(1)), Some(&["compute.create"]))
         .unwrap();
     assert_eq!(granted_scopes().unwrap(), format!("{SET} storage.read:/us storage.modify:/us/tmp"));
-    fixture.add_app("other", "storage.read:/");
+    fixture.add_interactive_client("other", "storage.read:/");
     assert!(matches!(
         fixture.explain("other", 1, SET).outcome,
         Err(IssueTokenError::Scope(ScopeRequestError::NotAllowed(_)))
     ));
-    fixture.leave(1, 2);
+    fixture.remove_member(1, 2);
     assert!(matches!(granted_scopes(), Err(IssueTokenError::Scope(ScopeRequestError::NotMember(_)))));
 }
 
@@ -64,7 +64,7 @@ fn refresh_with_the_set_gets_no_more_than_was_granted() {
     let scope =
         fixture.explain("app", 1, &format!("offline_access storage.read:/alarm {SET}")).outcome.unwrap().to_string();
     let realm = fixture.realm();
-    let app = fixture.login("app").unwrap();
+    let app = fixture.authenticate_with_secret("app").unwrap();
     let created_revision = fixture.revision().0;
     let stored_grant =
         Grant { client_id: "app".into(), user: uid(1).0.to_vec(), scope, created_revision, ..Grant::default() };

@@ -116,7 +116,7 @@ fn issue_through_endpoints(
 ) -> Result<(ScopeList, Vec<String>), IssueTokenError> {
     let Some(user) = user else {
         let realm = fixture.realm();
-        let client = fixture.login(app).unwrap();
+        let client = fixture.authenticate_with_secret(app).unwrap();
         let request = IssueTokenRequest {
             client: &client,
             subject: TokenSubject::Client,

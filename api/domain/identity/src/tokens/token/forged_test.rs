@@ -29,7 +29,7 @@ fn encode(part: impl AsRef<[u8]>) -> String {
 
 /// Returns the claims of a valid token as text.
 fn valid_claims(fixture: &TestRealm) -> String {
-    let prepared = fixture.prepare_token(&fixture.login("robot").unwrap(), None, &[], None).unwrap();
+    let prepared = fixture.prepare_token(&fixture.authenticate_with_secret("robot").unwrap(), None, &[], None).unwrap();
     String::from_utf8(prepared.claims().to_vec()).unwrap()
 }
 

@@ -1,7 +1,7 @@
 //! Limits a token to some of its user's groups, because the proxy certificate that it was issued for has only those.
 
 use super::verify::AccessClaims;
-use super::wlcg_groups::TokenGroup;
+use super::wlcg_claims::TokenGroup;
 
 /// The claim that lists these groups. Token exchange and introspection reveal no others.
 pub(super) const PROXY_GROUPS: &str = "proxy_groups";

@@ -8,9 +8,10 @@ use serde_json::{Map, Value};
 
 use super::decide::TokenPermit;
 use super::pairwise;
-use super::profile::{JwtProfile, WLCG_VERSION};
+use super::profile::JwtProfile;
 use super::user_claims::TokenUser;
 use super::verify::deserialize_unique_members;
+use super::wlcg_claims::WLCG_VERSION;
 use crate::clients::client;
 use crate::ids::{ClientId, UserId};
 use crate::realms::realm::Realms;

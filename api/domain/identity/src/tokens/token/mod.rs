@@ -30,7 +30,7 @@ mod size;
 mod user_claims;
 mod userinfo;
 mod verify;
-mod wlcg_groups;
+mod wlcg_claims;
 
 #[cfg(test)]
 mod capability_set_test;

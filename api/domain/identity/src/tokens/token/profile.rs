@@ -6,10 +6,6 @@ use crate::tokens::scope::ScopeList;
 
 /// The audience of a WLCG token for which none was requested: every service of the infrastructure.
 pub const WLCG_ANY_AUDIENCE: &str = "https://wlcg.cern.ch/jwt/v1/any";
-/// The WLCG profile's version. It stays at this value until all relying parties accept newer ones.
-pub(super) const WLCG_VERSION: &str = "1.0";
-/// The claim that holds the version, and thereby identifies a token as a WLCG token.
-pub(super) const WLCG_VERSION_CLAIM: &str = "wlcg.ver";
 
 /// A convention for the claims that a token carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

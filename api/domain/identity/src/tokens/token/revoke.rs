@@ -104,7 +104,7 @@ impl ClassifiedError for TokenNotFoundError {
 /// # Errors
 /// Inner error: no token can have this ID.
 pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> TxResult<(), TokenNotFoundError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if !Jti::parse(id).is_ok_and(|jti| jti.revision <= tx.revision()) {
         return fail(TokenNotFoundError);
     }
@@ -117,7 +117,7 @@ pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller)
         RevokedToken { client_id: String::new(), expires_ms: tx.now().plus_ms(retention_ms).0, revoked_ms: tx.now().0 };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RevokedTokens>(key, row)?;
-    allowed.record_event(tx, "token.revoke", id, Value::Null)?;
+    write_access.record_event(tx, "token.revoke", id, Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -126,8 +126,8 @@ pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller)
 /// # Errors
 /// When storage fails.
 pub fn revoke_all(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     tx.touch::<RealmNotBefore>(realm);
-    allowed.record_event(tx, "realm.end_tokens", realm.as_str(), Value::Null)?;
+    write_access.record_event(tx, "realm.end_tokens", realm.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(()))
 }

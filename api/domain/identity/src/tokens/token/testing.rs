@@ -54,7 +54,7 @@ impl TokenFixture {
         fixture.add_group(3, "ALARM", Some(1), true);
         fixture.join(1, 2);
         fixture.join(1, 3);
-        fixture.add_app("app", scope);
+        fixture.add_interactive_client("app", scope);
         fixture.add_client("storage", scope, ClientPatch { allow_introspection: Some(true), ..ClientPatch::default() });
         fixture
     }
@@ -63,7 +63,7 @@ impl TokenFixture {
         Self::new(&new_realm("vo"), scope)
     }
 
-    pub(crate) fn add_app(&self, name: &str, scope: &str) {
+    pub(crate) fn add_interactive_client(&self, name: &str, scope: &str) {
         let grants = [GrantType::AuthorizationCode, GrantType::RefreshToken, GrantType::DeviceCode];
         let grants = grants.map(|grant| grant.name().to_owned()).to_vec();
         let fields = ClientPatch {
@@ -117,7 +117,7 @@ impl TokenFixture {
             .unwrap();
     }
 
-    pub(crate) fn leave(&self, user: u8, group_number: u8) {
+    pub(crate) fn remove_member(&self, user: u8, group_number: u8) {
         self.transact(|tx| group::remove_member(tx, &vo(), uid(user), gid(group_number), &root())).unwrap();
     }
 
@@ -173,7 +173,7 @@ impl TokenFixture {
         grant: GrantType,
     ) -> Result<TokenPermit, IssueTokenError> {
         let realm = self.realm();
-        let client = self.login(app).unwrap();
+        let client = self.authenticate_with_secret(app).unwrap();
         let subject = UserSubject {
             user: uid(user),
             grant_id: GrantId([9; 16]),

@@ -33,7 +33,7 @@ fn verification_error(fixture: &TestRealm, token: &str) -> TokenVerificationErro
 #[test]
 fn only_requested_and_held_scopes_are_issued() {
     let fixture = setup();
-    let robot = fixture.login("robot").unwrap();
+    let robot = fixture.authenticate_with_secret("robot").unwrap();
     let request_scopes =
         |requested| fixture.prepare_token(&robot, requested, &[], None).map(|token| token.scopes.to_string());
     assert_eq!(request_scopes(None).unwrap(), "openid storage.read:/ wlcg.groups");
@@ -50,7 +50,8 @@ fn client_can_only_use_its_own_grant_types() {
     let fixture = TestRealm::new();
     let grants = Some(vec!["urn:ietf:params:oauth:grant-type:device_code".to_owned()]);
     fixture.add_client("device", "openid", ClientPatch { grant_types: grants, ..ClientPatch::default() });
-    let error = fixture.prepare_token(&fixture.login("device").unwrap(), None, &[], None).unwrap_err();
+    let error =
+        fixture.prepare_token(&fixture.authenticate_with_secret("device").unwrap(), None, &[], None).unwrap_err();
     assert_eq!(error, IssueTokenError::GrantTypeNotAllowed(client::GrantType::ClientCredentials));
     assert_eq!(error.to_string(), "Unauthorized grant type: client_credentials");
 }
@@ -74,7 +75,8 @@ fn expires_in_only_shortens_and_the_realm_bounds_it() {
     for (client, requested, lives) in
         [("plain", None, 3_600), ("plain", Some(60), 60), ("plain", Some(9_999), 3_600), ("long", None, 7_200)]
     {
-        let token = fixture.prepare_token(&fixture.login(client).unwrap(), None, &[], requested).unwrap();
+        let token =
+            fixture.prepare_token(&fixture.authenticate_with_secret(client).unwrap(), None, &[], requested).unwrap();
         let claims = claims(&token);
         assert_eq!(token.expires_in, lives);
         assert_eq!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap(), u64::from(lives));
@@ -90,7 +92,7 @@ fn client_can_get_rfc_9068_access_tokens() {
     let token = fixture.issue_token("new");
     assert_eq!(String::from_utf8(decode_header(&token)).unwrap(), r#"{"kid":"es1","alg":"ES256","typ":"at+jwt"}"#);
     assert_eq!(
-        claims(&fixture.prepare_token(&fixture.login("new").unwrap(), None, &[], None).unwrap())["aud"],
+        claims(&fixture.prepare_token(&fixture.authenticate_with_secret("new").unwrap(), None, &[], None).unwrap())["aud"],
         "https://vo.example.org/"
     );
     assert!(fixture.is_active(&token));
@@ -99,7 +101,7 @@ fn client_can_get_rfc_9068_access_tokens() {
 #[test]
 fn a_token_too_large_to_introspect_is_not_issued() {
     let fixture = setup();
-    let robot = fixture.login("robot").unwrap();
+    let robot = fixture.authenticate_with_secret("robot").unwrap();
     let many_scopes: Vec<String> = (0..200).map(|i| format!("storage.read:/a-rather-long-folder-name/{i}")).collect();
     assert_eq!(
         fixture.prepare_token(&robot, Some(&many_scopes.join(" ")), &[], None).unwrap_err(),
@@ -119,7 +121,7 @@ fn issuing_writes_nothing() {
 #[test]
 fn introspection_returns_only_what_the_caller_may_see() {
     let fixture = setup();
-    let robot = fixture.login("robot").unwrap();
+    let robot = fixture.authenticate_with_secret("robot").unwrap();
     let prepared =
         fixture.prepare_token(&robot, Some("openid storage.read:/data/x storage.read:/home"), &["a b"], None).unwrap();
     let response = fixture.introspect("storage", &fixture.sign(&prepared));
@@ -136,7 +138,7 @@ fn introspection_returns_only_what_the_caller_may_see() {
 #[test]
 fn scopes_removed_from_a_client_are_removed_from_its_tokens() {
     let fixture = setup();
-    let robot = fixture.login("robot").unwrap();
+    let robot = fixture.authenticate_with_secret("robot").unwrap();
     let token = fixture.sign(&fixture.prepare_token(&robot, Some("openid storage.read:/data"), &[], None).unwrap());
     let realm = fixture.realm();
     let patch = ClientPatch { scope: Some("openid".into()), ..ClientPatch::default() };
@@ -153,7 +155,7 @@ fn scopes_removed_from_a_client_are_removed_from_its_tokens() {
 fn introspection_needs_permission() {
     let fixture = setup();
     let realm = fixture.realm();
-    let robot = fixture.login("robot").unwrap();
+    let robot = fixture.authenticate_with_secret("robot").unwrap();
     let token = fixture.issue_token("robot");
     let response = fixture.store.with_view(|view| introspect(view, &realm, &fixture.keys, &robot, &token)).unwrap();
     assert_eq!(response, Err(IntrospectionDenial::NotAllowed));
@@ -164,7 +166,7 @@ fn introspection_can_be_limited_to_the_callers_audience() {
     let fixture = setup();
     let own_audience_only = ClientPatch { introspect_own_audience_only: Some(true), ..introspecting_client() };
     fixture.add_client("narrow", "openid", own_audience_only);
-    let robot = fixture.login("robot").unwrap();
+    let robot = fixture.authenticate_with_secret("robot").unwrap();
     let token_for_audience = |aud: &[&str]| fixture.sign(&fixture.prepare_token(&robot, None, aud, None).unwrap());
     assert_eq!(fixture.introspect("narrow", &token_for_audience(&["narrow"]))["active"], true);
     assert_eq!(fixture.introspect("narrow", &token_for_audience(&["other"])), json!({"active": false}));
@@ -235,7 +237,7 @@ fn disabling_a_client_revokes_its_tokens_permanently() {
 #[test]
 fn token_issued_from_a_state_before_reactivation_is_inactive() {
     let fixture = setup();
-    let robot = fixture.login("robot").unwrap();
+    let robot = fixture.authenticate_with_secret("robot").unwrap();
     fixture.disable_client("robot");
     fixture.transact(|tx| client::set_active(tx, &vo(), &id("robot"), true, &root())).unwrap();
     let enabled = fixture.revision();
@@ -269,7 +271,7 @@ fn revoking_all_tokens_of_a_realm_is_one_write() {
 #[test]
 fn revoking_a_grant_revokes_only_its_tokens() {
     let fixture = setup();
-    let prepared = fixture.prepare_token(&fixture.login("robot").unwrap(), None, &[], None).unwrap();
+    let prepared = fixture.prepare_token(&fixture.authenticate_with_secret("robot").unwrap(), None, &[], None).unwrap();
     let signer = fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
     let token_of_grant = |grant: u8| {
         let mut claims = claims(&prepared);
@@ -326,7 +328,7 @@ fn forged_and_foreign_tokens_are_rejected() {
 #[test]
 fn signed_claims_of_the_wrong_type_are_rejected() {
     let fixture = setup();
-    let prepared = fixture.prepare_token(&fixture.login("robot").unwrap(), None, &[], None).unwrap();
+    let prepared = fixture.prepare_token(&fixture.authenticate_with_secret("robot").unwrap(), None, &[], None).unwrap();
     let signer = fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
     let sign = |claims: &Value| signer.sign_jwt(claims.to_string().as_bytes()).unwrap();
     for claim in ["iss", "sub", "exp", "iat", "jti", "client_id"] {
@@ -386,7 +388,7 @@ fn token_signed_by_another_key_with_the_same_id_is_rejected() {
     let fixture = setup();
     let foreign_key = crate::tokens::keys::generate(SigningAlg::Es256, crate::ids::Kid::parse("es1").unwrap()).unwrap();
     let signer = Signer::parse(SigningAlg::Es256, foreign_key.kid.clone(), &foreign_key.private_key).unwrap();
-    let prepared = fixture.prepare_token(&fixture.login("robot").unwrap(), None, &[], None).unwrap();
+    let prepared = fixture.prepare_token(&fixture.authenticate_with_secret("robot").unwrap(), None, &[], None).unwrap();
     assert_eq!(verification_error(&fixture, &prepared.sign(&signer).unwrap()), TokenVerificationError::Signature);
 }
 

@@ -9,7 +9,7 @@ use super::group_limit::{GroupLimit, PROXY_GROUPS};
 use super::pairwise;
 use super::profile::JwtProfile;
 use super::verify::AccessClaims;
-use super::wlcg_groups::{self, TokenGroup};
+use super::wlcg_claims::{self, TokenGroup, WLCG_GROUPS};
 use crate::RecordKey as _;
 use crate::ids::{GroupId, UserId};
 use crate::realms::realm::Realms;
@@ -80,8 +80,6 @@ pub(super) const ROLES_OF: &str = "roles_of";
 pub(super) const REALM_ACCESS: &str = "realm_access";
 /// Keycloak's claim for application roles.
 pub(super) const RESOURCE_ACCESS: &str = "resource_access";
-/// The claim for the groups in a WLCG token.
-pub(super) const WLCG_GROUPS: &str = "wlcg.groups";
 
 /// A user with their groups, read from one consistent view of the store.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -306,7 +304,7 @@ impl TokenUser {
     /// in the token. Empty for `iam`.
     pub(super) fn token_group_names(&self, scopes: &ScopeList, profile: JwtProfile) -> Vec<String> {
         match profile {
-            JwtProfile::Wlcg => wlcg_groups::select(scopes, &self.groups),
+            JwtProfile::Wlcg => wlcg_claims::select(scopes, &self.groups),
             JwtProfile::Aarc if aarc_claims::has_entitlement_scope(scopes) => {
                 self.affiliation.format_entitlements(&self.groups)
             }

@@ -103,16 +103,16 @@ fn groups_keep_the_requested_order() {
 fn group_that_the_user_left_disappears_from_issued_tokens() {
     let fixture = wlcg_fixture();
     let token = fixture.issue_access_token("openid wlcg.groups:/cms/uscms wlcg.groups:/cms/ALARM");
-    fixture.leave(1, 2);
+    fixture.remove_member(1, 2);
     fixture.add_group(4, "atlas", None, false);
     fixture.join(1, 4);
     assert_eq!(fixture.introspect("storage", &token)["wlcg.groups"], json!(["/cms/ALARM", "/cms"]));
     assert_eq!(fixture.userinfo(&token).unwrap()["wlcg.groups"], json!(["/cms/ALARM", "/cms"]));
-    fixture.leave(1, 1);
+    fixture.remove_member(1, 1);
     assert_eq!(fixture.introspect("storage", &token)["wlcg.groups"], Value::Null);
     let authn_info_fixture = fixture_with_authn_info(JwtProfile::Iam);
     let token = authn_info_fixture.issue_access_token("openid profile");
-    authn_info_fixture.leave(1, 2);
+    authn_info_fixture.remove_member(1, 2);
     assert_eq!(authn_info_fixture.introspect("storage", &token)["groups"], json!(["cms", "cms/ALARM"]));
     assert_eq!(authn_info_fixture.userinfo(&token).unwrap()["groups"], json!(["cms", "cms/ALARM"]));
 }
@@ -168,7 +168,7 @@ fn blocking_a_user_invalidates_their_tokens_immediately() {
 fn unrelated_changes_do_not_invalidate_a_token() {
     let fixture = TokenFixture::with_default_realm(ALL);
     fixture.add_user(2, "bob");
-    fixture.add_app("other", "openid");
+    fixture.add_interactive_client("other", "openid");
     let token = fixture.issue_access_token("openid profile");
     fixture.transact(|tx| user::set_status(tx, &vo(), uid(2), false, &root())).unwrap();
     fixture.disable_client("other");
@@ -418,7 +418,7 @@ fn revoking_a_user_token_makes_it_inactive() {
 fn a_refresh_token_is_introspected_and_revoked_with_its_grant() {
     let fixture = TokenFixture::with_default_realm(ALL);
     let realm = fixture.realm();
-    let app = fixture.login("app").unwrap();
+    let app = fixture.authenticate_with_secret("app").unwrap();
     let requested = "openid profile offline_access";
     let access = fixture.issue_access_token(requested);
     let record = grant::Grant {
@@ -509,7 +509,7 @@ fn each_profile_has_its_own_groups_claim() {
             TokenFixture::new(&realm_with(Settings { default_profile: profile, ..Settings::default() }), scopes);
         let token = fixture.issue_access_token(scopes);
         let released = [fixture.introspect("storage", &token), fixture.userinfo(&token).unwrap()];
-        fixture.leave(1, 2);
+        fixture.remove_member(1, 2);
         (released, [fixture.introspect("storage", &token), fixture.userinfo(&token).unwrap()])
     };
     let (before, after) = claims_for_profile(JwtProfile::Kc, "openid");

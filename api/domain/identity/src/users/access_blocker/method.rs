@@ -67,7 +67,7 @@ impl AccessMethod {
             Amr::Password | Amr::OneTimePassword => Self::Password,
             Amr::External => Self::Provider,
             Amr::Certificate => Self::Certificate,
-            Amr::Passkey | Amr::UserVerified => Self::Passkey,
+            Amr::Passkey | Amr::MultiFactor => Self::Passkey,
         }
     }
 }

@@ -195,7 +195,7 @@ pub fn find_after_proof(
         *proofs.first().ok_or_else(|| AbortError::corrupt("sign-in without an authentication method"))?,
     );
     // An identity provider may have verified a second factor for a user who has none here.
-    let by_provider = method == AccessMethod::Provider && proofs.contains(&Amr::UserVerified);
+    let by_provider = method == AccessMethod::Provider && proofs.contains(&Amr::MultiFactor);
     let is_met = |blocker| match blocker {
         AccessBlocker::FactorNotVerified => Amr::is_multi_factor(proofs),
         AccessBlocker::FactorMissing => by_provider,

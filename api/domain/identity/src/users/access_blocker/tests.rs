@@ -107,7 +107,7 @@ impl Fixture {
             AccessBlocker::Expired => update_user(&|row| row.end_time_ms = 1),
             AccessBlocker::Unconfirmed => update_user(&|row| {
                 row.managed =
-                    Some(Box::new(user::SourceLink { manager: "gone".into(), ..user::SourceLink::default() }));
+                    Some(Box::new(user::SourceLink { source_id: "gone".into(), ..user::SourceLink::default() }));
             }),
             AccessBlocker::TemporaryPassword => self.test_realm().commit(|tx| {
                 let row = tx.get::<Passwords>(&user_key).unwrap().unwrap().row;

@@ -15,7 +15,7 @@ pub(crate) fn delete_grant(
     realm: &RealmId,
     role: Role,
     holder: RoleHolder,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<bool, AbortError> {
     if tx.level() < RoleGrants::SINCE || !tx.delete::<RoleGrants>(&(realm.clone(), holder, role))? {
         return Ok(false);
@@ -27,6 +27,6 @@ pub(crate) fn delete_grant(
         }
         RoleHolder::Group(_) => "group.withdraw_role",
     };
-    allowed.record_event(tx, event_name, &holder.to_string(), json!({ "role": role.to_string() }))?;
+    write_access.record_event(tx, event_name, &holder.to_string(), json!({ "role": role.to_string() }))?;
     Ok(true)
 }

@@ -146,7 +146,7 @@ pub fn grant(
     ends_ms: Option<u64>,
     caller: &Caller,
 ) -> TxResult<(), RoleError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
         return fail(error);
     }
@@ -190,7 +190,7 @@ pub fn grant(
         RoleHolder::User(_) => "user.grant_role",
         RoleHolder::Group(_) => "group.grant_role",
     };
-    allowed.record_event(
+    write_access.record_event(
         tx,
         event_name,
         &holder.to_string(),
@@ -212,7 +212,7 @@ pub fn revoke(
     holder: RoleHolder,
     caller: &Caller,
 ) -> TxResult<(), RoleError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
         return fail(error);
     }
@@ -238,7 +238,7 @@ pub fn revoke(
     } else if !is_granted {
         return fail(RoleError::NotHeld);
     }
-    delete_grant(tx, realm, role, holder, &allowed)?;
+    delete_grant(tx, realm, role, holder, &write_access)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

@@ -85,7 +85,7 @@ fn roles_can_expire_and_be_held_through_groups() {
     );
     token_fixture.advance_seconds(6);
     assert_eq!(roles_of(&token_fixture, BEN), [(Role::Auditor, 0, Some(TEAM))]);
-    token_fixture.leave(2, 4);
+    token_fixture.remove_member(2, 4);
     assert_eq!(roles_of(&token_fixture, BEN), []);
 }
 

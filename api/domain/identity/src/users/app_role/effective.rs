@@ -36,7 +36,7 @@ pub struct CatalogueCache<'a, R> {
 
 #[expect(clippy::missing_errors_doc, reason = "these methods fail only when storage fails")]
 impl<'a, R: Read> CatalogueCache<'a, R> {
-    /// Creates an empty cache over this state.
+    /// Creates an empty cache that loads catalogues from `read`.
     pub const fn new(read: &'a R, realm: &'a RealmId) -> Self {
         Self { read, realm, catalogues: BTreeMap::new() }
     }

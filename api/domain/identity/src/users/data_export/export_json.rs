@@ -159,7 +159,7 @@ to_export_json! {
         managed = managed.as_deref().map_or(Value::Null, ToExportJson::to_export_json),
     }
     SourceLink {
-        manager, external_id, login, fields, groups, suspended, missing, vouched_ms,
+        source_id as "manager", external_id, login, fields, groups, suspended, missing, vouched_ms,
         - provisioned suspended_locally read_ms
     }
     NameParts { given, family, middle, prefix, suffix, formatted, }
@@ -199,7 +199,7 @@ to_export_json! {
         - user created_revision audience_open service sid claims
     }
     Consent { approvals, exchange, }
-    ConsentEntry { redirect_uri, scope, expires_ms, given_ms, for_everybody, audiences, }
+    ConsentEntry { redirect_uri, scope, expires_ms, given_ms, for_all_users as "for_everybody", audiences, }
     ExchangeRecord { scope, since_ms, until_ms, - created_revision }
     ScopePolicy {
         description, attribute_name, attribute_value, scopes, all_scopes, block_parents, created_ms, modified_ms,
@@ -213,13 +213,13 @@ to_export_json! {
     ProfileFieldValue { field, value, }
     RegistrationRequest {
         user_name, given_name, family_name, email, notes, values, certificate, account_elsewhere, labels, language, groups, created_ms,
-        changed_ms, ends_ms, proved, reason,
+        changed_ms, ends_ms, email_verified as "proved", reason,
         - invitation account status link_hash message_id matching_user decided_by
     }
     GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - user state }
     OutboxMessage {
-        to, about, created_ms, next_ms, deadline_ms as "ends_ms", valid_until_ms, attempts, answer, since_ms,
-        retain_until_ms as "kept_until_ms", topic,
+        to, purpose as "about", created_ms, next_ms, deadline_ms as "ends_ms", valid_until_ms, attempts,
+        last_response as "answer", since_ms, retain_until_ms as "kept_until_ms", topic,
         - kind state node process deferrals priority
     }
 }

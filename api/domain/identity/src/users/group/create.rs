@@ -119,7 +119,7 @@ pub fn create(
         Some(parent) if new.external_id.is_empty() => Permission::ManageGroup(parent),
         _ => Permission::Provision,
     };
-    let allowed = access::authorize(tx, realm, caller, permission)?;
+    let write_access = access::authorize(tx, realm, caller, permission)?;
     let name = match validate(new, tx.level()) {
         Ok(name) => name,
         Err(invalid) => return fail(invalid.into()),
@@ -170,7 +170,7 @@ pub fn create(
         return fail(CreateGroupError::NameTaken);
     }
     let changes = json!({ "name": row.name, "parent": new.parent.map(|parent| parent.to_string()) });
-    allowed.record_event(tx, "group.create", &new.id.to_string(), changes)?;
+    write_access.record_event(tx, "group.create", &new.id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))))
 }
 

@@ -48,14 +48,14 @@ impl ClassifiedError for DeleteGroupError {
 /// # Errors
 /// Returns [`DeleteGroupError`] as the inner error, in which case nothing is written.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) -> TxResult<(), DeleteGroupError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageGroup(id))?;
     let Some(stored) = get(tx, realm, id)? else { return fail(DeleteGroupError::NotFound) };
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&[id]))?;
     let key = (realm.clone(), id);
     if !tx.all::<Subgroups>(&key)?.is_empty() || has_members(tx, realm, id)? {
         return fail(DeleteGroupError::NotEmpty);
     }
-    remove(tx, &stored, caller, &allowed)
+    remove(tx, &stored, caller, &write_access)
 }
 
 /// Deletes a group's record with everything that depends on it, except for memberships.
@@ -63,7 +63,7 @@ pub(super) fn remove(
     tx: &mut Tx<'_>,
     stored: &StoredRecord<Groups>,
     caller: &Caller,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> TxResult<(), DeleteGroupError> {
     let realm = stored.realm_id();
     let id = stored.id();
@@ -80,7 +80,7 @@ pub(super) fn remove(
     app_role::purge_group(tx, realm, id)?;
     organisation::purge_group(tx, realm, id, caller)?;
     tx.delete::<Groups>(&stored.key)?;
-    allowed.record_event(tx, "group.delete", &id.to_string(), json!({ "name": stored.row.name }))?;
+    write_access.record_event(tx, "group.delete", &id.to_string(), json!({ "name": stored.row.name }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

@@ -44,14 +44,14 @@ pub fn delete_with_members(
     id: GroupId,
     caller: &Caller,
 ) -> TxResult<(), DeleteGroupError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageGroup(id))?;
     let Some(stored) = get(tx, realm, id)? else { return fail(DeleteGroupError::NotFound) };
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&[id]))?;
     let key = (realm.clone(), id);
     if !tx.all::<Subgroups>(&key)?.is_empty() {
         return fail(DeleteGroupError::NotEmpty);
     }
-    if let Err(error) = remove(tx, &stored, caller, &allowed)?.into_inner() {
+    if let Err(error) = remove(tx, &stored, caller, &write_access)?.into_inner() {
         return fail(error);
     }
     if !tx.all::<MembersOfGroup>(&key)?.is_empty() {

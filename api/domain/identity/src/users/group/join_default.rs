@@ -21,7 +21,7 @@ pub(crate) fn join_default_groups(
     user: UserId,
     groups: &[StoredRecord<Groups>],
     provenance: Provenance,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
     for group in groups {
         let id = group.id();
@@ -32,7 +32,7 @@ pub(crate) fn join_default_groups(
             continue;
         };
         if plan.len() > 0 {
-            plan.write(tx, realm, user, id, allowed)?;
+            plan.write(tx, realm, user, id, write_access)?;
         }
     }
     Ok(())

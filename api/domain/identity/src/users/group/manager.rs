@@ -50,7 +50,7 @@ pub fn add_manager(
     user: UserId,
     caller: &Caller,
 ) -> TxResult<(), GroupManagerError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_group_and_user_exist(tx, realm, group, user)? {
         return fail(error);
     }
@@ -64,7 +64,7 @@ pub fn add_manager(
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupManagers>(key, GroupManager { created_ms: tx.now().0 })?;
-    allowed.record_event(tx, "group.add_manager", &group.to_string(), json!({ "user": user.to_string() }))?;
+    write_access.record_event(tx, "group.add_manager", &group.to_string(), json!({ "user": user.to_string() }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -80,15 +80,15 @@ pub fn remove_manager(
     user: UserId,
     caller: &Caller,
 ) -> TxResult<(), GroupManagerError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_group_and_user_exist(tx, realm, group, user)? {
         return fail(error);
     }
-    let revoked = admin_role::delete_grant(tx, realm, Role::Manager(group), RoleHolder::User(user), &allowed)?;
+    let revoked = admin_role::delete_grant(tx, realm, Role::Manager(group), RoleHolder::User(user), &write_access)?;
     if !tx.delete::<GroupManagers>(&(realm.clone(), group, user))? {
         return Ok(if revoked { TxDecision::Commit(Ok(())) } else { TxDecision::NoWrite(Ok(())) });
     }
-    allowed.record_event(tx, "group.remove_manager", &group.to_string(), json!({ "user": user.to_string() }))?;
+    write_access.record_event(tx, "group.remove_manager", &group.to_string(), json!({ "user": user.to_string() }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

@@ -139,7 +139,7 @@ impl JoinPlan {
         realm: &RealmId,
         user: UserId,
         group: GroupId,
-        allowed: &WriteAccess<'_>,
+        write_access: &WriteAccess<'_>,
     ) -> Result<(), AbortError> {
         let now = tx.now();
         for (id, row) in &self.changes {
@@ -152,7 +152,7 @@ impl JoinPlan {
             "starts_ms": self.period.starts_ms,
             "ends_ms": self.period.ends_ms,
         });
-        allowed.record_event(tx, "group.add_member", &group.to_string(), changes)
+        write_access.record_event(tx, "group.add_member", &group.to_string(), changes)
     }
 }
 
@@ -174,7 +174,7 @@ pub fn add_member(
     provenance: Provenance,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Memberships>, MembershipError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
     if user::get(tx, realm, user)?.is_none() {
         return fail(MembershipError::UserNotFound);
     }
@@ -202,7 +202,7 @@ pub fn add_member(
     let changed = plan.len() > 0 || replaced.is_some();
     if changed {
         plan.authorize(tx, realm, user, group, caller)?;
-        plan.write(tx, realm, user, group, &allowed)?;
+        plan.write(tx, realm, user, group, &write_access)?;
     }
     if let Some(held_date) = replaced {
         restore::delete_held_date(tx, &held_date, caller)?;
@@ -397,7 +397,7 @@ pub fn remove_member(
     group: GroupId,
     caller: &Caller,
 ) -> TxResult<(), MembershipError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
     let Some(user_id) = user::get(tx, realm, user)? else { return fail(MembershipError::UserNotFound) };
     if super::get(tx, realm, group)?.is_none() {
         return fail(MembershipError::GroupNotFound);
@@ -418,6 +418,6 @@ pub fn remove_member(
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&left_groups))?;
     let left_group_ids: Vec<String> = left_groups.iter().map(GroupId::to_string).collect();
     let changes = json!({ "user": user.to_string(), "left": left_group_ids });
-    allowed.record_event(tx, "group.remove_member", &group.to_string(), changes)?;
+    write_access.record_event(tx, "group.remove_member", &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -94,7 +94,7 @@ pub fn set_parent(
     parent: Option<GroupId>,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Groups>, MoveGroupError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Provision)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Provision)?;
     let Some(stored) = get(tx, realm, id)? else { return fail(MoveGroupError::NotFound) };
     if stored.row.parent() == parent {
         return Ok(TxDecision::NoWrite(Ok(stored)));
@@ -136,7 +136,7 @@ pub fn set_parent(
         "parent": parent.map(|parent| parent.to_string()),
         "before": stored.row.parent().map(|parent| parent.to_string()),
     });
-    allowed.record_event(tx, "group.move", &id.to_string(), changes)?;
+    write_access.record_event(tx, "group.move", &id.to_string(), changes)?;
     let moved = StoredRecord::uncommitted(stored.key, row);
     ancestors.insert(0, moved.clone());
     match plan_joins(tx, realm, &ancestors, &descendant_ids, members)? {
@@ -145,7 +145,7 @@ pub fn set_parent(
                 if let Some(roles) = own_roles.as_ref().filter(|_| caller.user_id() == Some(user)) {
                     roles.check_memberships(tx, realm, plan.expiries())?;
                 }
-                plan.write(tx, realm, user, id, &allowed)?;
+                plan.write(tx, realm, user, id, &write_access)?;
                 restore::copy_held_date(tx, &(realm.clone(), user, id), &plan.new_groups, caller)?;
             }
             Ok(TxDecision::Commit(Ok(moved)))

@@ -90,7 +90,7 @@ pub fn update(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
     let stored = get(tx, realm, id)?;
-    let allowed = access::authorize(tx, realm, caller, patch.required_permission(id, stored.as_ref()))?;
+    let write_access = access::authorize(tx, realm, caller, patch.required_permission(id, stored.as_ref()))?;
     let Some(stored) = stored else { return fail(UpdateGroupError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
         return fail(UpdateGroupError::RevisionMismatch);
@@ -122,7 +122,7 @@ pub fn update(
     if tx.put::<Groups>(stored.key.clone(), row.clone())?.is_err() {
         return fail(UpdateGroupError::NameTaken);
     }
-    allowed.record_event(tx, "group.update", &id.to_string(), changes)?;
+    write_access.record_event(tx, "group.update", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(stored.key, row))))
 }
 

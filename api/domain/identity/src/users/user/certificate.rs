@@ -5,7 +5,7 @@ use x509_parser::pem::parse_x509_pem;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::distinguished_name::DistinguishedName;
-use super::parts::{CERTIFICATE, Certificate};
+use super::parts::{CERTIFICATE, Certificate, IdentityKey};
 use super::validation::limits;
 
 /// The subject and issuer of a certificate.
@@ -114,7 +114,7 @@ impl CertificateIdentity {
 
     /// Returns the same index key as [`Certificate::identity_key`].
     #[must_use]
-    pub fn identity_key(&self) -> (u8, String, String) {
+    pub fn identity_key(&self) -> IdentityKey {
         (CERTIFICATE, self.subject.as_str().to_owned(), self.issuer.as_str().to_owned())
     }
 }

@@ -87,7 +87,7 @@ pub fn create(
 ) -> TxResult<StoredRecord<Users>, CreateUserError> {
     // Fields that grant permissions elsewhere need the same permission for a new user as for an existing one.
     let permission = if new.fields.grants_permissions() { Permission::Administer } else { Permission::Provision };
-    let allowed = access::authorize(tx, &realm.key, caller, permission)?;
+    let write_access = access::authorize(tx, &realm.key, caller, permission)?;
     let key = (realm.key.clone(), new.id);
     match tx.get::<Users>(&key)? {
         Some(existing) if existing.row.status()? == UserStatus::Deleting => {
@@ -134,11 +134,11 @@ pub fn create(
     if let Some(changes) = changes.as_object_mut().filter(|_| !missing.is_empty()) {
         changes.insert("missing_groups".to_owned(), json!(missing));
     }
-    allowed.record_event(tx, "user.create", &new.id.to_string(), changes)?;
+    write_access.record_event(tx, "user.create", &new.id.to_string(), changes)?;
     // An identity source removes the memberships that it created, but these belong to the realm.
     let membership_provenance =
         if new.provenance == Provenance::IdentitySource { Provenance::Provisioning } else { new.provenance };
-    group::join_default_groups(tx, &realm.key, new.id, &groups, membership_provenance, &allowed)?;
+    group::join_default_groups(tx, &realm.key, new.id, &groups, membership_provenance, &write_access)?;
     Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))))
 }
 

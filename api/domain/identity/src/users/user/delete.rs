@@ -51,13 +51,13 @@ pub enum PurgeProgress {
 /// # Errors
 /// Returns [`DeleteUserError`] as the inner error, in which case nothing is written.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> TxResult<(), DeleteUserError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(DeleteUserError::NotFound) };
     if administrators::is_last_administrator(tx, realm, &stored)? {
         return fail(DeleteUserError::LastAdministrator);
     }
     let mut tombstone = User { created_ms: stored.row.created_ms, modified_ms: tx.now().0, ..User::default() };
-    status::transition(tx, realm, id, &mut tombstone, UserStatus::Deleting, &allowed)?;
+    status::transition(tx, realm, id, &mut tombstone, UserStatus::Deleting, &write_access)?;
     // Cannot fail with `DuplicateKeyError`: a tombstone has neither a name nor an identity.
     let _ = tx.put::<Users>(stored.key, tombstone)?;
     remove_unused_email_sets(tx, realm, &stored.row)?;

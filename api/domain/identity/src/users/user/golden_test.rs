@@ -98,7 +98,7 @@ pub(crate) fn fully_populated_user() -> User {
         birthdate: "1852-05-04".into(),
         managed: Some(Box::new(super::SourceLink {
             missing: false,
-            manager: "staff".into(),
+            source_id: "staff".into(),
             external_id: "e-1".into(),
             login: "al".into(),
             provisioned: true,

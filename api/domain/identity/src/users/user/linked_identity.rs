@@ -147,7 +147,7 @@ pub fn add_certificate(
     provenance: Provenance,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     if let Err(invalid) = validation::check_text("certificates.display", &new.label, limits::IDENTITY_LABEL) {
         return fail(invalid.into());
@@ -187,7 +187,7 @@ pub fn add_certificate(
         }
     }
     let count = row.certificates.len();
-    commit_link(tx, stored, row, count, IdentityKind::Certificate, &allowed)
+    commit_link(tx, stored, row, count, IdentityKind::Certificate, &write_access)
 }
 
 /// Adds an SSH key. If the user already has it, updates its label, and makes it primary if `new` asks for that.
@@ -202,7 +202,7 @@ pub fn add_ssh_key(
     provenance: Provenance,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     if let Err(invalid) = validation::check_text("sshKeys.display", &new.label, limits::IDENTITY_LABEL) {
         return fail(invalid.into());
@@ -238,7 +238,7 @@ pub fn add_ssh_key(
         }
     }
     let count = row.ssh_keys.len();
-    commit_link(tx, stored, row, count, IdentityKind::SshKey, &allowed)
+    commit_link(tx, stored, row, count, IdentityKind::SshKey, &write_access)
 }
 
 /// Links an identity at another provider, unless the user already has it. The time and provenance in `new` are ignored.
@@ -253,7 +253,7 @@ pub fn link_identity(
     provenance: Provenance,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     let Some(kind) = IdentityKind::from_linked_kind(new.kind) else {
         return fail(InvalidUserError { field: "linked.kind", reason: "must be oidc or saml" }.into());
@@ -272,7 +272,7 @@ pub fn link_identity(
         row.linked.push(LinkedIdentity { created_ms, provenance: provenance.to_stored(), ..new.clone() });
     }
     let count = row.linked.iter().filter(|item| item.kind == new.kind).count();
-    commit_link(tx, stored, row, count, kind, &allowed)
+    commit_link(tx, stored, row, count, kind, &write_access)
 }
 
 fn commit_link(
@@ -281,7 +281,7 @@ fn commit_link(
     row: User,
     count: usize,
     kind: IdentityKind,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(stored)));
@@ -301,7 +301,7 @@ fn commit_link(
     match write(tx, stored.key, row)? {
         Some(stored) => {
             let changes = json!({ "kind": kind.name() });
-            allowed.record_event(tx, "user.link_identity", &id.to_string(), changes)?;
+            write_access.record_event(tx, "user.link_identity", &id.to_string(), changes)?;
             Ok(TxDecision::Commit(Ok(stored)))
         }
         None => fail(LinkIdentityError::Taken(kind)),
@@ -376,14 +376,14 @@ fn unlink_with(
     caller: &Caller,
     remove: impl FnOnce(&mut User),
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UnlinkIdentityError::NotFound) };
     let mut row = stored.row.clone();
     remove(&mut row);
     if row == stored.row {
         return fail(UnlinkIdentityError::NotLinked);
     }
-    allowed.record_event(tx, "user.unlink_identity", &id.to_string(), json!({ "kind": kind.name() }))?;
+    write_access.record_event(tx, "user.unlink_identity", &id.to_string(), json!({ "kind": kind.name() }))?;
     match write(tx, stored.key, row)? {
         Some(stored) => Ok(TxDecision::Commit(Ok(stored))),
         // Cannot happen: nothing was added that another user could have.

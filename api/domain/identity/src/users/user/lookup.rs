@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, View};
 
 use super::certificate::CertificateIdentity;
 use super::distinguished_name::DistinguishedName;
-use super::parts::CERTIFICATE;
+use super::parts::{CERTIFICATE, IdentityKey};
 use super::record::{
     User, UserByExternalId, UserByLinkedIdentity, UserByName, UserStatus, Users, UsersWithEmail, email_key,
 };
@@ -62,7 +62,7 @@ pub(crate) fn find_by_external_id(
 pub fn find_by_identity(
     read: &impl Read,
     realm: &RealmId,
-    (kind, first, second): (u8, String, String),
+    (kind, first, second): IdentityKey,
 ) -> Result<Option<StoredRecord<Users>>, AbortError> {
     let names = (kind == CERTIFICATE).then(|| (first.clone(), second.clone()));
     let mut holder = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, first, second))?;

@@ -16,7 +16,7 @@ pub struct ManagedBySourceError(pub &'static str);
 
 /// Returns whether the user has an identity source and the caller is not that source.
 pub(crate) fn is_managed_by_other(row: &User, caller: &Caller) -> bool {
-    row.managed.as_ref().is_some_and(|managed| caller.source_id().is_none_or(|id| id.as_str() != managed.manager))
+    row.managed.as_ref().is_some_and(|managed| caller.source_id().is_none_or(|id| id.as_str() != managed.source_id))
 }
 
 /// Checks that a change to these fields does not touch values that the user's identity source manages.

@@ -60,8 +60,8 @@ pub(crate) use own_certificate::record_renewal;
 pub use own_certificate::{UnlinkOwnIdentityError, link_own_certificate, unlink_own_certificate};
 pub use own_linked_identity::unlink_own_identity;
 pub use parts::{
-    Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, Label, LinkedIdentity, NameParts, Phone, Photo,
-    PostalAddress, Provenance, SshKey,
+    Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, IdentityKey, Label, LinkedIdentity, NameParts,
+    Phone, Photo, PostalAddress, Provenance, SshKey,
 };
 pub use patch::{UserPatch, changed_fields};
 pub(crate) use record::email_key;

@@ -38,7 +38,7 @@ pub fn move_issuer(
     to: &DistinguishedName,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     let mut row = stored.row.clone();
     let now = raft_store_core::Read::now(tx).0;
@@ -67,7 +67,7 @@ pub fn move_issuer(
     match write(tx, stored.key, row)? {
         Some(stored) => {
             let changes = json!({ "from_issuer": from.as_str(), "to_issuer": to.as_str() });
-            allowed.record_event(tx, "user.move_certificates", &id.to_string(), changes)?;
+            write_access.record_event(tx, "user.move_certificates", &id.to_string(), changes)?;
             Ok(TxDecision::Commit(Ok(stored)))
         }
         None => fail(LinkIdentityError::Taken(IdentityKind::Certificate)),

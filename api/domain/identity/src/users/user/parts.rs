@@ -2,6 +2,9 @@
 
 use raft_store_core::AbortError;
 
+/// The kind of an identity and its two identifying parts, such as a certificate's subject and issuer.
+pub type IdentityKey = (u8, String, String);
+
 /// The source of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Provenance {
@@ -257,7 +260,7 @@ pub(super) const CERTIFICATE: u8 = 1;
 impl Certificate {
     /// Returns the index key, which is unique among users: the kind, the subject and the issuer.
     #[must_use]
-    pub fn identity_key(&self) -> (u8, String, String) {
+    pub fn identity_key(&self) -> IdentityKey {
         (CERTIFICATE, self.subject.clone(), self.issuer.clone())
     }
 }
@@ -291,7 +294,7 @@ pub struct SshKey {
 impl SshKey {
     /// Returns the index key, which is unique among users: the kind and the fingerprint.
     #[must_use]
-    pub fn identity_key(&self) -> (u8, String, String) {
+    pub fn identity_key(&self) -> IdentityKey {
         (2, self.fingerprint.clone(), String::new())
     }
 }
@@ -324,7 +327,7 @@ impl LinkedIdentity {
 
     /// Returns the index key, which is unique among users: the kind, the issuer and the subject.
     #[must_use]
-    pub fn identity_key(&self) -> (u8, String, String) {
+    pub fn identity_key(&self) -> IdentityKey {
         // SAML and OpenID Connect have separate namespaces.
         (if self.kind == Self::OIDC { 3 } else { 4 }, self.issuer.clone(), self.subject.clone())
     }

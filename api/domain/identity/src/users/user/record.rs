@@ -177,14 +177,14 @@ impl User {
     /// # Errors
     /// When the record holds an invalid source ID.
     pub fn source_id(&self) -> Result<Option<SourceId>, AbortError> {
-        let id = self.managed.as_ref().map(|managed| SourceId::parse(&managed.manager));
+        let id = self.managed.as_ref().map(|managed| SourceId::parse(&managed.source_id));
         id.transpose().map_err(|_| AbortError::corrupt("identity source of a user"))
     }
 
     /// Returns whether the user belongs to this identity source.
     #[must_use]
     pub fn is_from_source(&self, source: &SourceId) -> bool {
-        self.managed.as_ref().is_some_and(|managed| managed.manager == source.as_str())
+        self.managed.as_ref().is_some_and(|managed| managed.source_id == source.as_str())
     }
 
     /// Returns the user's status.

@@ -1,5 +1,6 @@
 //! The part of a user's record that links them to an identity source.
 
+use super::parts::IdentityKey;
 use crate::ids::{SourceId, UserId};
 use crate::text::fold;
 
@@ -16,7 +17,7 @@ pub(super) const MEMBER: u8 = 7;
 pub struct SourceLink {
     /// The ID of the identity source.
     #[prost(string, tag = "1")]
-    pub manager: String,
+    pub source_id: String,
     /// The source's stable external ID for the user; empty if not known yet.
     #[prost(string, tag = "2")]
     pub external_id: String,
@@ -53,21 +54,21 @@ pub struct SourceLink {
 impl SourceLink {
     /// Returns the index key of the user whom a source knows by this external ID.
     #[must_use]
-    pub fn external_id_key(source: &SourceId, id: &str) -> (u8, String, String) {
+    pub fn external_id_key(source: &SourceId, id: &str) -> IdentityKey {
         (EXTERNAL_ID, source.to_string(), id.to_owned())
     }
 
     /// Returns the index key of the user whom a source has provisioned through SCIM under this name.
     #[must_use]
-    pub fn login_key(source: &SourceId, login: &str) -> (u8, String, String) {
+    pub fn login_key(source: &SourceId, login: &str) -> IdentityKey {
         (LOGIN, source.to_string(), fold::user_name(login))
     }
 
     /// Returns the index keys under which the user with this ID is found.
-    pub(super) fn identity_keys(&self, id: UserId) -> impl Iterator<Item = (u8, String, String)> {
+    pub(super) fn identity_keys(&self, id: UserId) -> impl Iterator<Item = IdentityKey> {
         let external_id = (!self.external_id.is_empty()).then(|| (EXTERNAL_ID, self.external_id.clone()));
         let login = self.provisioned.then(|| (LOGIN, fold::user_name(&self.login)));
         let entries = external_id.into_iter().chain(login).chain([(MEMBER, id.to_string())]);
-        entries.map(|(kind, value)| (kind, self.manager.clone(), value))
+        entries.map(|(kind, value)| (kind, self.source_id.clone(), value))
     }
 }

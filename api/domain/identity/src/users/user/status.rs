@@ -59,7 +59,7 @@ pub fn set_status(
     active: bool,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
     let new_status = match managed_fields::resolve_status(&mut row, active, caller) {
@@ -72,14 +72,14 @@ pub fn set_status(
     if row.status()? == new_status {
         // The user stays suspended; only the record of who suspended them changes.
         if !active {
-            allowed.record_event(tx, "user.suspend", &id.to_string(), Value::Null)?;
+            write_access.record_event(tx, "user.suspend", &id.to_string(), Value::Null)?;
         }
         return commit(tx, stored.key, row);
     }
     if !active && administrators::is_last_administrator(tx, realm, &stored)? {
         return fail(UserStatusError::LastAdministrator);
     }
-    transition(tx, realm, id, &mut row, new_status, &allowed)?;
+    transition(tx, realm, id, &mut row, new_status, &write_access)?;
     commit(tx, stored.key, row)
 }
 
@@ -90,7 +90,7 @@ pub(super) fn transition(
     id: UserId,
     row: &mut User,
     new_status: UserStatus,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
     row.status = new_status.to_stored();
     row.status_changed_ms = tx.now().0;
@@ -104,7 +104,7 @@ pub(super) fn transition(
         UserStatus::Suspended => "user.suspend",
         UserStatus::Deleting => "user.delete",
     };
-    allowed.record_event(tx, event_name, &id.to_string(), Value::Null)
+    write_access.record_event(tx, event_name, &id.to_string(), Value::Null)
 }
 
 /// Sets the account's end time, as cluster time in ms; `None` means never. An end time in the past acts as a
@@ -119,7 +119,7 @@ pub fn set_end_time(
     end_ms: Option<u64>,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::SetExpiry(id))?;
+    let write_access = access::authorize(tx, realm, caller, Permission::SetExpiry(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
     // In the record, zero means "never". So an end time of zero is stored as 1, which has passed as well.
     let end_time_ms = end_ms.map_or(0, |end| end.max(1));
@@ -137,7 +137,7 @@ pub fn set_end_time(
     if was_blocked || (lookup::has_expired(&row, tx.now()) && !in_grace_period) {
         revoke_access(tx, &stored.key)?;
     }
-    allowed.record_event(tx, "user.set_end_time", &id.to_string(), json!({ "end_time_ms": end_ms }))?;
+    write_access.record_event(tx, "user.set_end_time", &id.to_string(), json!({ "end_time_ms": end_ms }))?;
     commit(tx, stored.key, row)
 }
 
@@ -154,7 +154,7 @@ pub fn set_authority(
     granted: bool,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
     let (flag, name, role) = match authority {
@@ -162,7 +162,7 @@ pub fn set_authority(
         Authority::Reader => (&mut row.reader, "ROLE_READER", Role::Reader),
     };
     // Also revoke a temporary grant of the role.
-    let revoked = !granted && admin_role::delete_grant(tx, realm, role, RoleHolder::User(id), &allowed)?;
+    let revoked = !granted && admin_role::delete_grant(tx, realm, role, RoleHolder::User(id), &write_access)?;
     if *flag == granted {
         return Ok(if revoked { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
     }
@@ -176,7 +176,7 @@ pub fn set_authority(
         revoke_access(tx, &stored.key)?;
     }
     let event_name = if granted { "user.grant_authority" } else { "user.withdraw_authority" };
-    allowed.record_event(tx, event_name, &id.to_string(), json!({ "authority": name }))?;
+    write_access.record_event(tx, event_name, &id.to_string(), json!({ "authority": name }))?;
     commit(tx, stored.key, row)
 }
 

@@ -81,7 +81,7 @@ pub fn update(
 ) -> TxResult<StoredRecord<Users>, UpdateUserError> {
     let stored = lookup::get(tx, &realm.key, id)?;
     let before = stored.as_ref().map(|stored| &stored.row);
-    let allowed = access::authorize(tx, &realm.key, caller, patch.required_permission(id, &realm.row, before))?;
+    let write_access = access::authorize(tx, &realm.key, caller, patch.required_permission(id, &realm.row, before))?;
     let Some(stored) = stored else { return fail(UpdateUserError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
         return fail(UpdateUserError::RevisionMismatch);
@@ -121,14 +121,14 @@ pub fn update(
         if new == UserStatus::Suspended && administrators::is_last_administrator(tx, &realm.key, &stored)? {
             return fail(UpdateUserError::LastAdministrator);
         }
-        status::transition(tx, &realm.key, id, &mut row, new, &allowed)?;
+        status::transition(tx, &realm.key, id, &mut row, new, &write_access)?;
     }
     let fields = changed_fields(&stored.row, &row);
     if fields.is_empty() && new == old && row.managed == stored.row.managed {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
     if !fields.is_empty() {
-        allowed.record_event(tx, "user.update", &id.to_string(), json!({ "fields": fields }))?;
+        write_access.record_event(tx, "user.update", &id.to_string(), json!({ "fields": fields }))?;
     }
     match write(tx, stored.key, row)? {
         Some(changed) => {

@@ -8,8 +8,9 @@ use super::update::write;
 use crate::access::WriteAccess;
 use crate::ids::{RealmId, UserId};
 
-/// Marks an email address as verified, after the user has followed a link that was sent to it. `is_target` identifies
-/// the address. Does nothing if the user no longer has the address, or if it is already verified.
+/// Marks the user's email address that matches `is_target` as verified, after the user has followed a link sent to it.
+/// Returns `false` and changes nothing if the user does not exist, no longer has the address, or has already verified
+/// it.
 ///
 /// # Errors
 /// When storage fails.
@@ -18,7 +19,7 @@ pub fn mark_email_verified(
     realm: &RealmId,
     id: UserId,
     is_target: impl Fn(&str) -> bool,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<bool, AbortError> {
     let Some(stored) = lookup::get(tx, realm, id)? else { return Ok(false) };
     let mut row = stored.row;
@@ -28,6 +29,6 @@ pub fn mark_email_verified(
     email.verified = true;
     // The names are unchanged, so they cannot conflict with another user's.
     write(tx, stored.key, row)?.ok_or_else(|| AbortError::corrupt("user index"))?;
-    allowed.record_event(tx, "user.update", &id.to_string(), json!({ "fields": ["emails"] }))?;
+    write_access.record_event(tx, "user.update", &id.to_string(), json!({ "fields": ["emails"] }))?;
     Ok(true)
 }

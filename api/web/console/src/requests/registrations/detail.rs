@@ -161,7 +161,7 @@ fn build_page(
         delivery_problem: item
             .last_email
             .as_ref()
-            .filter(|_| !row.proved || !status.is_open())
+            .filter(|_| !row.email_verified || !status.is_open())
             .and_then(|email| email_status::describe_problem(lang, email)),
         is_open: status.is_open(),
         reason: request.form().get("reason").unwrap_or_default().to_owned(),

@@ -119,7 +119,7 @@ impl RegistrationRow {
             .collect();
         warnings.extend(describe_invitation(page_request, view, &row)?);
         // An applicant who has verified the address did receive the email, whatever its status says.
-        let undelivered = item.last_email.filter(|email| !row.proved && email_status::is_undelivered(email));
+        let undelivered = item.last_email.filter(|email| !row.email_verified && email_status::is_undelivered(email));
         warnings.extend(
             undelivered.and_then(|email| email_status::describe_problem(lang, &email)).map(|text| plain(&text)),
         );
@@ -128,7 +128,7 @@ impl RegistrationRow {
             id: item.request.key.1.to_string(),
             selected: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", item.request.key.1)),
             name: row.full_name(),
-            email_verified: row.proved,
+            email_verified: row.email_verified,
             waiting_time: lang.with("requests-waits", "duration", duration),
             groups: item.groups,
             warnings,

@@ -78,7 +78,7 @@ fn profile_facts(request: &AuthenticatedRequest, user: &StoredRecord<Users>, can
     let mut details = vec![("account-user-name", row.user_name.clone())];
     if can_read {
         details.extend(row.emails.iter().map(|email| ("account-email", email.value.clone())));
-        details.extend(row.managed.as_ref().map(|managed| ("source-one", managed.manager.clone())));
+        details.extend(row.managed.as_ref().map(|managed| ("source-one", managed.source_id.clone())));
         details.push(("field-affiliation", row.affiliation.clone()));
         details.push(("field-phone", row.phones.first().map(|phone| phone.value.clone()).unwrap_or_default()));
         details.push(("account-since", time_format::format_date(lang, row.created_ms).text));

@@ -77,7 +77,7 @@ async fn sign_in_user(
     let return_target = page_request
         .view(Freshness::Local, |view| ReturnTarget::open(view, &page_request.call.realm, continuation))
         .await?;
-    let amr = [Amr::External].into_iter().chain(identity.used_mfa.then_some(Amr::UserVerified)).collect();
+    let amr = [Amr::External].into_iter().chain(identity.used_mfa.then_some(Amr::MultiFactor)).collect();
     let (token, session) = new_session(page_request, amr, return_target.as_ref().map(ReturnTarget::continuation))?;
     let caller = page_request.call.caller(None);
     let device = page_request.call.cookie(cookie::DEVICE);
@@ -158,7 +158,7 @@ pub(crate) async fn complete_sign_in(
         Ok(UpstreamLoginOutcome::Unlinked(unlinked)) => {
             let cookie_value = page_request.view(Freshness::Local, |view| unlinked.to_cookie(view, &realm.key)).await?;
             let mut response =
-                page::see_other(if login_state.links { "/account/logins/link" } else { "/login/welcome" });
+                page::see_other(if login_state.is_linking { "/account/logins/link" } else { "/login/welcome" });
             response
                 .headers_mut()
                 .extend(cookie::UNLINKED_IDENTITY.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));

@@ -35,7 +35,7 @@ pub(crate) fn list_accountable_owners(
         return Ok(Vec::new());
     }
     let owners = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
-    Ok(owners.into_iter().filter(|owner| !owner.row.by_consent).map(|owner| owner.key.2).collect())
+    Ok(owners.into_iter().filter(|owner| !owner.row.by_consent).map(|owner| owner.user_id()).collect())
 }
 
 /// Returns the clients that a user owns.

@@ -97,7 +97,10 @@ impl OwnedClientFixture {
 
     /// The scopes of a new token for the client itself; `None` if it gets no token.
     fn own_scopes(&self) -> Option<String> {
-        let token = self.base.prepare_token(&self.base.login(self.id.as_str()).unwrap(), None, &[], None).ok()?;
+        let token = self
+            .base
+            .prepare_token(&self.base.authenticate_with_secret(self.id.as_str()).unwrap(), None, &[], None)
+            .ok()?;
         let claims: Value = serde_json::from_slice(token.claims()).unwrap();
         Some(claims["scope"].as_str().unwrap_or_default().to_owned())
     }

@@ -72,7 +72,7 @@ pub fn approve(
         AuthorizeDecision::Grant(granted) => *granted,
         other => return fail(Box::new(other)),
     };
-    let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(granted.grant.user()?))?;
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(granted.grant.user()?))?;
     if !par::consume(tx, &realm.key, context.request)? {
         return fail(Box::new(AuthorizeDecision::ErrorPage(AuthorizePageError::RequestUriInvalid)));
     }
@@ -80,7 +80,7 @@ pub fn approve(
         if granted.prompt.scopes != approval.shown_scopes {
             return fail(Box::new(AuthorizeDecision::Consent(Box::new(granted.prompt))));
         }
-        store_consent(tx, realm, &granted, approval, &allowed)?;
+        store_consent(tx, realm, &granted, approval, &write_access)?;
     } else if granted.prompt.client.row.approved_for_everybody {
         let user = granted.grant.user()?;
         let client = granted.prompt.client.client_id();
@@ -126,7 +126,7 @@ fn store_consent(
     realm: &StoredRecord<Realms>,
     granted: &ApprovedGrant,
     approval: &ConsentApproval,
-    allowed: &WriteAccess<'_>,
+    write_access: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
     let user = granted.grant.user()?;
     let client = granted.prompt.client.client_id();
@@ -145,7 +145,7 @@ fn store_consent(
         "scope": granted.prompt.scopes.to_string(),
         "remember": remember_mode.name(),
     });
-    allowed.record_event(tx, "consent.give", &user.to_string(), changes)
+    write_access.record_event(tx, "consent.give", &user.to_string(), changes)
 }
 
 /// Decides where the browser goes when the user denies the request: to the client with `access_denied`, or to an error

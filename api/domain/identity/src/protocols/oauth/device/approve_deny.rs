@@ -67,7 +67,7 @@ fn approve_pending(
     };
     let user = session.user().key.1;
     let client = prompt.client.client_id();
-    let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user))?;
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user))?;
     registration::claim(tx, &prompt.client, user)?;
     let audience = code.row.request()?.audience();
     let expiry = code.row.valid_until_ms.max(tx.now().plus_ms(APPROVED_LIFETIME_MS).0);
@@ -84,7 +84,7 @@ fn approve_pending(
         "scope": prompt.scopes.to_string(),
         "asked_from": prompt.ip,
     });
-    allowed.record_event(tx, "device_code.approve", &user.to_string(), changes)?;
+    write_access.record_event(tx, "device_code.approve", &user.to_string(), changes)?;
     replace_record(tx, code.key, row)?;
     Ok(Ok(()))
 }
@@ -107,12 +107,12 @@ pub fn deny(
         Ok(code) => {
             let pending = check_pending(tx, &code)?;
             if pending.is_ok() {
-                let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user))?;
+                let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user))?;
                 let changes = json!({
                     "client": code.row.request()?.client_id(),
                     "asked_from": code.row.ip(),
                 });
-                allowed.record_event(tx, "device_code.deny", &user.to_string(), changes)?;
+                write_access.record_event(tx, "device_code.deny", &user.to_string(), changes)?;
                 replace_record(tx, code.key, DeviceCode { state: DeviceCodeState::Denied.stored(), ..code.row })?;
             }
             pending

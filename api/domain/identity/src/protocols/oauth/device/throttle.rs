@@ -47,8 +47,8 @@ impl<'a> UserCodeThrottle<'a> {
         for counter in &mut self.counters {
             if counter.kind.count_attempt(&mut counter.row, now) {
                 let changes = json!({"counts": counter.kind.name()});
-                let allowed = WriteAccess::from_verified_secret(self.realm, self.caller);
-                allowed.record_event(tx, "device_code.delayed", &self.user.to_string(), changes)?;
+                let write_access = WriteAccess::from_verified_secret(self.realm, self.caller);
+                write_access.record_event(tx, "device_code.delayed", &self.user.to_string(), changes)?;
             }
             counter.save(tx)?;
         }

@@ -35,7 +35,7 @@ fn redeem_with_password(
     scope: &str,
 ) -> Result<RedeemedGrant, PasswordGrantError> {
     let realm = fixture.realm();
-    let client = fixture.login(client).unwrap();
+    let client = fixture.authenticate_with_secret(client).unwrap();
     let attempt =
         fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap();
     assert_eq!(attempt.hash(), correct_password_hash());
@@ -67,7 +67,7 @@ fn client_without_the_grant_type_cannot_try_a_password() {
     let fixture = setup();
     add_client(&fixture, "web", &["client_credentials"]);
     let realm = fixture.realm();
-    let client = fixture.login("web").unwrap();
+    let client = fixture.authenticate_with_secret("web").unwrap();
     let error =
         fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap_err();
     assert_eq!(error, IssueTokenError::GrantTypeNotAllowed(GrantType::Password).into());
@@ -96,7 +96,7 @@ fn token_expires_with_the_certificate() {
     add_client(&fixture, "web", &["client_credentials"]);
     let present_certificate = |client: &str, seconds: u64| {
         let realm = fixture.realm();
-        let client = fixture.login(client).unwrap();
+        let client = fixture.authenticate_with_secret(client).unwrap();
         let audience = Audience::default();
         let ends = fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(seconds * 1000);
         let request = build_request(None, &audience, None);
@@ -150,7 +150,7 @@ fn groups_missing_from_a_proxy_grant_no_scopes_but_still_deny() {
     let issued_scopes = |proxy_groups: Option<&[&str]>| {
         let proxy_groups = proxy_groups.map(|fqans| fqans.iter().map(|text| Fqan::parse(text).unwrap()).collect());
         let realm = fixture.realm();
-        let client = fixture.login("cli").unwrap();
+        let client = fixture.authenticate_with_secret("cli").unwrap();
         let audience = Audience::default();
         let ends = fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(600_000);
         let scopes = scope_list(scopes);

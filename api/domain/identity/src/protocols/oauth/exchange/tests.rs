@@ -69,7 +69,7 @@ impl ExchangeFixture {
 
     fn exchange_with(&self, client: &str, presented: &PresentedExchange<'_>) -> Result<ExchangeOutcome, ExchangeError> {
         let realm = self.realm();
-        let client = self.login(client).unwrap();
+        let client = self.authenticate_with_secret(client).unwrap();
         self.transact(|tx| redeem(tx, &realm, &self.keys, &client, presented))
     }
 
@@ -84,7 +84,7 @@ impl ExchangeFixture {
 
     fn refresh(&self, token: &str) -> Result<refresh::RefreshOutcome, RefreshGrantError> {
         let realm = self.realm();
-        let client = self.login("fts").unwrap();
+        let client = self.authenticate_with_secret("fts").unwrap();
         let presented =
             PresentedRefresh { token, scopes: None, audience: &Audience::default(), expires_in: None, seed: &[3; 32] };
         self.transact(|tx| refresh::redeem(tx, &realm, &client, &presented, &root()))
@@ -207,7 +207,7 @@ fn a_revoked_token_is_not_exchanged() {
     let fixture = ExchangeFixture::with_permit_policy();
     let subject = fixture.issue_access_token("openid");
     let realm = fixture.realm();
-    let app = fixture.login("app").unwrap();
+    let app = fixture.authenticate_with_secret("app").unwrap();
     assert!(fixture.exchange(&subject, "openid").is_ok());
     let revoked = fixture.store.run(|tx| token::revoke(tx, &realm, &fixture.keys, &app, &subject, &root())).unwrap();
     assert_eq!(revoked, token::RevocationOutcome::Revoked);

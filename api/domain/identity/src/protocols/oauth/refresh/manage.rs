@@ -87,10 +87,10 @@ pub fn revoke_by_id(
     } else {
         Permission::Administer
     };
-    let allowed = access::authorize(tx, realm, caller, permission)?;
+    let write_access = access::authorize(tx, realm, caller, permission)?;
     let (Some(grant), Some(subject)) = (grant, subject) else { return fail(RefreshTokenNotFoundError) };
     grant::revoke(tx, realm, id)?;
     let changes = json!({"client": grant.client_id, "user": subject.to_string()});
-    allowed.record_event(tx, "refresh.revoke", &id.to_string(), changes)?;
+    write_access.record_event(tx, "refresh.revoke", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -30,7 +30,7 @@ pub fn revoke(
     token: &str,
     caller: &Caller,
 ) -> Result<TxDecision<RefreshRevocationOutcome>, AbortError> {
-    let allowed = WriteAccess::from_verified_secret(realm, caller);
+    let write_access = WriteAccess::from_verified_secret(realm, caller);
     let Some(lookup) = find(tx, realm, token)? else {
         return Ok(TxDecision::NoWrite(RefreshRevocationOutcome::Unknown));
     };
@@ -41,6 +41,6 @@ pub fn revoke(
     let user = grant.subject()?;
     grant::revoke(tx, realm, lookup.id)?;
     let changes = json!({"client": client.as_str(), "user": user.to_string()});
-    allowed.record_event(tx, "refresh.revoke", &lookup.id.to_string(), changes)?;
+    write_access.record_event(tx, "refresh.revoke", &lookup.id.to_string(), changes)?;
     Ok(TxDecision::Commit(RefreshRevocationOutcome::Revoked))
 }

@@ -52,7 +52,7 @@ pub fn create(
     fields: &ExchangePolicyFields,
     caller: &Caller,
 ) -> TxResult<(ExchangePolicyId, ExchangePolicy), CreateExchangePolicyError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let others = super::list(tx, realm)?;
     let fields = match validate(tx, realm, fields, &others)? {
         Ok(fields) => fields,
@@ -62,7 +62,7 @@ pub fn create(
     let row = fields.to_row(tx.now().0);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExchangePolicies>((realm.clone(), id), row.clone())?;
-    allowed.record_event(tx, "exchange_policy.create", &id.to_string(), to_audit_json(&fields))?;
+    write_access.record_event(tx, "exchange_policy.create", &id.to_string(), to_audit_json(&fields))?;
     Ok(TxDecision::Commit(Ok((id, row))))
 }
 

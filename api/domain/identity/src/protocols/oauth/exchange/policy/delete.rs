@@ -30,11 +30,11 @@ pub fn delete(
     id: ExchangePolicyId,
     caller: &Caller,
 ) -> TxResult<(), ExchangePolicyNotFoundError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let key = (realm.clone(), id);
     let old = if tx.level() < ExchangePolicies::SINCE { None } else { tx.get::<ExchangePolicies>(&key)? };
     let Some(old) = old else { return fail(ExchangePolicyNotFoundError) };
     tx.delete::<ExchangePolicies>(&key)?;
-    allowed.record_event(tx, "exchange_policy.delete", &id.to_string(), to_audit_json(&old.row.to_fields()?))?;
+    write_access.record_event(tx, "exchange_policy.delete", &id.to_string(), to_audit_json(&old.row.to_fields()?))?;
     Ok(TxDecision::Commit(Ok(())))
 }

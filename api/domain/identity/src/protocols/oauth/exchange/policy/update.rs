@@ -48,7 +48,7 @@ pub fn update(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<(), UpdateExchangePolicyError> {
-    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let mut others = super::list(tx, realm)?;
     let Some(index) = others.iter().position(|policy| policy.id() == id) else {
         return fail(UpdateExchangePolicyError::NotFound);
@@ -68,6 +68,6 @@ pub fn update(
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExchangePolicies>(old.key, fields.to_row(old.row.created_ms))?;
     let changes = json!({"from": to_audit_json(&old_fields), "to": to_audit_json(&fields)});
-    allowed.record_event(tx, "exchange_policy.update", &id.to_string(), changes)?;
+    write_access.record_event(tx, "exchange_policy.update", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

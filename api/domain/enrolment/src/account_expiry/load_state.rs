@@ -10,7 +10,7 @@ use woad_identity::unchecked::user::{has_expired, last_login};
 use woad_identity::users::user::{UserStatus, Users};
 use woad_identity::{Caller, RealmId, RecordKey as _};
 
-use super::next_action::{ExpiryState, LifecycleDays, LifecycleState};
+use super::stages::{ExpiryState, LifecycleDays, LifecycleState};
 
 fn load_expiry_state(
     read: &impl Read,

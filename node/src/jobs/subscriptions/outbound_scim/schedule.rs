@@ -10,9 +10,9 @@ use woad_events::scim::{ProvisioningOutcome, ReconcileCursor};
 use woad_events::{DeliveryAttempt, DeliveryTarget, PublishedEvent};
 use woad_identity::UserId;
 
-use super::scim_client::ScimClient;
-use super::send::TURN_DURATION;
+use super::requests::ScimClient;
 use crate::jobs::JobContext;
+use crate::jobs::subscriptions::send::TURN_DURATION;
 
 /// The interval between passes, which detect memberships and roles that start or expire by time.
 const PASS_INTERVAL: Duration = Duration::from_secs(300);
@@ -22,7 +22,7 @@ const FULL_PASS_INTERVAL_MS: u64 = 86_400_000;
 /// The state of the passes over all users for one SCIM target. A new leader has no such state, so it starts with a
 /// pass.
 #[derive(Default)]
-pub(super) struct ReconciliationState {
+pub(in crate::jobs::subscriptions) struct ReconciliationState {
     /// The progress of the current pass, with its start time if it is a full pass.
     current: Option<(ReconcileCursor, Option<Timestamp>)>,
     /// When the next pass is due. `None`: immediately.
@@ -35,7 +35,7 @@ pub(super) struct ReconciliationState {
 
 impl ReconciliationState {
     /// Records the realm's last event, if this is this leader's first turn.
-    pub(super) fn record_first_turn(&mut self, last_event: u64) {
+    pub(in crate::jobs::subscriptions) fn record_first_turn(&mut self, last_event: u64) {
         self.inherited_until.get_or_insert(last_event);
     }
 
@@ -45,11 +45,11 @@ impl ReconciliationState {
         self.inherited_until.is_some_and(|until| event.position <= until) && !self.resent.contains(&user)
     }
 
-    pub(super) const fn is_in_progress(&self) -> bool {
+    pub(in crate::jobs::subscriptions) const fn is_in_progress(&self) -> bool {
         self.current.is_some()
     }
 
-    pub(super) fn is_due(&self) -> bool {
+    pub(in crate::jobs::subscriptions) fn is_due(&self) -> bool {
         self.is_in_progress() || self.next_due.is_none_or(|next| next <= Instant::now())
     }
 }
@@ -82,7 +82,7 @@ async fn sync_user(
     }
 }
 
-pub(super) async fn run_turn(
+pub(in crate::jobs::subscriptions) async fn run_turn(
     ctx: &JobContext,
     target: &DeliveryTarget,
     now: Timestamp,

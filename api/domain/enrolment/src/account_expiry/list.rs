@@ -7,7 +7,7 @@ use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::{Caller, RealmId};
 
 use super::RUN_WINDOW_MS;
-use super::next_action::ExpiryState;
+use super::stages::ExpiryState;
 
 /// An account or a client, and the stage of its expiry.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -11,7 +11,7 @@ use woad_identity::unchecked::{self, user as domain_user};
 use woad_identity::users::user::{self, DeleteUserError, Label, Provenance, UserPatch, UserStatusError, Users};
 use woad_identity::{Caller, RecordKey as _, UserId};
 
-use super::next_action::LifecycleDays;
+use super::stages::LifecycleDays;
 use super::{LifecycleAction, LifecycleActionError, load_state, stage_email};
 use crate::dates::{format_last_day, format_last_full_day};
 use crate::email::{self, EmailKind, EmailRecipient};

@@ -64,7 +64,7 @@ fn email_summaries(fixture: &TestRealm) -> Vec<String> {
         .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
         .unwrap();
-    messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
+    messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.purpose)).collect()
 }
 
 fn find_user(fixture: &TestRealm, id: UserId) -> Option<User> {

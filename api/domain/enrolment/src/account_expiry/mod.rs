@@ -23,8 +23,8 @@ mod approve_exempt;
 mod client_actions;
 mod list;
 mod load_state;
-mod next_action;
 mod stage_email;
+mod stages;
 mod user_actions;
 
 #[cfg(test)]
@@ -44,8 +44,8 @@ pub use approval_request::{clear_approval_request, request_approval};
 pub use approval_threshold::ExpiryTally;
 pub use approve_exempt::{ExemptError, approve, exempt};
 pub use list::{ExpiryListEntry, list};
-pub use next_action::LifecycleAction;
-use next_action::LifecycleState;
+pub use stages::LifecycleAction;
+use stages::LifecycleState;
 
 /// How long before the end time the user is notified.
 pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * 86_400);

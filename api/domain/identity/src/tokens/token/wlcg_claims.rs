@@ -1,8 +1,16 @@
-//! Selects and orders the groups of a WLCG token (WLCG Common JWT Profile §2.2.1, as INDIGO IAM interprets it). Relying
-//! parties treat the first as the primary group.
+//! The claims of a WLCG token: the profile's version, and the selection and order of groups (WLCG Common JWT Profile
+//! §2.2.1, as INDIGO IAM interprets it). Relying parties treat the first group as the primary group.
+
+use serde_json::{Map, Value};
 
 use crate::tokens::scope::{Scope, ScopeList};
 
+/// The WLCG profile's version. It stays at this value until all relying parties accept newer ones.
+pub(super) const WLCG_VERSION: &str = "1.0";
+/// The claim that holds the version, and thereby identifies a token as a WLCG token.
+pub(super) const WLCG_VERSION_CLAIM: &str = "wlcg.ver";
+/// The claim that holds the groups.
+pub(super) const WLCG_GROUPS: &str = "wlcg.groups";
 /// The scope that requests groups, alone or followed by `:` and a group.
 const GROUPS_SCOPE: &str = "wlcg.groups";
 
@@ -13,6 +21,14 @@ pub(super) struct TokenGroup {
     pub(super) full_name: String,
     /// Whether tokens include the group only if it is requested by name.
     pub(super) optional: bool,
+}
+
+/// Adds the groups claim. It is omitted if no groups were requested or there are none.
+pub(super) fn add_groups(out: &mut Map<String, Value>, scopes: &ScopeList, groups: &[TokenGroup]) {
+    let selected = select(scopes, groups);
+    if !selected.is_empty() {
+        out.insert(WLCG_GROUPS.into(), selected.into());
+    }
 }
 
 /// Returns the groups that the scopes request, each with a leading `/`, in the order of the scopes. `groups` must be

@@ -7,8 +7,8 @@ use woad_events::DeliveryTarget;
 use woad_events::scim::{DesiredScimUser, ProvisioningOutcome, ProvisioningTask};
 use woad_outgoing::OutgoingResponse;
 
-use super::send::{SendError, describe_response, request_headers, send};
 use crate::jobs::JobContext;
+use crate::jobs::subscriptions::send::{SendError, describe_response, request_headers, send};
 
 /// Statuses that concern only this user. Any other failure is attributed to the target, and holds up all users.
 const USER_REJECTION_STATUSES: [StatusCode; 4] =
