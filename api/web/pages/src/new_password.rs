@@ -11,6 +11,7 @@ use woad_identity::authentication::password::{self, PasswordError, PasswordHash}
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realm;
 use woad_identity::users::user::User;
+use woad_ui::form_fields::CONFIRM_PASSWORD_FIELD;
 use zeroize::Zeroizing;
 
 use crate::error::PageError;
@@ -20,9 +21,8 @@ use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::{layout, page};
 
-/// The form fields, in display order.
+/// The form field for the new password.
 const NEW_PASSWORD: &str = "password";
-const CONFIRM_PASSWORD: &str = "again";
 
 #[derive(Template)]
 #[template(path = "new_password.html")]
@@ -94,16 +94,16 @@ pub(crate) fn validate_form(
     let lang = page_request.lang;
     let form = &page_request.call.form;
     let new = form.get(NEW_PASSWORD).unwrap_or_default();
-    let confirmation = form.get(CONFIRM_PASSWORD).unwrap_or_default();
+    let confirmation = form.get(CONFIRM_PASSWORD_FIELD).unwrap_or_default();
     if new.is_empty() {
         errors.push(NEW_PASSWORD, lang.text("password-need-new"));
     } else if let Err(error) = password::check_policy(&page_request.call.realm.row, user, new) {
         errors.push(NEW_PASSWORD, policy_error_message(page_request, error));
     }
     if confirmation.is_empty() {
-        errors.push(CONFIRM_PASSWORD, lang.text("password-need-again"));
+        errors.push(CONFIRM_PASSWORD_FIELD, lang.text("password-need-again"));
     } else if !new.is_empty() && new != confirmation {
-        errors.push(CONFIRM_PASSWORD, lang.text("password-differ"));
+        errors.push(CONFIRM_PASSWORD_FIELD, lang.text("password-differ"));
     }
     if errors.is_empty() { Ok(Zeroizing::new(new.to_owned())) } else { Err(errors) }
 }

@@ -112,9 +112,10 @@ fn describe_disclosures(
     };
     // Tokens of these profiles include groups even if they were not requested.
     let groups = profile == JwtProfile::Kc || profile == JwtProfile::Iam && scopes.has("profile");
-    let items =
-        DISCLOSING_SCOPES.iter().filter(|(name, message)| is_requested(name) || groups && *message == GROUPS_MESSAGE);
-    let mut items: Vec<&str> = items.map(|(_, message)| *message).collect();
+    let items = DISCLOSING_SCOPES
+        .iter()
+        .filter(|(name, message_key)| is_requested(name) || groups && *message_key == GROUPS_MESSAGE);
+    let mut items: Vec<&str> = items.map(|(_, message_key)| *message_key).collect();
     let single = scopes.iter().filter(|scope| !custom.has_description(scope.as_str()));
     items.extend(
         single
@@ -126,7 +127,7 @@ fn describe_disclosures(
     if items.is_empty() {
         return scopes.has("openid").then(|| lang.text("learns-who"));
     }
-    let items: Vec<String> = items.into_iter().map(|message| lang.text(message)).collect();
+    let items: Vec<String> = items.into_iter().map(|message_key| lang.text(message_key)).collect();
     Some(lang.with("learns", "things", lang.format_list(&items)))
 }
 

@@ -11,6 +11,7 @@ use woad_identity::{Caller, RealmId, UserId};
 
 use crate::error::PageError;
 use crate::flash::FlashMessage;
+use crate::form_fields::{PRESERVED_FIELD, SUBMITTER_FIELD};
 use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::menu::{Menu, MenuSection};
@@ -64,9 +65,7 @@ impl AuthenticatedRequest {
         let is_own_form = page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await?;
         let is_same_origin = page_request.call.is_same_origin();
         match session {
-            Some(session)
-                if is_own_form || (is_same_origin && page_request.call.form.has(preserved_form::PRESERVED_FIELD)) =>
-            {
+            Some(session) if is_own_form || (is_same_origin && page_request.call.form.has(PRESERVED_FIELD)) => {
                 Ok(Self::new(page_request, session).discard_foreign_input())
             }
             _ if is_same_origin => Err(PageError::from_response(preserved_form::render(&page_request).await?)),
@@ -81,11 +80,8 @@ impl AuthenticatedRequest {
     /// Discards preserved form input that a different user entered.
     fn discard_foreign_input(mut self) -> Self {
         let form = &self.page.call.form;
-        if form.has(preserved_form::PRESERVED_FIELD)
-            && form.get(preserved_form::SUBMITTER_FIELD).is_some_and(|by| by != self.user_id().to_string())
-        {
-            self.page.call.form =
-                Form::from_pairs_unchecked(vec![(preserved_form::PRESERVED_FIELD.to_owned(), "true".to_owned())]);
+        if form.has(PRESERVED_FIELD) && form.get(SUBMITTER_FIELD).is_some_and(|by| by != self.user_id().to_string()) {
+            self.page.call.form = Form::from_pairs_unchecked(vec![(PRESERVED_FIELD.to_owned(), "true".to_owned())]);
         }
         self
     }
@@ -94,7 +90,7 @@ impl AuthenticatedRequest {
     /// that case.
     #[must_use]
     pub fn is_redisplay(&self) -> bool {
-        self.form().has(preserved_form::PRESERVED_FIELD)
+        self.form().has(PRESERVED_FIELD)
     }
 
     /// Returns the user's language.

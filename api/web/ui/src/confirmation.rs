@@ -9,13 +9,11 @@ use http::StatusCode;
 use crate::authenticated_request::AuthenticatedRequest;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
+use crate::form_fields::CONFIRMATION_FIELD;
 use crate::input::FormInput;
 use crate::layout::PageLayout;
 use crate::menu::MenuSection;
 use crate::page;
-
-/// The form field that records what the user confirmed.
-const CONFIRMATION_FIELD: &str = "sure";
 
 /// The content of a confirmation page.
 #[derive(Default)]

@@ -20,6 +20,7 @@ pub mod expiry_date;
 pub mod field_change;
 pub mod flash;
 pub mod form_errors;
+pub mod form_fields;
 mod form_post;
 pub mod html;
 pub mod i18n;

@@ -10,6 +10,9 @@ use crate::error::PageError;
 use crate::page_request::PageRequest;
 use crate::{language, page};
 
+/// The sign-in page, with the notice that the user must sign in again.
+pub const REAUTHENTICATION_URL: &str = "/login?done=again";
+
 /// Creates a continuation that leads to this URL, which must be one of Woad's own.
 ///
 /// # Errors
@@ -49,5 +52,5 @@ pub async fn require_session(request: &PageRequest) -> Result<Result<LiveSession
 /// When the store is unavailable.
 pub async fn reauthenticate(request: &PageRequest) -> Result<Response, PageError> {
     let token = create_continuation(request, &language::reopen_url(&request.call)).await?;
-    Ok(page::see_other(&format!("/login?done=again&continue={token}")))
+    Ok(page::see_other(&format!("{REAUTHENTICATION_URL}&continue={token}")))
 }

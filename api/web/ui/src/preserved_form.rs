@@ -7,14 +7,13 @@ use http::StatusCode;
 use raft_store_core::Freshness;
 
 use crate::error::PageError;
+use crate::form_fields::{CONFIRM_PASSWORD_FIELD, CONFIRMATION_FIELD, CURRENT_PASSWORD_FIELD, PRESERVED_FIELD};
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::{login_redirect, page};
 
-/// The field that causes a form to be shown again with the submitted values.
-pub(crate) const PRESERVED_FIELD: &str = "kept";
-/// The field that identifies the user who filled in the form. A different user gets an empty form.
-pub(crate) const SUBMITTER_FIELD: &str = "by";
+/// The home page, with the notice that the user's input is waiting in the other tab.
+const SIGNED_IN_FROM_OTHER_TAB_URL: &str = "/home?done=tab";
 
 #[derive(Template)]
 #[template(path = "preserved_form.html")]
@@ -28,14 +27,14 @@ struct PreservedFormPage {
 
 /// Returns whether a field must not be preserved: tokens, confirmations and secrets.
 fn is_excluded(name: &str) -> bool {
-    [PRESERVED_FIELD, "csrf", "sure", "current", "again"].contains(&name)
+    [PRESERVED_FIELD, "csrf", CONFIRMATION_FIELD, CURRENT_PASSWORD_FIELD, CONFIRM_PASSWORD_FIELD].contains(&name)
         || name.contains("password")
         || name.contains("secret")
 }
 
-/// Renders the page that says that nothing was saved and preserves the other fields.
+/// Renders a page that reports that nothing was saved and carries the submitted fields, except tokens and secrets.
 pub(crate) async fn render(request: &PageRequest) -> Result<Response, PageError> {
-    let continuation = login_redirect::create_continuation(request, "/home?done=tab").await?;
+    let continuation = login_redirect::create_continuation(request, SIGNED_IN_FROM_OTHER_TAB_URL).await?;
     let layout = request.view(Freshness::Local, |view| request.layout(view)).await?;
     let fields = request.call.form.parameters().iter().filter(|(name, _)| !is_excluded(name)).cloned();
     let template = PreservedFormPage {

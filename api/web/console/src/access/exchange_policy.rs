@@ -20,6 +20,7 @@ use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::html::escape_text;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice};
@@ -164,9 +165,9 @@ fn to_form_errors(lang: Lang, fields: &ExchangePolicyFields, error: &CreateExcha
 }
 
 fn build_inputs(lang: Lang, form: &Form, [to, from]: ClientCandidates) -> Vec<FormInput> {
-    let selector_input = |id: &str, label: &str, hint: &str, choices: Vec<InputChoice>| {
-        let hint = lang.text(hint);
-        let input = FormInput { hint, required: false, ..FormInput::single_line(id, lang.text(label), "off") };
+    let selector_input = |id: &str, label_key: &str, hint_key: &str, choices: Vec<InputChoice>| {
+        let hint = lang.text(hint_key);
+        let input = FormInput { hint, required: false, ..FormInput::single_line(id, lang.text(label_key), "off") };
         with_candidates(lang, lookup::with_submitted_name(input, form), choices)
     };
     let to = selector_input(TO, "policy-exchange-to", "policy-exchange-to-hint", to);
@@ -255,7 +256,11 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     request
         .redirect_with_outcome(
             LIST_LINK.0,
-            with_undo_fields(outcome, &href(id), &[("act", "delete".to_owned()), ("sure", revision)]),
+            with_undo_fields(
+                outcome,
+                &href(id),
+                &[(ACTION_FIELD, "delete".to_owned()), (CONFIRMATION_FIELD, revision)],
+            ),
         )
         .await
 }

@@ -231,11 +231,11 @@ async fn parse_query(request: &AuthenticatedRequest) -> Result<QueryResult, Page
 
 fn build_inputs(request: &AuthenticatedRequest, [users, clients]: CandidateLists) -> Vec<FormInput> {
     let lang = request.lang();
-    let text_input = |id: &str, label: &str, hint: &str, required: bool| FormInput {
+    let text_input = |id: &str, label_key: &str, hint_key: &str, required: bool| FormInput {
         value: lookup::submitted_name(&request.page.call.query, id).to_owned(),
-        hint: lang.text(hint),
+        hint: lang.text(hint_key),
         required,
-        ..FormInput::single_line(id, lang.text(label), "off")
+        ..FormInput::single_line(id, lang.text(label_key), "off")
     };
     let user = text_input(USER, "policy-explain-user", "policy-explain-user-hint", false);
     let client = text_input(CLIENT, "policy-explain-application", "policy-explain-application-hint", true);

@@ -99,7 +99,7 @@ struct AccessListPage {
     search_label: String,
     count: String,
     empty_message: String,
-    lines: Vec<ListRowView>,
+    rows: Vec<ListRowView>,
     paging: Pagination,
 }
 
@@ -111,8 +111,8 @@ struct ListRowView {
 }
 
 impl From<ListRow> for ListRowView {
-    fn from(line: ListRow) -> Self {
-        let ListRow { text, href, notes, is_denial, .. } = line;
+    fn from(row: ListRow) -> Self {
+        let ListRow { text, href, notes, is_denial, .. } = row;
         Self {
             text: Safe(text),
             href,
@@ -123,23 +123,23 @@ impl From<ListRow> for ListRowView {
 }
 
 /// Appends the last URL segment to links that have the same text but different targets.
-fn disambiguate_links(lines: &mut [ListRow]) {
-    let texts: Vec<String> = lines.iter().map(|line| line.text.clone()).collect();
-    for line in lines {
-        let number = line.href.as_deref().and_then(|href| href.rsplit('/').next()).unwrap_or_default();
-        if texts.iter().filter(|text| **text == line.text).count() > 1 {
-            line.text = format!("{} ({})", line.text, escape_text(number));
+fn disambiguate_links(rows: &mut [ListRow]) {
+    let texts: Vec<String> = rows.iter().map(|row| row.text.clone()).collect();
+    for row in rows {
+        let number = row.href.as_deref().and_then(|href| href.rsplit('/').next()).unwrap_or_default();
+        if texts.iter().filter(|text| **text == row.text).count() > 1 {
+            row.text = format!("{} ({})", row.text, escape_text(number));
         }
     }
 }
 
-/// Renders a list, or returns it as CSV. `entries` loads all entries in display order. `line` builds the row for one
-/// entry, given whether the caller may edit.
+/// Renders a list, or returns it as CSV. `entries` loads all entries in display order. `build_row` builds the row for
+/// one entry, given whether the caller may edit.
 pub(super) async fn show<T>(
     request: &AuthenticatedRequest,
     config: &ListConfig,
     entries: impl Fn(&View<'_>, ReadAccess<'_, View<'_>>) -> Result<Vec<T>, AbortError> + Send + Sync,
-    line: impl Fn(ReadAccess<'_, View<'_>>, T, bool) -> Result<ListRow, AbortError> + Send + Sync,
+    build_row: impl Fn(ReadAccess<'_, View<'_>>, T, bool) -> Result<ListRow, AbortError> + Send + Sync,
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let call = &request.page.call;
@@ -153,28 +153,28 @@ pub(super) async fn show<T>(
         let is_long = all_entries.len() >= SEARCH_THRESHOLD;
         let mut total = all_entries.len();
         let page_range = range.clone();
-        let mut lines: Vec<ListRow> = Vec::new();
+        let mut rows: Vec<ListRow> = Vec::new();
         if search.is_empty() {
             for entry in all_entries.into_iter().take(page_range.end).skip(page_range.start) {
-                lines.push(line(reader, entry, can_edit)?);
+                rows.push(build_row(reader, entry, can_edit)?);
             }
         } else {
             let needle = fold::word(search);
             for entry in all_entries {
-                lines.extend(Some(line(reader, entry, can_edit)?).filter(|line| line.contains(&needle)));
+                rows.extend(Some(build_row(reader, entry, can_edit)?).filter(|row| row.contains(&needle)));
             }
-            total = lines.len();
-            lines = lines.into_iter().take(page_range.end).skip(page_range.start).collect();
+            total = rows.len();
+            rows = rows.into_iter().take(page_range.end).skip(page_range.start).collect();
         }
-        Ok((request.layout(view, MenuSection::Access)?, can_edit, is_long, total, lines))
+        Ok((request.layout(view, MenuSection::Access)?, can_edit, is_long, total, rows))
     });
-    let (layout, can_edit, is_long, total, mut lines) = read.await?;
+    let (layout, can_edit, is_long, total, mut rows) = read.await?;
     if is_csv {
-        let rows = lines.into_iter().map(|line| csv::format_row(line.cells));
-        let rows: String = std::iter::once(csv::format_header(config.csv_header)).chain(rows).collect();
-        return Ok(csv::download(&lang.text(config.file_name), Body::from(rows)));
+        let csv_rows = rows.into_iter().map(|row| csv::format_row(row.cells));
+        let csv_text: String = std::iter::once(csv::format_header(config.csv_header)).chain(csv_rows).collect();
+        return Ok(csv::download(&lang.text(config.file_name), Body::from(csv_text)));
     }
-    disambiguate_links(&mut lines);
+    disambiguate_links(&mut rows);
     let mut count = FluentArgs::new();
     count.set("count", total);
     count.set("number", lang.format_number(total));
@@ -189,7 +189,7 @@ pub(super) async fn show<T>(
         search_label: lang.text(config.search),
         count: lang.format(config.count, &count),
         empty_message: lang.text(config.empty_message),
-        lines: lines.into_iter().map(ListRowView::from).collect(),
+        rows: rows.into_iter().map(ListRowView::from).collect(),
         paging: if total > 0 { paging.with_csv(call) } else { paging },
     };
     Ok(page::render_console(StatusCode::OK, &template))

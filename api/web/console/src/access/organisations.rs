@@ -10,6 +10,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
@@ -153,7 +154,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let lang = request.lang();
     let group = field_value(&request, "name");
-    let page_id = if field_value(&request, panel::ACTION) == "new" { "" } else { group };
+    let page_id = if field_value(&request, ACTION_FIELD) == "new" { "" } else { group };
     match panel::submitted_action(&request) {
         "new" | "set" => {
             let name = field_value(&request, "called").to_owned();

@@ -15,6 +15,7 @@ use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::html::escape_text;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
@@ -213,7 +214,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     match created.await? {
         Ok(id) => {
             let outcome = FlashMessage::success(lang.with("policy-scope-done", "scope", new.value.as_str()));
-            let undo = [("act", "delete".to_owned()), ("sure", new.value)];
+            let undo = [(ACTION_FIELD, "delete".to_owned()), (CONFIRMATION_FIELD, new.value)];
             request
                 .redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, &format!("{}/{id}", LIST_LINK.0), &undo))
                 .await
@@ -237,7 +238,7 @@ pub(super) async fn update(
     if request.is_redisplay() {
         return render_existing(&request, &path, FormErrors::empty(), None).await;
     }
-    if request.form().get("act") == Some("delete") {
+    if request.form().get(ACTION_FIELD) == Some("delete") {
         delete(&request, &path).await
     } else {
         save(&request, &path).await
@@ -309,7 +310,7 @@ async fn delete(request: &AuthenticatedRequest, path: &ScopePath) -> Result<Resp
             text: vec![Safe(escape_text(&lang.text("policy-scope-delete-text")))],
             submit: lang.text("policy-scope-delete"),
             action: href(&entry),
-            fields: vec![("act".to_owned(), "delete".to_owned())],
+            fields: vec![(ACTION_FIELD.to_owned(), "delete".to_owned())],
             confirmation_value: old.value,
             back_url: href(&entry),
             ..ConfirmationPrompt::default()

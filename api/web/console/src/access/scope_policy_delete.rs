@@ -14,6 +14,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
+use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::html::escape_text;
 use woad_ui::i18n::Lang;
 use woad_ui::menu::MenuSection;
@@ -29,7 +30,7 @@ const MAX_COUNTED_MEMBERS: usize = 1_000;
 
 /// Returns the form fields that delete a policy without confirmation, provided that it is unchanged.
 pub(super) fn to_form_fields(stored: &StoredRecord<ScopePolicies>) -> Vec<(&'static str, String)> {
-    vec![("act", "delete".to_owned()), ("sure", stored.revision.0.to_string())]
+    vec![(ACTION_FIELD, "delete".to_owned()), (CONFIRMATION_FIELD, stored.revision.0.to_string())]
 }
 
 /// Returns the number of users that a policy affects, and that number formatted for display.
@@ -94,7 +95,7 @@ pub(super) async fn delete(request: &AuthenticatedRequest, id: PolicyId) -> Resu
                 text: vec![Safe(sentence), Safe(escape_text(&effect))],
                 submit: lang.text("policy-delete"),
                 action: href(id),
-                fields: vec![("act".to_owned(), "delete".to_owned())],
+                fields: vec![(ACTION_FIELD.to_owned(), "delete".to_owned())],
                 confirmation_value: confirmation,
                 back_url: href(id),
                 ..ConfirmationPrompt::default()

@@ -13,6 +13,7 @@ use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::html::escape_text;
 use woad_ui::time_format;
 
@@ -199,7 +200,7 @@ pub(super) async fn update(
     if request.is_redisplay() {
         return render_existing(&request, id, PolicyFormError::default(), false).await;
     }
-    if request.form().get("act") == Some("delete") {
+    if request.form().get(ACTION_FIELD) == Some("delete") {
         return scope_policy_delete::delete(&request, id).await;
     }
     match scope_policy_form::parse(&request).await? {

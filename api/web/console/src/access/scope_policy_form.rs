@@ -58,9 +58,9 @@ pub(super) fn rule_input(lang: Lang, value: PolicyRule) -> FormInput {
 
 /// Builds the inputs for the scopes and their matching mode.
 pub(super) fn scope_inputs(lang: Lang, matching: MatchingPolicy, scopes: &[String]) -> [FormInput; 2] {
-    let choice = |matching: MatchingPolicy, label: &str, hint: &str| {
-        let hint = if hint.is_empty() { String::new() } else { lang.text(hint) };
-        InputChoice { hint, ..InputChoice::new(matching.name(), lang.text(label)) }
+    let choice = |matching: MatchingPolicy, label_key: &str, hint_key: &str| {
+        let hint = if hint_key.is_empty() { String::new() } else { lang.text(hint_key) };
+        InputChoice { hint, ..InputChoice::new(matching.name(), lang.text(label_key)) }
     };
     let choices = vec![
         choice(MatchingPolicy::Equal, "policy-matching-equal", ""),
@@ -100,7 +100,7 @@ pub(super) fn build_inputs(
     };
     let subject_kinds =
         [("everybody", "policy-for-all-users"), ("group", "policy-for-group"), ("person", "policy-for-user")];
-    let subject_kinds = subject_kinds.map(|(value, label)| InputChoice::new(value, lang.text(label))).into();
+    let subject_kinds = subject_kinds.map(|(value, label_key)| InputChoice::new(value, lang.text(label_key))).into();
     let subject = FormInput {
         value: subject_name,
         hint: lang.text("policy-subject-hint"),

@@ -10,6 +10,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 use woad_ui::menu::MenuSection;
@@ -286,7 +287,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         _ => {
             return render(
                 &request,
-                if field_value(&request, panel::ACTION) == "new" { "" } else { id },
+                if field_value(&request, ACTION_FIELD) == "new" { "" } else { id },
                 None,
                 FormErrors::empty(),
             )

@@ -107,11 +107,11 @@ impl AuditFilterForm {
 
 /// Builds the inputs of the filter form.
 pub(super) fn build_inputs(lang: Lang, request: &AuthenticatedRequest) -> Vec<FormInput> {
-    let filter_input = |id: &str, label: &str, hint: &str| FormInput {
+    let filter_input = |id: &str, label_key: &str, hint_key: &str| FormInput {
         value: request.query_param(id).to_owned(),
-        hint: if hint.is_empty() { String::new() } else { lang.text(hint) },
+        hint: if hint_key.is_empty() { String::new() } else { lang.text(hint_key) },
         required: false,
-        ..FormInput::single_line(id, lang.text(label), "off")
+        ..FormInput::single_line(id, lang.text(label_key), "off")
     };
     vec![
         filter_input(USER, "audit-user", "audit-user-hint"),

@@ -190,7 +190,7 @@ impl EventFormatter<'_, '_> {
     /// Returns the display name of a role as events record it: `auditor`, `manager:` followed by a group ID, or one of
     /// INDIGO IAM's two authority names.
     fn role_name(&self, role: &str) -> Result<LinkedName, AbortError> {
-        let message = match role {
+        let message_key = match role {
             "administrator" | "ROLE_ADMIN" => "audit-role-administrator",
             "reader" | "ROLE_READER" => "audit-role-reader",
             "auditor" => "audit-role-auditor",
@@ -202,7 +202,7 @@ impl EventFormatter<'_, '_> {
                 return Ok(LinkedName::plain(self.lang.with("audit-role-manager", "group", group.text)));
             }
         };
-        Ok(LinkedName::plain(self.lang.text(message)))
+        Ok(LinkedName::plain(self.lang.text(message_key)))
     }
 }
 

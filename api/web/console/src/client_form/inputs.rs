@@ -49,10 +49,10 @@ pub(crate) struct ClientFormInputs {
 impl ClientFormInputs {
     /// Builds the inputs for a new client, with any submitted values.
     pub(crate) fn new(lang: Lang, form: &Form) -> Self {
-        let to_choice = |(value, _, label, hint): (&str, ClientTemplate, &str, &str)| InputChoice {
+        let to_choice = |(value, _, label_key, hint_key): (&str, ClientTemplate, &str, &str)| InputChoice {
             value: value.to_owned(),
-            text: lang.text(label),
-            hint: lang.text(hint),
+            text: lang.text(label_key),
+            hint: lang.text(hint_key),
         };
         let kind = FormInput {
             kind: InputKind::Radio(KINDS.into_iter().map(to_choice).collect()),
@@ -86,11 +86,11 @@ impl ClientFormInputs {
     fn build_all(lang: Lang, client: &Client) -> [FormInput; 5] {
         let multiline = |max| (InputKind::TextArea, max);
         let single_line = |mode, max| (InputKind::SingleLine(mode), max);
-        let build_input = |id: &str, label: &str, hint: &str, (kind, max_length), value: &str| FormInput {
+        let build_input = |id: &str, label_key: &str, hint_key: &str, (kind, max_length), value: &str| FormInput {
             kind,
             max_length,
-            hint: lang.text(hint),
-            ..FormInput::from_stored(id, lang.text(label), value)
+            hint: lang.text(hint_key),
+            ..FormInput::from_stored(id, lang.text(label_key), value)
         };
         let name = build_input(
             NAME,

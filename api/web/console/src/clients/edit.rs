@@ -192,8 +192,8 @@ fn build_page(
     let others = SettingsSection::OTHERS
         .into_iter()
         .filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
-    let section_link = |(_, name, message): (SettingsSection, &str, &str)| {
-        (href(id, &format!("/change?{SECTION}={name}")), lang.text(message))
+    let section_link = |(_, name, message_key): (SettingsSection, &str, &str)| {
+        (href(id, &format!("/change?{SECTION}={name}")), lang.text(message_key))
     };
     Ok(Some(EditClientPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),

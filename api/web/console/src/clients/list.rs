@@ -36,7 +36,7 @@ struct ClientListPage {
     /// Whether any client exists, even if none matches.
     has_clients: bool,
     can_create: bool,
-    lines: Vec<ClientRow>,
+    rows: Vec<ClientRow>,
     paging: Pagination,
 }
 
@@ -131,7 +131,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         has_clients: has_clients_or_filter,
         can_create,
         paging: if page_rows.is_empty() { paging } else { paging.with_csv(call) },
-        lines: page_rows.into_iter().map(|found| found.item).collect(),
+        rows: page_rows.into_iter().map(|found| found.item).collect(),
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }

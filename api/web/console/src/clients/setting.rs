@@ -191,7 +191,7 @@ impl ClientSetting {
 
     /// Builds the form input with the given value.
     pub(super) fn input(&self, lang: Lang, value: &str) -> FormInput {
-        let to_choice = |(value, label): &(&str, &str)| InputChoice::new(*value, lang.text(label));
+        let to_choice = |(value, label_key): &(&str, &str)| InputChoice::new(*value, lang.text(label_key));
         let (input_kind, max_length) = match self.kind {
             Line(mode) => (InputKind::SingleLine(mode), 2048),
             Lines | Urls => (InputKind::TextArea, MAX_TEXT_LENGTH),

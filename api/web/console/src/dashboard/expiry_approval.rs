@@ -44,7 +44,7 @@ struct ExpiryApprovalPage {
     fingerprint: String,
     /// Whether the list has changed since the page was last shown.
     changed: bool,
-    lines: Vec<PendingExpiryRow>,
+    rows: Vec<PendingExpiryRow>,
     /// Text such as "And 12 more"; empty if all entries are listed.
     overflow_text: String,
 }
@@ -132,7 +132,7 @@ async fn render(
         title: lang.with("overview-ends-title", "count", entries.len()),
         fingerprint: fingerprint(entries),
         changed,
-        lines: entries.iter().take(MAX_LISTED).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
+        rows: entries.iter().take(MAX_LISTED).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
         overflow_text: if hidden_count == 0 {
             String::new()
         } else {

@@ -14,6 +14,7 @@ use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
@@ -198,7 +199,7 @@ pub(super) async fn submit(
     let realm = request.realm();
     let caller = &request.caller;
     let role = Role::Manager(context.id);
-    let is_removal = form.get("act") == Some("remove");
+    let is_removal = form.get(ACTION_FIELD) == Some("remove");
     let ends_ms = form.get(EXPIRY_FIELD).and_then(|ends| ends.parse().ok());
     let result = request.transact(|tx| {
         // Read the current expiry, which undo needs.
@@ -228,7 +229,7 @@ pub(super) async fn submit(
         with_undo_fields(FlashMessage::success(message), &action, &[(HOLDER, &holder), (EXPIRY_FIELD, &ended)])
     } else if is_new {
         let message = lang.with("group-page-manager-added", "name", name);
-        with_undo_fields(FlashMessage::success(message), &action, &[(HOLDER, &holder), ("act", "remove")])
+        with_undo_fields(FlashMessage::success(message), &action, &[(HOLDER, &holder), (ACTION_FIELD, "remove")])
     } else {
         FlashMessage::success(lang.with("group-page-manager-is", "name", name))
     };

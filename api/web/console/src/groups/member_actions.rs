@@ -17,6 +17,7 @@ use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::flash::FlashMessage;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
 use woad_ui::urls;
@@ -31,8 +32,6 @@ use crate::path::IdPath;
 pub(super) const USER_PREFIX: &str = "person-";
 /// The form field with the last day of membership.
 pub(super) const EXPIRY_FIELD: &str = "ends";
-/// The form field that selects the action.
-const ACTION: &str = "act";
 /// The form field that holds [`MembershipUndo::encode`].
 const PREVIOUS: &str = "were";
 /// The maximum number of characters of a name shown in an outcome message.
@@ -139,7 +138,7 @@ impl MemberActionSummary {
         messages.extend(self.unchanged.into_iter().map(|name| format_line(unchanged, name)));
         let outcome = multiline_outcome(messages, is_success);
         match self.before.encode().filter(|text| !text.is_empty()) {
-            Some(text) => outcome.with_undo(context.href(), &[(ACTION, "back"), (PREVIOUS, &text)]),
+            Some(text) => outcome.with_undo(context.href(), &[(ACTION_FIELD, "back"), (PREVIOUS, &text)]),
             None => outcome,
         }
     }
@@ -272,7 +271,7 @@ async fn removal_prompt(
     if before.encode().is_some() || request.has_confirmed(&confirmation) {
         return Ok(None);
     }
-    let mut fields = vec![(ACTION.to_owned(), "remove".to_owned())];
+    let mut fields = vec![(ACTION_FIELD.to_owned(), "remove".to_owned())];
     fields.extend(users.iter().map(|user| (format!("{USER_PREFIX}{user}"), "true".to_owned())));
     Ok(Some(ConfirmationPrompt {
         title: lang.format_count("group-page-remove-title", users.len()),
@@ -327,7 +326,7 @@ pub(super) async fn submit(
     }
     let lang = request.lang();
     let form = request.form();
-    let action = form.get(ACTION).unwrap_or_default();
+    let action = form.get(ACTION_FIELD).unwrap_or_default();
     if action == "back" {
         return undo_changes(&request, &context).await;
     }

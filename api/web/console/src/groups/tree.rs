@@ -40,7 +40,7 @@ struct GroupTreePage {
     create_url: Option<String>,
     search: Option<String>,
     count: String,
-    lines: Vec<GroupRow>,
+    rows: Vec<GroupRow>,
     paging: Pagination,
 }
 
@@ -56,11 +56,11 @@ struct GroupRow {
 
 impl GroupTreePage {
     fn has_below(&self) -> bool {
-        self.lines.iter().any(|line| line.subgroups_link.is_some())
+        self.rows.iter().any(|row| row.subgroups_link.is_some())
     }
 
     fn has_notes(&self) -> bool {
-        self.lines.iter().any(|line| !line.notes.is_empty())
+        self.rows.iter().any(|row| !row.notes.is_empty())
     }
 }
 
@@ -139,14 +139,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let call = &request.page.call;
     let results = request.read_listings(tree_query.permission(), |reader, lists| {
         let results = tree_query.find(lists, pagination::row_range(call));
-        let mut lines = Vec::with_capacity(results.ids.len());
+        let mut rows = Vec::with_capacity(results.ids.len());
         for id in results.ids {
-            lines.extend(build_row(lang, reader, lists, id, tree_query.is_flat())?);
+            rows.extend(build_row(lang, reader, lists, id, tree_query.is_flat())?);
         }
         let title = tree_query.parent.and_then(|level| lists.group_name(&level.0));
-        Ok((results.total, lines, title))
+        Ok((results.total, rows, title))
     });
-    let (total, lines, title) = results.await?;
+    let (total, rows, title) = results.await?;
     let frame = request.read(|view| {
         let can_add = request
             .has_permission(view, tree_query.parent.map_or(Permission::CreateSubgroups, Permission::ManageGroup))?;
@@ -158,8 +158,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     });
     let (layout, ancestors, can_add) = frame.await?;
     let is_search = !tree_query.text.is_empty();
-    let can_search = is_search || total >= SEARCH_THRESHOLD || lines.iter().any(|line| line.subgroups_link.is_some());
-    let paging = Pagination::new(lang, call, total).with_sizes(call, lines.len());
+    let can_search = is_search || total >= SEARCH_THRESHOLD || rows.iter().any(|row| row.subgroups_link.is_some());
+    let paging = Pagination::new(lang, call, total).with_sizes(call, rows.len());
     let template = GroupTreePage {
         layout,
         title: match title {
@@ -170,7 +170,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         create_url: can_add.then(|| urls::build("/groups/new", &[("below", request.query_param("below"))])),
         search: can_search.then(|| tree_query.text.to_owned()),
         count: lang.format_count(if is_search { "tree-found" } else { "tree-count" }, total),
-        lines,
+        rows,
         paging: if total == 0 { paging } else { paging.with_csv(call) },
     };
     Ok(page::render_console(StatusCode::OK, &template))

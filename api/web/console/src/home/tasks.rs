@@ -59,13 +59,18 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     tasks.extend(expiring_memberships_task(request, reader, notice_horizon_ms)?);
     let PendingCounts { registrations, group_requests, claims, .. } =
         PendingCounts::count(view, realm, &request.caller)?;
-    for (count, key, message, href, button) in [
+    for (count, key, message_key, href, button_key) in [
         (registrations, "home-registrations", "home-registrations-text", "/requests", "home-registrations-go"),
         (group_requests, "home-requests", "home-requests-text", "/requests/groups", "home-requests-go"),
         (claims, "home-invitations", "home-invitations-text", "/requests/invitations", "home-invitations-go"),
     ] {
         if count > 0 {
-            tasks.push(UserTask::new(lang.with(key, "count", count), lang.text(message), href, lang.text(button)));
+            tasks.push(UserTask::new(
+                lang.with(key, "count", count),
+                lang.text(message_key),
+                href,
+                lang.text(button_key),
+            ));
         }
     }
     Ok(tasks)

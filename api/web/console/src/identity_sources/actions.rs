@@ -13,6 +13,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::html::plain;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
@@ -22,7 +23,6 @@ use super::{LIST_PATH, href, load_source, request_context};
 use crate::path::IdPath;
 use crate::references::DeletionNotice;
 
-const ACTION: &str = "act";
 const KEY: &str = "key";
 
 /// Shows a confirmation page with a title, a description of the effect and a button label. `confirmation` is the value
@@ -33,8 +33,9 @@ async fn confirm(
     [title, texts, submit]: [String; 3],
     confirmation: &str,
 ) -> Result<Response, PageError> {
-    let fields =
-        [ACTION, KEY].map(|name| (name.to_owned(), request.form().get(name).unwrap_or_default().to_owned())).into();
+    let fields = [ACTION_FIELD, KEY]
+        .map(|name| (name.to_owned(), request.form().get(name).unwrap_or_default().to_owned()))
+        .into();
     let action = href(&source.id);
     let back_url = href(&source.id);
     let texts = vec![plain(&texts)];
@@ -82,7 +83,7 @@ pub(super) async fn submit(
     let caller = &request.caller;
     let field_value = |name: &str| request.form().get(name).unwrap_or_default();
     let waiting = source.sync.as_ref().map_or(0, |sync| sync.pending_suspensions);
-    let outcome = match if request.is_redisplay() { "" } else { field_value(ACTION) } {
+    let outcome = match if request.is_redisplay() { "" } else { field_value(ACTION_FIELD) } {
         "sync" => request_sync(&request, &id, false, 0).await?,
         "dry-run" => request_sync(&request, &id, true, 0).await?,
         "agree" if request.has_confirmed(&waiting.to_string()) => request_sync(&request, &id, false, waiting).await?,

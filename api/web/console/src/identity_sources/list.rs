@@ -28,7 +28,7 @@ struct SourceRow {
 struct SourceListPage {
     layout: PageLayout,
     can_manage: bool,
-    lines: Vec<SourceRow>,
+    rows: Vec<SourceRow>,
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -42,14 +42,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         name: source.name,
     };
     let template = request.read(|view| {
-        let lines = woad_identity_sources::list_source_views(view, &request.page.call.realm, &request.caller)?
+        let rows = woad_identity_sources::list_source_views(view, &request.page.call.realm, &request.caller)?
             .into_iter()
             .map(build_row)
             .collect();
         Ok(SourceListPage {
             layout: request.layout(view, MenuSection::IdentitySources)?,
             can_manage: request.has_permission(view, Permission::Administer)?,
-            lines,
+            rows,
         })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))

@@ -12,6 +12,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
@@ -22,9 +23,6 @@ use woad_ui::{expiry_date, page};
 pub(crate) use domain::{error_message, query, to_outcome, transact};
 pub(crate) use parts::{ActionButton, PanelForm, PanelPart, TableCell, build_table};
 pub(crate) use report_table::{cell_text, complete_report, render_table, run_report};
-
-/// The form field that identifies which of a page's forms was submitted.
-pub(crate) const ACTION: &str = "act";
 
 /// The content of a generic page.
 #[derive(Default)]
@@ -83,7 +81,7 @@ pub(crate) fn field_lines(request: &AuthenticatedRequest, name: &str) -> Vec<Str
 
 /// Returns the action of the submitted form; empty if the form is only to be shown again.
 pub(crate) fn submitted_action(request: &AuthenticatedRequest) -> &str {
-    if request.is_redisplay() { "" } else { field_value(request, ACTION) }
+    if request.is_redisplay() { "" } else { field_value(request, ACTION_FIELD) }
 }
 
 /// Returns the end of the day given in a field, as cluster time in ms. Returns zero if the field is empty.
@@ -92,19 +90,23 @@ pub(crate) fn parse_day_end(request: &AuthenticatedRequest, name: &'static str) 
     optional_value(request, name).map_or(Ok(0), |text| expiry_date::parse_end_of_day(&text).ok_or_else(invalid))
 }
 
-/// Builds an optional input, which is multi-line if its name starts with `lines-`. `label` and `hint` are message keys;
-/// `hint` may be empty.
-pub(crate) fn optional_input(lang: Lang, id: &str, [label, hint]: [&str; 2], value: impl Into<String>) -> FormInput {
+/// Builds an optional input, which is multi-line if its name starts with `lines-`. `hint_key` may be empty.
+pub(crate) fn optional_input(
+    lang: Lang,
+    id: &str,
+    [label_key, hint_key]: [&str; 2],
+    value: impl Into<String>,
+) -> FormInput {
     let (input_kind, max_length) =
         if id.starts_with("lines-") { (InputKind::TextArea, 40_000) } else { (InputKind::SingleLine("text"), 2_048) };
-    let hint = if hint.is_empty() { String::new() } else { lang.text(hint) };
+    let hint = if hint_key.is_empty() { String::new() } else { lang.text(hint_key) };
     FormInput {
         kind: input_kind,
         max_length,
         hint,
         value: value.into(),
         required: false,
-        ..FormInput::single_line(id, lang.text(label), "off")
+        ..FormInput::single_line(id, lang.text(label_key), "off")
     }
 }
 
@@ -130,7 +132,7 @@ pub(crate) async fn confirm(
     confirmation: &str,
 ) -> Result<Response, PageError> {
     request.read(|view| request.authorize_read(view, woad_identity::access::Permission::Administer).map(drop)).await?;
-    let fields = [ACTION, "name"].map(|name| (name.to_owned(), field_value(request, name).to_owned())).into();
+    let fields = [ACTION_FIELD, "name"].map(|name| (name.to_owned(), field_value(request, name).to_owned())).into();
     let texts = texts.iter().map(|texts| plain(texts)).collect();
     let prompt = ConfirmationPrompt {
         title,

@@ -1,6 +1,7 @@
 //! The building blocks of a panel.
 
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 
@@ -21,7 +22,7 @@ impl ActionButton {
         Self {
             text: label,
             screen_reader_text: String::new(),
-            fields: vec![("act", action.to_owned()), ("name", name.to_owned())],
+            fields: vec![(ACTION_FIELD, action.to_owned()), ("name", name.to_owned())],
         }
     }
 
@@ -67,7 +68,7 @@ impl PanelForm {
     /// Builds a form that changes something. If it is the form that was submitted, it keeps the submitted values,
     /// except secrets.
     pub(crate) fn post(request: &AuthenticatedRequest, action: &str, mut inputs: Vec<FormInput>, submit: &str) -> Self {
-        if request.form().get("act") == Some(action) {
+        if request.form().get(ACTION_FIELD) == Some(action) {
             let refill = |input: FormInput| {
                 if input.autocomplete == "new-password" { input } else { input.with_submitted(request.form()) }
             };
@@ -75,7 +76,7 @@ impl PanelForm {
         }
         Self {
             uses_get: false,
-            hidden_fields: vec![("act", action.to_owned())],
+            hidden_fields: vec![(ACTION_FIELD, action.to_owned())],
             inputs,
             submit: request.lang().text(submit),
         }

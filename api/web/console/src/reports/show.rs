@@ -42,12 +42,13 @@ pub(super) async fn index(services: Services, call: PageCall) -> Result<Response
     let request = AuthenticatedRequest::for_page(services, call).await?;
     request.read(|view| request.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
     let lang = request.lang();
-    let report_row =
-        |href: String, title, intro| vec![TableCell::link(lang.text(title), href), lang.text(intro).into()];
+    let report_row = |href: String, title_key, intro_key| {
+        vec![TableCell::link(lang.text(title_key), href), lang.text(intro_key).into()]
+    };
     let mut rows: Vec<_> = REPORTS
         .iter()
         .take(REPORTS.len() - 1)
-        .map(|(name, title, intro, _)| report_row(format!("/reports/{name}"), title, intro))
+        .map(|(name, title_key, intro_key, _)| report_row(format!("/reports/{name}"), title_key, intro_key))
         .collect();
     rows.insert(1, report_row("/reviews".to_owned(), "reviews-title", "reviews-intro"));
     let parts = build_table(lang, &["column-name", "app-roles-description"], rows.into_iter());
@@ -60,7 +61,7 @@ pub(super) async fn show(
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     request.read(|view| request.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
-    let (name, title, intro, fields) = REPORTS
+    let (name, title_key, intro_key, fields) = REPORTS
         .into_iter()
         .find(|(name, ..)| *name == path.name)
         .ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
@@ -102,8 +103,8 @@ pub(super) async fn show(
         fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, request.query_param(field))).collect();
     parts.extend((!inputs.is_empty()).then(|| PanelPart::Form(PanelForm::get(lang, inputs, "panel-show"))));
     let back_link = Some(("/reports", lang.text("report-title")));
-    let notes = vec![lang.text(intro)];
-    Panel { title: lang.text(title), back_link, notes, action: path, parts, errors, ..Panel::default() }
+    let notes = vec![lang.text(intro_key)];
+    Panel { title: lang.text(title_key), back_link, notes, action: path, parts, errors, ..Panel::default() }
         .render(&request, MenuSection::Reports)
         .await
 }

@@ -17,6 +17,7 @@ use woad_identity::realms::realm::{self, Realms};
 use woad_identity::text::{fold, trim};
 use woad_identity::{GroupId, InvitationId, RecordKey as _};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::form_fields::ACTION_FIELD;
 
 use super::invitations::{InvitationsPageState, render};
 use woad_ui::error::PageError;
@@ -108,7 +109,7 @@ enum InvitationAction {
 impl InvitationAction {
     fn from_form(form: &Form) -> Option<Self> {
         let invitation_id = || form.get("invitation").and_then(|id| InvitationId::parse(id).ok());
-        match form.get("act")? {
+        match form.get(ACTION_FIELD)? {
             "invite" => Some(Self::Invite),
             "again" => invitation_id().map(Self::Resend),
             "withdraw" => invitation_id().map(Self::Revoke),

@@ -17,6 +17,7 @@ use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::html::{escape_text, plain};
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
@@ -28,8 +29,7 @@ use super::aup_form::{build_inputs, build_patch, to_form_errors};
 use super::summary;
 
 const PATH: &str = "/settings/rules";
-/// The form field for actions other than saving.
-const ACTION: &str = "act";
+/// The value of `ACTION_FIELD` that removes the AUP.
 const REMOVE: &str = "remove";
 
 #[derive(Template)]
@@ -81,7 +81,7 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
     if request.is_redisplay() {
         return render(&request, FormErrors::empty()).await;
     }
-    if request.form().get(ACTION) == Some(REMOVE) { remove(&request).await } else { save(&request).await }
+    if request.form().get(ACTION_FIELD) == Some(REMOVE) { remove(&request).await } else { save(&request).await }
 }
 
 /// Returns the value that identifies the AUP version being confirmed. If the AUP changes in the meantime, confirmation
@@ -208,7 +208,8 @@ async fn confirm(
         SigningReason::Immediate => lang.format("settings-aup-stops", &args),
         SigningReason::ShorterValidity => lang.format("settings-aup-shorter", &args),
     };
-    let fields = request.form().parameters().iter().filter(|(name, _)| !matches!(name.as_str(), "csrf" | "sure"));
+    let fields =
+        request.form().parameters().iter().filter(|(name, _)| !matches!(name.as_str(), "csrf" | CONFIRMATION_FIELD));
     let prompt = ConfirmationPrompt {
         title: lang.text(if reason == SigningReason::ShorterValidity {
             "settings-aup-shorter-question"
@@ -243,7 +244,7 @@ async fn remove(request: &AuthenticatedRequest) -> Result<Response, PageError> {
             text: vec![plain(&lang.text("settings-aup-remove-text"))],
             submit: lang.text("settings-aup-remove"),
             action: PATH.to_owned(),
-            fields: vec![(ACTION.to_owned(), REMOVE.to_owned())],
+            fields: vec![(ACTION_FIELD.to_owned(), REMOVE.to_owned())],
             confirmation_value: version,
             back_url: PATH.to_owned(),
             ..ConfirmationPrompt::default()

@@ -59,12 +59,14 @@ pub(super) fn build_inputs(
             submitted_input
         }
     });
-    let choice = |value: &str, text: &str| InputChoice::new(value, lang.text(text));
+    let choice = |value: &str, text_key: &str| InputChoice::new(value, lang.text(text_key));
     let mut choices = vec![choice("usual", "settings-aup-usual")];
     choices.extend(aup.map(|_| choice("stay", "settings-aup-stay")));
     choices.extend([choice("day", "settings-aup-by"), choice("now", "settings-aup-immediately")]);
-    let optional_input =
-        |id: &str, label: &str| FormInput { required: false, ..FormInput::single_line(id, lang.text(label), "off") };
+    let optional_input = |id: &str, label_key: &str| FormInput {
+        required: false,
+        ..FormInput::single_line(id, lang.text(label_key), "off")
+    };
     let renewal = FormInput {
         kind: InputKind::Radio(choices),
         value: "usual".to_owned(),

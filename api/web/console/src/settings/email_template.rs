@@ -16,6 +16,7 @@ use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::layout::PageLayout;
@@ -27,8 +28,7 @@ use super::email_kinds;
 use crate::path::EmailTemplatePath;
 
 const TEXT: &str = "lines-text";
-/// The form field for actions other than saving.
-const ACTION: &str = "act";
+/// The values of `ACTION_FIELD` for actions other than saving.
 const PREVIEW: &str = "preview";
 const RESET: &str = "reset";
 
@@ -157,7 +157,7 @@ pub(super) async fn submit(
     let request = AuthenticatedRequest::for_form(services, call.page).await?;
     let template_key = path_template_key(&request, &path)?;
     let lang = request.lang();
-    let action = request.form().get(ACTION);
+    let action = request.form().get(ACTION_FIELD);
     if request.is_redisplay() || action == Some(PREVIEW) {
         return render(&request, &path, &template_key, FormErrors::empty()).await;
     }
@@ -190,7 +190,8 @@ pub(super) async fn submit(
             let outcome = FlashMessage::success(lang.text("settings-email-saved"));
             // Undo resets to the default template. It is not offered after a custom one, which would not fit into a
             // URL.
-            let outcome = if was_customised { outcome } else { outcome.with_undo(href(&path), &[(ACTION, RESET)]) };
+            let outcome =
+                if was_customised { outcome } else { outcome.with_undo(href(&path), &[(ACTION_FIELD, RESET)]) };
             request.redirect_with_outcome(&href(&path), outcome).await
         }
         Err(message) => render(&request, &path, &template_key, FormErrors::single(TEXT, message)).await,

@@ -20,7 +20,7 @@ const ATTRIBUTE_PREFIX: &str = "attribute:";
 
 /// Returns a field's label. Custom attributes are shown by their own name.
 fn label(lang: Lang, name: &str) -> String {
-    let message = match name {
+    let message_key = match name {
         "affiliation" => "field-affiliation",
         "phone" => "field-phone",
         "address" => "field-address",
@@ -37,7 +37,7 @@ fn label(lang: Lang, name: &str) -> String {
         CERTIFICATE => "settings-certificate",
         other => return other.strip_prefix(ATTRIBUTE_PREFIX).unwrap_or(other).to_owned(),
     };
-    lang.text(message)
+    lang.text(message_key)
 }
 
 /// Returns each built-in field and custom attribute with its requirement: hidden, optional or mandatory.

@@ -81,8 +81,8 @@ impl RealmSetting {
             SettingKind::Days => InputKind::SingleLine("numeric"),
             SettingKind::Groups => InputKind::SingleLine("text"),
             SettingKind::Radio(options) => {
-                let to_choice = |(value, parsed, hint): &(&str, &str, &str)| InputChoice {
-                    hint: lang.text(hint),
+                let to_choice = |(value, parsed, hint_key): &(&str, &str, &str)| InputChoice {
+                    hint: lang.text(hint_key),
                     ..InputChoice::new(*value, lang.text(parsed))
                 };
                 InputKind::Radio(options.iter().map(to_choice).collect())

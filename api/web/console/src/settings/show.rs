@@ -43,8 +43,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         request.authorize_read(view, Permission::ReadRealm)?;
         let realm = load_realm(view, &request)?;
         let can_edit = request.has_permission(view, Permission::Administer)?;
-        let section_summary = |title: &str, href: String, summary| SectionSummary {
-            title: lang.text(title),
+        let section_summary = |title_key: &str, href: String, summary| SectionSummary {
+            title: lang.text(title_key),
             href: can_edit.then_some(href),
             text: summary,
         };

@@ -68,7 +68,7 @@ impl ClaimSetView {
     pub(super) fn from_claims(
         lang: Lang,
         id: &'static str,
-        title: &str,
+        title_key: &str,
         description: &str,
         claims: &Map<String, Value>,
     ) -> Option<Self> {
@@ -78,7 +78,7 @@ impl ClaimSetView {
             text: description_key(name).map(|key| lang.text(key)).unwrap_or_default(),
         };
         (!claims.is_empty()).then(|| Self {
-            title: lang.text(title),
+            title: lang.text(title_key),
             text: lang.text(description),
             claims: claims.iter().map(claim_row).collect(),
             id,

@@ -143,10 +143,11 @@ fn users_with_role(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists) -> Resu
     loop {
         let batch = reader.role_assignments(after, BATCH_SIZE)?;
         let Some(last) = batch.last() else { return Ok(user_ids) };
-        after = Some((last.key.1, last.key.2));
-        user_ids.extend(batch.iter().filter_map(|item| match (item.key.1, item.key.2) {
-            (_, Role::Manager(_)) | (RoleHolder::Group(_), _) => None,
-            (RoleHolder::User(id), _) => Some(id.0),
+        let (_, last_holder, last_role) = last.key;
+        after = Some((last_holder, last_role));
+        user_ids.extend(batch.iter().filter_map(|item| match item.key {
+            (_, _, Role::Manager(_)) | (_, RoleHolder::Group(_), _) => None,
+            (_, RoleHolder::User(id), _) => Some(id.0),
         }));
     }
 }

@@ -39,7 +39,7 @@ struct UserListPermissions {
     /// May see more than names.
     can_read: bool,
     /// May create and suspend accounts.
-    changes: bool,
+    can_provision: bool,
     /// May add users to groups.
     can_add_to_groups: bool,
 }
@@ -128,9 +128,9 @@ pub(super) fn apply_order(query: UserListQuery, form: &Form) -> UserListQuery {
 fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'static str, String)> {
     let actions = [
         (BulkActionKind::AddToGroup, permissions.can_add_to_groups),
-        (BulkActionKind::SetExpiry, permissions.changes),
-        (BulkActionKind::Suspend, permissions.changes),
-        (BulkActionKind::Resume, permissions.changes),
+        (BulkActionKind::SetExpiry, permissions.can_provision),
+        (BulkActionKind::Suspend, permissions.can_provision),
+        (BulkActionKind::Resume, permissions.can_provision),
     ];
     actions
         .into_iter()
@@ -150,7 +150,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let loaded = request.read(|view| {
         let permissions = UserListPermissions {
             can_read: request.has_permission(view, Permission::ReadUsers)?,
-            changes: request.has_permission(view, Permission::Provision)?,
+            can_provision: request.has_permission(view, Permission::Provision)?,
             can_add_to_groups: request.has_permission(view, Permission::CreateSubgroups)?,
         };
         Ok((request.layout(view, MenuSection::Users)?, permissions, view.now().0))

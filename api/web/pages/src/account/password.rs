@@ -13,14 +13,13 @@ use woad_identity::authentication::signin;
 use woad_identity::events::rejection::RejectionKind;
 use woad_identity::realms::realm;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::form_fields::CURRENT_PASSWORD_FIELD;
 use zeroize::Zeroizing;
 
 use super::show::{AccountPageState, render};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::{login, logout, new_password, page, time_format};
-
-const CURRENT_PASSWORD: &str = "current";
 
 /// Changes the user's password. This terminates all their sessions, so they sign in again with the new one.
 pub(crate) async fn change_password(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -30,10 +29,10 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
     }
     let page_request = &request.page;
     let user = request.session.user();
-    let current = Zeroizing::new(page_request.call.form.get(CURRENT_PASSWORD).unwrap_or_default().to_owned());
+    let current = Zeroizing::new(page_request.call.form.get(CURRENT_PASSWORD_FIELD).unwrap_or_default().to_owned());
     let mut errors = FormErrors::empty();
     if current.is_empty() {
-        errors.push(CURRENT_PASSWORD, page_request.lang.text("password-need-current"));
+        errors.push(CURRENT_PASSWORD_FIELD, page_request.lang.text("password-need-current"));
     }
     let new = match new_password::validate_form(page_request, &user.row, errors) {
         Ok(new) => new,
@@ -60,7 +59,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
     let proof = login::verify_password(page_request, &attempt, current.clone()).await?;
     if !proof.verified {
         login::record_rejection(page_request, RejectionKind::SignIn, Some(user.id()));
-        let errors = FormErrors::single(CURRENT_PASSWORD, page_request.lang.text("account-wrong-password"));
+        let errors = FormErrors::single(CURRENT_PASSWORD_FIELD, page_request.lang.text("account-wrong-password"));
         return render(
             &request,
             AccountPageState { status: StatusCode::FORBIDDEN, errors, ..AccountPageState::default() },

@@ -33,10 +33,11 @@ impl SessionRow {
         now: Timestamp,
     ) -> Self {
         let row = &stored.row;
-        let is_current = stored.key.1 == *current_session.hash();
+        let (_, session_hash) = &stored.key;
+        let is_current = session_hash == current_session.hash();
         let idle = now.0.saturating_sub(row.last_seen_ms) / 1000;
         Self {
-            id: SessionId::from_hash(&stored.key.1).to_string(),
+            id: SessionId::from_hash(session_hash).to_string(),
             is_current,
             device: user_agent::display_name(&row.user_agent).unwrap_or_else(|| lang.text("account-session-unknown")),
             ip: row.ip.clone(),

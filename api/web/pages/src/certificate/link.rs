@@ -8,6 +8,7 @@ use woad_http::page::{CsrfCheckedCall, PageCall};
 use woad_identity::access;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::users::user::{self, CertificateIdentity, LinkIdentityError};
+use woad_ui::login_redirect::REAUTHENTICATION_URL;
 use woad_ui::menu::{Menu, MenuSection};
 
 use super::presented::{CertificateRejection, validate_presented};
@@ -69,7 +70,7 @@ async fn require_recent_session(
         page_request.view(Freshness::Linearizable, |view| Ok((page_request.session(view)?, view.now()))).await?;
     Ok(match session {
         (Some(session), now) if access::can_add_credential(&session, now, false) => Ok((origin, session)),
-        (Some(_), _) => Err(page::see_other(&origin.url_for("/login?done=again"))),
+        (Some(_), _) => Err(page::see_other(&origin.url_for(REAUTHENTICATION_URL))),
         (None, _) => Err(page::see_other(&origin.url_for("/login"))),
     })
 }

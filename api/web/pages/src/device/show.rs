@@ -132,9 +132,9 @@ fn describe_origin(page_request: &PageRequest, prompt: &DeviceConsentPrompt, now
 
 async fn render_result(page_request: &PageRequest, allowed: bool) -> Result<Response, PageError> {
     let lang = page_request.lang;
-    let (title, message_key) =
+    let (title_key, message_key) =
         if allowed { ("device-allowed-title", "device-allowed") } else { ("device-denied-title", "device-denied") };
     let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
-    let template = DeviceResultPage { title: lang.text(title), text: lang.text(message_key), layout };
+    let template = DeviceResultPage { title: lang.text(title_key), text: lang.text(message_key), layout };
     Ok(page::render(StatusCode::OK, &template))
 }

@@ -9,6 +9,7 @@ use woad_identity::authentication::factor::{self, ChangeFactorError, FactorSelec
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::flash::FlashMessage;
+use woad_ui::login_redirect::REAUTHENTICATION_URL;
 use woad_ui::menu::MenuSection;
 
 use super::pending_sign_in::reload_realm;
@@ -25,7 +26,7 @@ const APP: &str = "app";
 
 /// The user's second factors, as the account page shows them.
 pub(crate) struct FactorsView {
-    pub(crate) lines: Vec<FactorRow>,
+    pub(crate) rows: Vec<FactorRow>,
     pub(crate) recovery_code_count: usize,
 }
 
@@ -62,7 +63,7 @@ impl FactorsView {
                 passkey.used_ms,
             )
         });
-        Self { lines: app.chain(passkeys).collect(), recovery_code_count: factors.recovery_codes.len() }
+        Self { rows: app.chain(passkeys).collect(), recovery_code_count: factors.recovery_codes.len() }
     }
 }
 
@@ -71,16 +72,16 @@ impl FactorsView {
 async fn require_confirmation(
     request: &AuthenticatedRequest,
     action: &str,
-    [title, description, submit]: [&str; 3],
+    [title_key, description_key, submit_key]: [&str; 3],
 ) -> Result<(), PageError> {
     if request.has_confirmed(action) && !request.is_redisplay() {
         return Ok(());
     }
     let lang = request.lang();
     let prompt = ConfirmationPrompt {
-        title: lang.text(title),
-        text: vec![plain(&lang.text(description))],
-        submit: lang.text(submit),
+        title: lang.text(title_key),
+        text: vec![plain(&lang.text(description_key))],
+        submit: lang.text(submit_key),
         action: action.to_owned(),
         fields: request
             .form()
@@ -101,7 +102,7 @@ async fn handle_rejection(request: &AuthenticatedRequest, reason: ChangeFactorEr
             let continuation = login_redirect::create_continuation(&request.page, "/account?done=again").await?;
             let has_second_factor = request.session.has_second_factor();
             Ok(page::see_other(&if has_second_factor {
-                format!("/login?done=again&continue={continuation}")
+                format!("{REAUTHENTICATION_URL}&continue={continuation}")
             } else {
                 step_up::page_url(&continuation)
             }))

@@ -1,4 +1,4 @@
-//! The pending sign-in in this browser that waits for a second factor to be presented or added.
+//! Loads this browser's pending sign-in while it waits for the user to verify or add a second factor.
 
 use axum::response::Response;
 use raft_store_core::{AbortError, Freshness, PermissionDenial, Read, StoredRecord};
@@ -13,6 +13,9 @@ use crate::error::PageError;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 use crate::{login, page};
+
+/// The sign-in page, with the notice that the sign-in has expired.
+const SIGN_IN_EXPIRED_URL: &str = "/login?done=over";
 
 /// A pending sign-in at a second-factor step, with the user's factors and return target.
 pub(super) struct PendingFactorStep {
@@ -68,10 +71,10 @@ impl PendingFactorStep {
 
 /// Returns the redirect for a user whose sign-in has expired.
 pub(super) fn sign_in_expired() -> Response {
-    page::see_other("/login?done=over")
+    page::see_other(SIGN_IN_EXPIRED_URL)
 }
 
-/// Reloads the realm from this state, since its settings may have changed after the request arrived.
+/// Reloads the realm from `read`, because its settings may have changed since the request arrived.
 pub(super) fn reload_realm(page_request: &PageRequest, read: &impl Read) -> Result<StoredRecord<Realms>, AbortError> {
     realm::get(read, &page_request.call.realm.key)?
         .ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))

@@ -8,6 +8,7 @@ use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::authentication::required_action::{self, SignInPurpose, StepUpError};
 use woad_identity::authentication::signin::SignInProgress;
 use woad_identity::opaque_token::OpaqueToken;
+use woad_ui::login_redirect::REAUTHENTICATION_URL;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;
@@ -72,7 +73,7 @@ async fn start_sign_in(
                 SignInPurpose::NewFactor => create_continuation(page_request, "/account/factors/add").await?,
                 SignInPurpose::Session | SignInPurpose::SecondFactor => continuation.to_owned(),
             };
-            Ok(page::see_other(&format!("/login?done=again&continue={return_to}")))
+            Ok(page::see_other(&format!("{REAUTHENTICATION_URL}&continue={return_to}")))
         }
     }
 }

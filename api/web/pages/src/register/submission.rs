@@ -78,7 +78,7 @@ pub(crate) fn to_form_errors(
     error: &(impl ClassifiedError + Clone),
 ) -> (Option<String>, FormErrors) {
     let DomainError { code, field: scim, .. } = DomainError::from(error.clone());
-    let message = match code {
+    let message_key = match code {
         "name-taken" => return (None, FormErrors::single(USER_NAME, lang.text("register-name-taken"))),
         "identity-taken" => "certificate-taken",
         "erased" => "register-ask",
@@ -98,6 +98,6 @@ pub(crate) fn to_form_errors(
             };
             (None, FormErrors::single(field, lang.text(key)))
         }
-        None => (Some(lang.text(message)), FormErrors::empty()),
+        None => (Some(lang.text(message_key)), FormErrors::empty()),
     }
 }

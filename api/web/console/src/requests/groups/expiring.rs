@@ -44,7 +44,7 @@ struct ExpiringMembershipsPage {
     error: Option<String>,
     errors: FormErrors,
     count: String,
-    lines: Vec<ExpiringMemberRow>,
+    rows: Vec<ExpiringMemberRow>,
     /// Whether there are more members than the page shows.
     has_more: bool,
     end_time_input: FormInput,
@@ -115,7 +115,7 @@ fn build_page(
         error: None,
         errors: FormErrors::empty(),
         count: lang.with("group-ends-count", "count", expiring.count),
-        lines: rows.collect(),
+        rows: rows.collect(),
         has_more: expiring.count > PAGE_SIZE,
         end_time_input: FormInput {
             value: form.get(EXPIRY_FIELD).unwrap_or_default().to_owned(),

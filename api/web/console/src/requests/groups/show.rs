@@ -51,7 +51,7 @@ struct GroupRequestsPage {
     count: String,
     /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
-    lines: Vec<GroupRequestRow>,
+    rows: Vec<GroupRequestRow>,
     /// Whether there are more requests than the page shows.
     has_more: bool,
     end_time_input: FormInput,
@@ -174,7 +174,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
         errors: FormErrors::empty(),
         count,
         search: (total > 10 || !search.is_empty()).then_some(search),
-        lines: rows,
+        rows,
         has_more,
         end_time_input: FormInput {
             value: field_value(EXPIRY_FIELD),

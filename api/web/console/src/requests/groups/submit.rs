@@ -11,6 +11,7 @@ use woad_identity::text::trim;
 use woad_identity::{Caller, RequestId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::form_fields::ACTION_FIELD;
 
 use super::show::{DECIDED, EXPIRY_FIELD, GroupRequestsPageState, PAGE_SIZE, REASON, REQUEST_FIELD_PREFIX, render};
 use woad_ui::error::PageError;
@@ -22,7 +23,7 @@ use woad_ui::page_request::PageRequest;
 /// Parses the decision in a form; `None` if the form has none.
 fn parse_decision(lang: Lang, form: &Form) -> Option<Result<GroupRequestDecision, FormErrors>> {
     let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
-    Some(match form.get("act")? {
+    Some(match form.get(ACTION_FIELD)? {
         "approve" => match (field_value(EXPIRY_FIELD).as_str(), parse_end_of_day(&field_value(EXPIRY_FIELD))) {
             ("", _) => Ok(GroupRequestDecision::Approve { ends_ms: None }),
             (_, Some(ends_ms)) => Ok(GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }),

@@ -16,6 +16,7 @@ use woad_identity::text::trim;
 use woad_identity::users::user::DistinguishedName;
 use woad_identity::{DomainError, RequestId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::menu::MenuSection;
 
 use super::outcome::{self, outcomes_url};
@@ -196,7 +197,7 @@ pub(crate) async fn submit(
     if request.is_redisplay() {
         return render(&request, id, DetailPageState::default()).await;
     }
-    match request.form().get("act") {
+    match request.form().get(ACTION_FIELD) {
         Some("again") => resend_email(&request, id).await,
         Some("ask") => offer_merge(&request, id).await,
         _ => {

@@ -39,7 +39,7 @@ struct RegistrationListPage {
     count: String,
     /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
-    lines: Vec<RegistrationRow>,
+    rows: Vec<RegistrationRow>,
     /// The rejection reason that was entered.
     reason: String,
     /// The URL of the next page.
@@ -87,7 +87,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
         visible.map(|stored| RegistrationRow::new(page_request, view, registration::build_view(view, stored)?, caller));
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(RegistrationListPage {
-        lines: rows.collect::<Result<_, _>>()?,
+        rows: rows.collect::<Result<_, _>>()?,
         tabs: build_tabs(request, view, Some(RequestsTab::Registrations))?,
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         signed_in_user_id: request.user_id().to_string(),

@@ -10,6 +10,7 @@ use woad_http::{Form, Services};
 use woad_identity::RequestId;
 use woad_identity::realms::realm;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::form_fields::ACTION_FIELD;
 
 use super::PAGE_SIZE;
 use super::list::render;
@@ -20,7 +21,7 @@ use woad_ui::page;
 
 /// Parses the decision in a form; `None` if the form has none.
 pub(super) fn parse_decision(form: &Form) -> Option<RegistrationDecision> {
-    match form.get("act")? {
+    match form.get(ACTION_FIELD)? {
         "approve" => Some(RegistrationDecision::Approve { labels: Vec::new() }),
         "refuse" => {
             let reason = form.get("reason").unwrap_or_default().to_owned();

@@ -8,6 +8,7 @@ use woad_identity::transaction_step::{self, HandlerError, TransactionStep};
 use woad_identity::users::group::{add_member, remove_member};
 use woad_identity::users::user::{self, Provenance, User, Users};
 use woad_identity::{Caller, DomainError, GroupId, RealmId, TxResult, UserId};
+use woad_ui::form_fields::ACTION_FIELD;
 
 use crate::groups::undo::{MembershipPeriods, load_memberships};
 
@@ -32,7 +33,7 @@ impl BulkActionKind {
 
     /// Parses the kind from a form.
     pub(crate) fn from_form(form: &Form) -> Option<Self> {
-        let name = form.get("act")?;
+        let name = form.get(ACTION_FIELD)?;
         Self::ALL.into_iter().find(|(_, known)| *known == name).map(|(kind, _)| kind)
     }
 
@@ -86,7 +87,7 @@ impl BulkAction {
         }
     }
 
-    /// Returns the action's argument, as forms carry it in the field named "about".
+    /// Returns the action's argument, as forms carry it in `ARGUMENT_FIELD`.
     pub(super) fn argument(self) -> String {
         match self {
             Self::Suspend | Self::Resume => String::new(),

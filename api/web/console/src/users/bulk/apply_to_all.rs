@@ -14,11 +14,13 @@ use woad_identity::text::to_single_line;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
+use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::i18n::Lang;
 
 use super::action::{ActionEffect, BulkAction, BulkActionKind};
 use super::confirm::{self, MessageKeys};
 use super::submit::{MAX_LISTED_NAMES, MAX_NAME_CHARS, ReturnTarget, confirmation_token};
+use super::{ARGUMENT_FIELD, USER_IDS_FIELD};
 use crate::groups::undo::{self, MembershipUndo};
 use crate::groups::{multiline_outcome, with_undo_fields};
 
@@ -198,10 +200,10 @@ impl BulkActionSummary {
             let ids: Vec<ResourceId> = self.changed.iter().map(|(id, _)| *id).collect();
             let users: Vec<String> = ids.iter().map(|id| UserId(*id).to_string()).collect();
             fields.extend([
-                ("act".to_owned(), undo.kind().name().to_owned()),
-                ("about".to_owned(), undo.argument()),
-                ("people".to_owned(), users.join(",")),
-                ("sure".to_owned(), confirmation_token(undo.kind(), &ids)),
+                (ACTION_FIELD.to_owned(), undo.kind().name().to_owned()),
+                (ARGUMENT_FIELD.to_owned(), undo.argument()),
+                (USER_IDS_FIELD.to_owned(), users.join(",")),
+                (CONFIRMATION_FIELD.to_owned(), confirmation_token(undo.kind(), &ids)),
             ]);
         }
         let fields: Vec<(&str, &str)> = fields.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();

@@ -8,11 +8,13 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::html::{isolate, message_with_html, plain};
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
 
+use super::ARGUMENT_FIELD;
 use super::action::BulkActionKind;
 use super::submit::{BulkTargets, MAX_LISTED_NAMES, ReturnTarget, UserSelection};
 
@@ -136,17 +138,20 @@ pub(super) async fn render(request: &AuthenticatedRequest, prompt: BulkPrompt) -
     let mut paragraphs: Vec<Safe<String>> = prompt.progress.iter().map(|line| plain(line)).collect();
     if !prompt.progress.is_empty() {
         paragraphs.push(plain(&lang.text("users-ask-left")));
-    } else if request.form().has("sure") && prompt.errors.is_empty() {
+    } else if request.form().has(CONFIRMATION_FIELD) && prompt.errors.is_empty() {
         paragraphs.push(plain(&lang.text("users-ask-changed")));
     }
     paragraphs.extend(describe_selection(lang, &prompt));
     paragraphs.extend(describe_effects(request, &prompt).await?.iter().map(|line| plain(line)));
-    let mut fields = vec![("act".to_owned(), prompt.kind.name().to_owned())];
+    let mut fields = vec![(ACTION_FIELD.to_owned(), prompt.kind.name().to_owned())];
     fields.extend(prompt.selection.fields());
     fields.extend(prompt.return_target.fields());
     fields.extend(prompt.after.map(|id| ("from".to_owned(), id.to_string())));
     fields.extend(
-        prompt.argument.map(|argument| ("about".to_owned(), argument)).filter(|(_, argument)| !argument.is_empty()),
+        prompt
+            .argument
+            .map(|argument| (ARGUMENT_FIELD.to_owned(), argument))
+            .filter(|(_, argument)| !argument.is_empty()),
     );
     let page = ConfirmationPrompt {
         title: format_for_users(lang, title_keys(prompt.kind), &prompt.targets.names, count),

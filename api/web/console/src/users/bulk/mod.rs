@@ -8,3 +8,10 @@ mod submit;
 pub(super) use action::BulkActionKind;
 pub(super) use confirm::label_key;
 pub(super) use submit::submit;
+
+/// The form field with the comma-separated IDs of the selected users.
+pub(super) const USER_IDS_FIELD: &str = "people";
+/// The form field with the ID of the user whose page the browser returns to.
+pub(super) const RETURN_TO_USER_FIELD: &str = "page";
+/// The form field with the action's argument.
+pub(super) const ARGUMENT_FIELD: &str = "about";

@@ -25,6 +25,7 @@ use woad_ui::input::FormInput;
 use super::action::{BulkAction, BulkActionKind};
 use super::apply_to_all::{apply_to_all, undo_memberships};
 use super::confirm::{self, BulkPrompt};
+use super::{ARGUMENT_FIELD, RETURN_TO_USER_FIELD, USER_IDS_FIELD};
 use crate::groups::picker::{self, GroupScope, GroupSelection};
 use crate::users::filter::UserFilter;
 
@@ -53,7 +54,7 @@ impl UserSelection {
             return Self::Matching(UserFilter::from_form(form));
         }
         let checked = form.parameters().iter().filter_map(|(name, _)| name.strip_prefix(USER_PREFIX));
-        let listed = form.get("people").unwrap_or_default().split(',');
+        let listed = form.get(USER_IDS_FIELD).unwrap_or_default().split(',');
         Self::Ids(checked.chain(listed).filter_map(|id| UserId::parse(id).ok()).map(|id| id.0).collect())
     }
 
@@ -62,7 +63,7 @@ impl UserSelection {
         match self {
             Self::Ids(ids) => {
                 let ids: Vec<String> = ids.iter().map(|id| UserId(*id).to_string()).collect();
-                vec![("people".to_owned(), ids.join(","))]
+                vec![(USER_IDS_FIELD.to_owned(), ids.join(","))]
             }
             Self::Matching(_) => vec![("all".to_owned(), "true".to_owned())],
         }
@@ -78,7 +79,10 @@ pub(super) struct ReturnTarget {
 
 impl ReturnTarget {
     fn from_form(form: &Form) -> Self {
-        Self { filter: UserFilter::from_form(form), user: form.get("page").and_then(|id| UserId::parse(id).ok()) }
+        Self {
+            filter: UserFilter::from_form(form),
+            user: form.get(RETURN_TO_USER_FIELD).and_then(|id| UserId::parse(id).ok()),
+        }
     }
 
     pub(super) fn href(&self) -> String {
@@ -87,7 +91,7 @@ impl ReturnTarget {
 
     pub(super) fn fields(&self) -> Vec<(String, String)> {
         let user = self.user.map(|id| id.to_string()).unwrap_or_default();
-        let pairs = self.filter.fields().into_iter().chain([("page", user.as_str())]);
+        let pairs = self.filter.fields().into_iter().chain([(RETURN_TO_USER_FIELD, user.as_str())]);
         pairs.filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
 }
@@ -158,7 +162,7 @@ async fn parse_action(
 ) -> Result<Result<BulkAction, FormErrors>, PageError> {
     let lang = request.lang();
     let form = request.form();
-    let argument = form.get("about");
+    let argument = form.get(ARGUMENT_FIELD);
     let group = argument.and_then(|id| GroupId::parse(id).ok());
     let with_group =
         if kind == BulkActionKind::AddToGroup { BulkAction::AddToGroup } else { BulkAction::RemoveFromGroup };
@@ -238,7 +242,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let action = match parse_action(&request, kind, confirmed).await? {
         Ok(action) if confirmed || (!request.is_redisplay() && !confirm::is_needed(kind, targets.ids.len())) => action,
         other => {
-            let argument = form.get("about").map(str::to_owned);
+            let argument = form.get(ARGUMENT_FIELD).map(str::to_owned);
             let inputs = if argument.is_some() { Vec::new() } else { build_inputs(&request, kind).await? };
             let errors = other.err().unwrap_or_default();
             let result = Vec::new();

@@ -1,6 +1,7 @@
 //! The actions that apply only to a single user.
 
 use woad_http::Form;
+use woad_ui::form_fields::ACTION_FIELD;
 
 macro_rules! steps {
     ($($(#[$about:meta])* $step:ident $name:literal,)+) => {
@@ -13,7 +14,7 @@ macro_rules! steps {
         impl UserAction {
             /// Parses the action from a form.
             pub(super) fn from_form(form: &Form) -> Option<Self> {
-                match form.get("act")? {
+                match form.get(ACTION_FIELD)? {
                     $($name => Some(Self::$step),)+
                     _ => None,
                 }

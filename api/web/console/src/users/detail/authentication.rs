@@ -58,7 +58,7 @@ pub(super) fn credentials_section(
     let link_button = |action: UserAction, key: &str| SectionButton::user_action(lang.text(key), id, action, &[]);
     let email_button = (can_edit && can_email).then(|| link_button(UserAction::EmailLink, "user-email-link"));
     let show_button = can_edit.then(|| link_button(UserAction::ShowLink, "user-show-link"));
-    let mut lines = vec![SectionRow {
+    let mut rows = vec![SectionRow {
         label: lang.text("account-password"),
         details: if has_password { Vec::new() } else { vec![lang.text(no_password)] },
         buttons: email_button.into_iter().chain(show_button).collect(),
@@ -110,11 +110,11 @@ pub(super) fn credentials_section(
             ..SectionRow::default()
         }
     };
-    lines.extend(factors_row(request, view, id)?);
-    lines.extend(row.certificates.iter().map(certificate_row));
-    lines.extend(row.ssh_keys.iter().map(ssh_key_row));
-    lines.extend(row.linked.iter().map(identity_row));
-    Ok(UserSection::new(lang, "signing-in", "user-signing-in", lines))
+    rows.extend(factors_row(request, view, id)?);
+    rows.extend(row.certificates.iter().map(certificate_row));
+    rows.extend(row.ssh_keys.iter().map(ssh_key_row));
+    rows.extend(row.linked.iter().map(identity_row));
+    Ok(UserSection::new(lang, "signing-in", "user-signing-in", rows))
 }
 
 /// Builds the row for the user's sessions. Returns `None` if there is no session or sign-in to show, or the caller may
@@ -155,7 +155,7 @@ pub(super) fn clients_section(
 ) -> Result<UserSection, AbortError> {
     let lang = request.lang();
     let id = user.id();
-    let mut lines = Vec::new();
+    let mut rows = Vec::new();
     if request.has_permission(view, Permission::ReadOwned(id))? {
         let reader = request.authorize_read(view, Permission::ReadOwned(id))?;
         let can_act = is_allowed(request, view, Permission::ManageSessions(id))?;
@@ -168,7 +168,7 @@ pub(super) fn clients_section(
             let revoke =
                 || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
             let since = time_format::format_date(lang, access.granted_ms).text;
-            lines.push(SectionRow {
+            rows.push(SectionRow {
                 href: client_href(client),
                 details: vec![lang.with("user-access-since", "day", since)],
                 buttons: can_act.then(revoke).into_iter().collect(),
@@ -177,7 +177,7 @@ pub(super) fn clients_section(
         }
         for client in reader.owned_clients(id)? {
             let Some(client) = reader.client(&client)? else { continue };
-            lines.push(SectionRow {
+            rows.push(SectionRow {
                 label: client_summary::display_name(&client).to_owned(),
                 href: client_href(client.client_id()),
                 details: vec![lang.text("user-application-own")],
@@ -185,5 +185,5 @@ pub(super) fn clients_section(
             });
         }
     }
-    Ok(UserSection::new(lang, "applications", "user-applications", lines))
+    Ok(UserSection::new(lang, "applications", "user-applications", rows))
 }

@@ -8,6 +8,7 @@ use woad_identity::users::user::{LinkedIdentity, Users};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::form_fields::{CONFIRMATION_FIELD, PRESERVED_FIELD, SUBMITTER_FIELD};
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
@@ -136,7 +137,7 @@ fn role_input(lang: Lang) -> FormInput {
 async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Result<Vec<FormInput>, PageError> {
     let lang = request.lang();
     let date_input =
-        |key, hint| make_optional(FormInput { max_length: 32, ..text_input(lang, DAY, key) }, lang.text(hint));
+        |key, hint_key| make_optional(FormInput { max_length: 32, ..text_input(lang, DAY, key) }, lang.text(hint_key));
     let mut form_inputs = match action {
         UserAction::AddCertificate => vec![
             make_optional(
@@ -236,7 +237,8 @@ pub(super) async fn build(
     let lines = counts.iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.with(key, "count", *count));
     let action_inputs = build_inputs(request, action).await?;
     let is_typed = |name: &str| {
-        ["csrf", "sure", "by", "kept"].contains(&name) || action_inputs.iter().any(|input| input.id == name)
+        ["csrf", CONFIRMATION_FIELD, SUBMITTER_FIELD, PRESERVED_FIELD].contains(&name)
+            || action_inputs.iter().any(|input| input.id == name)
     };
     let fields = request.form().parameters().iter().filter(|(name, _)| !is_typed(name)).cloned().collect();
     Ok(Some(ConfirmationPrompt {

@@ -36,7 +36,7 @@ pub(super) fn groups_section(
         access::check_permissions(view, request.realm(), &request.caller, &permissions)
     };
     let allowed = check(Permission::ReadGroup)?.into_iter().zip(check(Permission::ManageGroup)?);
-    let mut lines = Vec::new();
+    let mut rows = Vec::new();
     let are_few = memberships.len() <= MAX_GROUPS_WITH_BUTTONS;
     for ((name, group, row), (_, can_manage)) in memberships.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read)
     {
@@ -52,14 +52,14 @@ pub(super) fn groups_section(
                 &group.to_string(),
             )
         };
-        lines.push(SectionRow {
+        rows.push(SectionRow {
             label: name.clone(),
             href: Some(format!("/groups/{group}")),
             details: from.into_iter().chain(until).collect(),
             buttons: (can_manage && are_few).then(leave_button).into_iter().collect(),
         });
     }
-    let mut section = UserSection::new(lang, "groups", "user-groups", lines);
+    let mut section = UserSection::new(lang, "groups", "user-groups", rows);
     section.empty_message = lang.text("user-groups-none");
     if request.has_permission(view, Permission::CreateSubgroups)? {
         section.buttons.push(SectionButton::bulk_action(lang.text("users-join"), id, BulkActionKind::AddToGroup, ""));
@@ -82,7 +82,7 @@ pub(super) fn roles_section(
     let id = user.id();
     let reader = request.authorize_read(view, Permission::ReadAccount(id))?;
     let is_administrator = request.has_permission(view, Permission::Administer)?;
-    let mut lines = Vec::new();
+    let mut rows = Vec::new();
     for assignment in reader.user_roles(user)? {
         let group_name =
             assignment.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
@@ -97,7 +97,7 @@ pub(super) fn roles_section(
             let label = lang.with("user-revoke-role", "role", item_label.as_str());
             SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &assignment.role.to_string())])
         };
-        lines.push(SectionRow {
+        rows.push(SectionRow {
             buttons: (is_administrator && is_direct).then(revoke).into_iter().collect(),
             details: via_group_name
                 .map(|group| lang.with("user-role-by", "group", group))
@@ -108,5 +108,5 @@ pub(super) fn roles_section(
             label: item_label,
         });
     }
-    Ok(UserSection::new(lang, "roles", "user-roles", lines))
+    Ok(UserSection::new(lang, "roles", "user-roles", rows))
 }

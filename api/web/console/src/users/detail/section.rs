@@ -1,11 +1,12 @@
 //! The building blocks of a user's page: sections, rows and buttons.
 
 use woad_identity::UserId;
+use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::i18n::Lang;
 
 use super::action::UserAction;
 use super::href;
-use crate::users::bulk::BulkActionKind;
+use crate::users::bulk::{ARGUMENT_FIELD, BulkActionKind, RETURN_TO_USER_FIELD, USER_IDS_FIELD};
 
 /// A section with more rows than this is collapsed, to keep the rest of the page within reach.
 const MAX_EXPANDED_ROWS: usize = 12;
@@ -21,17 +22,21 @@ impl SectionButton {
     /// Builds a button that applies a bulk action to this user only.
     pub(super) fn bulk_action(label: String, id: UserId, kind: BulkActionKind, argument: &str) -> Self {
         let user_id = id.to_string();
-        let fields =
-            [("act", kind.name()), ("people", user_id.as_str()), ("page", user_id.as_str()), ("about", argument)]
-                .into_iter()
-                .filter(|(_, value)| !value.is_empty())
-                .map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let fields = [
+            (ACTION_FIELD, kind.name()),
+            (USER_IDS_FIELD, user_id.as_str()),
+            (RETURN_TO_USER_FIELD, user_id.as_str()),
+            (ARGUMENT_FIELD, argument),
+        ]
+        .into_iter()
+        .filter(|(_, value)| !value.is_empty())
+        .map(|(name, value)| (name.to_owned(), value.to_owned()));
         Self { text: label, action: "/people".to_owned(), fields: fields.collect() }
     }
 
     /// Builds a button for an action that exists only for a single user.
     pub(super) fn user_action(label: String, id: UserId, action: UserAction, fields: &[(&str, &str)]) -> Self {
-        let pairs = [("act", action.name())].into_iter().chain(fields.iter().copied());
+        let pairs = [(ACTION_FIELD, action.name())].into_iter().chain(fields.iter().copied());
         let fields = pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
         Self { text: label, action: href(id), fields }
     }
@@ -52,7 +57,7 @@ pub(super) struct UserSection {
     /// The HTML ID of the heading.
     pub(super) id: &'static str,
     pub(super) title: String,
-    pub(super) lines: Vec<SectionRow>,
+    pub(super) rows: Vec<SectionRow>,
     /// The text shown in place of the rows until they are expanded; `None` if the section is not collapsed.
     pub(super) collapsed_summary: Option<String>,
     /// The text shown if there are no rows.
@@ -61,11 +66,11 @@ pub(super) struct UserSection {
 }
 
 impl UserSection {
-    pub(super) fn new(lang: Lang, id: &'static str, title: &str, lines: Vec<SectionRow>) -> Self {
+    pub(super) fn new(lang: Lang, id: &'static str, title_key: &str, rows: Vec<SectionRow>) -> Self {
         Self {
             id,
-            title: lang.text(title),
-            lines,
+            title: lang.text(title_key),
+            rows,
             collapsed_summary: None,
             empty_message: String::new(),
             buttons: Vec::new(),
@@ -74,7 +79,7 @@ impl UserSection {
 
     /// Collapses the section if it is long.
     pub(super) fn collapse(self, lang: Lang) -> Self {
-        let count = self.lines.len();
+        let count = self.rows.len();
         Self {
             collapsed_summary: (count > MAX_EXPANDED_ROWS).then(|| lang.with("user-folded", "count", count)),
             ..self
@@ -83,6 +88,6 @@ impl UserSection {
 
     /// Returns whether the section has nothing to show.
     pub(super) fn is_empty(&self) -> bool {
-        self.lines.is_empty() && self.empty_message.is_empty() && self.buttons.is_empty()
+        self.rows.is_empty() && self.empty_message.is_empty() && self.buttons.is_empty()
     }
 }

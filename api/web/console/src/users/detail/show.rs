@@ -101,7 +101,7 @@ fn build_page(
     // Group managers select users by name and may see nothing else about them.
     if can_read {
         let mut identities = authentication::credentials_section(request, view, user)?;
-        identities.lines.extend(authentication::sessions_row(request, view, user)?);
+        identities.rows.extend(authentication::sessions_row(request, view, user)?);
         sections.extend([identities, authentication::clients_section(request, view, user)?]);
         sections.push(groups::roles_section(request, view, user)?);
         sections.extend(account::attribute_sections(request, view, user)?);

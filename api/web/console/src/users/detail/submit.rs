@@ -24,6 +24,7 @@ use woad_ui::error::PageError;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::i18n::Lang;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
@@ -227,7 +228,12 @@ async fn update_attribute_or_label(
     };
     let (undo_action, value) = before.map_or((remove, ""), |value| (set, value.as_str()));
     let confirmation = confirm::confirmation_token(undo_action, &[]);
-    let fields = [("act", undo_action.name()), (NAME, name.as_str()), (VALUE, value), ("sure", confirmation.as_str())];
+    let fields = [
+        (ACTION_FIELD, undo_action.name()),
+        (NAME, name.as_str()),
+        (VALUE, value),
+        (CONFIRMATION_FIELD, confirmation.as_str()),
+    ];
     Ok(Ok(FlashMessage::success(lang.text("user-done-note")).with_undo(href(id), &fields)))
 }
 

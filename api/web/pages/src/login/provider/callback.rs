@@ -50,15 +50,16 @@ pub(crate) async fn indigo_callback(services: Services, call: PageCall) -> Resul
     Ok(redirect.unwrap_or_else(|| page::see_other("/login")))
 }
 
+/// Logs and counts a failed sign-in, and redirects to the sign-in page. The user sees `failure`; `log_detail` is only
+/// logged.
 pub(crate) fn reject(
     page_request: &PageRequest,
     source: &SourceConfig,
     continuation: &str,
     failure: ProviderFailureReason,
-    reason: &dyn Display,
+    log_detail: &dyn Display,
 ) -> Response {
-    let manager = &source.id;
-    tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %manager, %reason, "sign-in at an identity provider rejected");
+    tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", manager = %source.id, reason = %log_detail, "sign-in at an identity provider rejected");
     if failure == ProviderFailureReason::Unavailable {
         page_request.services.metrics.record_sign_in(SignInOutcome::Unavailable);
     } else {
@@ -108,10 +109,10 @@ async fn sign_in_user(
 
 async fn process_response(
     page_request: &PageRequest,
-    remote: &SourceConnector,
+    connector: &SourceConnector,
     login_state: &UpstreamLoginState,
 ) -> Result<Response, PageError> {
-    let source = remote.source();
+    let source = connector.source();
     let query = &page_request.call.query;
     let realm = &page_request.call.realm;
     let path = page_request.call.parts.uri.path();
@@ -136,13 +137,13 @@ async fn process_response(
         source,
         login_state,
         continuation,
-        handle_callback(&source_context, remote, &realm.row, login_state, callback_params, code).await,
+        handle_callback(&source_context, connector, &realm.row, login_state, callback_params, code).await,
     )
     .await
 }
 
-/// Completes the return from a provider: creates a session, or redirects to registration or to the reason for the
-/// failure.
+/// Completes a sign-in at an identity provider: creates a session, redirects an unlinked identity to linking or
+/// registration, or redirects to the sign-in page with an error.
 pub(crate) async fn complete_sign_in(
     page_request: &PageRequest,
     source: &SourceConfig,
@@ -199,7 +200,8 @@ pub(crate) async fn load_login_state(
         else {
             return Ok(None);
         };
-        Ok(SourceConnector::get(&page_request.services, view, realm, &source.id)?.map(|remote| (login_state, remote)))
+        Ok(SourceConnector::get(&page_request.services, view, realm, &source.id)?
+            .map(|connector| (login_state, connector)))
     };
     page_request.view(Freshness::Linearizable, load).await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))
 }
@@ -213,6 +215,6 @@ pub(crate) fn clear_login_state(mut response: Response) -> Response {
 /// Handles the callback. A response is valid only in the browser that started the sign-in, and only once.
 pub(crate) async fn callback_get(services: Services, call: PageCall) -> Result<Response, PageError> {
     let page_request = PageRequest::new(services, call);
-    let (login_state, remote) = load_login_state(&page_request, SourceKind::is_oauth).await?;
-    Ok(clear_login_state(Box::pin(process_response(&page_request, &remote, &login_state)).await?))
+    let (login_state, connector) = load_login_state(&page_request, SourceKind::is_oauth).await?;
+    Ok(clear_login_state(Box::pin(process_response(&page_request, &connector, &login_state)).await?))
 }

@@ -46,21 +46,23 @@ pub(crate) fn list_buttons(
     let is_visible = |source: &SourceConfig| {
         source.kind.is_provider() && (source.is_on(setting::BUTTON) || first == Some(source.id.as_str()))
     };
-    let build_button = |remote: &Arc<SourceConnector>| {
-        let source = remote.source();
+    let build_button = |connector: &Arc<SourceConnector>| {
+        let source = connector.source();
         let lang = page_request.lang;
         let (key, parameter) = continuation
             .map_or(("provider-link", (LINK, "true")), |continuation| ("provider-sign-in", ("continue", continuation)));
         ProviderButton {
             href: urls::build(&start_path(source), &[parameter]),
             text: lang.with(key, "provider", source.display_name()),
-            warning: remote.is_probably_down().then(|| lang.with("provider-down", "provider", source.display_name())),
+            warning: connector
+                .is_probably_down()
+                .then(|| lang.with("provider-down", "provider", source.display_name())),
         }
     };
-    let mut remotes =
+    let mut connectors =
         SourceConnector::list_enabled(&page_request.services, read, &page_request.call.realm.key, is_visible)?;
-    remotes.sort_by_key(|remote| first != Some(remote.source().id.as_str()));
-    Ok(remotes.iter().map(build_button).collect())
+    connectors.sort_by_key(|connector| first != Some(connector.source().id.as_str()));
+    Ok(connectors.iter().map(build_button).collect())
 }
 
 /// Returns a redirect to the provider with this issuer or entity ID, if there is one.
@@ -90,16 +92,16 @@ pub(crate) async fn start_sign_in(
     let continuation = page_request.call.query.get("continue").unwrap_or_default();
     let is_requested = |source: &SourceConfig| source.kind.is_provider() && source.id.as_str() == path.source;
     let load = |view: &View<'_>| {
-        let remote = SourceConnector::list_enabled(&page_request.services, view, &realm.key, is_requested)?.pop();
+        let connector = SourceConnector::list_enabled(&page_request.services, view, &realm.key, is_requested)?.pop();
         Ok((
-            remote,
+            connector,
             ReturnTarget::open(view, realm, continuation)?,
             page_request.session(view)?.is_some(),
             view.now().seconds(),
         ))
     };
-    let (remote, return_target, is_signed_in, now) = page_request.view(Freshness::Linearizable, load).await?;
-    let remote = remote.ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
+    let (connector, return_target, is_signed_in, now) = page_request.view(Freshness::Linearizable, load).await?;
+    let connector = connector.ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     if return_target.is_none() && !continuation.is_empty() {
         return Err(page_request.fail(PageErrorKind::Stale));
     }
@@ -109,19 +111,19 @@ pub(crate) async fn start_sign_in(
     };
     let reauthenticate_since = return_target.as_ref().is_some_and(needs_reauthentication).then_some(now);
     let login_state = UpstreamLoginState::new(
-        remote.source(),
+        connector.source(),
         &page_request.random()?,
         page_request.call.query.has(LINK),
         reauthenticate_since,
         continuation,
     );
-    let location = if remote.source().kind.is_oauth() {
-        let Ok(metadata) = remote.metadata().await else {
-            return Ok(ProviderFailureReason::Unavailable.redirect_to_login(remote.source(), continuation));
+    let location = if connector.source().kind.is_oauth() {
+        let Ok(metadata) = connector.metadata().await else {
+            return Ok(ProviderFailureReason::Unavailable.redirect_to_login(connector.source(), continuation));
         };
-        login_state.authorization_url(&realm.row, remote.source(), &metadata, continuation, now)
+        login_state.authorization_url(&realm.row, connector.source(), &metadata, continuation, now)
     } else {
-        crate::saml::sp::build_sign_in_url(&page_request, &remote, &login_state, continuation).await?
+        crate::saml::sp::build_sign_in_url(&page_request, &connector, &login_state, continuation).await?
     };
     let cookie_value = page_request.view(Freshness::Local, |view| login_state.to_cookie(view, &realm.key)).await?;
     let mut response = page::see_other(&location);

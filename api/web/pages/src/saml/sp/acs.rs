@@ -41,16 +41,17 @@ async fn verify_response(page_request: &PageRequest) -> Result<Result<VerifiedRe
         return Ok(Err(SamlError::Unsolicited.into()));
     };
     let load = |view: &View<'_>| {
-        let remote = SourceConnector::get(&page_request.services, view, &realm.key, &source_id)?
+        let connector = SourceConnector::get(&page_request.services, view, &realm.key, &source_id)?
             .filter(|item| item.source().is_on(setting::ENABLED));
-        let idp = remote.as_ref().map(|remote| idps::find(view, remote.source(), &received.issuer())).transpose()?;
-        Ok((remote.zip(idp.flatten()), view.now().0 / 1000))
+        let idp =
+            connector.as_ref().map(|connector| idps::find(view, connector.source(), &received.issuer())).transpose()?;
+        Ok((connector.zip(idp.flatten()), view.now().0 / 1000))
     };
     // Read linearizably: a key that was removed from the metadata must not be accepted by a lagging replica.
-    let (Some((remote, idp)), now) = page_request.view(Freshness::Linearizable, load).await? else {
+    let (Some((connector, idp)), now) = page_request.view(Freshness::Linearizable, load).await? else {
         return Ok(Err(SamlMessageError::UnknownIssuer));
     };
-    let Some(service_provider) = remote.service_provider(&realm.row) else {
+    let Some(service_provider) = connector.service_provider(&realm.row) else {
         return Ok(Err(SamlMessageError::UnknownIssuer));
     };
     let assertion = service_provider.verify_response(&received, &idp, now);
@@ -78,10 +79,10 @@ pub(crate) async fn acs_post(services: Services, call: UploadCall) -> Result<Res
 
 async fn consume_response(
     page_request: &PageRequest,
-    remote: &SourceConnector,
+    connector: &SourceConnector,
     login_state: &UpstreamLoginState,
 ) -> Result<Response, PageError> {
-    let source = remote.source();
+    let source = connector.source();
     let realm = &page_request.call.realm;
     let query = &page_request.call.query;
     let Some(token) = query.get(RESPONSE_PARAM).and_then(TokenHash::from_presented) else {
@@ -100,7 +101,7 @@ async fn consume_response(
         .ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
     let outcome = saml_sp::handle_response(
         &SourceRequestContext::anonymous(&page_request.services, &page_request.call.context),
-        remote,
+        connector,
         &realm.row,
         login_state,
         &verified,
@@ -125,6 +126,6 @@ pub(crate) async fn acs_get(services: Services, call: PageCall) -> Result<Respon
     if page_request.call.cookie(cookie::UPSTREAM_LOGIN).is_none() {
         return reject(&page_request, &SamlMessageError::WrongBrowser, true).await;
     }
-    let (login_state, remote) = load_login_state(&page_request, |kind| kind == SourceKind::Saml).await?;
-    Ok(clear_login_state(Box::pin(consume_response(&page_request, &remote, &login_state)).await?))
+    let (login_state, connector) = load_login_state(&page_request, |kind| kind == SourceKind::Saml).await?;
+    Ok(clear_login_state(Box::pin(consume_response(&page_request, &connector, &login_state)).await?))
 }

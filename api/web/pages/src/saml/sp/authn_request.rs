@@ -23,11 +23,11 @@ pub(super) const IDP: &str = "idp";
 /// page.
 pub(crate) async fn build_sign_in_url(
     page_request: &PageRequest,
-    remote: &SourceConnector,
+    connector: &SourceConnector,
     login_state: &UpstreamLoginState,
     continuation: &str,
 ) -> Result<String, PageError> {
-    let source = remote.source();
+    let source = connector.source();
     let query = &page_request.call.query;
     let load = |view: &View<'_>| {
         let idp = match query.get(IDP) {
@@ -37,7 +37,7 @@ pub(crate) async fn build_sign_in_url(
         Ok((idp, view.now().0 / 1000))
     };
     let (idp, now) = page_request.view(Freshness::Local, load).await?;
-    let Some((idp, service_provider)) = idp.zip(remote.service_provider(&page_request.call.realm.row)) else {
+    let Some((idp, service_provider)) = idp.zip(connector.service_provider(&page_request.call.realm.row)) else {
         let parameters = [("continue", continuation), (LINK, query.get(LINK).unwrap_or_default())];
         let discovery_redirect =
             page::see_other(&urls::build(&format!("{}/institutes", start_path(source)), &parameters));
@@ -68,9 +68,8 @@ pub(crate) async fn indigo_login(services: Services, call: PageCall) -> Result<R
     let page_request = PageRequest::new(services, call);
     let load = |view: &View<'_>| {
         let hinted = redirect_to_hinted(&page_request, view, page_request.call.query.get(IDP).unwrap_or_default(), "")?;
-        Ok(hinted
-            .or(super::find_source(&page_request, None, view)?
-                .map(|remote| page::see_other(&start_path(remote.source())))))
+        Ok(hinted.or(super::find_source(&page_request, None, view)?
+            .map(|connector| page::see_other(&start_path(connector.source())))))
     };
     page_request.view(Freshness::Local, load).await?.ok_or_else(|| page_request.fail(PageErrorKind::NotFound))
 }

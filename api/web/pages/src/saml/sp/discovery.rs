@@ -65,15 +65,15 @@ async fn load_index(
     page_request: &PageRequest,
     path: Option<&SourcePath>,
 ) -> Result<(Arc<SourceConnector>, Arc<IdpSearchIndex>), PageError> {
-    let remote = page_request.view(Freshness::Local, |view| super::find_source(page_request, path, view)).await?;
-    let remote = remote
+    let connector = page_request.view(Freshness::Local, |view| super::find_source(page_request, path, view)).await?;
+    let connector = connector
         .filter(|entry| entry.source().is_on(setting::ENABLED))
         .ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
-    let search = remote
+    let search = connector
         .idp_index(&SourceRequestContext::anonymous(&page_request.services, &page_request.call.context))
         .await
         .map_err(|error| page_request.unavailable(error))?;
-    Ok((remote, search))
+    Ok((connector, search))
 }
 
 /// Handles `GET /login/with/{id}/institutes`. The page's script requests the same page as the user types.
@@ -85,9 +85,9 @@ pub(crate) async fn show_discovery(
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);
-    let (remote, search) = load_index(&page_request, Some(&path)).await?;
+    let (connector, search) = load_index(&page_request, Some(&path)).await?;
     let lang = page_request.lang;
-    let source = remote.source();
+    let source = connector.source();
     let param = |name: &str| page_request.call.query.get(name).unwrap_or_default();
     let continuation = param("continue");
     let search_text = param("search").trim();

@@ -36,26 +36,27 @@ pub(crate) async fn redirect_to_idp_logout(
     let wants_logout =
         |source: &SourceConfig| source.id.as_str() == idp_session.source && source.is_on(setting::SINGLE_LOGOUT);
     let load = |view: &View<'_>| {
-        let Some(remote) = SourceConnector::list_enabled(&page_request.services, view, &realm.key, wants_logout)?.pop()
+        let Some(connector) =
+            SourceConnector::list_enabled(&page_request.services, view, &realm.key, wants_logout)?.pop()
         else {
             return Ok(None);
         };
-        let Some(idp) = idps::find(view, remote.source(), &idp_session.idp_entity_id)? else { return Ok(None) };
+        let Some(idp) = idps::find(view, connector.source(), &idp_session.idp_entity_id)? else { return Ok(None) };
         let cookie_value = continuation::sign(view, &realm.key, ContinuationKind::PostLogoutRedirect, next.as_bytes())?;
-        Ok(Some((remote, idp, cookie_value, view.now().0 / 1000)))
+        Ok(Some((connector, idp, cookie_value, view.now().0 / 1000)))
     };
-    let Some((remote, idp, cookie_value, now)) = page_request.view(Freshness::Local, load).await? else {
+    let Some((connector, idp, cookie_value, now)) = page_request.view(Freshness::Local, load).await? else {
         return Ok(None);
     };
-    let url = remote.service_provider(&realm.row).and_then(|service_provider| {
+    let url = connector.service_provider(&realm.row).and_then(|service_provider| {
         saml_sp::logout::build_request_url(&service_provider, &idp, idp_session, &id, now)
     });
     let Some(url) = url else { return Ok(None) };
     let listed = IdpSummary::from_idp(&idp);
-    let name = if remote.source().is_on(setting::FEDERATION) {
+    let name = if connector.source().is_on(setting::FEDERATION) {
         listed.name(page_request.lang.tag())
     } else {
-        remote.source().display_name()
+        connector.source().display_name()
     };
     render_external_logout(page_request, name, url, &cookie_value).await.map(Some)
 }
@@ -71,15 +72,16 @@ async fn execute_logout_request(
         let mut candidates = Vec::new();
         for (source, idp) in idps::find_in_all_sources(view, &realm.key, &received.issuer())? {
             candidates.extend(
-                SourceConnector::get(&page_request.services, view, &realm.key, &source.id)?.map(|remote| (remote, idp)),
+                SourceConnector::get(&page_request.services, view, &realm.key, &source.id)?
+                    .map(|connector| (connector, idp)),
             );
         }
         Ok((candidates, view.now().0 / 1000))
     };
     let (candidates, now) = page_request.view(Freshness::Linearizable, load).await?;
     let mut rejection = SamlMessageError::UnknownIssuer;
-    for (remote, idp) in &candidates {
-        let Some(service_provider) = remote.service_provider(&realm.row) else { continue };
+    for (connector, idp) in &candidates {
+        let Some(service_provider) = connector.service_provider(&realm.row) else { continue };
         let request = match service_provider.single_logout(idp).verify_request(received, now) {
             Ok(request) => request,
             Err(error) => {
@@ -89,7 +91,7 @@ async fn execute_logout_request(
         };
         let caller = page_request.call.caller(None);
         if !page_request
-            .transact(|tx| saml_sp::logout::terminate_sessions(tx, remote.source(), idp, &request, &caller))
+            .transact(|tx| saml_sp::logout::terminate_sessions(tx, connector.source(), idp, &request, &caller))
             .await?
         {
             return Ok(Err(SamlMessageError::Replayed));

@@ -27,10 +27,10 @@ pub(crate) async fn default_metadata(services: Services, call: PageCall) -> Resu
 
 /// Serves the metadata, even for an identity source that is not enabled yet, since it has to be registered first.
 async fn serve(page_request: &PageRequest, path: Option<&SourcePath>) -> Result<Response, PageError> {
-    let remote =
+    let connector =
         page_request.view(Freshness::Linearizable, |view| super::find_source(page_request, path, view)).await?;
     let realm = &page_request.call.realm;
-    let document = remote.and_then(|remote| remote.sp_metadata(&realm.row, &layout::organisation_name(realm)));
+    let document = connector.and_then(|connector| connector.sp_metadata(&realm.row, &layout::organisation_name(realm)));
     let document = document.ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())
 }

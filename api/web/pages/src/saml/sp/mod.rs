@@ -41,8 +41,8 @@ fn find_source(
         Some(path) => SourceId::parse(&path.source).ok(),
         None => saml_sp::find_oldest_source(read, realm)?,
     };
-    let remote = id.map(|id| SourceConnector::get(&page_request.services, read, realm, &id)).transpose()?.flatten();
-    Ok(remote.filter(|remote| remote.source().kind == SourceKind::Saml))
+    let connector = id.map(|id| SourceConnector::get(&page_request.services, read, realm, &id)).transpose()?.flatten();
+    Ok(connector.filter(|connector| connector.source().kind == SourceKind::Saml))
 }
 
 /// The reason why a message from a SAML IdP is rejected.
