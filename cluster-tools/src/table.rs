@@ -121,6 +121,8 @@ pub(crate) fn format_cell(object: &Value, name: &str) -> String {
         "grace_ms" => number.and_then(|ms| format_duration(ms / 1000)),
         "disk_free" => number.map(format_bytes),
         "created_at" => number.and_then(format_timestamp),
+        // The API uses zero for "never".
+        name if name.ends_with("_ms") && number == Some(0) => Some(PLACEHOLDER.to_owned()),
         name if name.ends_with("_ms") => number.and_then(format_timestamp),
         "default_max_age" => number.and_then(format_duration),
         name if name.ends_with("_seconds") => number.and_then(format_duration),

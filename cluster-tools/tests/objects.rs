@@ -172,7 +172,10 @@ fn exchange_update_keeps_the_fields_that_are_not_given() {
     for (options, expected) in [
         ("--to b", json!({"description": "d", "rule": "PERMIT", "from": "a", "to": "b", "scopes": scopes})),
         ("--from-any --description=", json!({"description": "", "rule": "PERMIT", "to_scope": "s", "scopes": scopes})),
-        ("--to-any --scope openid", json!({"description": "d", "rule": "PERMIT", "from": "a", "scopes": openid})),
+        (
+            "--to-any --scope openid --scope openid",
+            json!({"description": "d", "rule": "PERMIT", "from": "a", "scopes": openid}),
+        ),
         ("--rule deny --all-scopes", json!({"description": "d", "rule": "DENY", "from": "a", "to_scope": "s"})),
     ] {
         let node = FakeNode::with_responses(&[EXCHANGE_POLICIES, (200, r#"{"client_id":"b"}"#)]);
@@ -182,7 +185,7 @@ fn exchange_update_keeps_the_fields_that_are_not_given() {
     }
     let node = FakeNode::with_responses(&[EXCHANGE_POLICIES]);
     let (code, text) = run(&node, "exchange update 1 --rule deny");
-    assert!(code == 2 && text.contains("add --all-scopes") && methods(&node) == "GET", "{text}");
+    assert!(code == 2 && text.contains("pass --all-scopes") && methods(&node) == "GET", "{text}");
 }
 
 #[test]
@@ -200,7 +203,8 @@ fn list_prints_only_that_part_of_a_user_or_source() {
         "labels":[{"prefix":"hr","name":"status","value":"ok"}],
         "certificates":[{"subject":"CN=a","issuer":"CN=b","label":"laptop","primary":true}],
         "ssh_keys":[{"fingerprint":"abc","label":"desk","primary":true}],
-        "linked":[{"kind":"oidc","issuer":"https://idp","subject":"42"}],"keys":[{"id":"1a2b"}]}"#;
+        "linked":[{"kind":"oidc","issuer":"https://idp","subject":"42"}],
+        "keys":[{"id":"1a2b","ends_ms":0,"used_ms":0}]}"#;
     let object: Value = serde_json::from_str(OBJECT).unwrap();
     for (noun, field, row) in [
         ("user attribute", "attributes", "shell zsh"),
@@ -208,7 +212,7 @@ fn list_prints_only_that_part_of_a_user_or_source() {
         ("user certificate", "certificates", "CN=a CN=b laptop"),
         ("user ssh-key", "ssh_keys", "abc desk"),
         ("user link-identity", "linked", "oidc https://idp 42"),
-        ("source key", "keys", "1a2b"),
+        ("source key", "keys", "1a2b - - -"),
     ] {
         let node = FakeNode::with_responses(&[(200, OBJECT)]);
         let (code, text) = run(&node, &format!("{noun} list x"));
@@ -229,7 +233,9 @@ fn usage_errors_say_what_to_do_and_send_nothing() {
         ("app-role update wiki/admin", "no changes specified"),
         ("organisation update acme", "no changes specified"),
         ("exchange update 1", "no changes specified"),
-        ("exchange update 1 --scope=", "--all-scopes"),
+        ("exchange update 1 --scope=", "at least one scope"),
+        ("exchange create --rule permit --scope=", "at least one scope"),
+        ("exchange update 1 --to=", "a value is required"),
         ("exchange update 1 --from a --from-any", "cannot be used with"),
     ] {
         let node = FakeNode::with_responses(&[EMPTY]);

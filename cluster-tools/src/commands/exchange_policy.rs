@@ -1,5 +1,8 @@
 //! `woadctl exchange`: manages token exchange policies.
 
+use std::collections::BTreeSet;
+
+use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Deserialize;
 use serde_json::Value;
@@ -92,7 +95,7 @@ pub(crate) struct ExchangePolicyArgs {
     #[arg(long, value_name = "SCOPE")]
     to_scope: Option<String>,
     /// Apply to this scope and the paths below it; can be repeated. Default: all scopes.
-    #[arg(long = "scope", value_name = "SCOPE", value_parser = parse_scopes)]
+    #[arg(long = "scope", value_name = "SCOPE", value_parser = parse_policy_scopes)]
     scopes: Vec<String>,
     /// Description of the policy.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
@@ -117,7 +120,7 @@ struct ExchangePolicyChanges {
     #[arg(long, value_enum, value_name = "RULE")]
     rule: Option<ExchangeRule>,
     /// Apply to tokens issued to this client.
-    #[arg(long, value_name = "CLIENT", group = "origin")]
+    #[arg(long, value_name = "CLIENT", group = "origin", value_parser = NonEmptyStringValueParser::new())]
     from: Option<String>,
     /// Apply to tokens issued to clients that may have this scope.
     #[arg(long, value_name = "SCOPE", group = "origin")]
@@ -126,7 +129,7 @@ struct ExchangePolicyChanges {
     #[arg(long, group = "origin")]
     from_any: bool,
     /// Apply to exchanges requested by this client.
-    #[arg(long, value_name = "CLIENT", group = "destination")]
+    #[arg(long, value_name = "CLIENT", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     to: Option<String>,
     /// Apply to exchanges requested by clients that may have this scope.
     #[arg(long, value_name = "SCOPE", group = "destination")]
@@ -135,7 +138,7 @@ struct ExchangePolicyChanges {
     #[arg(long, group = "destination")]
     to_any: bool,
     /// Apply to this scope and the paths below it; can be repeated. Replaces all existing scopes.
-    #[arg(long = "scope", value_name = "SCOPE", value_parser = parse_scopes)]
+    #[arg(long = "scope", value_name = "SCOPE", value_parser = parse_policy_scopes)]
     scopes: Vec<String>,
     /// Apply to all scopes.
     #[arg(long, conflicts_with = "scopes")]
@@ -185,14 +188,20 @@ pub(crate) struct DeleteExchangePolicyArgs {
     confirmation: ConfirmationArgs,
 }
 
-/// Returns a permit rule for each scope. One argument may contain several scopes.
+/// Rejects an empty list, as from an unset shell variable: a policy without scopes permits all of them.
+fn parse_policy_scopes(text: &str) -> Result<String, String> {
+    if text.trim().is_empty() { Err("expected at least one scope".to_owned()) } else { parse_scopes(text) }
+}
+
+/// Returns a permit rule for each distinct scope. One argument may contain several scopes.
 fn to_scope_rules(scopes: &[String]) -> Vec<ExchangeScopeRule> {
     let to_rule = |scope: &str| ExchangeScopeRule {
         rule: "PERMIT".to_owned(),
         matching: if scope.contains(":/") { "PATH" } else { "EQ" }.to_owned(),
         scope: scope.to_owned(),
     };
-    scopes.iter().flat_map(|word| word.split_whitespace()).map(to_rule).collect()
+    let mut seen = BTreeSet::new();
+    scopes.iter().flat_map(|word| word.split_whitespace()).filter(|scope| seen.insert(*scope)).map(to_rule).collect()
 }
 
 fn format_client_selector(policy: &Value, client: &str, scope: &str) -> String {
@@ -279,20 +288,20 @@ async fn update(operator: &OperatorContext, args: UpdateExchangePolicyArgs) -> R
     if changes == ExchangePolicyChanges::default() {
         return Err(empty_update_error("exchange update"));
     }
-    // Without scope rules a policy permits all scopes, which an unset shell variable must not cause.
-    if changes.scopes.iter().any(|scopes| scopes.trim().is_empty()) {
-        return Err(CliError::Usage("--scope is empty; to apply to all scopes, pass --all-scopes".to_owned()));
-    }
     let StoredExchangePolicy { revision, mut policy } =
         serde_json::from_value(fetch(operator, &realm, id).await?).map_err(|_| CliError::InvalidResponse)?;
-    if changes.rule == Some(ExchangeRule::Deny) && !changes.all_scopes && !policy.scopes.is_empty() {
-        return Err(CliError::Usage("a policy that denies applies to all scopes; add --all-scopes".to_owned()));
-    }
     // A stored ID is never looked up by name: if its client was deleted, it could match another client's name.
     for client in [&mut changes.from, &mut changes.to].into_iter().flatten() {
         *client = resolve_client_id(operator, &realm, client).await?;
     }
     changes.apply_to(&mut policy);
+    if policy.rule == ExchangeRule::Deny.api_name() && !policy.scopes.is_empty() {
+        return Err(CliError::Usage(
+            "a policy that denies applies to all scopes: pass --all-scopes instead of --scope, or keep the rule permit \
+             and list only the permitted scopes"
+                .to_owned(),
+        ));
+    }
     let call = ApiCall::with_body(&REPLACE, &[&realm, &id.to_string()], &policy).if_revision(revision);
     operator.call_and_show(call, render_policy).await
 }
