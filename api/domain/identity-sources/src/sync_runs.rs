@@ -133,7 +133,7 @@ impl ClassifiedError for SyncRequestError {
 }
 
 /// Requests a full run that may suspend `approved_suspensions` users, even if that exceeds the usual limit. Returns the
-/// value that [`SyncState::answered`] reaches when the run has finished.
+/// value that [`SyncState::completed_runs`] reaches when the run has finished.
 ///
 /// # Errors
 /// Inner error: see [`SyncRequestError`]; nothing is written in that case.
