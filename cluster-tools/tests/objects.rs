@@ -190,7 +190,7 @@ fn exchange_update_keeps_the_fields_that_are_not_given() {
 
 #[test]
 fn exchange_update_does_not_look_up_a_deleted_client_by_name() {
-    let no_client = (422, r#"{"type":"urn:woad:problem:no-such-client","detail":"no such client: a"}"#);
+    let no_client = (409, r#"{"type":"urn:woad:problem:no-such-client","detail":"no such client: a"}"#);
     let node = FakeNode::with_responses(&[EXCHANGE_POLICIES, no_client]);
     let (code, text) = run(&node, "exchange update 1 --description new");
     assert!(code == 1 && text.contains("no such client"), "{text}");

@@ -50,7 +50,7 @@ async fn invalid_replacement_changes_nothing() {
     for (request, status, kind) in [
         ("3 {}", 404, "no-such-policy"),
         ("first {}", 404, "no-such-policy"),
-        (r#"1 {"to":"unknown"}"#, 422, "no-such-client"),
+        (r#"1 {"to":"unknown"}"#, 409, "no-such-client"),
         (r#"1 {"rule":"DENY","description":"the same as policy 2"}"#, 409, "exists"),
         (r#"1 {"rule":"DENY","to":"fts","scopes":[{"scope":"openid"}]}"#, 400, "invalid-policy"),
     ] {
