@@ -1,4 +1,4 @@
-//! Endpoint paths and discovery documents.
+//! The AuthZEN endpoint paths and discovery document.
 
 use axum::Json;
 use serde_json::{Value, json};
@@ -19,17 +19,5 @@ pub(crate) async fn authzen_configuration(_: Services, call: PublicCall) -> Json
         "access_evaluations_endpoint": endpoint_url(issuer, EVALUATIONS),
         "search_subject_endpoint": endpoint_url(issuer, SEARCH_SUBJECT),
         "search_action_endpoint": endpoint_url(issuer, SEARCH_ACTION),
-    }))
-}
-
-/// Serves the Shared Signals metadata. Administrators configure the streams, so there is no stream management endpoint.
-pub(crate) async fn ssf_configuration(_: Services, call: PublicCall) -> Json<Value> {
-    let issuer = &call.realm.row.issuer;
-    Json(json!({
-        "spec_version": "1_0",
-        "issuer": issuer,
-        "jwks_uri": endpoint_url(issuer, "/jwk"),
-        "delivery_methods_supported": ["urn:ietf:rfc:8935"],
-        "default_subjects": "ALL",
     }))
 }

@@ -9,6 +9,7 @@ mod engine_cache;
 mod evaluation;
 mod request;
 mod search;
+mod ssf_configuration;
 
 use woad_http::{ErrorFormat, Route, Routes, Services};
 
@@ -17,7 +18,7 @@ use woad_http::{ErrorFormat, Route, Routes, Services};
 pub fn routes() -> Routes<Services> {
     Routes::new(ErrorFormat::Problem)
         .with(Route::get("/.well-known/authzen-configuration", discovery::authzen_configuration).with_cors())
-        .with(Route::get("/.well-known/ssf-configuration", discovery::ssf_configuration).with_cors())
+        .with(Route::get("/.well-known/ssf-configuration", ssf_configuration::handle).with_cors())
         .with(Route::post(discovery::EVALUATION, evaluation::evaluate))
         .with(Route::post(discovery::EVALUATIONS, evaluation::evaluate_batch))
         .with(Route::post(discovery::SEARCH_SUBJECT, search::search_subjects))

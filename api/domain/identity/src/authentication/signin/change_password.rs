@@ -2,8 +2,8 @@
 
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::begin::SignInAttempt;
-use super::complete::{AuthenticatedUser, PasswordProof, PasswordSignInError, authenticate};
+use super::password_begin::SignInAttempt;
+use super::password_complete::{AuthenticatedUser, PasswordProof, PasswordSignInError, authenticate};
 use crate::access::{Caller, WriteAccess};
 use crate::authentication::password::{self, PasswordHash};
 use crate::domain_error::{ClassifiedError, ErrorClass};

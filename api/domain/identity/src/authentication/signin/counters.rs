@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use aws_lc_rs::hmac;
 use raft_store_core::{AbortError, Read, Table, TableId, Timestamp, Tx};
 
-use super::begin::SignInAttempt;
+use super::password_begin::SignInAttempt;
 use super::throttle::CounterKind;
 use crate::ids::{RealmId, UserId};
 use crate::realms::realm::secrets::load_client_secret_key;

@@ -7,15 +7,15 @@
 //! to verify the password, the attempt was not a guess, and [`cancel_attempt`] cancels it. See
 //! `docs/internals/adr/0012-sign-in-attempt-counted-before-verification.md`.
 
-mod begin;
 mod certificate;
 mod change_password;
-mod complete;
 mod counters;
 mod device_cookie;
 pub(crate) mod last_login;
 mod outcome;
 mod passkey;
+mod password_begin;
+mod password_complete;
 mod provider;
 mod throttle;
 
@@ -30,15 +30,15 @@ mod tests;
 #[cfg(test)]
 mod throttle_test;
 
-pub use begin::{PasswordChecker, SignInAttempt, ThrottledError, begin};
 pub use certificate::{CertificateSignInError, accepts_certificates, certificate_owner_name, with_certificate};
 pub use change_password::{ChangePasswordError, change_password};
-pub use complete::{PasswordProof, PasswordSignInError, complete};
 pub use counters::{AttemptCounter, AttemptCounters, cancel_attempt};
 pub use device_cookie::{DEVICE_COOKIE_LIFETIME, DeviceToken};
 pub use last_login::{LastLogin, LastLogins};
 pub use outcome::{CompletedSignIn, NewSession, SignInProgress};
 pub use passkey::{PasskeySignInError, with_passkey};
+pub use password_begin::{PasswordChecker, SignInAttempt, ThrottledError, begin};
+pub use password_complete::{PasswordProof, PasswordSignInError, complete};
 pub use provider::with_provider;
 pub use throttle::{
     COUNTER_LIFETIME_MS, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
@@ -47,8 +47,8 @@ pub use throttle::{
 };
 
 pub(crate) use certificate::find_certificate_owner;
-pub(crate) use complete::{AuthenticatedUser, authenticate};
 pub(crate) use counters::{AttemptTarget, ThrottleCounter, network_prefix, reset_account_counter};
 pub(crate) use last_login::{last_login, purge};
 pub(crate) use outcome::complete_pending;
+pub(crate) use password_complete::{AuthenticatedUser, authenticate};
 pub(crate) use throttle::CounterKind;

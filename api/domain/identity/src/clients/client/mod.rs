@@ -21,6 +21,7 @@ mod request_object;
 mod reset_credentials;
 mod revoke_tokens;
 mod role_audiences;
+mod rotate_secret;
 pub(crate) mod saml;
 mod search;
 mod secret;
@@ -62,13 +63,11 @@ pub use reset_credentials::reset_credentials;
 pub use revoke_tokens::{revoke_access_tokens, revoke_tokens};
 pub(crate) use role_audiences::ClientsWithRoleAudience;
 pub use role_audiences::has_unknown_role_audience;
+pub use rotate_secret::{RevocationScope, SecretNotUsedError, is_current_secret, rotate_secret};
 pub use saml::SamlSettings;
 pub use search::{ClientMatch, ClientOrder, ClientSearch, SearchField};
 pub use secret::{ClientSecret, MIN_SECRET_CHARS};
-pub use update_delete::{
-    ClientNotFoundError, ClientOperationError, RevocationScope, SecretNotUsedError, delete, is_current_secret,
-    rotate_secret, set_active, update,
-};
+pub use update_delete::{ClientNotFoundError, ClientOperationError, delete, set_active, update};
 pub use uris::is_redirect as is_redirect_uri;
 
 pub(crate) use update_delete::delete_unchecked;

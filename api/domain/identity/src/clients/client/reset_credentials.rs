@@ -3,10 +3,9 @@
 use raft_store_core::Tx;
 
 use super::registration;
+use super::rotate_secret::{RevocationScope, SecretNotUsedError, rotate_secret};
 use super::secret::ClientSecret;
-use super::update_delete::{
-    ClientNotFoundError, ClientOperationError, RevocationScope, SecretNotUsedError, rotate_secret, set_active,
-};
+use super::update_delete::{ClientNotFoundError, ClientOperationError, set_active};
 use crate::TxResult;
 use crate::access::Caller;
 use crate::domain_error::DomainError;

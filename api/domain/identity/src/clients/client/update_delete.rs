@@ -1,12 +1,11 @@
-//! Updating, disabling and deleting a client, and rotating its secret.
+//! Updating, disabling and deleting a client.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table as _, Tx, TxDecision};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::indigo_format::to_object;
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, ClientNotBefore, Clients};
-use super::secret::{self, ClientSecret};
 use super::{put, registration, role_audiences};
 use crate::access::{self, Caller, PrivilegeHolder};
 use crate::clients::cedar_policies;
@@ -54,28 +53,9 @@ impl<E: ClassifiedError> ClassifiedError for ClientOperationError<E> {
     }
 }
 
-/// The secret cannot be rotated because the client's authentication method uses none.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the client's authentication method uses no secret")]
-pub struct SecretNotUsedError;
-
-impl ClassifiedError for SecretNotUsedError {
-    fn kind(&self) -> (ErrorClass, &'static str) {
-        (ErrorClass::Conflict, "no-secret-used")
-    }
-}
-
-/// The credentials that rotating a secret revokes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RevocationScope {
-    /// Only the old secret.
-    SecretOnly,
-    /// The old secret, and every token issued so far.
-    IncludingTokens,
-}
-
 /// Updates a client's fields. If the new authentication method needs a secret and the old one did not, the client has
-/// none until [`rotate_secret`] sets one. If the new method needs none, the old secret is deleted.
+/// none until [`rotate_secret`](super::rotate_secret()) sets one. If the new method needs none, the old secret is
+/// deleted.
 ///
 /// # Errors
 /// Inner error: the client does not exist, or the first invalid field; nothing is written then.
@@ -154,51 +134,6 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) 
     }
     write_access.record_event(tx, "client.delete", id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
-}
-
-/// Whether `secret` is the client's current secret. Only for callers who may replace it.
-///
-/// # Errors
-/// When the caller may not manage the client, or storage fails.
-pub fn is_current_secret(
-    read: &impl Read,
-    realm: &RealmId,
-    id: &ClientId,
-    secret: &ClientSecret,
-    caller: &Caller,
-) -> Result<bool, AbortError> {
-    access::authorize_client_management(read, realm, caller, id)?;
-    let hashes = super::get(read, realm, id)?.map(|client| client.row.secrets).unwrap_or_default();
-    Ok(secret::SecretKey::load(read, realm)?.verify(id.as_str(), secret.reveal(), &hashes))
-}
-
-/// Replaces the client's secret with `secret`, which must be fresh. The old secret stops working immediately.
-///
-/// # Errors
-/// Inner error: the client does not exist or uses no secret.
-pub fn rotate_secret(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: &ClientId,
-    secret: &ClientSecret,
-    revocation: RevocationScope,
-    caller: &Caller,
-) -> TxResult<Client, ClientOperationError<SecretNotUsedError>> {
-    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else {
-        return fail(ClientOperationError::NotFound);
-    };
-    if !row.auth_method()?.needs_secret() {
-        return fail(ClientOperationError::Other(SecretNotUsedError));
-    }
-    secret::set(tx, realm, id, &mut row, secret)?;
-    put(tx, realm, id, &row)?;
-    let revokes_tokens = revocation == RevocationScope::IncludingTokens;
-    if revokes_tokens {
-        tx.touch::<ClientNotBefore>(&(realm.clone(), id.clone()));
-    }
-    write_access.record_event(tx, "client.rotate_secret", id.as_str(), json!({"tokens_ended": revokes_tokens}))?;
-    Ok(TxDecision::Commit(Ok(row)))
 }
 
 /// Deletes a client and its owners without an access check, and revokes every token issued to it. Returns whether the

@@ -21,7 +21,7 @@ mod settings;
 mod signer;
 mod signer_info;
 mod switch_signer;
-mod update;
+mod update_delete;
 
 #[cfg(test)]
 mod consistency_test;
@@ -51,7 +51,7 @@ pub use settings::{VoSettings, VoSettingsError, limits};
 pub use signer::{SignerCache, get_signer};
 pub use signer_info::SignerInfo;
 pub use switch_signer::switch_signer;
-pub use update::{delete, update};
+pub use update_delete::{delete, update};
 
 use crate::ids::{RealmId, VoName};
 

@@ -1,13 +1,15 @@
 //! Signing keys: their states, the public key set, signing and verification.
 
-mod add;
+mod allow_eddsa;
 mod cache;
 mod generate;
 mod id_token_signer;
+mod import;
 mod jwks;
 mod keystore;
 mod low_s;
 mod record;
+mod revoke;
 mod rotation;
 mod rsa_variant;
 mod signer;
@@ -25,17 +27,18 @@ mod tests;
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
-pub use add::{AddKeyError, allow_eddsa, import};
+pub use allow_eddsa::allow_eddsa;
 pub use cache::{KeyCache, KeyUnavailableError};
 pub use generate::{GeneratedKey, KeyError, generate};
 pub use id_token_signer::IdTokenSigner;
 pub(crate) use id_token_signer::load_id_token_secret;
+pub use import::{AddKeyError, import};
 pub use jwks::render_jwks;
 pub use keystore::{KeystoreError, read_keystore, read_private_key};
 pub use record::{ActiveKey, InvalidTransitionError, KeyState, RealmKeys, SigningAlg, SigningKey, SigningKeys};
+pub use revoke::{RevokeKeyError, revoke};
 pub use rotation::{
-    LIFETIME_MS, PUBLISHED_AHEAD_MS, RETENTION_MS, RevokeKeyError, RotateError, apply_due_rotation,
-    find_due_algorithms, revoke, rotate,
+    LIFETIME_MS, PUBLISHED_AHEAD_MS, RETENTION_MS, RotateError, apply_due_rotation, find_due_algorithms, rotate,
 };
 pub use signer::{JwtType, SignError, Signer};
 pub use verifier::{MAX_TOKEN_BYTES, TokenVerificationError, Verifier};

@@ -25,7 +25,7 @@ mod revoke;
 mod revoked_grant;
 pub mod revoked_token;
 mod roles;
-mod simulation;
+mod scope_policy_simulation;
 mod size;
 mod user_claims;
 mod userinfo;
@@ -73,7 +73,7 @@ pub use revocation_list::{ErasedSubjects, RevocationListError, build_revocation_
 pub use revoke::{RevocationOutcome, TokenNotFoundError, revoke, revoke_all, revoke_by_id};
 pub(crate) use revoked_grant::revoke_grant_tokens;
 pub use revoked_grant::{RevokedGrant, RevokedGrants};
-pub use simulation::{ScopePolicySimulation, list_permitted_scopes, list_scopes_in_use};
+pub use scope_policy_simulation::{ScopePolicySimulation, list_permitted_scopes, list_scopes_in_use};
 pub use size::{LARGE_TOKEN_BYTES, TokenSizeEstimate, estimate_size};
 pub(crate) use user_claims::CLAIMS as USER_CLAIMS;
 pub(crate) use userinfo::build_claims_without_token;

@@ -1,15 +1,15 @@
-//! Reading, updating and deleting a registered client (RFC 7592), and claiming its ownership.
+//! Reading, updating and deleting a registered client (RFC 7592).
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDecision};
-use serde_json::{Value, json};
+use serde_json::Value;
 use subtle::ConstantTimeEq;
 
 use super::record::load_registration;
 use super::register::{NewCredentials, RegisteredClient, RegistrationError};
-use super::{ClientMetadata, MAX_OWNERS, locked_values, owner, provenance, rate_limit, sector};
+use super::{ClientMetadata, locked_values, owner, provenance, rate_limit, sector};
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::clients::client::update_delete::diff_fields;
-use crate::clients::client::{self, Client, ClientObject, Clients, InvalidClientError, secret};
+use crate::clients::client::{self, Client, Clients, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
@@ -222,46 +222,6 @@ pub fn remove(
         Value::Null,
     )?;
     Ok(TxDecision::Commit(Ok(())))
-}
-
-/// Makes the caller, who holds the client's registration access token, an owner of the client.
-///
-/// # Errors
-/// Inner error: see [`RegistrationError`]; nothing is written then.
-pub fn redeem(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    request: ManagementRequest<'_>,
-    caller: &Caller,
-) -> TxResult<ClientObject, RegistrationError> {
-    let Some(user_id) = caller.user_id() else { return fail(RegistrationError::LoginRequired) };
-    let by_user = access::authorize(tx, realm, caller, Permission::OwnClients)?;
-    if request.token.is_none() {
-        return fail(RegistrationError::InvalidToken);
-    }
-    let stored = match load_authorized(tx, realm, request, caller)? {
-        Ok(stored) => stored,
-        Err(error) => return fail(error),
-    };
-    let client = client::to_object(request.id, &stored.row)?;
-    let owners = owner::list_owners(tx, realm, request.id)?;
-    if owner::list_accountable_owners(tx, realm, request.id)?.contains(&user_id) {
-        return Ok(TxDecision::NoWrite(Ok(client)));
-    }
-    if !access::can_claim_client(&stored.row)? {
-        return fail(RegistrationError::Privileged);
-    }
-    let is_new = !owners.contains(&user_id);
-    if is_new && owners.len() >= MAX_OWNERS {
-        return fail(RegistrationError::TooManyOwners);
-    }
-    if is_new && owner::is_at_client_limit(tx, realm, user_id)? {
-        return fail(RegistrationError::TooManyClients);
-    }
-    owner::add(tx, realm, request.id, user_id)?;
-    owner::set_registrant(tx, &stored, user_id)?;
-    by_user.record_event(tx, "client.redeem", request.id.as_str(), json!({"owner": user_id.to_string()}))?;
-    Ok(TxDecision::Commit(Ok(client)))
 }
 
 /// Returns the caller to record in the audit log: the client itself if its token authorized the operation.

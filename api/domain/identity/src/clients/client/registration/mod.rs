@@ -11,7 +11,7 @@
 
 use raft_store_core::DAY_MS;
 
-mod assign;
+mod assign_owner;
 mod claim;
 mod expiry;
 mod federated;
@@ -23,9 +23,10 @@ mod provenance;
 mod rate_limit;
 mod record;
 mod register;
-mod renew;
+mod renew_secret;
 mod scopes;
 mod sector;
+mod set_token;
 
 #[cfg(test)]
 mod expiry_test;
@@ -36,16 +37,18 @@ mod privileged_test;
 #[cfg(test)]
 mod tests;
 
-pub use assign::{OwnerError, add_owner, remove_owner, set_token};
+pub use assign_owner::{OwnerError, add_owner, remove_owner};
+pub use claim::redeem;
 pub use expiry::{expire, list_expired, record_use, should_record_use};
 pub use federated::{FederationMember, is_chain_due, register_member};
-pub use manage::{ManagementRequest, is_registration_token, load_authorized, redeem, remove, replace};
+pub use manage::{ManagementRequest, is_registration_token, load_authorized, remove, replace};
 pub use metadata::ClientMetadata;
 pub use owner::{MAX_CLIENTS_PER_USER, MAX_OWNERS};
 pub use rate_limit::REGISTRATIONS_PER_HOUR;
 pub use record::{ClientOwner, ClientOwners, ClientRegistration, RegistrationRate, RegistrationRates, Registrations};
 pub use register::{NewCredentials, RegisteredClient, RegistrationError, register};
-pub use renew::renew_secret;
+pub use renew_secret::renew_secret;
+pub use set_token::set_token;
 
 pub(crate) use claim::claim;
 pub(crate) use owner::{list_accountable_owners, list_owned_clients, list_owners, purge_ownerships, release_ownership};

@@ -6,7 +6,7 @@
 //! instead; a refresh then writes nothing.
 
 mod create;
-mod manage;
+mod list;
 mod record;
 mod redeem;
 mod revoke;
@@ -16,16 +16,16 @@ mod validate;
 #[cfg(test)]
 mod tests;
 
-pub use manage::{MAX_PAGE, RefreshTokenNotFoundError, revoke_by_id};
+pub use list::MAX_PAGE;
 pub use record::{ExchangedByUser, ExchangedOfUser, FamiliesByUser, FamiliesOfUser, RefreshFamilies, RefreshFamily};
 pub use redeem::{PresentedRefresh, RefreshGrantError, RefreshOutcome, redeem};
-pub use revoke::{RefreshRevocationOutcome, revoke};
+pub use revoke::{RefreshRevocationOutcome, RefreshTokenNotFoundError, revoke, revoke_by_id};
 pub use token::{RefreshToken, is_refresh_token};
 pub(crate) use validate::find_family;
 pub use validate::{ActiveRefreshToken, RefreshTokenError, validate};
 
 pub(crate) use create::create_family;
-pub(crate) use manage::{find_by_grant, list, list_for_user, validate_family};
+pub(crate) use list::{find_by_grant, list, list_for_user, validate_family};
 pub(crate) use record::{EXCHANGED_SHARDS, purge};
 pub(crate) use token::derive_imported;
 pub(crate) use validate::reissue_first_token;

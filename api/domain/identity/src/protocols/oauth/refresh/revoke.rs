@@ -1,12 +1,17 @@
-//! Refresh token revocation (RFC 7009), which also revokes the token's family and the access tokens of its grant.
+//! Refresh token revocation, by the client (RFC 7009) or by grant ID. It also revokes the token's family and the access
+//! tokens of its grant.
 
-use raft_store_core::{AbortError, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::json;
 
+use super::record::RefreshFamilies;
 use super::validate::find;
-use crate::access::{Caller, WriteAccess};
+use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId};
 use crate::tokens::grant;
+use crate::tokens::token::{DelegatedSubject, GrantId};
+use crate::{TxResult, fail};
 
 /// The outcome of a revocation. The client gets a success response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,4 +48,42 @@ pub fn revoke(
     let changes = json!({"client": client.as_str(), "user": user.to_string()});
     write_access.record_event(tx, "refresh.revoke", &lookup.id.to_string(), changes)?;
     Ok(TxDecision::Commit(RefreshRevocationOutcome::Revoked))
+}
+
+/// The grant has no refresh token.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("no such refresh token")]
+pub struct RefreshTokenNotFoundError;
+
+impl ClassifiedError for RefreshTokenNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-token")
+    }
+}
+
+/// Revokes a refresh token and the access tokens of its grant. No replica accepts them once this is committed. Users
+/// may revoke tokens of which they are the subject.
+///
+/// # Errors
+/// Inner error: the refresh token does not exist.
+pub fn revoke_by_id(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: GrantId,
+    caller: &Caller,
+) -> TxResult<(), RefreshTokenNotFoundError> {
+    let family = tx.get::<RefreshFamilies>(&(realm.clone(), id))?;
+    let grant = family.as_ref().map(|family| family.row.grant()).transpose()?;
+    let subject = grant.map(crate::tokens::grant::Grant::subject).transpose()?;
+    let permission = if let Some(DelegatedSubject::User(user)) = &subject {
+        Permission::ManageSessions(*user)
+    } else {
+        Permission::Administer
+    };
+    let write_access = access::authorize(tx, realm, caller, permission)?;
+    let (Some(grant), Some(subject)) = (grant, subject) else { return fail(RefreshTokenNotFoundError) };
+    grant::revoke(tx, realm, id)?;
+    let changes = json!({"client": grant.client_id, "user": subject.to_string()});
+    write_access.record_event(tx, "refresh.revoke", &id.to_string(), changes)?;
+    Ok(TxDecision::Commit(Ok(())))
 }

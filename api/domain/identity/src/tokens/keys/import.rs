@@ -1,16 +1,14 @@
-//! Adds keys that an operator brings into a realm: those of its previous server, or an EdDSA key.
+//! Imports the signing keys of a realm's previous server.
 
 use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::json;
 
 use super::generate::GeneratedKey;
-use super::record::{ActiveKey, KeyState, SigningAlg, SigningKey, SigningKeys, store};
+use super::record::{ActiveKey, KeyState, SigningKey, SigningKeys, store};
 use super::rotation::{put_key, replace};
 use crate::access::{self, Caller, Permission};
-use crate::clients::client::IdTokenAlg;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{Kid, RealmId};
-use crate::realms::realm;
 use crate::{TxResult, fail};
 
 /// The reason no key is added.
@@ -73,29 +71,5 @@ pub fn import(
         let active = tx.find::<ActiveKey>(&(realm.clone(), key.alg.stored().unsigned_abs()))?;
         replace(tx, &write_access, active.ok_or_else(|| AbortError::corrupt("active key"))?, stored)?;
     }
-    Ok(TxDecision::Commit(Ok(())))
-}
-
-/// Allows the realm's clients to have their ID tokens signed with Ed25519. The key is active immediately, because a
-/// client that chooses it fetches the key set afterwards. Does nothing if EdDSA is already allowed.
-///
-/// # Errors
-/// Inner error: see [`AddKeyError`]; nothing is written then. Outer error: when storage fails, or this node is sealed.
-pub fn allow_eddsa(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    generated: &GeneratedKey,
-    caller: &Caller,
-) -> TxResult<(), AddKeyError> {
-    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
-    if tx.level() < super::EDDSA_SINCE {
-        return fail(AddKeyError::UpgradeNotFinalised);
-    }
-    if tx.find::<ActiveKey>(&(realm.clone(), SigningAlg::EdDsa.stored().unsigned_abs()))?.is_some() {
-        return Ok(TxDecision::NoWrite(Ok(())));
-    }
-    store(tx, realm, generated, KeyState::Active)?.map_err(|_| AbortError::corrupt("active key"))?;
-    realm::add_id_token_alg(tx, realm, IdTokenAlg::EdDsa)?;
-    write_access.record_event(tx, "key.allow_eddsa", generated.kid.as_str(), json!({}))?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 
-use super::begin::{PasswordLocation, SignInAttempt, SignInCandidate};
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
+use super::password_begin::{PasswordLocation, SignInAttempt, SignInCandidate};
 use super::{counters, last_login};
 use crate::access::Caller;
 use crate::authentication::password::{self, PasswordHash};

@@ -1,4 +1,4 @@
-//! Lets administrators assign a client's owners and its registration access token.
+//! Lets administrators add and remove a client's owners.
 
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
@@ -6,10 +6,9 @@ use serde_json::json;
 use super::record::{are_tables_available, load_registration};
 use super::{MAX_CLIENTS_PER_USER, MAX_OWNERS, owner};
 use crate::access::{self, Caller};
-use crate::clients::client::{self, Client, ClientNotFoundError};
+use crate::clients::client::{self, ClientNotFoundError};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::opaque_token::OpaqueToken;
 use crate::users::user;
 use crate::{TxResult, fail};
 
@@ -105,28 +104,4 @@ pub fn remove_owner(
     owner::release_ownership(tx, realm, id, user_id)?;
     write_access.record_event(tx, "client.remove_owner", id.as_str(), json!({"owner": user_id.to_string()}))?;
     Ok(TxDecision::Commit(Ok(())))
-}
-
-/// Replaces or removes a client's registration access token. Its previous tokens stop working immediately.
-///
-/// # Errors
-/// Inner error: the client does not exist.
-pub fn set_token(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: &ClientId,
-    token: Option<&OpaqueToken>,
-    caller: &Caller,
-) -> TxResult<Client, ClientNotFoundError> {
-    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    let Some(stored) = client::get(tx, realm, id)? else { return fail(ClientNotFoundError) };
-    let row = Client {
-        registration_access_token_hash: token.map(|token| token.hash().as_bytes().to_vec()).unwrap_or_default(),
-        previous_registration_token_hash: Vec::new(),
-        ..stored.row
-    };
-    client::put(tx, realm, id, &row)?;
-    let outcome = if token.is_some() { "replaced" } else { "withdrawn" };
-    write_access.record_event(tx, "client.set_token", id.as_str(), json!({"registration_access_token": outcome}))?;
-    Ok(TxDecision::Commit(Ok(row)))
 }

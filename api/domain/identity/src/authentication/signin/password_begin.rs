@@ -5,9 +5,9 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read, Revision, Tx, TxDecision};
 use serde_json::json;
 
-use super::complete::PasswordSignInError;
 use super::counters::{AttemptTarget, ThrottleCounter, network_prefix};
 use super::device_cookie::{DeviceId, DeviceToken};
+use super::password_complete::PasswordSignInError;
 use super::throttle::{CounterKind, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_NAME_AND_NETWORK};
 use crate::access::{Caller, WriteAccess};
 use crate::authentication::password::{self, PasswordHash};
