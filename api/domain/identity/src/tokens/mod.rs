@@ -1,4 +1,5 @@
-//! Tokens for clients, from the authorization request to expiry or revocation.
+//! Tokens and the rules for issuing them: grants, consent, scopes, scope policies, signing keys and discovery. The
+//! OAuth flows are in `protocols::oauth`.
 
 pub mod audience;
 pub mod consent;

@@ -1,5 +1,5 @@
-//! One-time links. The holder of a link may set a user's password once, within an hour or, for a new account, within a
-//! week.
+//! One-time links for password resets and first passwords. The holder of a link may set a user's password once, within
+//! an hour or, for a new account, within a week.
 
 mod create;
 mod record;

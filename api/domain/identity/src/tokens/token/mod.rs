@@ -1,8 +1,8 @@
-//! Access tokens: signed JWTs that are never stored.
+//! Access tokens, which are signed JWTs that are never stored, and ID tokens, userinfo, introspection and revocation.
 //!
-//! A token's lifecycle: [`decide()`] determines whether it may be issued, [`issue()`] builds its claims, and they are
-//! signed. Later, [`verify`] checks its signature and [`check_active`] checks that it is still active. [`explain()`]
-//! gives the reasons for a decision.
+//! An access token's lifecycle: [`decide()`] determines whether it may be issued, [`issue()`] builds its claims, and
+//! they are signed. Later, [`verify`] checks its signature and [`check_active`] checks that it is still active.
+//! [`explain()`] gives the reasons for a decision.
 
 mod aarc_claims;
 mod access_token;
