@@ -11,9 +11,9 @@ use woad_identity::users::app_role::{CatalogueCache, RoleName};
 use woad_identity::{RecordKey as _, UserId, access, unchecked};
 
 use super::engine::{PolicyEngine, PreparedRequest};
-use super::evaluation::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::files::PolicySetFiles;
 use super::named_users::{NamedUsers, UserMatch, find_user};
+use super::request_and_denial::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::subject::PolicySubject;
 
 /// Maximum number of group managers that a denial lists.

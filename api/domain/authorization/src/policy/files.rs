@@ -18,7 +18,7 @@ use woad_identity::{Caller, ClientId, RealmId, unchecked};
 
 use super::defects::{REALM_TYPES, find_unknown_entities};
 use super::engine::{PolicyEngine, SCHEMA_EXTENSION};
-use super::evaluation::EvaluationRequest;
+use super::request_and_denial::EvaluationRequest;
 use super::test_cases::{self, CASES_EXTENSION};
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;

@@ -10,10 +10,10 @@ mod denying_groups;
 mod diagnostics;
 mod engine;
 mod entity_lookups;
-mod evaluation;
 mod files;
 mod index;
 mod named_users;
+mod request_and_denial;
 mod schema;
 mod subject;
 mod test_cases;
@@ -29,9 +29,9 @@ pub(crate) use defects::list_ineffective_policies;
 pub use defects::list_stored_defects;
 pub use denying_groups::MembershipPolicies;
 pub use engine::PolicyEngine;
-pub use evaluation::{DenialReason, EvaluationRequest, PolicyResource};
 pub use files::{
     PolicyChange, PolicySetFiles, PolicyVersionView, ValidatedPolicyChange, list_applications, list_versions, save,
 };
 pub(crate) use named_users::NamedUsers;
+pub use request_and_denial::{DenialReason, EvaluationRequest, PolicyResource};
 pub(crate) use subject::PolicySubject;

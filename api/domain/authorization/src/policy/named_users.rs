@@ -9,7 +9,7 @@ use woad_identity::users::user::Users;
 use woad_identity::{RecordKey as _, UserId, unchecked};
 
 use super::engine::{MAX_PARENTS, PARENTS, PolicyEngine};
-use super::evaluation::PolicyResource;
+use super::request_and_denial::PolicyResource;
 use super::subject::PolicySubject;
 use super::value::{RecordShape, SchemaType, UserAliases};
 

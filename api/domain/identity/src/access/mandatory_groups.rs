@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read};
 
-use super::bulk::check_permissions;
+use super::batch_check::check_permissions;
 use super::caller::Caller;
 use super::permission::Permission;
 use super::rank::{PrivilegeHolder, require_rank};

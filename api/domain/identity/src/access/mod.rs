@@ -25,7 +25,7 @@
 
 mod account_part;
 mod audience;
-mod bulk;
+mod batch_check;
 mod caller;
 mod client_owners;
 mod clients;
@@ -62,7 +62,7 @@ use serde_json::Value;
 
 pub use account_part::AccountPart;
 pub(crate) use audience::{can_carry_roles, requires_second_factor, roles_require_second_factor};
-pub use bulk::check_permissions;
+pub use batch_check::check_permissions;
 pub use caller::{Caller, Principal};
 pub use client_owners::has_unverified_sector;
 pub(crate) use client_owners::{

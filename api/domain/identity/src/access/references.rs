@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read};
 
-use super::bulk::check_permissions;
+use super::batch_check::check_permissions;
 use super::caller::Caller;
 use super::permission::Permission;
 use crate::ids::RealmId;

@@ -38,7 +38,7 @@ mod distrusted_credentials;
 mod end_time_record;
 mod end_time_search;
 mod end_times;
-mod extract;
+mod extract_warnings;
 pub(crate) mod hold_deadlines;
 mod incarnation_tag;
 mod inherited_end_times;
@@ -98,7 +98,7 @@ pub use end_time_search::{EndTimeScanner, FutureEndTime, hold_end_times};
 pub use end_times::{
     HeldEndTimeError, HeldEndTimeStatus, apply_held_end_time, count_held_end_times, drop_held_end_time,
 };
-pub use extract::{ExtractOmissions, LaterRestriction, extract_omissions, later_restrictions};
+pub use extract_warnings::{ExtractOmissions, LaterRestriction, extract_omissions, later_restrictions};
 pub use incarnation_tag::{IncarnationTag, IncarnationTags, tag_incarnation};
 pub(crate) use inherited_end_times::{InheritedEnd, copy_held_date, keep_held_dates, pending_held_date};
 pub use inventory::{Inventory, build_inventory};

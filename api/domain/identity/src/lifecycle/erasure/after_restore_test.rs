@@ -3,7 +3,7 @@
 use raft_store_core::{AuditChain, TxDecision};
 use serde_json::json;
 
-use super::status_test::try_import;
+use super::recognise_test::try_import;
 use super::tests::{BERT, MIRA, PSEUDONYM, erase_completely, remaining_traces, run_erasure_job, setup, traces};
 use super::*;
 use crate::Caller;

@@ -17,18 +17,18 @@ mod lookup;
 mod manager_attribute;
 mod notice;
 mod readmit;
+mod recognise;
 mod record;
 mod redact;
 mod scan;
 mod sets;
 mod start;
-mod status;
 mod table_scanner;
 
 #[cfg(test)]
 mod after_restore_test;
 #[cfg(test)]
-mod status_test;
+mod recognise_test;
 #[cfg(test)]
 mod tests;
 
@@ -39,11 +39,11 @@ pub(crate) use in_progress::users_being_erased;
 pub use lookup::{get, list};
 pub use notice::{ErasureNotices, load_original_id};
 pub use readmit::{ReadmitError, readmit};
+pub(crate) use recognise::{ErasureStatus, erasure_status, is_erased, is_identity_of_erased, is_name_of_erased};
 pub use record::{
     ErasedByFingerprint, ErasedOfRealm, ErasedUser, ErasedUsers, ErasedWithFingerprint, ErasuresInProgress,
     RemovalCount, UserTraces,
 };
 pub use scan::{ErasureScan, ErasureStep, ScanOutcome};
 pub use start::erase;
-pub(crate) use status::{ErasureStatus, erasure_status, is_erased, is_identity_of_erased, is_name_of_erased};
 pub(crate) use table_scanner::TraceScanner;

@@ -4,12 +4,12 @@
 use raft_store_core::{AbortError, Index as _, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::certificate::{CertificateError, CertificateIdentity};
+use super::certificate_identity::{CertificateError, CertificateIdentity};
 use super::create::ERASED_MESSAGE;
 use super::lookup;
 use super::parts::{Certificate, LinkedIdentity, Provenance, SshKey};
 use super::record::{User, UserByLinkedIdentity, Users};
-use super::ssh_key::{SshKeyError, SshPublicKey};
+use super::ssh_public_key::{SshKeyError, SshPublicKey};
 use super::update::write;
 use super::validation::{self, InvalidUserError, limits};
 use crate::access::{self, Caller, Permission, WriteAccess};

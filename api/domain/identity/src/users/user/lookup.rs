@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, View};
 
-use super::certificate::CertificateIdentity;
+use super::certificate_identity::CertificateIdentity;
 use super::distinguished_name::DistinguishedName;
 use super::parts::{CERTIFICATE, IdentityKey};
 use super::record::{

@@ -4,7 +4,7 @@
 //! transaction wrote it, so its revision will be that of the commit.
 
 pub(crate) mod administrators;
-mod certificate;
+mod certificate_identity;
 mod create;
 mod delete;
 mod distinguished_name;
@@ -21,7 +21,7 @@ mod record;
 mod revoke_access;
 pub(crate) mod similar_names;
 mod source_link;
-mod ssh_key;
+mod ssh_public_key;
 mod status;
 mod update;
 pub(crate) mod validation;
@@ -39,7 +39,7 @@ mod status_test;
 mod tests;
 
 pub(crate) use administrators::active_administrators;
-pub use certificate::{CertificateError, CertificateIdentity};
+pub use certificate_identity::{CertificateError, CertificateIdentity};
 pub use create::{CreateUserError, NewUser, create};
 pub use delete::{DeleteUserError, PurgeProgress, delete, list_being_deleted, purge_step};
 pub(crate) use delete::{purge, write_tombstone};
@@ -72,7 +72,7 @@ pub use record::{
 pub(crate) use revoke_access::revoke_access;
 pub use similar_names::UsersByFullName;
 pub use source_link::SourceLink;
-pub use ssh_key::{SshKeyError, SshPublicKey};
+pub use ssh_public_key::{SshKeyError, SshPublicKey};
 pub use status::{Authority, UserStatusError, set_authority, set_end_time, set_status};
 pub use update::{UpdateUserError, remove_attribute, remove_label, set_attribute, set_label, update};
 pub use validation::{InvalidUserError, is_email, is_web_url, limits};

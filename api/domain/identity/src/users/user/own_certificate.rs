@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 
-use super::certificate::CertificateIdentity;
+use super::certificate_identity::CertificateIdentity;
 use super::linked_identity::{
     LinkIdentityError, NewCertificate, UnlinkIdentityError, add_certificate, remove_certificate,
 };
