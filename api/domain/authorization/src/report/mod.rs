@@ -6,10 +6,13 @@
 mod access;
 mod access_filter;
 mod dry_run;
-mod lists;
 mod parameters;
 mod past_access;
+mod review_items;
+mod role_assignments;
+mod scim_rejected_users;
 mod security_findings;
+mod source_only_users;
 mod table;
 mod usage;
 
@@ -64,14 +67,14 @@ pub fn start(
     parameters.reject_unknown(parameter_names)?;
     let (columns, step) = match name {
         "access" => access::start(view, realm, parameters)?,
-        "assignments" => lists::start_assignments(view, realm, parameters)?,
+        "assignments" => role_assignments::start(view, realm, parameters)?,
         "usage" => usage::start_daily_usage(view, parameters)?,
         "tokens" => usage::start_tokens(view, parameters)?,
         "unused-accounts" => usage::start_unused_accounts(view, parameters)?,
         "unused-clients" => usage::start_unused_clients(view, realm, parameters)?,
-        "review" => lists::start_review(view, realm, parameters, caller)?,
-        "refused-people" => lists::start_rejected_users(view, realm, parameters)?,
-        "stranded" => lists::start_source_only_users(view, realm, parameters)?,
+        "review" => review_items::start(view, realm, parameters, caller)?,
+        "refused-people" => scim_rejected_users::start(view, realm, parameters)?,
+        "stranded" => source_only_users::start(view, realm, parameters)?,
         _ => security_findings::start(realm),
     };
     Ok(RunningReport::new(realm, caller, permission, columns, step, parameters.get("after")))

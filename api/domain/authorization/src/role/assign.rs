@@ -1,4 +1,4 @@
-//! Grants, approves and revokes role assignments.
+//! Grants, proposes and revokes role assignments.
 
 use std::collections::BTreeSet;
 
@@ -45,7 +45,7 @@ fn require_holder(tx: &Tx<'_>, realm: &RealmId, holder: RoleHolder) -> Authoriza
     }
 }
 
-fn validate_assignment(
+pub(super) fn validate_assignment(
     tx: &Tx<'_>,
     (realm, holder, role): &AssignmentKey,
     validity: MembershipPeriod,
@@ -76,7 +76,7 @@ fn validate_assignment(
     }
 }
 
-fn store_assignment(
+pub(super) fn store_assignment(
     tx: &mut Tx<'_>,
     key: AssignmentKey,
     created_revision: u64,
@@ -152,55 +152,6 @@ pub fn grant(
     let changes = json!({ "role": role.to_string(), "starts_ms": validity.starts_ms, "ends_ms": validity.ends_ms });
     unchecked::record_event(tx, &write_access, "app_role.propose", &holder.to_string(), changes)?;
     Ok(GrantOutcome::Proposed)
-}
-
-/// Grants a role as proposed. The caller must be an operator, or an administrator who neither proposed the role nor
-/// receives it. If `expected_expiry_ms` is set, the proposal must still be the one that expires at that time.
-pub fn approve(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    role: &RoleName,
-    holder: RoleHolder,
-    expected_expiry_ms: Option<u64>,
-    caller: &Caller,
-) -> AuthorizationResult<()> {
-    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
-    let key = (realm.clone(), holder, role.clone());
-    let proposal = tx.get::<RoleProposals>(&key)?.map(|stored| stored.row);
-    let proposal = proposal
-        .filter(|row| expected_expiry_ms.is_none_or(|expected_expiry_ms| expected_expiry_ms == row.expires_ms))
-        .ok_or(AuthorizationError::ProposalNotFound)?;
-    if CatalogueCache::new(tx, realm).find_live_role(role, proposal.role_revision)?.is_none() {
-        return AuthorizationError::ProposalNotFound.into_result();
-    }
-    let proposer = find::id_from_bytes(&proposal.proposed_by).map(UserId);
-    if !access::can_approve(tx, realm, caller, proposer, holder)? {
-        return AuthorizationError::SecondAdministratorRequired.into_result();
-    }
-    let validity = MembershipPeriod { starts_ms: proposal.starts_ms, ends_ms: proposal.ends_ms };
-    validate_assignment(tx, &key, validity)?;
-    store_assignment(tx, key, proposal.role_revision, validity, proposer, &write_access)
-}
-
-/// Rejects a proposal.
-pub fn reject(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    role: &RoleName,
-    holder: RoleHolder,
-    caller: &Caller,
-) -> AuthorizationResult<()> {
-    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
-    if !tx.delete::<RoleProposals>(&(realm.clone(), holder, role.clone()))? {
-        return AuthorizationError::ProposalNotFound.into_result();
-    }
-    Ok(unchecked::record_event(
-        tx,
-        &write_access,
-        "app_role.turn_down",
-        &holder.to_string(),
-        json!({ "role": role.to_string() }),
-    )?)
 }
 
 /// Revokes a role. Decisions, introspection and userinfo omit it immediately on every node. Revocation needs no

@@ -3,6 +3,7 @@
 //! A role that needs approval is granted only to individual users, and can be included only in roles that also need
 //! approval. It therefore cannot be obtained through a group, an invitation, an import or an identity source.
 
+mod approval;
 mod assign;
 mod define;
 mod group_assignments;
@@ -12,7 +13,8 @@ mod list;
 #[cfg(test)]
 mod tests;
 
-pub use assign::{GrantOutcome, approve, grant, reject, revoke};
+pub use approval::{approve, reject};
+pub use assign::{GrantOutcome, grant, revoke};
 pub use define::{RoleSettings, define, delete};
 pub use group_assignments::find_with_groups;
 pub use holders::list_direct_holders;

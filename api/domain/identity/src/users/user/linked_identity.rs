@@ -1,15 +1,15 @@
-//! The identities that a user can sign in with besides a password: certificates, SSH keys and accounts at other
-//! providers. Each belongs to at most one user.
+//! Links and unlinks accounts at other providers. Certificates and SSH keys are also identities, and share the errors
+//! and the last step of these operations. Each identity belongs to at most one user.
 
 use raft_store_core::{AbortError, Index as _, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::certificate_identity::{CertificateError, CertificateIdentity};
+use super::certificate_identity::CertificateError;
 use super::create::ERASED_MESSAGE;
 use super::lookup;
-use super::parts::{Certificate, LinkedIdentity, Provenance, SshKey};
+use super::parts::{LinkedIdentity, Provenance};
 use super::record::{User, UserByLinkedIdentity, Users};
-use super::ssh_public_key::{SshKeyError, SshPublicKey};
+use super::ssh_public_key::SshKeyError;
 use super::update::write;
 use super::validation::{self, InvalidUserError, limits};
 use crate::access::{self, Caller, Permission, WriteAccess};
@@ -49,28 +49,6 @@ impl IdentityKind {
             _ => None,
         }
     }
-}
-
-/// A certificate to add.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NewCertificate {
-    /// The certificate's subject and issuer, and its PEM text if known.
-    pub identity: CertificateIdentity,
-    /// Label shown to users; at most [`limits::IDENTITY_LABEL`] characters.
-    pub label: String,
-    /// Whether it becomes the user's primary certificate; the first one always does.
-    pub primary: bool,
-}
-
-/// An SSH key to add.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NewSshKey {
-    /// The parsed public key.
-    pub key: SshPublicKey,
-    /// Label shown to users; at most [`limits::IDENTITY_LABEL`] characters.
-    pub label: String,
-    /// Whether it becomes the user's primary key; the first one always does.
-    pub primary: bool,
 }
 
 /// An error from linking an identity to a user.
@@ -135,112 +113,6 @@ impl ClassifiedError for UnlinkIdentityError {
     }
 }
 
-/// Adds a certificate. If the user already has it, updates its label, and makes it primary if `new` asks for that.
-///
-/// # Errors
-/// Returns [`LinkIdentityError`] as the inner error, in which case nothing is written.
-pub fn add_certificate(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: UserId,
-    new: &NewCertificate,
-    provenance: Provenance,
-    caller: &Caller,
-) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
-    let write_access = access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
-    if let Err(invalid) = validation::check_text("certificates.display", &new.label, limits::IDENTITY_LABEL) {
-        return fail(invalid.into());
-    }
-    let mut row = stored.row.clone();
-    let now = tx.now().0;
-    let existing = row.certificates.iter_mut().find(|certificate| new.identity.matches(certificate));
-    let primary =
-        new.primary || existing.as_ref().map_or(stored.row.certificates.is_empty(), |existing| existing.primary);
-    if let Some(existing) = existing {
-        existing.label.clone_from(&new.label);
-        existing.primary = primary;
-        if !new.identity.pem.is_empty() {
-            existing.pem.clone_from(&new.identity.pem);
-        }
-    } else {
-        let normalised = new.identity.normalised();
-        row.certificates.push(Certificate {
-            subject: normalised.subject.as_str().to_owned(),
-            issuer: normalised.issuer.as_str().to_owned(),
-            label: new.label.clone(),
-            pem: new.identity.pem.clone(),
-            primary,
-            created_ms: now,
-            modified_ms: now,
-            provenance: provenance.to_stored(),
-        });
-    }
-    if primary {
-        for other in row.certificates.iter_mut().filter(|certificate| !new.identity.matches(certificate)) {
-            other.primary = false;
-        }
-    }
-    for (current, before) in row.certificates.iter_mut().zip(&stored.row.certificates) {
-        if current != before {
-            current.modified_ms = now;
-        }
-    }
-    let count = row.certificates.len();
-    commit_link(tx, stored, row, count, IdentityKind::Certificate, &write_access)
-}
-
-/// Adds an SSH key. If the user already has it, updates its label, and makes it primary if `new` asks for that.
-///
-/// # Errors
-/// Returns [`LinkIdentityError`] as the inner error, in which case nothing is written.
-pub fn add_ssh_key(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: UserId,
-    new: &NewSshKey,
-    provenance: Provenance,
-    caller: &Caller,
-) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
-    let write_access = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
-    if let Err(invalid) = validation::check_text("sshKeys.display", &new.label, limits::IDENTITY_LABEL) {
-        return fail(invalid.into());
-    }
-    let mut row = stored.row.clone();
-    let now = tx.now().0;
-    let fingerprint = new.key.fingerprint();
-    let existing = row.ssh_keys.iter_mut().find(|key| key.fingerprint == fingerprint);
-    let primary = new.primary || existing.as_ref().map_or(stored.row.ssh_keys.is_empty(), |existing| existing.primary);
-    if let Some(existing) = existing {
-        existing.label.clone_from(&new.label);
-        existing.primary = primary;
-    } else {
-        access::authorize_new_credential(tx, realm, caller, id)?;
-        row.ssh_keys.push(SshKey {
-            value: new.key.as_str().to_owned(),
-            fingerprint: fingerprint.to_owned(),
-            label: new.label.clone(),
-            primary,
-            created_ms: now,
-            modified_ms: now,
-            provenance: provenance.to_stored(),
-        });
-    }
-    if primary {
-        for other in row.ssh_keys.iter_mut().filter(|key| key.fingerprint != fingerprint) {
-            other.primary = false;
-        }
-    }
-    for (current, before) in row.ssh_keys.iter_mut().zip(&stored.row.ssh_keys) {
-        if current != before {
-            current.modified_ms = now;
-        }
-    }
-    let count = row.ssh_keys.len();
-    commit_link(tx, stored, row, count, IdentityKind::SshKey, &write_access)
-}
-
 /// Links an identity at another provider, unless the user already has it. The time and provenance in `new` are ignored.
 ///
 /// # Errors
@@ -275,7 +147,7 @@ pub fn link_identity(
     commit_link(tx, stored, row, count, kind, &write_access)
 }
 
-fn commit_link(
+pub(super) fn commit_link(
     tx: &mut Tx<'_>,
     stored: StoredRecord<Users>,
     row: User,
@@ -308,49 +180,6 @@ fn commit_link(
     }
 }
 
-/// Removes the certificate with this subject and issuer. If it was the primary one, the first of the others becomes
-/// primary.
-///
-/// # Errors
-/// Returns [`UnlinkIdentityError`] as the inner error, in which case nothing is written.
-pub fn remove_certificate(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: UserId,
-    identity: &CertificateIdentity,
-    caller: &Caller,
-) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
-    unlink_with(tx, realm, id, IdentityKind::Certificate, caller, |row| {
-        row.certificates.retain(|certificate| !identity.matches(certificate));
-        if !row.certificates.iter().any(|certificate| certificate.primary)
-            && let Some(first) = row.certificates.first_mut()
-        {
-            first.primary = true;
-        }
-    })
-}
-
-/// Removes the SSH key with this fingerprint. If it was the primary one, the first of the others becomes primary.
-///
-/// # Errors
-/// Returns [`UnlinkIdentityError`] as the inner error, in which case nothing is written.
-pub fn remove_ssh_key(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: UserId,
-    fingerprint: &str,
-    caller: &Caller,
-) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
-    unlink_with(tx, realm, id, IdentityKind::SshKey, caller, |row| {
-        row.ssh_keys.retain(|key| key.fingerprint != fingerprint);
-        if !row.ssh_keys.iter().any(|key| key.primary)
-            && let Some(first) = row.ssh_keys.first_mut()
-        {
-            first.primary = true;
-        }
-    })
-}
-
 /// Removes a link to an identity at another provider.
 ///
 /// # Errors
@@ -368,7 +197,7 @@ pub fn unlink_identity(
     })
 }
 
-fn unlink_with(
+pub(super) fn unlink_with(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,

@@ -4,10 +4,14 @@
 //! transaction wrote it, so its revision will be that of the commit.
 
 pub(crate) mod administrators;
+mod authority;
+mod certificate;
 mod certificate_identity;
 mod create;
 mod delete;
 mod distinguished_name;
+mod end_time;
+mod labels_and_attributes;
 mod linked_identity;
 pub(crate) mod lookup;
 pub(crate) mod managed_fields;
@@ -21,6 +25,7 @@ mod record;
 mod revoke_access;
 pub(crate) mod similar_names;
 mod source_link;
+mod ssh_key;
 mod ssh_public_key;
 mod status;
 mod update;
@@ -39,15 +44,16 @@ mod status_test;
 mod tests;
 
 pub(crate) use administrators::active_administrators;
+pub use authority::{Authority, set_authority};
+pub use certificate::{NewCertificate, add_certificate, remove_certificate};
 pub use certificate_identity::{CertificateError, CertificateIdentity};
 pub use create::{CreateUserError, NewUser, create};
 pub use delete::{DeleteUserError, PurgeProgress, delete, list_being_deleted, purge_step};
 pub(crate) use delete::{purge, write_tombstone};
 pub use distinguished_name::{DistinguishedName, InvalidDnError};
-pub use linked_identity::{
-    IdentityKind, LinkIdentityError, NewCertificate, NewSshKey, UnlinkIdentityError, add_certificate, add_ssh_key,
-    link_identity, remove_certificate, remove_ssh_key, unlink_identity,
-};
+pub use end_time::set_end_time;
+pub use labels_and_attributes::{remove_attribute, remove_label, set_attribute, set_label};
+pub use linked_identity::{IdentityKind, LinkIdentityError, UnlinkIdentityError, link_identity, unlink_identity};
 pub use lookup::is_active;
 pub(crate) use lookup::{
     find_by_certificate, find_by_email, find_by_external_id, find_by_identity, find_by_name, find_by_subject, get,
@@ -72,9 +78,10 @@ pub use record::{
 pub(crate) use revoke_access::revoke_access;
 pub use similar_names::UsersByFullName;
 pub use source_link::SourceLink;
+pub use ssh_key::{NewSshKey, add_ssh_key, remove_ssh_key};
 pub use ssh_public_key::{SshKeyError, SshPublicKey};
-pub use status::{Authority, UserStatusError, set_authority, set_end_time, set_status};
-pub use update::{UpdateUserError, remove_attribute, remove_label, set_attribute, set_label, update};
+pub use status::{UserStatusError, set_status};
+pub use update::{UpdateUserError, update};
 pub use validation::{InvalidUserError, is_email, is_web_url, limits};
 pub(crate) use validation::{is_assigned, validate_attributes as check_attributes, validate_labels as check_labels};
 pub(crate) use verify_email::mark_email_verified;

@@ -2,10 +2,9 @@
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 
+use super::certificate::{NewCertificate, add_certificate, remove_certificate};
 use super::certificate_identity::CertificateIdentity;
-use super::linked_identity::{
-    LinkIdentityError, NewCertificate, UnlinkIdentityError, add_certificate, remove_certificate,
-};
+use super::linked_identity::{LinkIdentityError, UnlinkIdentityError};
 use super::lookup;
 use super::parts::Provenance;
 use super::record::Users;

@@ -1,7 +1,7 @@
-//! Changes a user's status, end time and authorities.
+//! Suspends and resumes users.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::managed_fields::{self, ManagedBySourceError};
 use super::record::{User, UserStatus, Users};
@@ -11,7 +11,6 @@ use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::expiry;
-use crate::users::admin_role::{self, Role, RoleHolder};
 use crate::{TxResult, fail};
 
 /// An error from changing a user's status, end time or authority.
@@ -36,15 +35,6 @@ impl ClassifiedError for UserStatusError {
             Self::ManagedBySource(_) => (ErrorClass::Conflict, "owned"),
         }
     }
-}
-
-/// An INDIGO IAM authority: a role that gives a user permissions over the whole realm.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Authority {
-    /// INDIGO's `ROLE_ADMIN`.
-    Administrator,
-    /// INDIGO's `ROLE_READER`.
-    Reader,
 }
 
 /// Suspends or resumes a user. Suspension revokes all their sessions, refresh token families and tokens, on every
@@ -107,80 +97,11 @@ pub(super) fn transition(
     write_access.record_event(tx, event_name, &id.to_string(), Value::Null)
 }
 
-/// Sets the account's end time, as cluster time in ms; `None` means never. An end time in the past acts as a
-/// suspension, unless the realm grants a grace period. Postponing it does not revive anything that was issued before.
-///
-/// # Errors
-/// Returns [`UserStatusError`] as the inner error, in which case nothing is written.
-pub fn set_end_time(
+pub(super) fn commit(
     tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: UserId,
-    end_ms: Option<u64>,
-    caller: &Caller,
+    key: (RealmId, UserId),
+    row: User,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
-    let write_access = access::authorize(tx, realm, caller, Permission::SetExpiry(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
-    // In the record, zero means "never". So an end time of zero is stored as 1, which has passed as well.
-    let end_time_ms = end_ms.map_or(0, |end| end.max(1));
-    // Provisioning services send the same value every night, which must not restart a grace period.
-    if end_time_ms == stored.row.end_time_ms {
-        return Ok(TxDecision::NoWrite(Ok(stored)));
-    }
-    let mut row = User { end_time_ms, ..stored.row.clone() };
-    let earlier = end_time_ms != 0 && (stored.row.end_time_ms == 0 || end_time_ms < stored.row.end_time_ms);
-    if earlier && administrators::is_last_administrator(tx, realm, &stored)? {
-        return fail(UserStatusError::LastAdministrator);
-    }
-    let was_blocked = lookup::has_expired(&stored.row, tx.now()) && !expiry::is_in_grace_period(tx, &stored)?;
-    let in_grace_period = expiry::restart(tx, &stored.key, &mut row)?;
-    if was_blocked || (lookup::has_expired(&row, tx.now()) && !in_grace_period) {
-        revoke_access(tx, &stored.key)?;
-    }
-    write_access.record_event(tx, "user.set_end_time", &id.to_string(), json!({ "end_time_ms": end_ms }))?;
-    commit(tx, stored.key, row)
-}
-
-/// Grants or revokes an authority. Revoking it also revokes all of the user's sessions, refresh token families and
-/// tokens, so that nothing issued under an authority outlives it.
-///
-/// # Errors
-/// Returns [`UserStatusError`] as the inner error, in which case nothing is written.
-pub fn set_authority(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: UserId,
-    authority: Authority,
-    granted: bool,
-    caller: &Caller,
-) -> TxResult<StoredRecord<Users>, UserStatusError> {
-    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
-    let mut row = stored.row.clone();
-    let (flag, name, role) = match authority {
-        Authority::Administrator => (&mut row.administrator, "ROLE_ADMIN", Role::Administrator),
-        Authority::Reader => (&mut row.reader, "ROLE_READER", Role::Reader),
-    };
-    // Also revoke a temporary grant of the role.
-    let revoked = !granted && admin_role::delete_grant(tx, realm, role, RoleHolder::User(id), &write_access)?;
-    if *flag == granted {
-        return Ok(if revoked { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
-    }
-    *flag = granted;
-    if granted {
-        access::authorize_permanent_grant(tx, realm, caller, role, id)?;
-    } else {
-        if authority == Authority::Administrator && administrators::is_last_administrator(tx, realm, &stored)? {
-            return fail(UserStatusError::LastAdministrator);
-        }
-        revoke_access(tx, &stored.key)?;
-    }
-    let event_name = if granted { "user.grant_authority" } else { "user.withdraw_authority" };
-    write_access.record_event(tx, event_name, &id.to_string(), json!({ "authority": name }))?;
-    commit(tx, stored.key, row)
-}
-
-fn commit(tx: &mut Tx<'_>, key: (RealmId, UserId), row: User) -> TxResult<StoredRecord<Users>, UserStatusError> {
     match update::write(tx, key, row)? {
         Some(stored) => Ok(TxDecision::Commit(Ok(stored))),
         // Cannot happen: neither the name nor an identity changed, so no unique index can conflict.

@@ -1,0 +1,42 @@
+//! The report on the assignments of application roles.
+
+use raft_store_core::View;
+use woad_identity::RealmId;
+use woad_identity::users::app_role::{CatalogueCache, RoleAssignments};
+
+use super::parameters::ReportParameters;
+use super::table::{ReportColumns, ReportStep, scan_records};
+use crate::error::AuthorizationResult;
+use crate::time::format_timestamp;
+use crate::{find, role};
+
+/// Starts the report of role assignments, including those that start later.
+pub(super) fn start(
+    view: &View<'_>,
+    realm: &RealmId,
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+    let role_filter = parameters.get("role").map(role::parse_name).transpose()?;
+    let client_filter =
+        parameters.get("application").map(|id| find::client(view, realm, id)).transpose()?.map(|client| client.key.1);
+    let step = scan_records::<RoleAssignments>(realm.clone(), move |view, realm, assignment| {
+        let (_, holder, role) = assignment.key;
+        let is_selected = role_filter.as_ref().is_none_or(|only| *only == role)
+            && client_filter.as_ref().is_none_or(|id| id.as_str() == role.application());
+        if !is_selected
+            || CatalogueCache::new(view, &realm.key).find_live_role(&role, assignment.row.created_revision)?.is_none()
+        {
+            return Ok(Vec::new());
+        }
+        let build_row = |name: String| {
+            let holder_cells =
+                [role.to_string().into(), find::holder_kind(holder).into(), holder.to_string().into(), name.into()];
+            holder_cells
+                .into_iter()
+                .chain([assignment.row.starts_ms, assignment.row.ends_ms].map(format_timestamp))
+                .collect()
+        };
+        Ok(find::holder_name(view, &realm.key, holder)?.map(build_row).into_iter().collect())
+    });
+    Ok((&["role", "holder", "id", "name", "starts", "ends"], step))
+}
