@@ -1,5 +1,4 @@
-//! Authorization for applications: roles, policy decisions, events for other systems, reports, access reviews and
-//! organisations.
+//! Authorization for applications: roles, policy decisions, reports, access reviews and organisations.
 //!
 //! This crate extends the domain on top of `woad-identity`, which owns the records. It consists of synchronous
 //! functions over a transaction or a view. Each takes the caller and checks their permission. A function fails with an

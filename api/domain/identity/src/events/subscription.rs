@@ -1,4 +1,4 @@
-//! The stored records of event subscriptions. `woad-authorization` decides what is sent to them.
+//! The stored records of event subscriptions. `woad-events` decides what is sent to them.
 
 use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId};
 use serde_json::Value;

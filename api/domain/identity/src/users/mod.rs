@@ -1,4 +1,4 @@
-//! Users, their groups and roles, and the VOs through which grid services know them.
+//! Users, their groups, roles and organisations, and the identity sources that they come from.
 
 pub mod access_blocker;
 pub mod access_review;
