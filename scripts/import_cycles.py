@@ -25,7 +25,7 @@ KNOWN: dict[str, set[str]] = {
         "saml_sp/feeds.rs",
         "saml_sp/idps.rs",
         "saml_sp/service_provider.rs",
-        "saml_sp/validate.rs",
+        "saml_sp/settings_validation.rs",
         "validate.rs",
     },
     "api/protocols/admin": {

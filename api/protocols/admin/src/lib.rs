@@ -71,6 +71,7 @@ mod settings_test;
 mod stale_reads;
 #[cfg(test)]
 mod stale_reads_test;
+mod subscriptions;
 #[cfg(test)]
 mod testing;
 mod users;
@@ -131,22 +132,22 @@ pub fn routes() -> Routes<AdminState> {
 
 fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with_node(&cluster_api::INIT, cluster::init)
-        .with_node_body(&cluster_api::JOIN, cluster::join)
+        .with_node(&cluster_api::INIT, cluster::init::init)
+        .with_node_body(&cluster_api::JOIN, cluster::join::join)
         .with(cluster_api::STATUS, cluster::status::show)
-        .with(cluster_api::CONFIRM_CUSTODY, cluster::confirm_custody)
+        .with(cluster_api::CONFIRM_CUSTODY, cluster::init::confirm_custody)
         .with(cluster_api::REVERTED_RESTRICTIONS, cluster::reverted_restrictions::list)
         .with(cluster_api::ACKNOWLEDGE_REVERTED, cluster::reverted_restrictions::acknowledge)
-        .with(cluster_api::CREATE_JOIN_TOKEN, cluster::create_join_token)
-        .with(cluster_api::REMOVE, cluster::remove)
+        .with(cluster_api::CREATE_JOIN_TOKEN, cluster::join::create_join_token)
+        .with(cluster_api::REMOVE, cluster::remove_member::remove)
         .with(cluster_api::PROMOTE, cluster::promote_demote::promote)
         .with(cluster_api::DEMOTE, cluster::promote_demote::demote)
-        .with(cluster_api::ROTATE_KEY, cluster::rotate_key)
-        .with(cluster_api::ROTATE_CA, cluster::rotate_ca)
-        .with(cluster_api::FINISH_ROTATION, cluster::finish_rotation)
-        .with(cluster_api::TRANSFER, cluster::transfer_leadership)
-        .with(cluster_api::PLAN_UPGRADE, cluster::plan_upgrade)
-        .with(cluster_api::FINALISE_UPGRADE, cluster::finalise_upgrade)
+        .with(cluster_api::ROTATE_KEY, cluster::key_rotation::rotate_key)
+        .with(cluster_api::ROTATE_CA, cluster::key_rotation::rotate_ca)
+        .with(cluster_api::FINISH_ROTATION, cluster::key_rotation::finish_rotation)
+        .with(cluster_api::TRANSFER, cluster::transfer_leadership::transfer_leadership)
+        .with(cluster_api::PLAN_UPGRADE, cluster::upgrade::plan_upgrade)
+        .with(cluster_api::FINALISE_UPGRADE, cluster::upgrade::finalise_upgrade)
         .with(cluster_api::CONSISTENCY, cluster::consistency::show)
         .with(cluster_api::VERIFY, cluster::consistency::verify)
         .with(cluster_api::STATS, cluster::stats::show)
@@ -234,19 +235,19 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(user::SHOW, users::show)
         .with(user::UPDATE, users::update)
         .with(user::DELETE, users::delete)
-        .with(user::EXPORT_DATA, users::erasure::export_data)
+        .with(user::EXPORT_DATA, users::data_export::export_data)
         .with(erasure_api::LIST, users::erasure::list)
         .with(erasure_api::SHOW, users::erasure::show)
         .with(erasure_api::READMIT, users::erasure::readmit)
-        .with(user::SUSPEND, users::suspend)
-        .with(user::RESTORE, users::resume)
-        .with(user::SET_END_TIME, users::set_end_time)
-        .with(user::CLEAR_END_TIME, users::clear_end_time)
+        .with(user::SUSPEND, users::suspend_resume::suspend)
+        .with(user::RESTORE, users::suspend_resume::resume)
+        .with(user::SET_END_TIME, users::end_time::set_end_time)
+        .with(user::CLEAR_END_TIME, users::end_time::clear_end_time)
         .with(user::HELD_END_TIMES, users::held_end_times::list)
         .with(user::APPLY_HELD_END_TIMES, users::held_end_times::apply)
         .with(user::DROP_HELD_END_TIMES, users::held_end_times::drop_held)
-        .with(user::GRANT, users::grant_authority)
-        .with(user::REVOKE, users::revoke_authority)
+        .with(user::GRANT, users::authorities::grant_authority)
+        .with(user::REVOKE, users::authorities::revoke_authority)
         .with(role::GRANT, admin_roles::grant)
         .with(role::LIST, admin_roles::list)
         .with(role::REVOKE, admin_roles::revoke)
@@ -272,10 +273,10 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(aup_api::SIGNATURES, users::aup_signatures::list)
         .with(aup_api::SIGN, users::aup_signatures::sign)
         .with(aup_api::REQUEST_SIGNATURE, users::aup_signatures::request_signature)
-        .with(user::SET_ATTRIBUTE, users::set_attribute)
-        .with(user::REMOVE_ATTRIBUTE, users::remove_attribute)
-        .with(user::SET_LABEL, users::set_label)
-        .with(user::REMOVE_LABEL, users::remove_label)
+        .with(user::SET_ATTRIBUTE, users::labels_and_attributes::set_attribute)
+        .with(user::REMOVE_ATTRIBUTE, users::labels_and_attributes::remove_attribute)
+        .with(user::SET_LABEL, users::labels_and_attributes::set_label)
+        .with(user::REMOVE_LABEL, users::labels_and_attributes::remove_label)
         .with(user::ADD_CERTIFICATE, users::linked_identities::add_certificate)
         .with(user::REMOVE_CERTIFICATE, users::linked_identities::remove_certificate)
         .with(user::ADD_SSH_KEY, users::linked_identities::add_ssh_key)
@@ -341,7 +342,7 @@ fn add_vo_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(voms_api::SWITCH, voms::signer::switch)
         .with(voms_api::MEMBERS, voms::members::list_members)
         .with(voms_api::EXPLAIN, voms::members::explain)
-        .with(voms_api::MOVE_ISSUER, voms::members::move_issuer)
+        .with(voms_api::MOVE_ISSUER, voms::move_issuer::move_issuer)
 }
 
 /// Builds the admin API router, wrapped in limits, logging and metrics. Unknown paths get a 404 problem.

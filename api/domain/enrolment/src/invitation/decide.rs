@@ -1,4 +1,4 @@
-//! Revokes invitations, and approves or rejects members' claims to them.
+//! Approves or rejects members' claims to invitations.
 
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
@@ -11,23 +11,6 @@ use woad_identity::{InvitationId, RealmId, TxResult, UserId};
 use super::fulfil::fulfil;
 use super::notifications::notify_claimant;
 use super::{InvitationNotFoundError, not_found};
-
-/// Revokes an invitation. Its link stops working, and a member who has claimed it gets nothing.
-///
-/// # Errors
-/// Inner error: [`InvitationNotFoundError`].
-pub fn revoke(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    id: InvitationId,
-    caller: &Caller,
-) -> TxResult<(), InvitationNotFoundError> {
-    let Some(stored) = invitation::get(tx, realm, id)? else { return not_found() };
-    let write_access = access::authorize_admission(tx, realm, &stored.row.groups()?, caller)?;
-    tx.delete::<Invitations>(&stored.key)?;
-    unchecked::record_event(tx, &write_access, "invitation.withdraw", &id.to_string(), json!({}))?;
-    Ok(TxDecision::Commit(Ok(())))
-}
 
 /// Approves a claim: the member with a different address joins the invitation's groups.
 ///

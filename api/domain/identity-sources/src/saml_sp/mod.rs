@@ -14,7 +14,7 @@ pub mod metadata_sync;
 pub mod response;
 mod search;
 mod service_provider;
-mod validate;
+mod settings_validation;
 
 pub use search::{IdpSearchIndex, IdpSummary};
 pub use service_provider::{
@@ -23,4 +23,4 @@ pub use service_provider::{
 };
 pub use woad_saml::{LocalSp, ReceivedMessage, SamlError, SamlIdp, SamlKeyPairs, VerifiedAssertion};
 
-pub(crate) use validate::{validate_metadata, validate_settings};
+pub(crate) use settings_validation::{validate_metadata, validate_settings};

@@ -1,15 +1,17 @@
-//! Handlers for application roles and policies, event subscriptions, reports, access reviews and organisations.
+//! Handlers for application roles and policies, reports, access reviews and organisations. The handlers for event
+//! subscriptions are also registered here, because their endpoints are declared together with these.
 
 mod access_reviews;
 mod application_roles;
 mod organisations;
 mod policies;
 mod reports;
-mod subscriptions;
+mod scope_policy_dry_run;
 
 use woad_admin_api::authorization as api;
 
 use crate::operations::OperationRegistry;
+use crate::subscriptions;
 
 pub(crate) fn add_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
@@ -25,7 +27,7 @@ pub(crate) fn add_operations(operations: OperationRegistry) -> OperationRegistry
         .with_domain_body(api::SAVE_POLICIES, policies::save)
         .with(api::POLICY_VERSIONS, policies::list_versions)
         .with_domain_body(api::SIMULATE_POLICIES, policies::dry_run)
-        .with(api::SIMULATE_SCOPE_POLICY, reports::dry_run_scope_policy)
+        .with(api::SIMULATE_SCOPE_POLICY, scope_policy_dry_run::dry_run_scope_policy)
         .with(api::SUBSCRIPTIONS, subscriptions::list)
         .with_domain_body(api::SET_SUBSCRIPTION, subscriptions::set)
         .with(api::DELETE_SUBSCRIPTION, subscriptions::delete)

@@ -1,19 +1,17 @@
-//! Handlers for erasing users, tracking erasures and exporting a user's data.
+//! Handlers for erasing users, tracking erasures and readmitting erased users.
 
 use axum::Json;
 use raft_store_core::{Freshness, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use serde_json::Value;
 use woad_admin_api::EmptyBody;
 use woad_admin_api::erasure::ReadmitUserRequest;
 use woad_http::Problem;
-use woad_http::data_export::export_user_data;
 use woad_identity::UserId;
 use woad_identity::lifecycle::erasure::{self, ErasedUsers};
 use woad_identity::transaction_step::TransactionStep;
 
-use super::{UserRef, user_not_found};
+use super::UserRef;
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::{ErasurePath, UserPath};
 
@@ -140,17 +138,4 @@ pub(crate) async fn readmit(call: AdminCall<ReadmitUserRequest>) -> Result<Json<
         Ok(erasure::readmit(tx, &realm, &call.body.login, &call.caller).into_result()?)
     });
     Ok(Json(ReadmitUserResponse { erasures: result.await?.value.iter().map(ToString::to_string).collect() }))
-}
-
-/// Handles `GET /v1/realms/{realm}/users/{user}/data`.
-pub(crate) async fn export_data(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Value>, Problem> {
-    let user_ref = UserRef::parse(&call.path.user)?;
-    let result = call.read(|view| {
-        let realm = call.load_realm(view)?.key;
-        let id = user_ref.load(call.authorize_read(view, &realm)?)?.key.1;
-        Ok((realm, id))
-    });
-    let (realm, id) = result.await?;
-    let store = &call.node.services.store;
-    export_user_data(store, &call.request, &realm, id, &call.caller).await?.map(Json).ok_or_else(user_not_found)
 }

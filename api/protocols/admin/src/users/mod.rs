@@ -1,15 +1,19 @@
 //! Handlers for the users of a realm. A path identifies a user by ID, or by `name:` followed by the user name.
 
 pub(crate) mod aup_signatures;
+pub(crate) mod authorities;
 pub(crate) mod batch;
 mod conflicts;
 pub(crate) mod create;
+pub(crate) mod data_export;
+pub(crate) mod end_time;
 pub(crate) mod erasure;
 pub(crate) mod factors;
 pub(crate) mod fields;
 pub(crate) mod held_end_times;
 #[cfg(test)]
 mod held_end_times_test;
+pub(crate) mod labels_and_attributes;
 pub(crate) mod linked_identities;
 mod list;
 #[cfg(test)]
@@ -17,20 +21,21 @@ mod list_test;
 mod parts;
 pub(crate) mod password;
 pub(crate) mod sessions;
+pub(crate) mod suspend_resume;
 
 use axum::Json;
 use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Tx, View};
 use woad_admin_api::EmptyBody;
-use woad_admin_api::user::{SetEndTimeRequest, SetValueRequest, UserFields};
+use woad_admin_api::user::UserFields;
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
 use woad_identity::realms::realm::Realms;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
-use woad_identity::users::user::{self, Attribute, Authority, Label, Provenance, Users};
+use woad_identity::users::user::{self, Provenance, Users};
 use woad_identity::{RealmId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
-use crate::path::{UserAttributePath, UserAuthorityPath, UserLabelPath, UserPath};
+use crate::path::UserPath;
 use crate::responses::OptionalResponse;
 use conflicts::UniqueValue;
 use erasure::ErasureView;
@@ -164,111 +169,6 @@ pub(crate) async fn delete(
     })
     .await?;
     Ok(OptionalResponse(None))
-}
-
-/// Handles `POST /v1/realms/{realm}/users/{user}/suspend`.
-pub(crate) async fn suspend(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<UserView>, Problem> {
-    set_status(&call, &call.path, false).await
-}
-
-/// Handles `POST /v1/realms/{realm}/users/{user}/restore`.
-pub(crate) async fn resume(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<UserView>, Problem> {
-    set_status(&call, &call.path, true).await
-}
-
-async fn set_status(call: &ClusterCall, path: &UserPath, active: bool) -> Result<Json<UserView>, Problem> {
-    let changed = change_and_show(call, &path.user, |tx, realm, id| {
-        Ok(user::set_status(tx, &realm.key, id, active, &call.caller).into_result()?)
-    });
-    changed.await
-}
-
-/// Handles `PUT /v1/realms/{realm}/users/{user}/end-time`.
-pub(crate) async fn set_end_time(call: AdminCall<SetEndTimeRequest, UserPath>) -> Result<Json<UserView>, Problem> {
-    match call.body.end_time_ms {
-        0 => Err(bad_request(ZERO_END_TIME_ERROR)),
-        end => update_end_time(&call, &call.path, Some(end)).await,
-    }
-}
-
-/// Handles `DELETE /v1/realms/{realm}/users/{user}/end-time`.
-pub(crate) async fn clear_end_time(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<UserView>, Problem> {
-    update_end_time(&call, &call.path, None).await
-}
-
-async fn update_end_time(call: &ClusterCall, path: &UserPath, end_ms: Option<u64>) -> Result<Json<UserView>, Problem> {
-    let changed = change_and_show(call, &path.user, |tx, realm, id| {
-        Ok(user::set_end_time(tx, &realm.key, id, end_ms, &call.caller).into_result()?)
-    });
-    changed.await
-}
-
-/// Handles `PUT /v1/realms/{realm}/users/{user}/authorities/{authority}`.
-pub(crate) async fn grant_authority(call: AdminCall<EmptyBody, UserAuthorityPath>) -> Result<Json<UserView>, Problem> {
-    set_authority(&call, &call.path, true).await
-}
-
-/// Handles `DELETE /v1/realms/{realm}/users/{user}/authorities/{authority}`.
-pub(crate) async fn revoke_authority(call: AdminCall<EmptyBody, UserAuthorityPath>) -> Result<Json<UserView>, Problem> {
-    set_authority(&call, &call.path, false).await
-}
-
-async fn set_authority(call: &ClusterCall, path: &UserAuthorityPath, granted: bool) -> Result<Json<UserView>, Problem> {
-    let authority = match path.authority.as_str() {
-        "administrator" => Authority::Administrator,
-        "reader" => Authority::Reader,
-        _ => return Err(not_found("authority: expected administrator or reader", "no-such-authority")),
-    };
-    let changed = change_and_show(call, &path.user, |tx, realm, id| {
-        Ok(user::set_authority(tx, &realm.key, id, authority, granted, &call.caller).into_result()?)
-    });
-    changed.await
-}
-
-/// Handles `PUT /v1/realms/{realm}/users/{user}/attributes/{name}`.
-pub(crate) async fn set_attribute(
-    call: AdminCall<SetValueRequest, UserAttributePath>,
-) -> Result<Json<UserView>, Problem> {
-    let name = call.path.attribute.clone();
-    let value = call.body.value.clone();
-    let attribute = Attribute { name, value, ..Attribute::default() };
-    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::set_attribute(tx, realm, id, &attribute, PROVENANCE, &call.caller).into_result()?)
-    });
-    changed.await
-}
-
-/// Handles `DELETE /v1/realms/{realm}/users/{user}/attributes/{name}`.
-pub(crate) async fn remove_attribute(call: AdminCall<EmptyBody, UserAttributePath>) -> Result<Json<UserView>, Problem> {
-    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::remove_attribute(tx, realm, id, &call.path.attribute, &call.caller).into_result()?)
-    });
-    changed.await
-}
-
-/// Returns the prefix and name of the label in the request path. The prefix may be empty.
-fn parse_label_name(path: &UserLabelPath) -> (&str, &str) {
-    let text = path.label.as_str();
-    text.rsplit_once('/').unwrap_or(("", text))
-}
-
-/// Handles `PUT /v1/realms/{realm}/users/{user}/labels/{label}`.
-pub(crate) async fn set_label(call: AdminCall<SetValueRequest, UserLabelPath>) -> Result<Json<UserView>, Problem> {
-    let (prefix, name) = parse_label_name(&call.path);
-    let label = Label { prefix: prefix.to_owned(), name: name.to_owned(), value: call.body.value.clone() };
-    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::set_label(tx, realm, id, &label, &call.caller).into_result()?)
-    });
-    changed.await
-}
-
-/// Handles `DELETE /v1/realms/{realm}/users/{user}/labels/{label}`.
-pub(crate) async fn remove_label(call: AdminCall<EmptyBody, UserLabelPath>) -> Result<Json<UserView>, Problem> {
-    let (prefix, name) = parse_label_name(&call.path);
-    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::remove_label(tx, realm, id, prefix, name, &call.caller).into_result()?)
-    });
-    changed.await
 }
 
 /// Reads the realm in the request path, for operations that need it before their transaction.

@@ -1,6 +1,7 @@
 //! Handlers for the virtual organisations (VOs) of a realm, which serve clients and sites that use VOMS.
 
 pub(crate) mod members;
+pub(crate) mod move_issuer;
 pub(crate) mod signer;
 mod view;
 #[cfg(test)]

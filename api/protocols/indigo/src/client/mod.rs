@@ -5,6 +5,7 @@ mod collection;
 mod item;
 mod list_by_owner;
 mod owners;
+mod revoke_tokens;
 mod search;
 mod secret;
 mod status;
@@ -32,6 +33,7 @@ pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
         item::add_operations,
         secret::add_operations,
         status::add_operations,
+        revoke_tokens::add_operations,
         owners::add_operations,
     ]
     .into_iter()

@@ -1,6 +1,5 @@
-//! Enables and disables a client, and revokes its tokens.
+//! Enables and disables a client.
 
-use raft_store_core::Read;
 use woad_http::IamError;
 use woad_identity::access::Permission;
 use woad_identity::clients::client;
@@ -15,11 +14,6 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     table
         .with(&patch("/iam/api/clients/{client}/enable", "Enable a client"), enable)
         .with(&patch("/iam/api/clients/{client}/disable", "Disable a client"), disable)
-        .with(&patch("/iam/api/clients/{client}/revoke-refresh-tokens", "Revoke all tokens of a client"), revoke_tokens)
-        .with(
-            &patch("/iam/api/clients/{client}/revoke-access-tokens", "Revoke the access tokens of a client"),
-            revoke_access_tokens,
-        )
 }
 
 async fn set_active(call: &AuthenticatedCall, path: &ClientPath, active: bool) -> Result<EmptyResponse<200>, IamError> {
@@ -37,23 +31,4 @@ async fn enable(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, Iam
 
 async fn disable(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
     set_active(&call, &call.path, false).await
-}
-
-/// Revokes access tokens as well, which would otherwise outlive the refresh token that they were issued with.
-async fn revoke_tokens(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
-    let result = call.transact(|tx| {
-        let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
-        Ok(client::revoke_tokens(tx, call.realm_id(), &id, &call.caller).into_result()?)
-    });
-    result.await.map(|_| EmptyResponse)
-}
-
-async fn revoke_access_tokens(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
-    // Every token issued before this request has this revision or an earlier one.
-    let until = call.read(|view| Ok(view.revision())).await?;
-    let result = call.transact(|tx| {
-        let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
-        Ok(client::revoke_access_tokens(tx, call.realm_id(), &id, until, &call.caller).into_result()?)
-    });
-    result.await.map(|_| EmptyResponse)
 }

@@ -1,6 +1,7 @@
 //! SCIM group endpoints, one operation per file.
 
 mod create;
+mod delete;
 mod list;
 mod members;
 mod name;
@@ -13,7 +14,7 @@ use woad_identity::DomainError;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::transaction_step::HandlerError;
-use woad_identity::users::group::{self, DeleteGroupError, Groups};
+use woad_identity::users::group::Groups;
 
 use super::PAGE_PARAMS;
 use crate::objects::{GroupObject, ObjectRenderer};
@@ -33,7 +34,7 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
         .with(&Operation::get(ITEM_PATH, "Get a group").scim(), show)
         .with(&Operation::put(ITEM_PATH, "Rename a group").scim(), replace::handle)
         .with(&Operation::patch(ITEM_PATH, "Change a group's members").scim(), members::handle)
-        .with(&Operation::delete(ITEM_PATH, "Delete an empty group").scim(), delete)
+        .with(&Operation::delete(ITEM_PATH, "Delete an empty group").scim(), delete::handle)
         .with(&members.scim(), list::list_members)
         .with(&subgroups.scim(), list::list_subgroups)
 }
@@ -75,22 +76,6 @@ async fn show(call: IamCall<(), IdPath>) -> Result<ScimResponse<Json<GroupObject
         load_group_object(&call, view, permission, id.clone()?)
     });
     group.await.map(|group| ScimResponse(Json(group)))
-}
-
-async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
-    let id = parse_group_id(&call.path);
-    let permission = id.as_ref().map_or(Permission::Provision, |id| Permission::ManageGroup(*id));
-    let result = call.transact(|tx| {
-        call.authorize(tx, permission)?;
-        let id = id.clone()?;
-        match group::delete(tx, call.realm_id(), id, &call.caller)?.into_inner() {
-            Ok(()) => Ok(()),
-            Err(DeleteGroupError::NotFound) => Err(group_not_found(&id.to_string()).into()),
-            Err(DeleteGroupError::NotEmpty) => Err(IamError::bad_request("Group is not empty").into()),
-            Err(error @ DeleteGroupError::InUse(_)) => Err(IamError::bad_request(error.to_string()).into()),
-        }
-    });
-    result.await.map(drop)
 }
 
 /// Converts any other error, keeping the domain's message.

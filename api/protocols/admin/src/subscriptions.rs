@@ -13,27 +13,27 @@ use crate::path::SubscriptionPath;
 /// The event subscriptions of a realm.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Receivers")]
-pub(super) struct ListSubscriptionsResponse {
+pub(crate) struct ListSubscriptionsResponse {
     receivers: Vec<SubscriptionView>,
 }
 
 /// The result of creating or updating an event subscription.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "ReceiverKey")]
-pub(super) struct SetSubscriptionResponse {
+pub(crate) struct SetSubscriptionResponse {
     /// The webhook's signing key, if one was generated. It is shown only once.
     key: Option<String>,
 }
 
 /// Handles `GET /v1/realms/{realm}/receivers`.
-pub(super) async fn list(call: AdminCall) -> Result<Json<ListSubscriptionsResponse>, Problem> {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListSubscriptionsResponse>, Problem> {
     Ok(Json(ListSubscriptionsResponse {
         receivers: call.read_in_realm(|view, realm| woad_events::list(view, realm, &call.caller)).await?,
     }))
 }
 
 /// Handles `PUT /v1/realms/{realm}/receivers/{receiver}`.
-pub(super) async fn set(
+pub(crate) async fn set(
     call: AdminCall<SetSubscriptionRequest, SubscriptionPath>,
 ) -> Result<Json<SetSubscriptionResponse>, Problem> {
     let random = call.random_bytes()?;
@@ -46,17 +46,17 @@ pub(super) async fn set(
 }
 
 /// Handles `DELETE /v1/realms/{realm}/receivers/{receiver}`.
-pub(super) async fn delete(call: AdminCall<EmptyBody, SubscriptionPath>) -> Result<(), Problem> {
+pub(crate) async fn delete(call: AdminCall<EmptyBody, SubscriptionPath>) -> Result<(), Problem> {
     call.write_in_realm(|tx, realm| woad_events::delete(tx, realm, &call.path.subscription, &call.caller)).await
 }
 
 /// Handles `POST /v1/realms/{realm}/receivers/{receiver}/on`.
-pub(super) async fn enable(call: AdminCall<EnableSubscriptionRequest, SubscriptionPath>) -> Result<(), Problem> {
+pub(crate) async fn enable(call: AdminCall<EnableSubscriptionRequest, SubscriptionPath>) -> Result<(), Problem> {
     call.write_in_realm(|tx, realm| woad_events::enable(tx, realm, &call.path.subscription, call.body, &call.caller))
         .await
 }
 
 /// Handles `POST /v1/realms/{realm}/receivers/{receiver}/off`.
-pub(super) async fn disable(call: AdminCall<EmptyBody, SubscriptionPath>) -> Result<(), Problem> {
+pub(crate) async fn disable(call: AdminCall<EmptyBody, SubscriptionPath>) -> Result<(), Problem> {
     call.write_in_realm(|tx, realm| woad_events::disable(tx, realm, &call.path.subscription, &call.caller)).await
 }
