@@ -19,8 +19,7 @@ use woad_identity::unchecked::user;
 use woad_identity::users::user::Users;
 use woad_identity::{RealmId, unchecked};
 
-use crate::email::{EmailKind, EmailRecipient, EmailRequest, absolute_url, send};
-use crate::forgotten_password::is_available;
+use crate::email::{EmailKind, EmailRecipient, EmailRequest, absolute_url, is_email_enabled, send};
 use crate::group_request::{display_name, list_approvers, list_responsible_users};
 use crate::list_offered_groups;
 use crate::recipients::approver_recipients;
@@ -75,7 +74,8 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
     }
     // Realms from earlier releases have members who request groups, but may have no mail server. A realm that accepts
     // registrations needs one anyway.
-    let group_requests = if is_available(&realm.row) { requests::list_pending(view, &realm.key)? } else { Vec::new() };
+    let group_requests =
+        if is_email_enabled(&realm.row) { requests::list_pending(view, &realm.key)? } else { Vec::new() };
     for request in group_requests {
         let user = user::get(view, &realm.key, request.row.user()?)?;
         let group = unchecked::group::full_name(view, &realm.key, request.row.group()?)?;

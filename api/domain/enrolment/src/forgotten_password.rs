@@ -15,7 +15,8 @@ use woad_identity::users::user::Users;
 use woad_identity::{Caller, RealmId, RecordKey as _, TxResult, text, unchecked};
 
 use crate::email::{
-    EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send, try_acquire_email_quota,
+    EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, is_email_enabled, send,
+    try_acquire_email_quota,
 };
 
 /// The lifetime of the link. It is short because the link is as good as the password and stays in a mailbox.
@@ -28,11 +29,10 @@ pub const MAX_ACCOUNTS: usize = 3;
 #[error("too many emails are waiting to be sent: try again later")]
 pub struct OutboxBusyError;
 
-/// Returns whether users of this realm can reset their password by email. The realm must have an email language; realms
-/// from earlier releases have none, and may have no mail server.
+/// Returns whether users of this realm can reset their password by email, which requires that it sends email.
 #[must_use]
 pub const fn is_available(realm: &Realm) -> bool {
-    !realm.mail_language.is_empty()
+    is_email_enabled(realm)
 }
 
 /// Emails a reset link to the users with this user name or email address. `client_ip` is the requester's IP address.

@@ -18,8 +18,7 @@ use woad_identity::users::group::Memberships;
 use woad_identity::{GroupId, RealmId, RecordKey as _, UserId};
 
 use crate::dates::format_last_day;
-use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
-use crate::forgotten_password::is_available;
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, is_email_enabled};
 use crate::group_request::{display_name, list_responsible_users};
 use crate::message_id::derive_randomness;
 use crate::recipients::approver_recipients;
@@ -66,7 +65,7 @@ pub fn list_groups(
     after: Option<GroupId>,
     limit: usize,
 ) -> Result<Vec<GroupId>, AbortError> {
-    if view.level() < ClusterLevel::RELEASE_0_3 || !is_available(&realm.row) {
+    if view.level() < ClusterLevel::RELEASE_0_3 || !is_email_enabled(&realm.row) {
         return Ok(Vec::new());
     }
     Ok(group::list(view, &realm.key, after, limit)?.into_iter().map(|group| group.id()).collect())

@@ -9,8 +9,7 @@ use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::user;
 use woad_identity::{Caller, ClassifiedError, ErrorClass, TxResult, UserId};
 
-use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send};
-use crate::forgotten_password::is_available;
+use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, is_email_enabled, send};
 
 /// An error from emailing a password link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -54,7 +53,7 @@ pub fn send_link(
 ) -> TxResult<String, SendPasswordLinkError> {
     access::authorize(tx, &realm.key, caller, Permission::UpdateUser(id))?;
     let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
-    if !is_available(&realm.row) {
+    if !is_email_enabled(&realm.row) {
         return reject(SendPasswordLinkError::EmailDisabled);
     }
     let Some(user) = user::get(tx, &realm.key, id)? else { return reject(CreateLinkError::UserNotFound.into()) };

@@ -20,8 +20,7 @@ use woad_identity::realms::realm::Realms;
 use woad_identity::users::user::Users;
 
 use crate::dates::format_last_full_day;
-use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
-use crate::forgotten_password::is_available;
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, is_email_enabled};
 
 /// The path of the page on which users read and sign the AUP.
 pub const PAGE_PATH: &str = "/rules";
@@ -35,7 +34,7 @@ fn send_notice(
     priority: Priority,
     random: [u8; 10],
 ) -> Result<Result<(), OutboxError>, AbortError> {
-    let Some(recipient) = EmailRecipient::from_user(&user.row).filter(|_| is_available(&realm.row)) else {
+    let Some(recipient) = EmailRecipient::from_user(&user.row).filter(|_| is_email_enabled(&realm.row)) else {
         return Ok(Ok(()));
     };
     let link = email::absolute_url(&realm.row, PAGE_PATH);

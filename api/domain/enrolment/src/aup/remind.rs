@@ -12,7 +12,7 @@ use woad_identity::users::user::User;
 use woad_identity::{RealmId, RecordKey as _, TxResult, UserId};
 
 use super::{AupNotice, send_notice};
-use crate::forgotten_password::is_available;
+use crate::email::is_email_enabled;
 use crate::message_id::derive_randomness;
 
 /// The interval between runs, in ms. A new AUP starts a run immediately.
@@ -43,7 +43,7 @@ pub struct AupReminderBatch {
 /// # Errors
 /// When storage fails.
 pub fn next_batch(view: &View<'_>, realm: &RealmId) -> Result<Option<AupReminderBatch>, AbortError> {
-    let sends_email = realm::get(view, realm)?.is_some_and(|realm| is_available(&realm.row));
+    let sends_email = realm::get(view, realm)?.is_some_and(|realm| is_email_enabled(&realm.row));
     let Some(aup) = aup::get(view, realm)?.filter(|_| sends_email) else { return Ok(None) };
     let previous_progress = view.get::<AupReminders>(realm)?.map(|stored| stored.row);
     let Some(run) = current_run(&aup, previous_progress.as_ref(), view.now().0) else { return Ok(None) };

@@ -136,6 +136,13 @@ fn sanitise_greeting_name(name: &str) -> String {
     if name.contains(['/', '@', ':']) || name.split(' ').any(is_host) { String::new() } else { name }
 }
 
+/// Returns whether this realm sends email. The realm must have an email language; realms from earlier releases have
+/// none, and may have no mail server.
+#[must_use]
+pub const fn is_email_enabled(realm: &Realm) -> bool {
+    !realm.mail_language.is_empty()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

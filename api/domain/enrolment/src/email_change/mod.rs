@@ -22,12 +22,12 @@ pub use request::{RequestEmailChangeError, request_change};
 use woad_identity::UserId;
 use woad_identity::realms::realm::{EditableField, Realm};
 
-use crate::forgotten_password;
+use crate::email::is_email_enabled;
 
 /// Returns whether users of this realm can change their email address: the realm allows it and sends email.
 #[must_use]
 pub fn is_available(realm: &Realm) -> bool {
-    forgotten_password::is_available(realm) && realm.editable_fields().contains(&EditableField::Email)
+    is_email_enabled(realm) && realm.editable_fields().contains(&EditableField::Email)
 }
 
 /// Returns the name of the cursor that records which of a user's links is valid: the newest, until it is used.

@@ -16,8 +16,7 @@ use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RequestId, Tx
 use super::join_path::{JoinPath, find_join_path};
 use super::{GroupRequestNotFoundError, expect_written, fail};
 use crate::dates::format_last_day;
-use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
-use crate::forgotten_password::is_available;
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, is_email_enabled};
 
 /// The maximum length of a rejection reason, in characters.
 const MAX_REASON: usize = 1_000;
@@ -180,7 +179,7 @@ fn notify_requester(
     ends_ms: u64,
     random: [u8; 10],
 ) -> Result<(), AbortError> {
-    let user = user::get(tx, &realm.key, user)?.filter(|_| is_available(&realm.row));
+    let user = user::get(tx, &realm.key, user)?.filter(|_| is_email_enabled(&realm.row));
     let Some(to) = user.and_then(|user| EmailRecipient::from_user(&user.row)) else { return Ok(()) };
     let name = groups::full_name(tx, &realm.key, group)?;
     let link_to = |path| email::absolute_url(&realm.row, path);

@@ -14,8 +14,7 @@ use woad_identity::unchecked::{group, user};
 use super::approvers::list_approvers;
 use super::display_name;
 use super::join_path::{JoinPath, find_join_path};
-use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
-use crate::forgotten_password::is_available;
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, is_email_enabled};
 use crate::message_id::derive_randomness;
 use crate::recipients::approver_recipients;
 
@@ -41,7 +40,7 @@ const fn to_millis(duration: Duration) -> u64 {
 pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<RequestId>, AbortError> {
     let now = view.now().0;
     let pending = group_request::list_pending(view, &realm.key)?;
-    let can_remind = is_available(&realm.row)
+    let can_remind = is_email_enabled(&realm.row)
         && !pending
             .iter()
             .any(|request| request.row.reminded_ms + to_millis(MIN_INTERVAL) > now && request.row.reminded_ms != 0);

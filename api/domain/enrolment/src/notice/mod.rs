@@ -19,7 +19,7 @@ use woad_identity::realms::realm;
 use woad_identity::realms::realm::Realms;
 use woad_identity::restore::incarnation_of;
 
-use crate::forgotten_password::is_available;
+use crate::email::is_email_enabled;
 use event::NoticeEvent;
 
 /// The name of the cursor.
@@ -49,7 +49,7 @@ pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<
     let chain = realm.key.as_str();
     let head = view.audit_head(chain)?.count;
     let move_cursor = |to| Ok(Some(DueNotice { previous_position: from, next_position: to, event: None }));
-    let last = match (from, is_available(&realm.row)) {
+    let last = match (from, is_email_enabled(&realm.row)) {
         (None, false) => return Ok(None),
         (Some(_), false) => return move_cursor(None),
         // Events from before notices were enabled are not reported.

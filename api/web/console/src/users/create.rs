@@ -4,8 +4,7 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
-use woad_enrolment::email::LinkRandomness;
-use woad_enrolment::forgotten_password;
+use woad_enrolment::email::{LinkRandomness, is_email_enabled};
 use woad_enrolment::password_link;
 use woad_http::Services;
 use woad_http::page::PageCall;
@@ -61,7 +60,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     });
     let layout = layout.await?;
     let text_input = |id: &str, key: &str| FormInput::single_line(id, lang.text(key), "off");
-    let can_email = forgotten_password::is_available(&request.page.call.realm.row);
+    let can_email = is_email_enabled(&request.page.call.realm.row);
     let show_choice = InputChoice {
         hint: lang.text("user-new-show-hint"),
         ..InputChoice::new(SHOW_LINK, lang.text("user-new-show"))
@@ -197,7 +196,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         Err(error) => return render(&request, to_form_errors(lang, error)).await,
     }
-    let can_email = forgotten_password::is_available(&request.page.call.realm.row);
+    let can_email = is_email_enabled(&request.page.call.realm.row);
     if !can_email || form.get(LINK) == Some(SHOW_LINK) {
         if let Ok(response) = show_link(&request, id, &full_name).await? {
             return Ok(response);

@@ -1,7 +1,7 @@
 //! The sections of a user's page for credentials, sessions and the clients that have access to the account.
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
-use woad_enrolment::forgotten_password;
+use woad_enrolment::email::is_email_enabled;
 use woad_identity::access::Permission;
 use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users};
 use woad_identity::{ClientId, RecordKey as _, UserId};
@@ -54,7 +54,7 @@ pub(super) fn credentials_section(
     let is_forbidden = woad_identity::authentication::password::find_forbidding_source(view, user)?.is_some();
     let can_edit = can_edit && !is_forbidden;
     let no_password = if is_forbidden { "user-password-forbidden" } else { "user-password-none" };
-    let can_email = forgotten_password::is_available(&request.page.call.realm.row) && row.primary_email().is_some();
+    let can_email = is_email_enabled(&request.page.call.realm.row) && row.primary_email().is_some();
     let link_button = |action: UserAction, key: &str| SectionButton::user_action(lang.text(key), id, action, &[]);
     let email_button = (can_edit && can_email).then(|| link_button(UserAction::EmailLink, "user-email-link"));
     let show_button = can_edit.then(|| link_button(UserAction::ShowLink, "user-show-link"));
