@@ -1,13 +1,13 @@
 //! Client endpoints, one path per file.
 
 mod body;
-mod collection;
-mod item;
 mod list_by_owner;
+mod list_create;
 mod owners;
 mod revoke_tokens;
 mod search;
 mod secret;
+mod show_replace_delete;
 mod status;
 mod view;
 
@@ -29,8 +29,8 @@ const CLIENT_PATH: &str = "/iam/api/clients/{client}";
 
 pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     [
-        collection::add_operations,
-        item::add_operations,
+        list_create::add_operations,
+        show_replace_delete::add_operations,
         secret::add_operations,
         status::add_operations,
         revoke_tokens::add_operations,
