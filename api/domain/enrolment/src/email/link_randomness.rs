@@ -3,7 +3,7 @@
 use woad_identity::opaque_token::{OPAQUE_TOKEN_LEN, OpaqueToken};
 
 /// The random values that an email with a link needs. A transaction may run several times, so its caller generates
-/// them: `Fresh::new(services.random()?, services.random()?)`.
+/// them: `LinkRandomness::new(services.random()?, services.random()?)`.
 #[derive(Clone, Debug)]
 pub struct LinkRandomness {
     /// The secret in the link. Only its hash is stored.

@@ -1,4 +1,4 @@
-//! `/iam/api/clients`, and `/api/clients` for legacy programs.
+//! Lists and creates clients: `/iam/api/clients`, and `/api/clients` for legacy programs.
 
 use axum::Json;
 use woad_http::IamError;

@@ -1,4 +1,4 @@
-//! Client endpoints, one path per file.
+//! Client endpoints, grouped into files by operation.
 
 mod body;
 mod list_by_owner;
