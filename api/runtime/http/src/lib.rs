@@ -16,7 +16,7 @@ pub mod context;
 pub mod cookie;
 pub mod credentials;
 pub mod data_export;
-pub mod device_flow;
+pub mod device_flow_limiter;
 mod dpop;
 mod drain_body;
 pub mod error;
@@ -70,7 +70,7 @@ pub use client_keys::ClientKeyCache;
 pub use cluster_health::{ClusterHealthProvider, ClusterHealthSummary};
 pub use context::{Peer, RequestContext};
 pub use credentials::Credentials;
-pub use device_flow::DeviceFlowLimiter;
+pub use device_flow_limiter::DeviceFlowLimiter;
 pub use error::{
     ErrorFormat, HttpRequestError, IamError, OAuthError, OAuthErrorCode, Problem, ScimError, ScimType, UnavailableError,
 };

@@ -25,7 +25,7 @@ use crate::certificates::ClientCertificates;
 use crate::client_keys::ClientKeyCache;
 use crate::cluster_health::ClusterHealthProvider;
 use crate::context::RequestContext;
-use crate::device_flow::DeviceFlowLimiter;
+use crate::device_flow_limiter::DeviceFlowLimiter;
 use crate::error::UnavailableError;
 use crate::limits::AUTH_FAILURE_LIMITS;
 use crate::listings::ListingCache;

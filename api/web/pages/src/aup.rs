@@ -21,7 +21,7 @@ use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::{language, page, time_format};
+use crate::{language_switcher, page, time_format};
 
 /// The path of this page.
 pub(crate) const PATH: &str = "/rules";
@@ -191,7 +191,7 @@ async fn load_context(page_request: &mut PageRequest) -> Result<AupPageContext, 
 
 /// Handles `GET /rules`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

@@ -26,7 +26,7 @@ use crate::page_request::PageRequest;
 use crate::return_target::PendingAuthorization;
 use crate::scopes::CustomScopeDescriptions;
 use crate::switch_user::SwitchUserForm;
-use crate::{aup, factor, language, page, scopes};
+use crate::{aup, factor, language_switcher, page, scopes};
 
 #[derive(Template)]
 #[template(path = "consent.html")]
@@ -64,7 +64,7 @@ enum ConsentStep {
 
 /// Handles `GET /consent`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

@@ -22,7 +22,7 @@ use crate::input::FormInput;
 use crate::layout::PageLayout;
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
-use crate::{language, layout, page, support};
+use crate::{language_switcher, layout, page, support};
 
 /// The form field, and the query parameter that prefills it.
 const LOGIN: &str = "username";
@@ -73,7 +73,7 @@ async fn render(
 
 /// Handles `GET /forgotten`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

@@ -8,12 +8,12 @@
 mod account;
 mod aup;
 mod certificate;
+mod confirm_user_at_source;
 mod consent;
 mod device;
 mod emailed_link;
 mod factor;
 mod forgot_password;
-mod identity_source;
 mod invitation;
 mod login;
 mod logout;
@@ -73,7 +73,7 @@ mod unavailable_test;
 use axum::Router;
 use woad_http::{ErrorFormat, RejectionResponder, Route, Routes, Services, middleware};
 use woad_ui::{
-    client_summary, error, form_errors, html, i18n, input, language, layout, login_redirect, message, page,
+    client_summary, error, form_errors, html, i18n, input, language_switcher, layout, login_redirect, message, page,
     page_request, profile_inputs, scopes, static_files, support, time_format,
 };
 

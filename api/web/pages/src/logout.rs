@@ -24,7 +24,7 @@ use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 use crate::saml;
 use crate::saml::idp::front_channel_logout_url;
-use crate::{language, page};
+use crate::{language_switcher, page};
 
 /// The parameter with the ID token that identifies the user whose session is meant.
 const ID_TOKEN_HINT: &str = "id_token_hint";
@@ -67,7 +67,7 @@ fn load_context(page_request: &PageRequest, read: &impl Read, form: &Form) -> Re
 
 /// Handles `GET /logout`.
 pub(crate) async fn show(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

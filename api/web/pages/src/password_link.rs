@@ -18,7 +18,7 @@ use crate::html::message_with_two_texts;
 use crate::new_password::PasswordPrompt;
 use crate::page_request::PageRequest;
 use crate::path::TokenPath;
-use crate::{emailed_link, language, layout, login, new_password, page};
+use crate::{emailed_link, language_switcher, layout, login, new_password, page};
 
 async fn render(
     page_request: &PageRequest,
@@ -61,7 +61,7 @@ pub(crate) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, TokenPath>,
 ) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

@@ -16,7 +16,7 @@ use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::menu::{Menu, MenuSection};
 use crate::page_request::PageRequest;
-use crate::{language, login_redirect, page, preserved_form, urls};
+use crate::{language_switcher, login_redirect, page, preserved_form, urls};
 
 /// The query parameter that carries an [`FlashMessage`].
 const OUTCOME_PARAM: &str = "told";
@@ -38,7 +38,7 @@ impl AuthenticatedRequest {
     /// # Errors
     /// The response to send instead of the page.
     pub async fn for_page(services: Services, call: PageCall) -> Result<Self, PageError> {
-        if let Some(switched) = language::handle_switch(&call) {
+        if let Some(switched) = language_switcher::handle_switch(&call) {
             return Err(PageError::from_response(switched));
         }
         let page_request = PageRequest::new(services, call);

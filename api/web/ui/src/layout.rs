@@ -7,7 +7,7 @@ use woad_identity::users::organisation::Organisations;
 
 use crate::flash::FlashMessage;
 use crate::i18n::Lang;
-use crate::language::{self, LanguageLink};
+use crate::language_switcher::{self, LanguageLink};
 use crate::menu::Menu;
 use crate::support;
 
@@ -59,7 +59,11 @@ impl PageLayout {
     /// When the store is unavailable.
     pub fn for_request(read: &impl Read, call: &PageCall, lang: Lang) -> Result<Self, AbortError> {
         let logo_url = realm::get_logo(read, &call.realm.key)?.map(|logo| format!("/woad/logo?v={}", logo.revision.0));
-        Ok(Self { logo_url, languages: language::list_links(call, lang), ..Self::minimal(lang, Some(&call.realm)) })
+        Ok(Self {
+            logo_url,
+            languages: language_switcher::list_links(call, lang),
+            ..Self::minimal(lang, Some(&call.realm))
+        })
     }
 
     /// Replaces the realm's name and logo with those of an organisation.

@@ -8,7 +8,7 @@
 extern crate self as woad_ui;
 
 pub mod access_summary;
-pub mod asset;
+pub mod asset_call;
 pub mod authenticated_request;
 pub mod client_summary;
 pub mod confirmation;
@@ -25,7 +25,7 @@ mod form_post;
 pub mod html;
 pub mod i18n;
 pub mod input;
-pub mod language;
+pub mod language_switcher;
 pub mod layout;
 pub mod locale;
 pub mod login_redirect;

@@ -8,7 +8,7 @@ use woad_identity::authentication::session::LiveSession;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;
-use crate::{language, page};
+use crate::{language_switcher, page};
 
 /// The sign-in page, with the notice that the user must sign in again.
 pub const REAUTHENTICATION_URL: &str = "/login?done=again";
@@ -42,7 +42,7 @@ pub async fn require_session(request: &PageRequest) -> Result<Result<LiveSession
         Some(session) => return Ok(Ok(session)),
         None => "/login",
     };
-    let token = create_continuation(request, &language::reopen_url(&request.call)).await?;
+    let token = create_continuation(request, &language_switcher::reopen_url(&request.call)).await?;
     Ok(Err(page::see_other(&format!("{path}?continue={token}"))))
 }
 
@@ -51,6 +51,6 @@ pub async fn require_session(request: &PageRequest) -> Result<Result<LiveSession
 /// # Errors
 /// When the store is unavailable.
 pub async fn reauthenticate(request: &PageRequest) -> Result<Response, PageError> {
-    let token = create_continuation(request, &language::reopen_url(&request.call)).await?;
+    let token = create_continuation(request, &language_switcher::reopen_url(&request.call)).await?;
     Ok(page::see_other(&format!("{REAUTHENTICATION_URL}&continue={token}")))
 }

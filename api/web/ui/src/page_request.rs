@@ -11,7 +11,7 @@ use woad_identity::opaque_token::{OpaqueToken, TokenHash};
 use crate::error::PageError;
 use crate::i18n::Lang;
 use crate::layout::PageLayout;
-use crate::{language, locale};
+use crate::{language_switcher, locale};
 
 /// A browser's request for a page, with the shared services and the response language.
 pub struct PageRequest {
@@ -52,7 +52,7 @@ impl PageRequest {
 
     /// Returns an error page of this kind, for the caller to complete.
     pub fn error_page(&self, kind: PageErrorKind) -> ErrorPage {
-        ErrorPage { retry_url: Some(language::reopen_url(&self.call)), ..self.call.error_page(kind) }
+        ErrorPage { retry_url: Some(language_switcher::reopen_url(&self.call)), ..self.call.error_page(kind) }
     }
 
     /// Returns the error page for a store failure.

@@ -16,7 +16,7 @@ use woad_identity::GroupId;
 use woad_identity::realms::realm;
 use woad_identity::users::organisation;
 
-use crate::asset::AssetCall;
+use crate::asset_call::AssetCall;
 use crate::error::PageError;
 use crate::page_request::PageRequest;
 

@@ -15,7 +15,7 @@ mod secret;
 mod setting;
 mod settings_catalogue;
 mod show;
-mod status;
+mod suspend_resume;
 
 #[cfg(test)]
 mod effects_test;
@@ -51,7 +51,7 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/applications/{id}/change", edit::submit),
         Route::post("/applications/{id}/secret", secret::submit),
         Route::post("/applications/{id}/owners", owners::submit),
-        Route::post("/applications/{id}/status", status::submit),
+        Route::post("/applications/{id}/status", suspend_resume::submit),
         Route::post("/applications/{id}/end-tokens", revoke_tokens::submit),
         Route::post("/applications/{id}/delete", delete::submit),
     ]

@@ -1,7 +1,7 @@
 //! Reports on access, usage and security weaknesses, and access review campaigns.
 
+mod access_reviews;
 mod export;
-mod reviews;
 mod show;
 
 #[cfg(test)]
@@ -9,13 +9,13 @@ mod tests;
 
 use woad_http::{Route, Services};
 
-pub(crate) use reviews::held_counts;
+pub(crate) use access_reviews::held_counts;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/reports", show::index),
         Route::get("/reports/{name}", show::show),
-        Route::get("/reviews", reviews::show),
-        Route::post("/reviews", reviews::submit),
+        Route::get("/reviews", access_reviews::show),
+        Route::post("/reviews", access_reviews::submit),
     ]
 }

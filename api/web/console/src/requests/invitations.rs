@@ -13,7 +13,7 @@ use woad_identity::RecordKey as _;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::menu::MenuSection;
 
-use super::invite::InviteForm;
+use super::invitation_actions::InviteForm;
 use super::tabs::{RequestsTab, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;

@@ -1,8 +1,8 @@
 //! `/requests`: approvers decide registration requests, individually or in bulk, and invite users.
 
 mod groups;
+mod invitation_actions;
 mod invitations;
-mod invite;
 mod registrations;
 mod tabs;
 
@@ -19,6 +19,6 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/requests/groups/{group}", groups::show_expiring),
         Route::post("/requests/groups/{group}", groups::extend),
         Route::get("/requests/invitations", invitations::show),
-        Route::post("/requests/invitations", invite::submit),
+        Route::post("/requests/invitations", invitation_actions::submit),
     ]
 }

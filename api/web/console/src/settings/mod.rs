@@ -10,7 +10,7 @@ mod email_kinds;
 mod email_template;
 mod email_templates;
 mod logo;
-mod profile;
+mod profile_fields;
 mod section;
 mod setting;
 mod show;

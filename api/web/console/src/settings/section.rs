@@ -6,7 +6,7 @@ use woad_identity::realms::realm::{RealmPatch, Realms};
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 
-use super::profile;
+use super::profile_fields;
 use super::setting::{self, DISPLAY_NAME, RealmSetting, SettingKind};
 
 /// A field that the user changed.
@@ -176,9 +176,9 @@ impl SettingsSection {
     pub(super) fn required_permission(&self, realm: &StoredRecord<Realms>) -> Result<Permission, AbortError> {
         match self.content {
             SectionContent::Settings(settings) => setting::required_permission(realm, settings),
-            SectionContent::ProfileRequirements => Ok(profile::requirements_patch(&realm.row, &[])
+            SectionContent::ProfileRequirements => Ok(profile_fields::requirements_patch(&realm.row, &[])
                 .map_or(Permission::Administer, |patch| patch.required_permission())),
-            SectionContent::EditableFields => Ok(profile::editable_patch(&realm.row, &[]).required_permission()),
+            SectionContent::EditableFields => Ok(profile_fields::editable_patch(&realm.row, &[]).required_permission()),
         }
     }
 
@@ -191,8 +191,8 @@ impl SettingsSection {
     ) -> Result<Vec<FormInput>, AbortError> {
         match self.content {
             SectionContent::Settings(settings) => setting::build_inputs(lang, read, realm, settings),
-            SectionContent::ProfileRequirements => Ok(profile::requirement_inputs(lang, &realm.row)),
-            SectionContent::EditableFields => Ok(profile::editable_inputs(lang, &realm.row)),
+            SectionContent::ProfileRequirements => Ok(profile_fields::requirement_inputs(lang, &realm.row)),
+            SectionContent::EditableFields => Ok(profile_fields::editable_inputs(lang, &realm.row)),
         }
     }
 
@@ -208,8 +208,8 @@ impl SettingsSection {
     ) -> Result<Result<RealmPatch, SettingFormError>, AbortError> {
         match self.content {
             SectionContent::Settings(settings) => setting::build_patch(read, realm, settings, changes),
-            SectionContent::ProfileRequirements => Ok(profile::requirements_patch(&realm.row, changes)),
-            SectionContent::EditableFields => Ok(Ok(profile::editable_patch(&realm.row, changes))),
+            SectionContent::ProfileRequirements => Ok(profile_fields::requirements_patch(&realm.row, changes)),
+            SectionContent::EditableFields => Ok(Ok(profile_fields::editable_patch(&realm.row, changes))),
         }
     }
 

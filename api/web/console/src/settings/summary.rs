@@ -8,7 +8,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::layout::organisation_name;
 use woad_ui::time_format::{format_date, format_duration};
 
-use super::profile::{editable_field_labels, requested_field_labels};
+use super::profile_fields::{editable_field_labels, requested_field_labels};
 
 /// Summarises the settings of one section.
 pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<Realms>) -> Result<String, AbortError> {

@@ -24,7 +24,7 @@ use woad_ui::{page, urls};
 
 use super::bulk::{self, BulkActionKind};
 use super::filter::{UserCategory, UserFilter};
-use super::{export, roles};
+use super::{export, role_labels};
 
 /// The sort orders: name in the query string, field, whether it is reversed, and the message key for the label.
 const ORDERS: [(&str, ListField, bool, &str); 3] = [
@@ -181,7 +181,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         for id in &page.ids {
             let Some(user) = reader.user(UserId(*id))? else { continue };
             let roles = if filter.category == UserCategory::WithRole {
-                roles::realm_role_labels(lang, &reader.user_roles(&user)?)
+                role_labels::realm_role_labels(lang, &reader.user_roles(&user)?)
             } else {
                 Vec::new()
             };

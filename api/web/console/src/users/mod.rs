@@ -7,7 +7,7 @@ mod export;
 pub(crate) mod filter;
 mod list;
 mod profile;
-mod roles;
+mod role_labels;
 
 #[cfg(test)]
 mod tests;

@@ -1,13 +1,13 @@
 //! `/account`: a user's profile, their sign-in methods, and the data stored about them. Their groups are on a separate
 //! page.
 
-mod consents;
 mod email;
 mod export;
 mod groups;
-mod identities;
+mod identity_rows;
 mod join_group;
 mod leave_group;
+mod legacy_revoke_consent;
 mod linked_accounts;
 mod password;
 mod profile;
@@ -17,13 +17,13 @@ mod show;
 mod ssh_keys;
 mod summary;
 
-pub(crate) use consents::remove as revoke_consent;
 pub(crate) use email::{
     confirm as confirm_email_change, request_change as request_email_change, show as show_email_change,
     show_link as show_email_change_link,
 };
 pub(crate) use export::download_data;
 pub(crate) use groups::{show as show_groups, submit as change_groups};
+pub(crate) use legacy_revoke_consent::remove as revoke_consent;
 pub(crate) use linked_accounts::{link as link_login, show_link as show_login_link, unlink as unlink_login};
 pub(crate) use password::change_password;
 pub(crate) use profile::{change_profile, show as show_profile};

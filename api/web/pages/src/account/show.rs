@@ -15,7 +15,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::flash::FlashMessage;
 use woad_ui::menu::MenuSection;
 
-use super::identities::{self, IdentityRow};
+use super::identity_rows::{self, IdentityRow};
 use super::profile;
 use super::sessions::SessionRow;
 use super::summary::UserSummary;
@@ -130,7 +130,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
         can_edit: profile::is_editable(&realm.row),
         can_move: email_change::is_available(&realm.row),
         factors: factor::is_available(view).then_some(FactorsView::new(lang, &access.factors(id)?)),
-        identities: identities::list_rows(lang, &user.row, view.now()),
+        identities: identity_rows::list_rows(lang, &user.row, view.now()),
         providers: provider::list_buttons(&request.page, view, None, None)?,
         can_link: signin::accepts_certificates(view) && certificate::certificate_host(page_request).is_some(),
         sessions: access

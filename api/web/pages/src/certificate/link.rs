@@ -16,11 +16,11 @@ use super::tls_port::{ReturnHost, require_certificate_port};
 use super::{CertificatePageText, render};
 use crate::error::PageError;
 use crate::page_request::PageRequest;
-use crate::{language, page};
+use crate::{language_switcher, page};
 
 /// Handles `GET /account/certificate`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

@@ -17,11 +17,11 @@ use woad_identity::users::user::CertificateIdentity;
 use super::presented::{CertificateRejection, validate_presented};
 use super::tls_port::{ReturnHost, require_certificate_port};
 use super::{CertificatePageText, render};
+use crate::confirm_user_at_source::confirm_user;
 use crate::error::PageError;
-use crate::identity_source::confirm_user;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::{language, login};
+use crate::{language_switcher, login};
 
 type CertificateResult = Result<CertificateIdentity, (StatusCode, CertificateRejection)>;
 
@@ -42,7 +42,7 @@ async fn confirmed_certificate(page_request: &PageRequest) -> Result<Certificate
 
 /// Handles `GET /login/certificate`: shows which user the certificate would sign in.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

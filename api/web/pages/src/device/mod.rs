@@ -10,7 +10,7 @@ mod verify;
 pub(crate) use approve::submit as approve;
 pub(crate) use show::show;
 pub(crate) use verify::submit as verify;
-pub(crate) use woad_ui::language::device_page_url as page_url;
+pub(crate) use woad_ui::language_switcher::device_page_url as page_url;
 
 use askama::Template;
 use axum::response::Response;

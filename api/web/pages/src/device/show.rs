@@ -20,7 +20,7 @@ use crate::page_request::PageRequest;
 use crate::scopes::CustomScopeDescriptions;
 use crate::switch_user::SwitchUserForm;
 use crate::time_format::format_duration;
-use crate::{language, page};
+use crate::{language_switcher, page};
 
 #[derive(Template)]
 #[template(path = "device_consent.html")]
@@ -46,7 +46,7 @@ struct DeviceResultPage {
 }
 
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

@@ -17,12 +17,12 @@ use woad_identity::users::access_blocker::AccessBlocker;
 
 use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
 use super::pending_sign_in::reload_realm;
+use crate::confirm_user_at_source::confirm_user;
 use crate::error::PageError;
-use crate::identity_source::confirm_user;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::{language, login, page};
+use crate::{language_switcher, login, page};
 
 #[derive(Template)]
 #[template(path = "passkey.html")]
@@ -107,7 +107,7 @@ async fn render(
 /// Handles `GET /login/passkey`. On another of the realm's host names it redirects to the issuer's sign-in page, not to
 /// this page there: behind a proxy that rewrites `Host`, that would loop forever.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

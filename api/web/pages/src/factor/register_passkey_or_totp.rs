@@ -23,7 +23,7 @@ use crate::form_errors::FormErrors;
 use crate::html::message_with_text;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
-use crate::{language, login, page};
+use crate::{language_switcher, login, page};
 
 const CODE: &str = "code";
 
@@ -86,7 +86,7 @@ async fn render(
 
 /// Handles `GET /login/factor/new`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

@@ -22,7 +22,7 @@ use crate::form_errors::FormErrors;
 use crate::html::message_with_text;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
-use crate::{language, login, page, support, time_format};
+use crate::{language_switcher, login, page, support, time_format};
 
 /// The form field for an authenticator app's code.
 const CODE: &str = "code";
@@ -91,7 +91,7 @@ async fn render(
 
 /// Handles `GET /login/factor`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

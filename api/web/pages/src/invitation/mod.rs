@@ -29,7 +29,7 @@ use crate::page_request::PageRequest;
 use crate::path::TokenPath;
 use crate::register::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
 use crate::switch_user::SwitchUserForm;
-use crate::{emailed_link, language, login_redirect, page};
+use crate::{emailed_link, language_switcher, login_redirect, page};
 
 #[derive(Template)]
 #[template(path = "invitation.html")]
@@ -163,7 +163,7 @@ pub(crate) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, TokenPath>,
 ) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

@@ -16,7 +16,7 @@ use crate::aup::{SignAupForm, load_current, parse_version, render};
 use crate::error::PageError;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::{language, page};
+use crate::{language_switcher, page};
 
 const PATH: &str = "/login/rules";
 
@@ -50,7 +50,7 @@ async fn render_form(
 
 /// Handles `GET /login/rules`. Without a sign-in pending at this step, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

@@ -20,7 +20,7 @@ use crate::html::message_with_two_texts;
 use crate::new_password::PasswordPrompt;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::{language, layout, new_password, page};
+use crate::{language_switcher, layout, new_password, page};
 
 /// A pending sign-in that waits for a new password, with the temporary password.
 type PendingPasswordStep = PendingStep<(PasswordHash, Revision)>;
@@ -56,7 +56,7 @@ async fn render(
 
 /// Handles `GET /login/password`. Without a pending sign-in, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

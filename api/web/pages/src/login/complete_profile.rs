@@ -18,7 +18,7 @@ use crate::html::message_with_text;
 use crate::page_request::PageRequest;
 use crate::profile_page::{self, ProfilePageContent};
 use crate::return_target::ReturnTarget;
-use crate::{language, layout, page, profile_inputs};
+use crate::{language_switcher, layout, page, profile_inputs};
 
 /// A pending sign-in that waits for a complete profile, with the missing fields.
 type PendingProfileStep = PendingStep<Vec<ProfileField>>;
@@ -62,7 +62,7 @@ async fn render(
 
 /// Handles `GET /login/profile`. Without a pending sign-in, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

@@ -10,7 +10,7 @@ use super::{LoginPageState, provider, render};
 use crate::error::PageError;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::{language, page};
+use crate::{language_switcher, page};
 
 /// The parameter that prefills the username, as in OpenID Connect.
 const LOGIN_HINT: &str = "login_hint";
@@ -25,7 +25,7 @@ pub(crate) fn url_after_password_change(user_name: &str) -> String {
 
 /// Shows the sign-in page. A user who is already signed in and was not sent by a client is redirected to their account.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);

@@ -2,19 +2,19 @@
 //! email does.
 
 mod bot_check;
-mod confirm;
 mod form;
 mod show;
 mod status;
 mod submission;
 mod submit;
+mod verify_email;
 
 pub(crate) use bot_check::is_suspected_bot;
-pub(crate) use confirm::{show as show_confirmation, submit as confirm};
 pub(crate) use form::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
 pub(crate) use show::show;
 pub(crate) use submission::{RegistrationSubmission, to_form_errors};
 pub(crate) use submit::submit;
+pub(crate) use verify_email::{show as show_confirmation, submit as confirm};
 
 use askama::Template;
 use askama::filters::Safe;

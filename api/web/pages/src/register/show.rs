@@ -9,13 +9,13 @@ use super::render;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::plain;
-use crate::language;
+use crate::language_switcher;
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
 
 /// Shows the form or, after it has been submitted, the next steps.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

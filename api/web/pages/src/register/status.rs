@@ -10,7 +10,7 @@ use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::lifecycle::registration::{RegistrationRequest, RequestStatus};
 
-use super::confirm::LinkedRegistration;
+use super::verify_email::LinkedRegistration;
 use crate::error::PageError;
 use crate::html::{message_with_text, plain};
 use crate::i18n::Lang;

@@ -16,7 +16,7 @@ use woad_ui::input::{FormInput, InputChoice, InputKind};
 use super::action::UserAction;
 use super::{href, user_label};
 use crate::groups::picker::{self, GroupScope};
-use crate::users::roles;
+use crate::users::role_labels;
 
 /// The names of the form fields.
 pub(super) const CERTIFICATE: &str = "lines-certificate";
@@ -130,7 +130,7 @@ fn role_input(lang: Lang) -> FormInput {
         hint: lang.text("user-role-manager-gives"),
         ..InputChoice::new(MANAGER, lang.text("user-role-managing"))
     };
-    let choices = roles::REALM_ROLES.iter().map(to_choice).chain([manager]).collect();
+    let choices = role_labels::REALM_ROLES.iter().map(to_choice).chain([manager]).collect();
     FormInput { kind: InputKind::Radio(choices), ..text_input(lang, ROLE, "user-role") }
 }
 

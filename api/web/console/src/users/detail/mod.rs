@@ -1,10 +1,10 @@
 //! `/people/{id}`: a user's profile, account status, credentials and memberships, and the actions on them.
 
-mod account;
+mod account_sections;
 mod action;
-mod authentication;
+mod authentication_sections;
 mod confirm;
-mod groups;
+mod group_and_role_sections;
 mod password_link;
 mod section;
 mod show;

@@ -19,7 +19,9 @@ use woad_ui::page;
 use woad_ui::time_format;
 
 use super::section::{SectionButton, UserSection};
-use super::{account, authentication, groups, href, is_allowed, load_user, user_label};
+use super::{
+    account_sections, authentication_sections, group_and_role_sections, href, is_allowed, load_user, user_label,
+};
 use crate::path::IdPath;
 use crate::users::bulk::BulkActionKind;
 
@@ -95,19 +97,19 @@ fn build_page(
     let layout = request.layout(view, MenuSection::Users)?;
     let id = user.id();
     let can_read = request.has_permission(view, Permission::ReadUsers)?;
-    let mut sections = vec![groups::groups_section(request, view, user)?];
+    let mut sections = vec![group_and_role_sections::groups_section(request, view, user)?];
     let mut additional_buttons = Vec::new();
     let mut blocker = None;
     // Group managers select users by name and may see nothing else about them.
     if can_read {
-        let mut identities = authentication::credentials_section(request, view, user)?;
-        identities.rows.extend(authentication::sessions_row(request, view, user)?);
-        sections.extend([identities, authentication::clients_section(request, view, user)?]);
-        sections.push(groups::roles_section(request, view, user)?);
-        sections.extend(account::attribute_sections(request, view, user)?);
-        let aup = account::aup_row(request, view, user)?;
-        sections.push(account::account_section(request, view, user, aup)?);
-        additional_buttons = account::extra_buttons(request, view, user)?;
+        let mut identities = authentication_sections::credentials_section(request, view, user)?;
+        identities.rows.extend(authentication_sections::sessions_row(request, view, user)?);
+        sections.extend([identities, authentication_sections::clients_section(request, view, user)?]);
+        sections.push(group_and_role_sections::roles_section(request, view, user)?);
+        sections.extend(account_sections::attribute_sections(request, view, user)?);
+        let aup = account_sections::aup_row(request, view, user)?;
+        sections.push(account_sections::account_section(request, view, user, aup)?);
+        additional_buttons = account_sections::extra_buttons(request, view, user)?;
         blocker = blocker_notice(request, view, user)?;
     }
     Ok(UserPage {

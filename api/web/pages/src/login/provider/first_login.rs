@@ -16,7 +16,7 @@ use crate::error::PageError;
 use crate::html::{escape_text, internal_link, message_with_two_texts};
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
-use crate::{language, layout, support};
+use crate::{language_switcher, layout, support};
 
 /// Returns the unlinked identity that this browser has authenticated at a provider.
 pub(crate) fn read_unlinked_identity(
@@ -31,7 +31,7 @@ pub(crate) fn read_unlinked_identity(
 }
 
 pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

@@ -25,7 +25,7 @@ use crate::layout::PageLayout;
 use crate::login::provider::start::{LINK, start_path};
 use crate::page_request::PageRequest;
 use crate::path::SourcePath;
-use crate::{language, page};
+use crate::{language_switcher, page};
 
 /// The maximum number of IdPs on the page.
 const MAX_RESULTS: usize = 20;
@@ -81,7 +81,7 @@ pub(crate) async fn show_discovery(
     services: Services,
     WithPath(call, path): WithPath<PageCall, SourcePath>,
 ) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

@@ -21,7 +21,7 @@ use super::status;
 use crate::error::PageError;
 use crate::page_request::PageRequest;
 use crate::path::TokenPath;
-use crate::{emailed_link, language, page};
+use crate::{emailed_link, language_switcher, page};
 
 /// The field of the button with which an existing member claims the registration request.
 const CLAIM_FIELD: &str = "mine";
@@ -53,7 +53,7 @@ pub(crate) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, TokenPath>,
 ) -> Result<Response, PageError> {
-    if let Some(switched) = language::handle_switch(&call) {
+    if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);

@@ -10,7 +10,7 @@ use woad_ui::time_format;
 use super::action::UserAction;
 use super::section::{SectionButton, SectionRow, UserSection};
 use crate::users::bulk::BulkActionKind;
-use crate::users::roles;
+use crate::users::role_labels;
 
 /// Up to this many groups, each has a button that removes the user. With more, the page would be too large, so a single
 /// button asks for the group.
@@ -86,8 +86,8 @@ pub(super) fn roles_section(
     for assignment in reader.user_roles(user)? {
         let group_name =
             assignment.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
-        let item_label =
-            roles::label(lang, assignment.role).unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
+        let item_label = role_labels::label(lang, assignment.role)
+            .unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
         let via_group_name = assignment.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
         let until = (assignment.ends_ms != 0)
             .then(|| time_format::format_date(lang, assignment.ends_ms.saturating_sub(1)).text);
