@@ -11,14 +11,12 @@ use axum::Router;
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodFilter, MethodRouter};
-use http::header::{ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN};
-use http::header::{ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE};
-use http::{HeaderValue, Method, StatusCode};
+use http::Method;
 use raft_store_core::store::BoxFuture;
 
+use crate::cors::{add_cors_headers, preflight_response};
 use crate::error::{ErrorFormat, HttpRequestError};
 use crate::incoming::{IncomingRequest, Rejection};
-use crate::limits::CORS_MAX_AGE_SECONDS;
 
 /// The kind of requirement that a route has, for listings and tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -215,22 +213,4 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
         }
         out.with_state(state)
     }
-}
-
-/// Lets scripts from any origin read the response, except for requests with cookies, which no such route uses.
-fn add_cors_headers(response: &mut Response) {
-    let headers = response.headers_mut();
-    headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
-    headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static("WWW-Authenticate, Retry-After, ETag"));
-}
-
-fn preflight_response() -> Response {
-    let mut response = StatusCode::NO_CONTENT.into_response();
-    add_cors_headers(&mut response);
-    let headers = response.headers_mut();
-    let methods = HeaderValue::from_static("HEAD, GET, POST, PUT, DELETE, PATCH, OPTIONS");
-    headers.insert(ACCESS_CONTROL_ALLOW_METHODS, methods);
-    headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, HeaderValue::from_static("Authorization, Content-Type, DPoP"));
-    headers.insert(ACCESS_CONTROL_MAX_AGE, HeaderValue::from(CORS_MAX_AGE_SECONDS));
-    response
 }
