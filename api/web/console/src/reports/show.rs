@@ -1,4 +1,4 @@
-//! `GET /reports` and `/reports/{name}`.
+//! `GET /reports` and `/reports/{name}`: lists the reports, and shows one report.
 
 use axum::response::Response;
 use woad_http::page::PageCall;

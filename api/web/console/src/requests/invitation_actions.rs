@@ -1,4 +1,4 @@
-//! `POST /requests/invitations`: creates or updates an invitation.
+//! `POST /requests/invitations`: creates, resends or revokes an invitation, or approves or rejects a claim to one.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use axum::response::Response;

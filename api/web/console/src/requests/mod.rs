@@ -1,4 +1,4 @@
-//! `/requests`: approvers decide registration requests, individually or in bulk, and invite users.
+//! `/requests`: approvers decide registration requests and invite users, and group managers decide group requests.
 
 mod groups;
 mod invitation_actions;

@@ -1,4 +1,4 @@
-//! `POST /account/password`.
+//! `POST /account/password`: users change their own password.
 //!
 //! The user must enter the current password again. A wrong password counts as a failed attempt, as on the sign-in page,
 //! so that an open session cannot be used to bypass the delays.

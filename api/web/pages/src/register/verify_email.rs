@@ -1,6 +1,6 @@
 //! `/register/confirm/{token}`: the emailed link with which applicants verify their email address. Afterwards, the same
-//! page shows the status of their registration request, and asks applicants who may already be members whether they
-//! are.
+//! page shows the status of their registration request, and asks applicants who may be members whether they
+//! already have an account.
 //!
 //! Opening the link changes nothing, because programs such as email filters open links before users do.
 

@@ -3,19 +3,19 @@
 use woad_http::Form;
 use woad_ui::form_fields::ACTION_FIELD;
 
-macro_rules! steps {
-    ($($(#[$about:meta])* $step:ident $name:literal,)+) => {
+macro_rules! user_actions {
+    ($($(#[$attribute:meta])* $variant:ident $name:literal,)+) => {
         /// An action on a single user.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub(super) enum UserAction {
-            $($(#[$about])* $step,)+
+            $($(#[$attribute])* $variant,)+
         }
 
         impl UserAction {
             /// Parses the action from a form.
             pub(super) fn from_form(form: &Form) -> Option<Self> {
                 match form.get(ACTION_FIELD)? {
-                    $($name => Some(Self::$step),)+
+                    $($name => Some(Self::$variant),)+
                     _ => None,
                 }
             }
@@ -23,14 +23,14 @@ macro_rules! steps {
             /// Returns the name that [`from_form`](Self::from_form) parses.
             pub(super) const fn name(self) -> &'static str {
                 match self {
-                    $(Self::$step => $name,)+
+                    $(Self::$variant => $name,)+
                 }
             }
         }
     };
 }
 
-steps! {
+user_actions! {
     /// Emails the user a link to set a new password.
     EmailLink "mail-link",
     /// Shows such a link, for the administrator to pass on.
