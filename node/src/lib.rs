@@ -30,8 +30,8 @@ pub mod runtime;
 pub mod stats;
 pub mod status;
 pub mod store;
-pub(crate) mod supervisor;
-pub mod support;
+pub mod support_bundle;
+pub(crate) mod systemd;
 pub mod tls;
 pub mod voms;
 

@@ -16,7 +16,7 @@ use raft_store_core::ClusterLevel;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
-use crate::{VERSION, supervisor};
+use crate::{VERSION, systemd};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::program";
@@ -208,7 +208,7 @@ impl NodeBinary {
     /// # Errors
     /// Returns only if that fails.
     pub fn replace_process(&self) -> io::Error {
-        supervisor::notify_restarting();
+        systemd::notify_restarting();
         Command::new(&self.path).args(std::env::args_os().skip(1)).exec()
     }
 }

@@ -45,7 +45,7 @@ pub enum RecoverCommandError {
     Io(#[from] io::Error),
     /// The bundle could not be written as text.
     #[error(transparent)]
-    Bundle(#[from] raft_store::trust::bundle::BundleError),
+    Bundle(#[from] raft_store::trust::recovery_bundle::BundleError),
 }
 
 /// Prints the surviving node's state and what recovery would lose, before anything is changed.

@@ -35,7 +35,7 @@ mod ports;
 pub mod recovery;
 #[cfg(test)]
 mod single_node;
-mod tasks;
+mod tracked_tasks;
 mod types;
 
 /// Generated messages and services.

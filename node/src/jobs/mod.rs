@@ -4,17 +4,18 @@
 
 mod access_reviews;
 mod account_lifecycle;
+mod approver_digests;
 mod audit_checkpoints;
 mod aup_reminders;
 mod backpressure;
 mod context;
-mod digests;
 mod erasures;
 mod expiring_certificates;
 mod expiring_memberships;
 mod fence;
 mod group_deletion;
-mod group_requests;
+mod group_reference_migration;
+mod group_request_reminders;
 mod key_rotation;
 mod last_activity;
 mod listings;
@@ -23,7 +24,6 @@ mod notices;
 mod outbox;
 mod queue_backchannel_logouts;
 mod realm_steps;
-mod references;
 mod restore_drill;
 mod role_cleanup;
 mod runner;
@@ -63,8 +63,8 @@ const JOBS: &[JobDefinition] = &[
     declare::<restore_drill::RestoreDrillJob>(),
     declare::<outbox::OutboxJob>(),
     declare::<aup_reminders::AupReminderJob>(),
-    declare::<digests::DigestJob>(),
-    declare::<group_requests::GroupRequestReminderJob>(),
+    declare::<approver_digests::DigestJob>(),
+    declare::<group_request_reminders::GroupRequestReminderJob>(),
     declare::<expiring_memberships::ExpiringMembershipsJob>(),
     declare::<notices::NoticeJob>(),
     declare::<account_lifecycle::LifecycleJob>(),
@@ -73,7 +73,7 @@ const JOBS: &[JobDefinition] = &[
     declare::<subscriptions::SubscriptionJob>(),
     declare::<access_reviews::AccessReviewJob>(),
     declare::<role_cleanup::RoleCleanupJob>(),
-    declare::<references::ReferenceMigrationJob>(),
+    declare::<group_reference_migration::ReferenceMigrationJob>(),
     declare::<scheduled_events::ScheduledEventsJob>(),
 ];
 

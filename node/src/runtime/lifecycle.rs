@@ -20,7 +20,7 @@ use crate::node_binary::NodeBinary;
 use crate::phase::{NodePhase, PhaseTransitionError};
 use crate::status::ProcessStatus;
 use crate::store::{ClusterMember, StoreOpener, StoreOptions};
-use crate::support::SupportReporter;
+use crate::support_bundle::SupportReporter;
 
 /// Opens the process's only store, for the first caller that requests it.
 pub struct StoreLifecycle(Arc<LifecycleState>);

@@ -36,8 +36,8 @@ use crate::rejection_audit::RejectionRecorderTask;
 use crate::resources::{self, OpenFileLimitError, ResourcePlan};
 use crate::status::ProcessStatus;
 use crate::store::{ClusterMember, DataDirState, StoreOpenError, StoreOpener, StoreOptions};
-use crate::supervisor::{self, StartupTimeoutExtender};
-use crate::support::SupportReporter;
+use crate::support_bundle::SupportReporter;
+use crate::systemd::{self, StartupTimeoutExtender};
 use crate::tls::CertificateLoadError;
 use crate::voms::CaDirectory;
 
@@ -187,14 +187,14 @@ async fn serve(
         () = controls.stop.cancelled() => Ok(None),
         started = start(config, presence, shared, controls) => started.map(Some),
     };
-    let watchdog = supervisor::spawn_watchdog(Arc::clone(&shared.status));
+    let watchdog = systemd::spawn_watchdog(Arc::clone(&shared.status));
     let failed = if let Ok(Some(_)) = &started { failure::wait_for_stop(shared, controls).await } else { Ok(()) };
     let (serving, outcome) = match started {
         Ok(serving) => (serving, failed),
         Err(error) => (None, Err(error)),
     };
     if !controls.binary.as_ref().is_some_and(|program| program.is_restarting()) {
-        supervisor::notify_stopping();
+        systemd::notify_stopping();
     }
     let stopped = shutdown::stop_gracefully(&shared.status, serving).await;
     watchdog.inspect(AbortHandle::abort);
@@ -263,7 +263,7 @@ async fn start(
         (DataDirState::Empty, Some(token)) => shared.lifecycle.join(token).await?,
         (DataDirState::Empty, None) => {
             tracing::warn!(socket = %config.socket_path().display(), "waiting for `woadctl cluster init` or a join token");
-            supervisor::notify_ready("waiting for `woadctl cluster init` or a join token");
+            systemd::notify_ready("waiting for `woadctl cluster init` or a join token");
         }
     }
     let member = shared.status.wait_for_member().await;
@@ -283,7 +283,7 @@ async fn start(
     let jobs = start_jobs(shared, member, config.node.data_dir.clone());
     shared.status.phase_tracker.enter(NodePhase::Running)?;
     drop(timeout_extension);
-    supervisor::notify_ready("serving requests");
+    systemd::notify_ready("serving requests");
     controls.serving_signal.notify_one();
     Ok(RunningTasks { https, voms, jobs, rejection_recorder, backups })
 }

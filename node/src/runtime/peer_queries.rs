@@ -10,7 +10,7 @@ use crate::foreign_peers::ForeignPeers;
 use crate::metrics::NodeMetrics;
 use crate::node_binary::{NodeBinary, NodeSnapshot};
 use crate::status::ProcessStatus;
-use crate::support::{self, SupportReporter};
+use crate::support_bundle::{self, SupportReporter};
 use crate::{log, rate_limit_sync, stats};
 
 /// The components that provide the responses to other nodes' queries.
@@ -41,7 +41,7 @@ impl PeerQueryHandler {
             }
             NodeQuery::Restart(_) => None,
             NodeQuery::SupportReport => self.support_reporter.report(),
-            NodeQuery::SupportMetrics(chunk) => support::metrics_chunk(&self.metrics, chunk),
+            NodeQuery::SupportMetrics(chunk) => support_bundle::metrics_chunk(&self.metrics, chunk),
             NodeQuery::Rates => rate_limit_sync::local_counts(&self.services),
             NodeQuery::ForeignCallers => self.foreign_peers.to_json(),
             NodeQuery::BackupStatus => self.backups.as_ref()?.status_for_peers(),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::snapshot::{self, SnapshotSource};
-use super::{SharedState, apply, load_progress, stream};
+use super::{SharedState, apply, load_progress, snapshot_stream};
 use crate::disk::StateView;
 use crate::types::SnapshotMeta;
 
@@ -19,12 +19,12 @@ pub(super) async fn install(shared: &Arc<SharedState>, meta: &SnapshotMeta, sour
 
 fn install_blocking(shared: &Arc<SharedState>, meta: &SnapshotMeta, source: SnapshotSource) -> io::Result<()> {
     let database = &shared.database;
-    let staged = stream::stage(&database.volume, &database.data_dir, source, meta)?;
+    let staged = snapshot_stream::stage(&database.volume, &database.data_dir, source, meta)?;
     let next = database.generation.load().successor();
     database.create_generation(&next)?;
     for (name, run) in [
-        (next.state_family(), stream::state_run_path(&staged)),
-        (next.outcomes_family(), stream::outcomes_run_path(&staged)),
+        (next.state_family(), snapshot_stream::state_run_path(&staged)),
+        (next.outcomes_family(), snapshot_stream::outcomes_run_path(&staged)),
     ] {
         // The outcomes may be empty, whereas the state always contains at least its position.
         if name == next.state_family() || database.volume.exists(&run) {

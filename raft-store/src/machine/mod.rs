@@ -6,10 +6,10 @@ mod install;
 #[cfg(test)]
 mod record_cache_test;
 mod snapshot;
-mod stats;
-mod stream;
+mod snapshot_stream;
 #[cfg(test)]
-mod stream_test;
+mod snapshot_stream_test;
+mod stats;
 mod waiters;
 
 use std::io;
@@ -28,10 +28,10 @@ pub(crate) use digest::{compute_digest, digest, scrub_log};
 pub(crate) use snapshot::SnapshotCatalog;
 pub(crate) use snapshot::SnapshotSource;
 pub(crate) use snapshot::{build as copy_state, read_position};
-pub(crate) use stats::ApplyStats;
-pub(crate) use stream::{
+pub(crate) use snapshot_stream::{
     ChunkReader, MAX_CHUNK_BYTES, STATE_FAMILY, SnapshotReceiver, StreamHeader, parse_header, run_checksum,
 };
+pub(crate) use stats::ApplyStats;
 pub(crate) use waiters::OutcomeWaiters;
 
 use crate::agreement::StateHasher;

@@ -35,7 +35,7 @@ use crate::origin::{
     ClockOffsets, DiskAdmission, FreshnessTracker, InternalStore, LeaderClock, LeaderReads, ProposalForwarder,
     Proposer, ReadIndexClient, ReplicatedBackend,
 };
-use crate::tasks::TrackedTasks;
+use crate::tracked_tasks::TrackedTasks;
 use crate::trust::keyring::DataKey;
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer, NodeIdentity, PeerTls};
 

@@ -11,7 +11,6 @@
 use raft_store_core::TableDescriptor;
 
 pub mod address;
-pub mod bundle;
 pub mod ca;
 pub mod clock;
 pub mod cluster_id;
@@ -32,6 +31,7 @@ pub mod peer_tls;
 mod peer_tls_test;
 mod pem;
 mod private_file;
+pub mod recovery_bundle;
 pub mod rotation;
 pub mod sealer;
 #[cfg(test)]
@@ -40,7 +40,6 @@ pub mod verify;
 mod x509;
 
 pub use address::PeerAddress;
-pub use bundle::RecoveryBundle;
 pub use ca::{CaError, CaPin, ClusterCa};
 pub use clock::is_clock_plausible;
 pub use cluster_id::ClusterId;
@@ -50,6 +49,7 @@ pub use join_token::{JoinToken, TokenId, TokenSecret};
 pub use peer_identity::PeerIdentity;
 pub use peer_tls::{PeerTls, WallClock};
 pub use private_file::KeyFileError;
+pub use recovery_bundle::RecoveryBundle;
 pub use sealer::KeyringSealer;
 pub(crate) use x509::split as split_certificates;
 

@@ -41,7 +41,8 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 
 /// A marker in the name of a client that the workload never changes.
 const MARKER: &str = "never written twice";
-/// The sender of a snapshot logs this when the receiver finds a wrong checksum (raft-store/src/machine/stream.rs).
+/// The sender of a snapshot logs this when the receiver finds a wrong checksum
+/// (raft-store/src/machine/snapshot_stream.rs).
 const CHECKSUM_ERROR: &str = "a run is damaged";
 /// Time for a snapshot to reach a follower that has just resumed.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(30);

@@ -11,6 +11,9 @@ use tokio::task::AbortHandle;
 
 use crate::status::ProcessStatus;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::supervisor";
+
 /// The interval at which a node that is still loading its data extends its startup timeout.
 const EXTEND_INTERVAL: Duration = Duration::from_secs(5);
 /// The length of each extension of the startup timeout, in microseconds.
@@ -18,7 +21,7 @@ const EXTEND_USEC: u32 = 30_000_000;
 
 fn notify(states: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(states) {
-        tracing::warn!(%error, "failed to notify systemd of this node's state");
+        tracing::warn!(target: LOG_TARGET, %error, "failed to notify systemd of this node's state");
     }
 }
 
@@ -37,7 +40,7 @@ pub(crate) fn notify_stopping() {
 pub(crate) fn notify_restarting() {
     match NotifyState::monotonic_usec_now() {
         Ok(now) => notify(&[NotifyState::Reloading, now, NotifyState::Status("restarting")]),
-        Err(error) => tracing::warn!(%error, "failed to notify systemd of the restart"),
+        Err(error) => tracing::warn!(target: LOG_TARGET, %error, "failed to notify systemd of the restart"),
     }
 }
 
@@ -61,7 +64,7 @@ impl StartupTimeoutExtender {
         };
         let started = thread::Builder::new().name("more-time".to_owned()).spawn(extend_timeout);
         if let Err(error) = started {
-            tracing::warn!(%error, "cannot spawn the thread that extends systemd's startup timeout");
+            tracing::warn!(target: LOG_TARGET, %error, "cannot spawn the thread that extends systemd's startup timeout");
         }
         Self(Some(stop_tx))
     }

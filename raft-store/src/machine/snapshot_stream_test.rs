@@ -11,7 +11,7 @@ use raft_store_core::{TableId, layout, wire};
 use tempfile::TempDir;
 
 use super::snapshot::{self, SnapshotSource};
-use super::stream::{ChunkReader, SnapshotReceiver, StreamHeader, parse_header};
+use super::snapshot_stream::{ChunkReader, SnapshotReceiver, StreamHeader, parse_header};
 use super::{StateMachine, digest};
 use crate::disk::{Database, LocalVolume, SharedVolume};
 use crate::env::SharedEnv;
@@ -162,7 +162,7 @@ async fn reordered_runs_with_valid_checksums_are_rejected() {
     let mut receiver = SnapshotReceiver::start(&volume(), dir.path(), &SnapshotMeta::default()).unwrap();
     let pair = |key: &[u8]| Pair { key: key.to_vec(), value: Vec::new() };
     let mut run = SnapshotRun { family: 1, pairs: vec![pair(b"b"), pair(b"a")], crc32c: 0 };
-    run.crc32c = super::stream::run_checksum(&run);
+    run.crc32c = super::snapshot_stream::run_checksum(&run);
     assert!(receiver.receive_run(&run).is_err());
 }
 
@@ -213,8 +213,8 @@ async fn a_crash_between_staging_and_switch_leaves_the_old_state() {
     let next = database.generation.load().successor();
     database.create_generation(&next).unwrap();
     {
-        let staged = super::stream::stage(&volume(), to.dir.path(), source, &meta).unwrap();
-        database.engine.ingest(next.state_family(), &super::stream::state_run_path(&staged)).unwrap();
+        let staged = super::snapshot_stream::stage(&volume(), to.dir.path(), source, &meta).unwrap();
+        database.engine.ingest(next.state_family(), &super::snapshot_stream::state_run_path(&staged)).unwrap();
         std::mem::forget(staged);
     }
     let to = to.reopen();

@@ -11,6 +11,9 @@ use crate::convert::log_id_to_proto;
 use crate::fatal_error::FatalError;
 use crate::proto;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "raft_store::cluster::peers";
+
 /// How long to wait for a peer's response.
 const HELLO_TIMEOUT: Duration = Duration::from_millis(800);
 
@@ -78,6 +81,7 @@ impl Cluster {
                     Ok(Err(status)) if crate::net::is_removed_status(&status) => {
                         if !self.freshness.is_removed() {
                             tracing::error!(
+                                target: LOG_TARGET,
                                 told_by = id,
                                 "this node was removed from the cluster and no longer serves requests"
                             );

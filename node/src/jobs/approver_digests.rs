@@ -10,6 +10,9 @@ use woad_identity::realms::realm;
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::digests";
+
 /// After scanning all pending requests, of which there may be thousands, the job pauses for this multiple of the scan
 /// time.
 const PAUSE_FACTOR: u32 = 20;
@@ -50,7 +53,7 @@ impl Job for DigestJob {
                 // Too many emails are queued. The next round retries.
                 Ok(_) => drop(held_realms.insert(realm)),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, "failed to notify approvers of pending requests; will retry");
+                    tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to notify approvers of pending requests; will retry");
                     ctx.record_failure();
                 }
             }

@@ -11,6 +11,9 @@ use woad_identity::{RealmId, references, unchecked};
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::references";
+
 /// Migrates each realm once per term of leadership, after the upgrade is finalised.
 #[derive(Default)]
 pub(super) struct ReferenceMigrationJob {
@@ -34,7 +37,7 @@ impl Job for ReferenceMigrationJob {
             match migrate(ctx, &realm).await {
                 Ok(()) => drop(self.migrated.insert(realm)),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, "failed to bind group names to IDs; will retry");
+                    tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to bind group names to IDs; will retry");
                     ctx.record_failure();
                 }
             }
@@ -53,7 +56,7 @@ async fn migrate(ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
     let find = |view: &View<'_>| unchecked::references::list_unresolved(view, realm);
     let count = ctx.store().view(&ctx.request(), Freshness::Local, find).await?.value.len();
     if count != 0 {
-        tracing::warn!(%realm, count, "settings or policies refer to objects that do not exist; `woadctl report weak` lists them");
+        tracing::warn!(target: LOG_TARGET, %realm, count, "settings or policies refer to objects that do not exist; `woadctl report weak` lists them");
     }
     Ok(())
 }
