@@ -1,9 +1,7 @@
 //! Messages before and after a restore.
 
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt as _, chown};
-use std::path::Path;
 
 use raft_store::recovery::restore::RestoreOutcome;
 
@@ -65,28 +63,4 @@ pub(super) fn write_restored(
         "Its backups are stored alongside the old cluster's backups, at the same target."
     };
     writeln!(out, "Start the node, then add other nodes with join tokens (woadctl token create join). {backups}")
-}
-
-/// Transfers the restored files to the owner of the data directory, because the service cannot read files that belong
-/// to root.
-pub(super) fn chown_to_dir_owner(data_dir: &Path, key: Option<&Path>) -> io::Result<()> {
-    let owner = fs::metadata(data_dir)?;
-    let root = rustix::process::geteuid().is_root();
-    if !root || owner.uid() == 0 {
-        return Ok(());
-    }
-    chown_recursively(data_dir, owner.uid(), owner.gid())?;
-    key.map_or(Ok(()), |key| chown(key, Some(owner.uid()), Some(owner.gid())))
-}
-
-fn chown_recursively(dir: &Path, user: u32, group: u32) -> io::Result<()> {
-    for entry in fs::read_dir(dir)? {
-        let entry = entry?;
-        if entry.file_type()?.is_dir() {
-            chown_recursively(&entry.path(), user, group)?;
-        } else {
-            std::os::unix::fs::lchown(entry.path(), Some(user), Some(group))?;
-        }
-    }
-    chown(dir, Some(user), Some(group))
 }

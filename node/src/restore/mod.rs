@@ -4,6 +4,7 @@ mod args;
 mod audit_chains;
 mod copy;
 pub(crate) mod drill;
+mod file_ownership;
 mod messages;
 mod parse_restore_point;
 mod parts;
@@ -232,7 +233,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
         }
     })?;
     messages::write_restored(&restored, file.as_mut(), &args.copy, &mut out).map_err(stdout_error())?;
-    messages::chown_to_dir_owner(&config.node.data_dir, config.cluster.key_file.as_deref())
+    file_ownership::chown_to_dir_owner(&config.node.data_dir, config.cluster.key_file.as_deref())
         .map_err(RestoreCommandError::io("file owner"))?;
     let write_seconds = write_start.elapsed().as_secs_f64();
     report.write(&changes.to_report(&plan, contents, proof, read_seconds, write_seconds))?;
