@@ -1,4 +1,4 @@
-//! This node's part of a support bundle. It never contains secrets: the configuration hides its own.
+//! This node's part of a support bundle. It never contains secrets: secret settings are redacted.
 
 use std::fs;
 use std::path::Path;

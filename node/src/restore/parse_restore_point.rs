@@ -1,4 +1,4 @@
-//! The point to which a cluster is restored.
+//! Parses the point to which a cluster is restored.
 
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
