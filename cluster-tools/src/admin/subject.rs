@@ -100,7 +100,7 @@ fn name_from_body(body: Option<&Value>) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use serde_json::json;
-    use woad_admin_api::{cluster, group, realm, user};
+    use woad_admin_api::{audit, cluster, explain, group, realm, user};
 
     use super::*;
 
@@ -121,20 +121,20 @@ mod tests {
         create = ApiCall::new(&woad_admin_api::client::CREATE, &["vo"]);
         create.body = Some(json!({"client": {"client_name": "Wiki"}}));
         assert_eq!(RequestSubject::from_call(&create).innermost().as_deref(), Some("client Wiki"));
-        let mut explain = ApiCall::new(&realm::EXPLAIN_TOKEN, &["vo"]);
+        let mut explain = ApiCall::new(&explain::EXPLAIN_TOKEN, &["vo"]);
         explain.body = Some(json!({"client": "job"}));
         let subject = RequestSubject::from_call(&explain);
         assert!(
             subject.not_found_message("no-such-client").unwrap().starts_with("there is no client job in realm vo; ")
         );
         assert_eq!(subject.innermost().as_deref(), Some("realm vo"));
-        let search = ApiCall::new(&cluster::SEARCH_REALM_EVENTS, &["vo"]).query("event", "x").query("person", "al ice");
+        let search = ApiCall::new(&audit::SEARCH_REALM_EVENTS, &["vo"]).query("event", "x").query("person", "al ice");
         let subject = RequestSubject::from_call(&search);
         assert!(
             subject.not_found_message("no-such-user").unwrap().starts_with("there is no user al ice in realm vo; ")
         );
         assert_eq!(subject.innermost().as_deref(), Some("realm vo"));
-        let erase = ApiCall::new(&cluster::ERASE_REALM_EVENT, &["vo", "17"]);
+        let erase = ApiCall::new(&audit::ERASE_REALM_EVENT, &["vo", "17"]);
         assert_eq!(RequestSubject::from_call(&erase).innermost().as_deref(), Some("event 17"));
         assert_eq!(RequestSubject::from_call(&ApiCall::new(&realm::LIST, &[])), RequestSubject::default());
         assert_eq!(RequestSubject::from_call(&ApiCall::new(&cluster::REMOVE, &["3"])), RequestSubject::default());

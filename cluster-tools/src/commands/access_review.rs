@@ -2,10 +2,11 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::authorization::{
+use woad_admin_api::access_review::{
     APPROVE_REVIEW, CANCEL_REVIEW, CREATE_REVIEW, DECIDE_REVIEW, DecideReviewRequest, EXTEND_REVIEW,
-    ExtendReviewRequest, REPORT, REVIEWS,
+    ExtendReviewRequest, REVIEWS,
 };
+use woad_admin_api::report::REPORT;
 
 use super::report::{self, ReportFormatArgs};
 use super::role::RoleHolderArgs;

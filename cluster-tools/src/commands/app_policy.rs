@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use woad_admin_api::authorization::{POLICIES, POLICY_VERSIONS, SAVE_POLICIES, SIMULATE_POLICIES};
+use woad_admin_api::app_policy::{POLICIES, POLICY_VERSIONS, SAVE_POLICIES, SIMULATE_POLICIES};
 
 use super::OperatorContext;
 use super::report::{self, ReportFormatArgs};

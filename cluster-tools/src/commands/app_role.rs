@@ -3,10 +3,10 @@
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use unicode_normalization::UnicodeNormalization as _;
-use woad_admin_api::authorization::{
-    APPROVE_PROPOSAL, AssignRoleRequest, DEFINE_ROLE, DELETE_ROLE, GRANT, PROPOSALS, REJECT_PROPOSAL, REPORT, REVOKE,
-    ROLES,
+use woad_admin_api::app_role::{
+    APPROVE_PROPOSAL, AssignRoleRequest, DEFINE_ROLE, DELETE_ROLE, GRANT, PROPOSALS, REJECT_PROPOSAL, REVOKE, ROLES,
 };
+use woad_admin_api::report::REPORT;
 
 use super::report::{self, ReportFormatArgs};
 use super::role::RoleHolderArgs;

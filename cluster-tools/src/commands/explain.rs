@@ -2,8 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_admin_api::cluster::EXPLAIN_ERROR;
-use woad_admin_api::realm::{EXPLAIN_TOKEN, ExplainTokenRequest};
+use woad_admin_api::explain::{EXPLAIN_ERROR, EXPLAIN_TOKEN, ExplainTokenRequest};
 use woad_admin_api::voms::EXPLAIN;
 
 use super::client::resolve_client_id;

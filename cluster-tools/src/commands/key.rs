@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::Secret;
-use woad_admin_api::realm::{
+use woad_admin_api::signing_key::{
     ALLOW_EDDSA, IMPORT_KEYS, ImportKeysRequest, KEYS, REVOKE_KEY, ROTATE_KEY, RotateKeyRequest,
 };
 

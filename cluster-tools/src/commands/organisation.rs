@@ -6,8 +6,9 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::authorization::{DELETE_ORGANISATION, ORGANISATIONS, REPORT, SET_ORGANISATION};
 use woad_admin_api::group;
+use woad_admin_api::organisation::{DELETE_ORGANISATION, ORGANISATIONS, SET_ORGANISATION};
+use woad_admin_api::report::REPORT;
 
 use super::{
     OperatorContext, already_exists_error, empty_update_error, not_found_error, report, updated_list, updated_text,

@@ -2,8 +2,8 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use woad_admin_api::authorization::REPORT;
 use woad_admin_api::csv;
+use woad_admin_api::report::REPORT;
 
 use super::OperatorContext;
 use crate::admin::ApiCall;

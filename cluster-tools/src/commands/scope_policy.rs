@@ -3,8 +3,9 @@
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Deserialize;
 use serde_json::Value;
-use woad_admin_api::authorization::{SIMULATE_SCOPE_POLICY, SimulateScopePolicyRequest};
-use woad_admin_api::scope_policy::{CREATE, DELETE, LIST, REPLACE, SHOW, ScopePolicyRequest};
+use woad_admin_api::scope_policy::{
+    CREATE, DELETE, LIST, REPLACE, SHOW, SIMULATE_SCOPE_POLICY, ScopePolicyRequest, SimulateScopePolicyRequest,
+};
 
 use super::idempotency::IdempotencyArgs;
 use super::name_cache::{NameCache, ObjectKind};

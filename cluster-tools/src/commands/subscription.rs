@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Serialize;
 use serde_json::{Value, json};
-use woad_admin_api::authorization::{
-    DELETE_SUBSCRIPTION, DISABLE_SUBSCRIPTION, ENABLE_SUBSCRIPTION, REPORT, SET_SUBSCRIPTION, SUBSCRIPTIONS,
+use woad_admin_api::report::REPORT;
+use woad_admin_api::subscription::{
+    DELETE_SUBSCRIPTION, DISABLE_SUBSCRIPTION, ENABLE_SUBSCRIPTION, SET_SUBSCRIPTION, SUBSCRIPTIONS,
 };
 
 use super::report::{self, ReportFormatArgs};

@@ -1,4 +1,4 @@
-//! Cluster administration and audit logs.
+//! Cluster administration: members, keys, upgrades, diagnostics and the log level.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -50,15 +50,6 @@ pub struct JoinClusterRequest {
     pub token: Secret,
 }
 
-/// The retention period of audit events.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-#[schemars(rename = "Retention")]
-pub struct SetRetentionRequest {
-    /// The number of days to keep events. Null keeps them indefinitely.
-    pub keep_days: Option<u32>,
-}
-
 endpoints! {
     /// Initialise a new cluster on this node. The recovery bundle is shown only once.
     INIT: Post "/v1/cluster/init";
@@ -108,24 +99,4 @@ endpoints! {
     LOG_LEVELS: Get "/v1/cluster/log-level";
     /// Temporarily change the log level of all nodes.
     SET_LOG_LEVEL: Put "/v1/cluster/log-level" [Required SetLogLevelRequest];
-    /// Explain a failed request, given the reference on its error page. Any node may have served the request.
-    EXPLAIN_ERROR: Get "/v1/errors/{reference}";
-    /// List the cluster's audit events.
-    EVENTS: Get "/v1/cluster/audit" {"from" "count" "stale"};
-    /// Search the cluster's audit events, newest first. Pass the response's `next` as `before` for the next page.
-    SEARCH_EVENTS: Get "/v1/cluster/audit/search"
-        {"actor" "event" "since_ms" "until_ms" "address" "before" "count" "stale"};
-    /// Set the retention period of the cluster's audit events.
-    SET_EVENT_RETENTION: Put "/v1/cluster/audit/retention" [Required SetRetentionRequest];
-    /// Erase the body of one of the cluster's audit events.
-    ERASE_EVENT: Delete "/v1/cluster/audit/{number}";
-    /// List a realm's audit events.
-    REALM_EVENTS: Get "/v1/realms/{realm}/audit" {"from" "count" "stale"};
-    /// Search a realm's audit events, newest first. Pass the response's `next` as `before` for the next page.
-    SEARCH_REALM_EVENTS: Get "/v1/realms/{realm}/audit/search"
-        {"person" "actor" "event" "since_ms" "until_ms" "address" "before" "count" "stale"};
-    /// Set the retention period of a realm's audit events.
-    SET_REALM_EVENT_RETENTION: Put "/v1/realms/{realm}/audit/retention" [Required SetRetentionRequest];
-    /// Erase the body of one of a realm's audit events.
-    ERASE_REALM_EVENT: Delete "/v1/realms/{realm}/audit/{number}";
 }

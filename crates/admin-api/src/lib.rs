@@ -4,8 +4,11 @@
 //! OpenAPI document are generated from the endpoints, and `woadctl` calls them, so a field added here is known to all
 //! three.
 
+pub mod access_review;
+pub mod app_policy;
+pub mod app_role;
+pub mod audit;
 pub mod aup;
-pub mod authorization;
 pub mod backup;
 pub mod client;
 pub mod cluster;
@@ -16,6 +19,7 @@ pub mod email_template;
 mod endpoint;
 pub mod erasure;
 pub mod exchange;
+pub mod explain;
 pub mod group;
 pub mod group_request;
 pub mod identity_source;
@@ -24,15 +28,19 @@ pub mod invitation;
 pub mod lifecycle;
 mod object;
 mod optional_fields;
+pub mod organisation;
 pub mod outbox;
 pub mod realm;
 pub mod registration;
+pub mod report;
 pub mod role;
 pub mod scope;
 pub mod scope_policy;
 mod secret;
 pub mod settings;
 mod shell;
+pub mod signing_key;
+pub mod subscription;
 pub mod user;
 pub mod user_list;
 pub mod voms;

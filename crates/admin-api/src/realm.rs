@@ -1,4 +1,4 @@
-//! Realms, their signing keys, and explanations of what a token would contain.
+//! Realms and their settings.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -7,7 +7,6 @@ use serde_json::{Map, Value};
 use crate::endpoint::endpoints;
 use crate::object::JsonObject;
 use crate::optional_fields::deserialize_non_null;
-use crate::secret::Secret;
 
 /// Realm settings, keyed by their names in `woad_settings::REALM_SETTINGS`.
 pub type RealmSettingValues = Map<String, Value>;
@@ -53,55 +52,6 @@ pub struct UpdateRealmRequest<S = RealmSettingValues> {
     pub settings: Option<JsonObject<S>>,
 }
 
-/// The token request to explain.
-#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-#[schemars(rename = "ExplainToken")]
-pub struct ExplainTokenRequest {
-    /// The client ID.
-    pub client: String,
-    /// The user, by ID or user name. If omitted, the token is for the client itself.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub user: Option<String>,
-    /// The requested scopes, separated by spaces.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub scope: Option<String>,
-    /// The requested audiences.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub audience: Vec<String>,
-    /// The grant type. Default: `authorization_code` for a user, `client_credentials` for a client.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub grant: Option<String>,
-    /// The client whose token is exchanged for this one.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from: Option<String>,
-}
-
-/// The signing key to rotate, and when the rotation takes effect.
-#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-#[schemars(rename = "RotateKey")]
-pub struct RotateKeyRequest {
-    /// `ES256` or `RS256`.
-    pub alg: String,
-    /// Whether the next key starts signing immediately, instead of two days after it is published. Services that cache
-    /// the key set reject its tokens until they fetch the set again.
-    #[serde(rename = "at_once", default)]
-    pub immediate: bool,
-}
-
-/// The token signing keys of a realm's previous server.
-#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-#[schemars(rename = "ImportKeys")]
-pub struct ImportKeysRequest {
-    /// A JSON Web Key Set with private keys, such as INDIGO IAM's keystore.
-    pub keystore: Secret,
-    /// The ID of the key that signs from now on. If omitted, all imported keys are used only for verification.
-    #[serde(rename = "signs", skip_serializing_if = "Option::is_none")]
-    pub signing_key_id: Option<String>,
-}
-
 endpoints! {
     /// Create a realm with its initial signing keys.
     CREATE: Post "/v1/realms" [Required CreateRealmRequest];
@@ -111,16 +61,4 @@ endpoints! {
     SHOW: Get "/v1/realms/{realm}" {"stale"};
     /// Update a realm's display name, host names, logo and settings.
     UPDATE: Patch "/v1/realms/{realm}" [Required UpdateRealmRequest];
-    /// List a realm's signing keys (public keys only).
-    KEYS: Get "/v1/realms/{realm}/keys" {"stale"};
-    /// Publish the next signing key for an algorithm, or activate it immediately.
-    ROTATE_KEY: Post "/v1/realms/{realm}/keys" [Required RotateKeyRequest];
-    /// Import the token signing keys of the realm's previous server.
-    IMPORT_KEYS: Post "/v1/realms/{realm}/keys/import" [Required ImportKeysRequest];
-    /// Allow the realm's clients to have their ID tokens signed with Ed25519.
-    ALLOW_EDDSA: Post "/v1/realms/{realm}/keys/eddsa";
-    /// Remove a possibly compromised key from the key set. All tokens that it signed become invalid.
-    REVOKE_KEY: Delete "/v1/realms/{realm}/keys/{kid}";
-    /// Explain which scopes a token would have, and why. Does not issue a token.
-    EXPLAIN_TOKEN: Post "/v1/realms/{realm}/explain-token" [Required ExplainTokenRequest];
 }

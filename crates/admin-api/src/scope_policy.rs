@@ -41,6 +41,19 @@ pub(crate) fn default_matching() -> String {
     "EQ".to_owned()
 }
 
+/// A scope policy change to simulate without applying it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "ScopePolicyTrial")]
+pub struct SimulateScopePolicyRequest {
+    /// The ID of a policy that would be replaced or deleted.
+    #[serde(rename = "without")]
+    pub removed_policy_id: Option<u64>,
+    /// A policy that would be created, or would replace the one in `without`.
+    #[serde(rename = "with")]
+    pub added_policy: Option<ScopePolicyRequest>,
+}
+
 endpoints! {
     /// Create a scope policy.
     CREATE: Post "/v1/realms/{realm}/scope-policies" [Required ScopePolicyRequest];
@@ -52,4 +65,6 @@ endpoints! {
     REPLACE: Put "/v1/realms/{realm}/scope-policies/{policy}" [Required ScopePolicyRequest];
     /// Delete a scope policy.
     DELETE: Delete "/v1/realms/{realm}/scope-policies/{policy}";
+    /// Report who would gain or lose which scopes after a change to a scope policy.
+    SIMULATE_SCOPE_POLICY: Post "/v1/realms/{realm}/scope-policy-dry-run" [Required SimulateScopePolicyRequest] {"after"};
 }

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 use woad_admin_api::EmptyBody;
-use woad_admin_api::cluster::SetRetentionRequest;
+use woad_admin_api::audit::SetRetentionRequest;
 use woad_http::Problem;
 use woad_identity::events::audit;
 

@@ -4,7 +4,7 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::realm::ExplainTokenRequest;
+use woad_admin_api::explain::ExplainTokenRequest;
 use woad_http::Problem;
 use woad_identity::ClientId;
 use woad_identity::RecordKey as _;

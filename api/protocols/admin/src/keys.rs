@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 use woad_admin_api::EmptyBody;
-use woad_admin_api::realm::{ImportKeysRequest, RotateKeyRequest};
+use woad_admin_api::signing_key::{ImportKeysRequest, RotateKeyRequest};
 use woad_http::services::RandomError;
 use woad_http::{Problem, UnavailableError};
 use woad_identity::Kid;

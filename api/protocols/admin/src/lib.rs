@@ -83,9 +83,10 @@ use std::sync::Arc;
 
 use axum::Router;
 use woad_admin_api::{
-    aup as aup_api, backup, client, cluster as cluster_api, email_template, erasure as erasure_api, exchange, group,
-    group_request, identity_source, invitation, lifecycle as lifecycle_api, outbox as outbox_api, realm, registration,
-    role, scope, scope_policy, settings as settings_api, user, voms as voms_api,
+    audit as audit_api, aup as aup_api, backup, client, cluster as cluster_api, email_template, erasure as erasure_api,
+    exchange, explain, group, group_request, identity_source, invitation, lifecycle as lifecycle_api,
+    outbox as outbox_api, realm, registration, role, scope, scope_policy, settings as settings_api, signing_key, user,
+    voms as voms_api,
 };
 use woad_http::{ErrorFormat, Metrics, Routes, middleware};
 
@@ -156,15 +157,15 @@ fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(cluster_api::SUPPORT, cluster::support_bundle::show)
         .with(cluster_api::LOG_LEVELS, log_level::show)
         .with(cluster_api::SET_LOG_LEVEL, log_level::set)
-        .with(cluster_api::EXPLAIN_ERROR, failed_requests::explain)
-        .with(cluster_api::EVENTS, audit::list_cluster_events)
-        .with(cluster_api::SEARCH_EVENTS, audit_search::search_cluster)
-        .with(cluster_api::SET_EVENT_RETENTION, audit::set_cluster_retention)
-        .with(cluster_api::ERASE_EVENT, audit::erase_cluster_event)
-        .with(cluster_api::REALM_EVENTS, audit::list_realm_events)
-        .with(cluster_api::SEARCH_REALM_EVENTS, audit_search::search_realm)
-        .with(cluster_api::SET_REALM_EVENT_RETENTION, audit::set_realm_retention)
-        .with(cluster_api::ERASE_REALM_EVENT, audit::erase_realm_event)
+        .with(explain::EXPLAIN_ERROR, failed_requests::explain)
+        .with(audit_api::EVENTS, audit::list_cluster_events)
+        .with(audit_api::SEARCH_EVENTS, audit_search::search_cluster)
+        .with(audit_api::SET_EVENT_RETENTION, audit::set_cluster_retention)
+        .with(audit_api::ERASE_EVENT, audit::erase_cluster_event)
+        .with(audit_api::REALM_EVENTS, audit::list_realm_events)
+        .with(audit_api::SEARCH_REALM_EVENTS, audit_search::search_realm)
+        .with(audit_api::SET_REALM_EVENT_RETENTION, audit::set_realm_retention)
+        .with(audit_api::ERASE_REALM_EVENT, audit::erase_realm_event)
         .with(outbox_api::TEST, outbox::send_test)
         .with(outbox_api::LIST, outbox::list)
         .with(outbox_api::SHOW, outbox::show)
@@ -190,12 +191,12 @@ fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(realm::LIST, realms::list)
         .with(realm::SHOW, realms::show)
         .with_domain_body(realm::UPDATE, realms::update)
-        .with(realm::KEYS, keys::list)
-        .with(realm::ROTATE_KEY, keys::rotate_key)
-        .with(realm::IMPORT_KEYS, keys::import_keys)
-        .with(realm::ALLOW_EDDSA, keys::allow_eddsa)
-        .with(realm::REVOKE_KEY, keys::revoke_key)
-        .with(realm::EXPLAIN_TOKEN, explain_token::explain_token)
+        .with(signing_key::KEYS, keys::list)
+        .with(signing_key::ROTATE_KEY, keys::rotate_key)
+        .with(signing_key::IMPORT_KEYS, keys::import_keys)
+        .with(signing_key::ALLOW_EDDSA, keys::allow_eddsa)
+        .with(signing_key::REVOKE_KEY, keys::revoke_key)
+        .with(explain::EXPLAIN_TOKEN, explain_token::explain_token)
         .with_domain_body(client::CREATE, clients::create)
         .with(client::LIST, clients::list)
         .with(client::SHOW, clients::show)

@@ -11,7 +11,7 @@ use clap::{Args, Subcommand};
 use serde::Serialize;
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
-use woad_admin_api::cluster::{
+use woad_admin_api::audit::{
     ERASE_EVENT, ERASE_REALM_EVENT, EVENTS, REALM_EVENTS, SET_EVENT_RETENTION, SET_REALM_EVENT_RETENTION,
     SetRetentionRequest,
 };

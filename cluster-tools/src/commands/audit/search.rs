@@ -2,7 +2,7 @@
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_admin_api::cluster::{SEARCH_EVENTS, SEARCH_REALM_EVENTS};
+use woad_admin_api::audit::{SEARCH_EVENTS, SEARCH_REALM_EVENTS};
 
 use super::{AuditChainArgs, MAX_PAGE_SIZE, OperatorContext, view};
 use crate::error::CliError;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_admin_api::cluster::REALM_EVENTS;
+use woad_admin_api::audit::REALM_EVENTS;
 use woad_admin_api::realm::LIST;
 
 use super::OperatorContext;

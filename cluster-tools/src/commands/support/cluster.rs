@@ -4,7 +4,7 @@ use futures::StreamExt as _;
 use futures::future::join_all;
 use serde_json::Value;
 use woad_admin_api::cluster::{CONSISTENCY, LOG_LEVELS, PLAN_UPGRADE, STATUS, SUPPORT};
-use woad_admin_api::{realm, settings, voms};
+use woad_admin_api::{realm, settings, signing_key, voms};
 
 use super::mask::Masker;
 use super::{BundleContents, OperatorContext};
@@ -43,7 +43,7 @@ pub(super) async fn collect(operator: &OperatorContext) -> (BundleContents, Mask
         Ok(realms) => {
             for id in array_field(realms, "realms").iter().map(|realm| format_cell(realm, "id")) {
                 calls.push((format!("realms/{id}.json"), ApiCall::new(&realm::SHOW, &[&id])));
-                calls.push((format!("realms/{id}-keys.json"), ApiCall::new(&realm::KEYS, &[&id])));
+                calls.push((format!("realms/{id}-keys.json"), ApiCall::new(&signing_key::KEYS, &[&id])));
                 calls.push((format!("realms/{id}-vos.json"), ApiCall::new(&voms::LIST, &[&id])));
             }
         }

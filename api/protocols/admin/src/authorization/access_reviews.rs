@@ -4,7 +4,7 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::EmptyBody;
-use woad_admin_api::authorization::{DecideReviewRequest, ExtendReviewRequest};
+use woad_admin_api::access_review::{DecideReviewRequest, ExtendReviewRequest};
 use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest};
 use woad_authorization::{resolve_holder, role};
 use woad_http::Problem;

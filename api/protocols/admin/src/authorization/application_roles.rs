@@ -4,7 +4,7 @@ use axum::Json;
 use raft_store_core::Tx;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::authorization::AssignRoleRequest;
+use woad_admin_api::app_role::AssignRoleRequest;
 use woad_authorization::role::{self, ApplicationRoleView, GrantOutcome, RoleName, RoleProposalView, RoleSettings};
 use woad_authorization::{AuthorizationResult, resolve_holder};
 use woad_http::Problem;

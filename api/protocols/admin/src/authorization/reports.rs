@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::Json;
 use woad_admin_api::EmptyBody;
-use woad_admin_api::authorization::REPORT;
+use woad_admin_api::report::REPORT;
 use woad_authorization::report::{self, ReportParameters, ReportTable, RunningReport};
 use woad_http::{Problem, run_in_steps};
 

@@ -1,7 +1,7 @@
 //! The handler that reports the effect of a scope policy change without saving it.
 
 use axum::Json;
-use woad_admin_api::authorization::SimulateScopePolicyRequest;
+use woad_admin_api::scope_policy::SimulateScopePolicyRequest;
 use woad_authorization::report::{self, ReportTable};
 use woad_http::Problem;
 use woad_identity::tokens::scope_policy::PolicyId;
