@@ -4,9 +4,9 @@ use super::{Cli, CliCommand, completion};
 use crate::admin::AdminClient;
 use crate::commands::{
     OperatorContext, access_review, app_policy, app_role, audit, aup, backup, client, cluster, compare, config, email,
-    email_template, exchange_policy, explain, export, group, import, invitation, join_token, key, lifecycle, log,
-    member, organisation, realm, registration, report, restore, role, scope, scope_policy, settings, setup, source,
-    subscription, support, top, upgrade, user, voms,
+    email_template, exchange_policy, explain, export, group, group_manager, import, invitation, join_token, key,
+    lifecycle, log, member, organisation, realm, registration, report, restore, role, scope, scope_policy, settings,
+    setup, source, subscription, support, top, upgrade, user, voms, webhook,
 };
 use crate::demo;
 use crate::error::CliError;
@@ -33,8 +33,8 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Client(command) => client::run(&operator, *command).await,
         CliCommand::User(command) => user::run(&operator, command).await,
         CliCommand::Group(command) => group::run(&operator, command).await,
-        CliCommand::Member(command) => member::run_member(&operator, command).await,
-        CliCommand::Manager(command) => member::run_manager(&operator, command).await,
+        CliCommand::Member(command) => member::run(&operator, command).await,
+        CliCommand::Manager(command) => group_manager::run(&operator, command).await,
         CliCommand::Admin(command) => user::run_admin(&operator, command).await,
         CliCommand::Role(command) => role::run(&operator, command).await,
         CliCommand::AppRole(command) => app_role::run(&operator, command).await,
@@ -61,8 +61,8 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Key(command) => key::run(&operator, command).await,
         CliCommand::Log(command) => log::run(&operator, command).await,
         CliCommand::EmailTemplate(command) => email_template::run(&operator, command).await,
-        CliCommand::Email(command) => email::run_email(&operator, command).await,
-        CliCommand::Webhook(command) => email::run_webhook(&operator, command).await,
+        CliCommand::Email(command) => email::run(&operator, command).await,
+        CliCommand::Webhook(command) => webhook::run(&operator, command).await,
         CliCommand::Top(args) => top::run(&operator, args).await,
         CliCommand::SupportBundle(args) => support::run(&operator, args).await,
         CliCommand::Config(config::ConfigCommand::AsCode(command)) => config::as_code::run(&operator, command).await,

@@ -13,9 +13,9 @@ use clap::{Parser, Subcommand};
 
 use crate::commands::{
     access_review, app_policy, app_role, audit, aup, backup, client, cluster, config, email, email_template,
-    exchange_policy, explain, export, group, import, invitation, join_token, key, lifecycle, log, member, organisation,
-    realm, registration, report, restore, role, scope, scope_policy, settings, setup, source, subscription, support,
-    top, upgrade, user, voms,
+    exchange_policy, explain, export, group, group_manager, import, invitation, join_token, key, lifecycle, log,
+    member, organisation, realm, registration, report, restore, role, scope, scope_policy, settings, setup, source,
+    subscription, support, top, upgrade, user, voms, webhook,
 };
 use crate::connection::ConnectionArgs;
 use crate::demo;
@@ -97,7 +97,7 @@ pub(crate) enum CliCommand {
     Member(member::MemberCommand),
     /// Manage group managers, who maintain a group's description and members.
     #[command(subcommand)]
-    Manager(member::ManagerCommand),
+    Manager(group_manager::ManagerCommand),
     /// Manage the administrators of a realm.
     #[command(subcommand)]
     Admin(user::AdminCommand),
@@ -182,7 +182,7 @@ pub(crate) enum CliCommand {
     /// Show and retry the webhook messages in the outbox, and test delivery. To set up a webhook, use `subscription
     /// create`.
     #[command(subcommand)]
-    Webhook(email::WebhookCommand),
+    Webhook(webhook::WebhookCommand),
     /// Write a diagnostic archive for developers, without secrets or the names of users.
     SupportBundle(support::SupportBundleArgs),
     /// Manage a realm's configuration as code, or convert the configuration of another server.

@@ -1,11 +1,9 @@
-//! `woadctl member` and `woadctl manager`: manage the members and managers of a group.
+//! `woadctl member`: manages the members of a group.
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
-use woad_admin_api::group::{
-    ADD_MANAGER, ADD_MEMBER, MANAGERS, MEMBERS, MembershipPeriod, REMOVE_MANAGER, REMOVE_MEMBER,
-};
+use woad_admin_api::group::{ADD_MEMBER, MEMBERS, MembershipPeriod, REMOVE_MEMBER};
 
 use super::OperatorContext;
 use super::group::GroupArgs;
@@ -23,16 +21,6 @@ pub(crate) enum MemberCommand {
     Remove(GroupUserArgs),
     /// List the members of a group.
     List(ListMembersArgs),
-}
-
-#[derive(Subcommand)]
-pub(crate) enum ManagerCommand {
-    /// Let a user manage the description and members of a group and its subgroups.
-    Add(GroupUserArgs),
-    /// Remove a user from the managers of a group. Also succeeds if the user is not a manager.
-    Remove(GroupUserArgs),
-    /// List the managers of a group.
-    List(GroupArgs),
 }
 
 #[derive(Args)]
@@ -53,12 +41,17 @@ pub(crate) struct GroupUserArgs {
 }
 
 impl GroupUserArgs {
-    fn path_params(&self) -> [String; 3] {
+    pub(super) fn path_params(&self) -> [String; 3] {
         [self.group.realm.clone(), format_reference(&self.group.group), format_reference(&self.user)]
     }
 
     /// Removes the user from the group. `relation` is `member` or `manager`.
-    async fn remove(&self, operator: &OperatorContext, endpoint: &Endpoint, relation: &str) -> Result<(), CliError> {
+    pub(super) async fn remove(
+        &self,
+        operator: &OperatorContext,
+        endpoint: &Endpoint,
+        relation: &str,
+    ) -> Result<(), CliError> {
         operator.call(ApiCall::new(endpoint, &self.path_params().each_ref().map(String::as_str))).await?;
         let removed = json!({ "removed": self.user });
         operator.output.print(&removed, |removed| {
@@ -80,7 +73,7 @@ pub(crate) struct AddMemberArgs {
     ends: Option<EpochMillis>,
 }
 
-pub(crate) async fn run_member(operator: &OperatorContext, command: MemberCommand) -> Result<(), CliError> {
+pub(crate) async fn run(operator: &OperatorContext, command: MemberCommand) -> Result<(), CliError> {
     match command {
         MemberCommand::Add(args) => {
             let parts = args.pair.path_params();
@@ -124,20 +117,4 @@ async fn list_members(operator: &OperatorContext, args: &ListMembersArgs) -> Res
     })?;
     matched.note_next_page("members");
     Ok(())
-}
-
-pub(crate) async fn run_manager(operator: &OperatorContext, command: ManagerCommand) -> Result<(), CliError> {
-    let render_managers = |response: &Value| {
-        render_columns(&["USER NAME", "ID"], &extract_rows(response, "managers", &["user_name", "user"]))
-    };
-    match command {
-        ManagerCommand::Add(pair) => {
-            let parts = pair.path_params();
-            operator
-                .call_and_show(ApiCall::new(&ADD_MANAGER, &parts.each_ref().map(String::as_str)), render_managers)
-                .await
-        }
-        ManagerCommand::Remove(pair) => pair.remove(operator, &REMOVE_MANAGER, "manager").await,
-        ManagerCommand::List(group) => operator.call_and_show(group.build_call(&MANAGERS), render_managers).await,
-    }
 }

@@ -20,6 +20,7 @@ pub(crate) mod explain;
 pub(crate) mod export;
 mod grant_type;
 pub(crate) mod group;
+pub(crate) mod group_manager;
 mod group_request;
 mod idempotency;
 pub(crate) mod import;
@@ -51,6 +52,7 @@ pub(crate) mod top;
 pub(crate) mod upgrade;
 pub(crate) mod user;
 pub(crate) mod voms;
+pub(crate) mod webhook;
 
 pub(crate) use context::OperatorContext;
 use context::{already_exists_error, empty_update_error, not_found_error, updated_list, updated_text};

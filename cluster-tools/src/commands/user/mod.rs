@@ -7,7 +7,7 @@ mod factors;
 mod field_lists;
 mod fields;
 mod held_end_times;
-mod identity;
+mod linked_credentials;
 mod list;
 mod move_issuer;
 mod password_setup;
@@ -37,7 +37,7 @@ use crate::timestamp::{EndTime, EpochMillis, parse_end, parse_end_or_never};
 use conflict::RequestedLogins;
 
 pub(crate) use administrator::{AdminCommand, run_admin};
-use identity::{CertificateCommand, LinkedAccountCommand, SshKeyCommand};
+use linked_credentials::{CertificateCommand, LinkedAccountCommand, SshKeyCommand};
 
 #[derive(Subcommand)]
 pub(crate) enum UserCommand {

@@ -2,6 +2,9 @@
 
 mod clients;
 mod grants;
+mod groups;
+mod labels;
+mod policies;
 mod realm;
 mod secrets;
 mod users;
@@ -141,6 +144,8 @@ pub(crate) fn build_plan(args: &ImportIndigoArgs, now_ms: u64) -> Result<ImportP
     let database = IndigoDatabase { dump, accounts, groups, clients, now_ms };
     let seeds = secrets::decrypt_totp_seeds(dump, args.totp_password_file.as_deref())?;
     realm::add_to_plan(&mut plan, &database);
+    groups::add_to_plan(&mut plan, &database);
+    policies::add_to_plan(&mut plan, &database);
     users::add_to_plan(&mut plan, &database, &seeds);
     clients::add_to_plan(&mut plan, &database);
     grants::add_to_plan(&mut plan, &database);

@@ -11,7 +11,7 @@ use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey}
 use super::super::dump::{DumpRow, RowIndex};
 use super::super::plan::{RowRef, non_empty_secret, parse_typed};
 use super::super::{ImportPlan, RowVerdict};
-use super::realm::{map_attributes, map_labels};
+use super::labels::{map_attributes, map_labels};
 use super::{IndigoDatabase, group_key, user_key};
 
 /// The ID of the account that every installation starts with.
