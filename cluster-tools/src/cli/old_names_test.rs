@@ -159,6 +159,7 @@ fn value_aliases_map_to_the_released_values() {
         assert_eq!(parsed_value::<Value>(&root, &format!("realm update vo {option}"), field), expected, "{option}");
     }
     assert_eq!(parsed_value::<String>(&root, "source update vo corp --jit reject", "newcomers"), "refuse");
+    assert_eq!(parsed_value::<String>(&root, "source update vo corp --jit refuse", "newcomers"), "refuse");
     for spelling in ["user-administrator", "people-administrator"] {
         let role: RoleName = parsed_value(&root, &format!("role grant vo {spelling} --user u"), "role");
         assert_eq!(role.name(), "people-administrator");

@@ -28,9 +28,19 @@ enum GroupRequestState {
     Pending,
     /// Approved: the user was added to the group.
     Approved,
-    /// Rejected. Can also be given as `rejected`.
-    #[value(alias = "rejected")]
-    Refused,
+    /// Rejected. Shown as `refused` in output, and can also be given that way.
+    #[value(alias = "refused")]
+    Rejected,
+}
+
+impl GroupRequestState {
+    const fn api_name(self) -> &'static str {
+        match self {
+            Self::Pending => "pending",
+            Self::Approved => "approved",
+            Self::Rejected => "refused",
+        }
+    }
 }
 
 #[derive(Args)]
@@ -95,7 +105,7 @@ fn render_list(response: &Value) -> String {
 pub(crate) async fn run(operator: &OperatorContext, command: GroupRequestCommand) -> Result<(), CliError> {
     match command {
         GroupRequestCommand::List(ListGroupRequestsArgs { realm, user, group, state }) => {
-            let state = state.and_then(|state| Some(state.to_possible_value()?.get_name().to_owned()));
+            let state = state.map(|state| state.api_name().to_owned());
             let filters = [("user", user), ("group", group), ("state", state)].into_iter();
             let filters = filters.filter_map(|(name, value)| Some((name, value?)));
             let call = filters.fold(ApiCall::new(&LIST, &[&realm]), |call, (name, value)| call.query(name, &value));
@@ -122,7 +132,8 @@ mod tests {
 
     #[test]
     fn rejected_is_sent_as_refused() {
-        let status = GroupRequestState::from_str("rejected", false).unwrap();
-        assert_eq!(status.to_possible_value().unwrap().get_name(), "refused");
+        for spelling in ["rejected", "refused"] {
+            assert_eq!(GroupRequestState::from_str(spelling, false).unwrap().api_name(), "refused");
+        }
     }
 }

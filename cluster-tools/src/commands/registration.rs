@@ -41,9 +41,20 @@ enum RegistrationStatus {
     Confirmed,
     /// Approved: the applicant has an account.
     Approved,
-    /// Rejected. Can also be given as `rejected`.
-    #[value(alias = "rejected")]
-    Refused,
+    /// Rejected. Shown as `refused` in output, and can also be given that way.
+    #[value(alias = "refused")]
+    Rejected,
+}
+
+impl RegistrationStatus {
+    const fn api_name(self) -> &'static str {
+        match self {
+            Self::New => "new",
+            Self::Confirmed => "confirmed",
+            Self::Approved => "approved",
+            Self::Rejected => "refused",
+        }
+    }
 }
 
 #[derive(Args)]
@@ -179,7 +190,7 @@ async fn decide(
 pub(crate) async fn run(operator: &OperatorContext, command: RegistrationCommand) -> Result<(), CliError> {
     match command {
         RegistrationCommand::List(ListRegistrationsArgs { realm, status }) => {
-            let status = status.and_then(|status| Some(status.to_possible_value()?.get_name().to_owned()));
+            let status = status.map(|status| status.api_name().to_owned());
             let call = ApiCall::new(&LIST, &[&realm]);
             operator
                 .call_and_show(status.iter().fold(call, |call, status| call.query("status", status)), render_list)
@@ -221,7 +232,8 @@ mod tests {
 
     #[test]
     fn rejected_is_sent_as_refused() {
-        let status = RegistrationStatus::from_str("rejected", false).unwrap();
-        assert_eq!(status.to_possible_value().unwrap().get_name(), "refused");
+        for spelling in ["rejected", "refused"] {
+            assert_eq!(RegistrationStatus::from_str(spelling, false).unwrap().api_name(), "refused");
+        }
     }
 }

@@ -69,11 +69,10 @@ pub(super) fn add_option_hint(error: CliError) -> CliError {
     }
 }
 
-/// Parses one of the choices, and accepts `reject` for `refuse`.
+/// Parses one of the choices. The API's `refuse` is listed as `reject`, and both spellings are sent as `refuse`.
 fn choice_parser(choices: &'static [&'static str]) -> impl TypedValueParser<Value = String> {
     let values = choices.iter().map(|&choice| {
-        let value = PossibleValue::new(choice);
-        if choice == "refuse" { value.alias("reject") } else { value }
+        if choice == "refuse" { PossibleValue::new("reject").alias(choice) } else { PossibleValue::new(choice) }
     });
     PossibleValuesParser::new(values)
         .map(|choice: String| if choice.eq_ignore_ascii_case("reject") { "refuse".to_owned() } else { choice })
