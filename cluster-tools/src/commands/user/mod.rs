@@ -1,4 +1,4 @@
-//! `woadctl user …` and `woadctl admin …`
+//! `woadctl user`: creates, updates, suspends and deletes users, and dispatches the other user commands.
 
 mod administrator;
 mod conflict;
