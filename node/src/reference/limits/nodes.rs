@@ -1,0 +1,54 @@
+//! Limits on a node's readiness, shutdown and resources.
+
+use super::LimitRow;
+use super::units::{format_duration, format_millis};
+use crate::health::{MAX_APPLY_LAG, MAX_CLOCK_OFFSET_MS, MAX_QUORUM_AGE};
+use crate::phase::DRAIN_TIMEOUT;
+use crate::resources::{HARD_PERCENT, MIN_OPEN_FILES, SOFT_PERCENT};
+use crate::runtime::OPERATIONS_CONNECTIONS;
+
+pub(super) fn list_limits() -> Vec<LimitRow> {
+    vec![
+        (
+            "Readiness: time since a quorum last responded",
+            format_duration(MAX_QUORUM_AGE),
+            "a partitioned node leaves the load balancer within 2 s",
+        ),
+        (
+            "Readiness: committed entries not yet applied",
+            MAX_APPLY_LAG.to_string(),
+            "a node applies this many in well under a second",
+        ),
+        (
+            "Readiness: clock offset from the voters' median",
+            format_millis(MAX_CLOCK_OFFSET_MS),
+            "a larger offset would make token timestamps wrong",
+        ),
+        (
+            "Time for requests in progress at shutdown",
+            format_duration(DRAIN_TIMEOUT),
+            "the whole shutdown takes less than 3 s",
+        ),
+        (
+            "Duration of a disk flush after which the process exits",
+            format_duration(raft_store::DISK_HANG_TIMEOUT),
+            "the disk is assumed to hang; leadership has moved to another node by then",
+        ),
+        (
+            "Connections per operations listener",
+            OPERATIONS_CONNECTIONS.to_string(),
+            "only monitoring systems and operators connect",
+        ),
+        ("Open files required to start", MIN_OPEN_FILES.to_string(), "Raft and the database need a reserved share"),
+        (
+            "Memory use above which fewer requests are admitted",
+            format!("{SOFT_PERCENT} %"),
+            "the node responds with 503 before it runs out of memory",
+        ),
+        (
+            "Memory use above which only a minimum of requests is admitted",
+            format!("{HARD_PERCENT} %"),
+            "requests in progress must still finish",
+        ),
+    ]
+}

@@ -1,0 +1,69 @@
+//! Limits on sign-in attempts and sessions.
+
+use woad_identity::authentication::signin::{
+    COUNTER_LIFETIME_MS, DEVICE_COOKIE_LIFETIME, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
+    FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_USER_CODE_ATTEMPTS, MAX_DELAY_MS,
+};
+use woad_identity::authentication::{csrf, one_time_link, session};
+use woad_identity::protocols::oauth::authorize;
+
+use super::LimitRow;
+use super::units::{format_duration, format_millis};
+
+pub(super) fn list_limits() -> Vec<LimitRow> {
+    vec![
+        (
+            "Sign-in attempts without delay: per user name and network",
+            FREE_ATTEMPTS_PER_NAME_AND_NETWORK.to_string(),
+            "allows for typing errors",
+        ),
+        (
+            "Sign-in attempts without delay: per browser in which the user has signed in before",
+            FREE_ATTEMPTS_PER_DEVICE.to_string(),
+            "allows for typing errors",
+        ),
+        (
+            "Sign-in attempts without delay: per account",
+            FREE_ATTEMPTS_PER_ACCOUNT.to_string(),
+            "with the delays, at most 100 attempts are possible in twelve hours",
+        ),
+        (
+            "Sign-in attempts without delay: per network",
+            FREE_ATTEMPTS_PER_NETWORK.to_string(),
+            "a whole institution may share one IP address",
+        ),
+        (
+            "Wrong device user codes without delay: per user",
+            FREE_USER_CODE_ATTEMPTS.to_string(),
+            "allows for typing errors",
+        ),
+        (
+            "Wrong device user codes without delay: per network",
+            FREE_ATTEMPTS_PER_NETWORK.to_string(),
+            "a whole institution may share one IP address",
+        ),
+        ("Maximum sign-in delay", format_millis(MAX_DELAY_MS), "no user is locked out permanently"),
+        (
+            "Time for which sign-in attempts are remembered",
+            format_millis(COUNTER_LIFETIME_MS),
+            "old typing errors must not delay a user",
+        ),
+        (
+            "Lifetime of the cookie that identifies a browser in which the user has signed in",
+            format_duration(DEVICE_COOKIE_LIFETIME),
+            "a browser is forgotten after half a year without a sign-in",
+        ),
+        ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
+        (
+            "Lifetime of a one-time link",
+            format_duration(one_time_link::MAX_LIFETIME),
+            "the link remains in the user's mailbox",
+        ),
+        ("Lifetime of a form", format_duration(csrf::MAX_FORM_AGE), "a page left open for the day still works"),
+        (
+            "Time that an authorization request waits for the user",
+            format_duration(authorize::REQUEST_LIFETIME),
+            "by then, the client has usually discarded its sign-in state",
+        ),
+    ]
+}
