@@ -35,7 +35,7 @@ pub const MAX_PURGE_STEPS: usize = 4;
 
 /// The limits above as (name, value, reason), for the limits reference.
 pub const TABLE: &[(&str, &str, &str)] = &[
-    ("Filter length", "8 KiB", "no client sends a tenth of this"),
+    ("Filter length", "8 KiB", "at least ten times what clients send"),
     ("Nesting depth of a filter", "32", "parsing and evaluation recurse to this depth"),
     ("Comparisons per filter", "64", "each is evaluated for every scanned resource"),
     ("Length of a path or attribute name", "1 KiB", "three times the longest supported attribute name"),
@@ -48,11 +48,15 @@ pub const TABLE: &[(&str, &str, &str)] = &[
         "about 100 ms of CPU time; use a cursor to go further",
     ),
     (
-        "Resources counted in the first seconds after a node starts",
+        "Resources counted while a node builds its in-memory lists after starting",
         "100000",
         "about 500 ms of CPU time; above this, the response is 503",
     ),
-    ("Members returned unless explicitly requested", "1000", "a group is read more often than its members"),
+    (
+        "Group members returned when the request does not ask for them",
+        "1000",
+        "a group is read more often than its members",
+    ),
     ("Members per response", "10000", "about 2 MiB"),
     ("Memberships scanned without an index", "30000", "about 200 ms of CPU time"),
     ("Members added or removed per request", "100", "each takes four or more of a transaction's 1024 records"),

@@ -16,8 +16,12 @@ pub const TABLE: &[(&str, &str, &str)] = &[
         "4",
         "leaves capacity for the node's other work; further searches wait",
     ),
-    ("Values per attribute in a PATCH", "100", "each value is compared with all others; a record holds 10"),
-    ("Nesting depth of a request body", "16", "no resource reaches a third of this"),
+    (
+        "Values per attribute in a PATCH",
+        "100",
+        "each value is compared with all others; a stored record holds at most 10",
+    ),
+    ("Nesting depth of a request body", "16", "at least three times the depth of any resource"),
 ];
 
 #[cfg(test)]

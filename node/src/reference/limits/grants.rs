@@ -21,14 +21,14 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "a second use revokes the tokens issued for it",
         ),
         (
-            "Minimum time to redeem an approved device code",
+            "Minimum validity of a device code after approval",
             format_millis(device::APPROVED_LIFETIME_MS),
-            "some devices poll infrequently",
+            "a device that polls infrequently must not miss a late approval",
         ),
         (
             "Time for which an expired device code is remembered",
             format_millis(device::EXPIRED_RETENTION_MS),
-            "the device and the user are told the reason",
+            "the device and the user can be told that the code has expired",
         ),
         (
             "Time for which a redeemed device code returns the same tokens",
@@ -60,7 +60,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         (
             "Size of client metadata",
             format_bytes(woad_oauth::MAX_METADATA_BYTES),
-            "clients send less than a tenth of this",
+            "more than ten times what clients send",
         ),
         (
             "Lifetime of a dynamically registered client that is never used",

@@ -11,14 +11,14 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
     vec![
         ("Webhook timeout", format_duration(webhooks.timeout()), "the endpoint may never respond"),
         (
-            "Concurrent emails",
+            "Concurrent emails, excluding stalled ones",
             crate::jobs::MAX_CONCURRENT_EMAILS.to_string(),
             "few mail servers accept more connections from one sender",
         ),
         (
-            "Concurrent emails, including those that the SMTP server has not finished 2 s after accepting the sender",
+            "Concurrent emails, including stalled ones",
             crate::jobs::MAX_SMTP_CONNECTIONS.to_string(),
-            "a slow recipient must not delay others",
+            "an email counts as stalled 2 s after the server accepts the sender, and must not delay others",
         ),
         (
             "Concurrent webhooks",
@@ -46,7 +46,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "enough for any email of a readable length",
         ),
         (
-            "Queued messages per realm and destination: urgent, notice, lifecycle, bulk",
+            "Queue length at which urgent, notice, lifecycle and bulk messages are rejected, per realm and destination",
             outbox::Priority::ALL
                 .iter()
                 .filter_map(|priority| Some(priority.budget()?.to_string()))

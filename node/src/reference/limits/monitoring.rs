@@ -27,15 +27,15 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         (
             "Distinct subjects and networks per batch of rejected operations",
             rejection::MAX_ORIGINS.to_string(),
-            "a flood must not fill the log",
+            "an attack must not fill the audit log; further rejections are counted only by kind",
         ),
         (
-            "Audit chains for which rejected operations are counted at a time",
+            "Audit logs for which a node counts rejected operations at the same time",
             rejection::MAX_CHAINS.to_string(),
             "bounds memory",
         ),
         (
-            "Characters of a rejected operation's subject",
+            "Characters recorded of a rejected operation's subject",
             rejection::MAX_SUBJECT_CHARS.to_string(),
             "bounds memory and log size",
         ),
@@ -54,7 +54,11 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             audit::MAX_SCANNED.to_string(),
             "the response gives the position at which to continue",
         ),
-        ("Audit events pruned at a time", MAX_PRUNED.to_string(), "applying the entry removes each event by its key"),
+        (
+            "Audit events pruned at a time",
+            MAX_PRUNED.to_string(),
+            "each event is deleted individually when the log entry is applied",
+        ),
         (
             "Maximum retention of audit events",
             format!("{} days", audit::MAX_KEEP_DAYS),

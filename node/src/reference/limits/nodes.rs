@@ -25,12 +25,12 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "a larger offset would make token timestamps wrong",
         ),
         (
-            "Time for requests in progress at shutdown",
+            "Time allowed for requests to finish at shutdown",
             format_duration(DRAIN_TIMEOUT),
             "the whole shutdown takes less than 3 s",
         ),
         (
-            "Duration of a disk flush after which the process exits",
+            "Time that a disk flush may take before the process exits",
             format_duration(raft_store::DISK_HANG_TIMEOUT),
             "the disk is assumed to hang; leadership has moved to another node by then",
         ),

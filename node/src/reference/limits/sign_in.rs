@@ -13,32 +13,32 @@ use super::units::{format_duration, format_millis};
 pub(super) fn list_limits() -> Vec<LimitRow> {
     vec![
         (
-            "Sign-in attempts without delay: per user name and network",
+            "Sign-in attempts before a delay, per user name and network",
             FREE_ATTEMPTS_PER_NAME_AND_NETWORK.to_string(),
             "allows for typing errors",
         ),
         (
-            "Sign-in attempts without delay: per browser in which the user has signed in before",
+            "Sign-in attempts before a delay, per known browser",
             FREE_ATTEMPTS_PER_DEVICE.to_string(),
-            "allows for typing errors",
+            "allows for typing errors; a browser is known once the user has signed in with it",
         ),
         (
-            "Sign-in attempts without delay: per account",
+            "Sign-in attempts before a delay, per account from unknown browsers",
             FREE_ATTEMPTS_PER_ACCOUNT.to_string(),
             "with the delays, at most 100 attempts are possible in twelve hours",
         ),
         (
-            "Sign-in attempts without delay: per network",
+            "Sign-in attempts before a delay, per network",
             FREE_ATTEMPTS_PER_NETWORK.to_string(),
             "a whole institution may share one IP address",
         ),
         (
-            "Wrong device user codes without delay: per user",
+            "Wrong user codes (device flow) before a delay, per user",
             FREE_USER_CODE_ATTEMPTS.to_string(),
             "allows for typing errors",
         ),
         (
-            "Wrong device user codes without delay: per network",
+            "Wrong user codes (device flow) before a delay, per network",
             FREE_ATTEMPTS_PER_NETWORK.to_string(),
             "a whole institution may share one IP address",
         ),
@@ -49,7 +49,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "old typing errors must not delay a user",
         ),
         (
-            "Lifetime of the cookie that identifies a browser in which the user has signed in",
+            "Lifetime of the cookie that identifies a known browser",
             format_duration(DEVICE_COOKIE_LIFETIME),
             "a browser is forgotten after half a year without a sign-in",
         ),
@@ -59,7 +59,11 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             format_duration(one_time_link::MAX_LIFETIME),
             "the link remains in the user's mailbox",
         ),
-        ("Lifetime of a form", format_duration(csrf::MAX_FORM_AGE), "a page left open for the day still works"),
+        (
+            "Lifetime of a form's CSRF token",
+            format_duration(csrf::MAX_FORM_AGE),
+            "a page left open for the day still works",
+        ),
         (
             "Time that an authorization request waits for the user",
             format_duration(authorize::REQUEST_LIFETIME),

@@ -25,27 +25,27 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         (
             "Transaction retries after conflicts",
             store::MAX_RETRIES.to_string(),
-            "other requests keep writing the same record; the response is then 503",
+            "stops endless retries on a contended record; the response is then 503",
         ),
         (
-            "Deadline of a store request",
+            "Default deadline of a store request",
             format_duration(store::DEFAULT_DEADLINE),
             "callers time out after about this long",
         ),
         (
-            "Latest deadline that a leader accepts",
+            "Longest deadline that the leader accepts",
             format_millis(store::MAX_DEADLINE_MS),
-            "outcomes are retained only for a limited time",
+            "bounds how long transaction outcomes must be retained",
         ),
         (
             "Retention of transaction outcomes",
             format_millis(store::OUTCOME_RETENTION_MS),
-            "longer than the deadline plus resends",
+            "exceeds the longest deadline plus the time that a resent attempt can be in transit",
         ),
         (
             "Transaction outcomes purged at a time",
             store::OUTCOME_PURGE_STEP.to_string(),
-            "bounds the work of one entry after a pause",
+            "bounds the work of applying one log entry after an idle period",
         ),
         (
             "Write attempts in progress per node",

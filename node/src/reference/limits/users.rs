@@ -17,17 +17,21 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         (
             "Size of a user's name or other text field",
             format_bytes(limits::TEXT_BYTES),
-            "the same bound, regardless of script",
+            "follows from the character limit, at up to 4 bytes per character",
         ),
-        ("Characters of an email address", limits::EMAIL.to_string(), "RFC 5321"),
+        ("Bytes of an email address", limits::EMAIL.to_string(), "RFC 5321"),
         ("Email addresses per user", limits::EMAILS.to_string(), "each address needs an index entry"),
         ("Attributes per user", limits::ATTRIBUTES.to_string(), "the record is read for every token"),
-        ("Roles or entitlements per user, each", limits::ROLES.to_string(), "allows for one per client"),
+        (
+            "Roles per user, and entitlements per user",
+            limits::ROLES.to_string(),
+            "a directory may assign one for each application",
+        ),
         ("Labels per user or group", limits::LABELS.to_string(), "the record is read for every token"),
         (
-            "Certificates, keys or linked identities per user, each",
+            "Certificates, SSH keys and linked identities per user, counted separately",
             limits::IDENTITIES.to_string(),
-            "each needs index entries",
+            "each needs an index entry",
         ),
         (
             "Groups per user, including ancestor groups",
@@ -45,8 +49,8 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "attackers must not be able to make hashing expensive",
         ),
         ("Scope policies per realm", MAX_POLICIES.to_string(), "every policy is read when a user's token is issued"),
-        ("Scopes per policy", MAX_POLICY_SCOPES.to_string(), "each scope has to be compared"),
-        ("Characters of a policy's scope", MAX_POLICY_SCOPE_BYTES.to_string(), "the size of INDIGO IAM's column"),
+        ("Scopes per scope policy", MAX_POLICY_SCOPES.to_string(), "each scope has to be compared"),
+        ("Bytes of a scope in a scope policy", MAX_POLICY_SCOPE_BYTES.to_string(), "the size of INDIGO IAM's column"),
         (
             "Regular expressions in scope policies, per realm",
             MAX_PATTERNS.to_string(),
