@@ -99,7 +99,7 @@ impl ImportReport {
             ImportStatus::Carried => &mut count.imported,
             ImportStatus::There => &mut count.existing,
             ImportStatus::Differs => &mut count.kept,
-            ImportStatus::Refused | ImportStatus::Lacks => &mut count.not_imported,
+            ImportStatus::Rejected | ImportStatus::Lacks => &mut count.not_imported,
         } += 1;
     }
 

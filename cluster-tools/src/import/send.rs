@@ -75,7 +75,7 @@ impl PlanSender<'_> {
                         notes.push(format!("its {kind} was not imported"));
                     }
                 }
-                if self.dry_run && !matches!(state, ImportStatus::Refused | ImportStatus::Lacks) {
+                if self.dry_run && !matches!(state, ImportStatus::Rejected | ImportStatus::Lacks) {
                     planned.insert(item.record.key.clone());
                 }
                 report.count_record(stage.kind, state);
@@ -99,7 +99,7 @@ impl PlanSender<'_> {
         for single in items.chunks(1) {
             outcomes.extend(match self.send_request(single).await {
                 Err(failure) if is_record_error(&failure) => {
-                    vec![ImportOutcome { state: ImportStatus::Refused, notes: vec![failure.reason()] }]
+                    vec![ImportOutcome { state: ImportStatus::Rejected, notes: vec![failure.reason()] }]
                 }
                 result => result?,
             });
@@ -121,7 +121,7 @@ impl PlanSender<'_> {
 
 fn choose_verdict(item: &PlanItem, state: ImportStatus, note: &str) -> RowVerdict {
     match (state, &item.record.content) {
-        (ImportStatus::Refused | ImportStatus::Lacks, _) => RowVerdict::NotCarried,
+        (ImportStatus::Rejected | ImportStatus::Lacks, _) => RowVerdict::NotCarried,
         (ImportStatus::Differs, _) => RowVerdict::Kept,
         (_, ImportRecordKind::User(user)) if user.known_password.is_some() && note.starts_with("without password") => {
             RowVerdict::Urgent

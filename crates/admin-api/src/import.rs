@@ -138,7 +138,8 @@ records! {
     #[schemars(rename = "FormerGrant")]
     ImportedGrant {
         /// The record key of the user.
-        person: String,
+        #[serde(rename = "person")]
+        user: String,
         /// The client ID.
         client: String,
         /// The scopes, separated by spaces.
@@ -327,7 +328,8 @@ pub enum ImportStatus {
     /// The record was imported earlier and now differs. The realm's version is kept.
     Differs,
     /// The record cannot be imported.
-    Refused,
+    #[serde(rename = "refused")]
+    Rejected,
     /// The record refers to a user, group or client that was not imported. The note holds the missing key.
     Lacks,
 }

@@ -155,7 +155,7 @@ async fn expensive_hash_works_and_one_over_the_limit_is_reported() -> Result<()>
     let fixture = start_with_export(1).await?;
     let costliest = export::user(9, "old", &[export::pbkdf2_credential("pbkdf2", quick_or_full(20_000, 1_300_000))?]);
     fixture.write_file("export/x-users-3.json", json!({ "users": [costliest] }).to_string())?;
-    fixture.import(IMPORT_ARGS).await?.assert_line("altered", &["dear", "without password"])?;
+    fixture.import(IMPORT_ARGS).await?.assert_line("altered", &["costly", "without password"])?;
     assert!(!fixture.can_sign_in("old", "not that one").await?);
     for _before_and_after_it_is_renewed in 0..2 {
         assert!(fixture.can_sign_in("old", PASSWORD).await?);

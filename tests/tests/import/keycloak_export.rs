@@ -80,7 +80,7 @@ fn users() -> Result<[Vec<Value>; 3]> {
     ];
     let expensive = user(
         7,
-        "dear",
+        "costly",
         &[password_credential(ARGON2_HASH, &json!({ "algorithm": "pbkdf2-sha512", "hashIterations": 5_000_000 }))],
     );
     let service =

@@ -91,7 +91,7 @@ pub(crate) fn reassign_user(
         external_id: external_id.to_owned(),
         login: old.map_or(&user.row.user_name, |old| &old.login).clone(),
         groups: old.map(|old| old.groups.clone()).unwrap_or_default(),
-        vouched_ms: tx.now().0,
+        authenticated_ms: tx.now().0,
         ..SourceLink::default()
     });
     let Ok(mut moved) = domain_user::set_source_link(tx, user, managed)? else { return Ok(None) };

@@ -161,7 +161,8 @@ fn create_user(
     let Some(name) = user_names::find_available(tx, source, &update.user.login, None)? else {
         return Ok(Err(NoAccountReason::NameTaken));
     };
-    let mut managed = SourceLink { vouched_ms: tx.now().0, login: update.user.login.clone(), ..SourceLink::default() };
+    let mut managed =
+        SourceLink { authenticated_ms: tx.now().0, login: update.user.login.clone(), ..SourceLink::default() };
     let mut fields = build_patch(
         tx,
         realm,
@@ -378,12 +379,12 @@ pub fn record_sign_in(
         if source.kind.is_provider() { identity_source::REAUTH_INTERVAL } else { identity_source::KEEP_FOR };
     let is_due = |managed: &&SourceLink| {
         source.duration_ms(validity_setting) != 0
-            && managed.vouched_ms + source.duration_ms(validity_setting) / 100 <= now
+            && managed.authenticated_ms + source.duration_ms(validity_setting) / 100 <= now
     };
     let Some(managed) = user.row.managed.as_deref().filter(|_| user.row.is_from_source(&source.id)).filter(is_due)
     else {
         return Ok(user);
     };
-    let managed = SourceLink { vouched_ms: now, ..managed.clone() };
+    let managed = SourceLink { authenticated_ms: now, ..managed.clone() };
     Ok(domain_user::set_source_link(tx, &user, Some(managed))?.unwrap_or(user))
 }

@@ -133,7 +133,7 @@ async fn proof_for_another_request_yields_no_token() {
         ("another's key", proof_with_header(json!({"jwk": ClientKey::new().jwk}))),
         ("a private key", proof_with_header(json!({"jwk": merge_json(key.jwk.clone(), &json!({"d": "AA"}))}))),
         ("no id", proof_with_claims(json!({"jti": null}))),
-        ("small letters", proof_with_claims(json!({"htm": "post"}))),
+        ("lower-case method", proof_with_claims(json!({"htm": "post"}))),
         ("a query", proof_with_claims(json!({"htu": format!("{url}?a=b")}))),
         ("another path", proof_with_claims(json!({"htu": format!("{url}s")}))),
         ("another host", proof_with_claims(json!({"htu": "https://elsewhere.example/token"}))),

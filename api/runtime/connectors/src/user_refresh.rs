@@ -115,7 +115,7 @@ fn load_target(
     };
     let source = connector.source();
     let synchronised_ms = if source.has_endpoint() { 0 } else { sync_runs::load_state(view, source)?.succeeded_ms };
-    let stored_ms = synchronised_ms.max(managed.vouched_ms).max(managed.read_ms);
+    let stored_ms = synchronised_ms.max(managed.authenticated_ms).max(managed.read_ms);
     Ok(Some(RefreshTarget { user: user.key.1, source_link: *managed, stored_ms, now_ms: view.now().0, connector }))
 }
 

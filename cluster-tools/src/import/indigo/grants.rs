@@ -77,7 +77,7 @@ impl<'a> AuthenticationHolders<'a> {
             audience = values_of(&self.parameters, "param", PARAMETERS.get(1..).unwrap_or_default());
         }
         Ok(ImportedGrant {
-            person: user_key(account),
+            user: user_key(account),
             client: client.text("client_id").to_owned(),
             scope: self.scopes.column_values(holder, "scope").join(" "),
             expires_ms,
@@ -123,8 +123,8 @@ fn add_refresh_tokens(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys
         match holders.build_grant(database, keys, row) {
             Ok(grant)
                 if grant.exchanged
-                    || (is_within(format!("{} {client}", grant.person), MAX_REFRESH_TOKENS.0)
-                        && is_within(grant.person.clone(), MAX_REFRESH_TOKENS.1)) =>
+                    || (is_within(format!("{} {client}", grant.user), MAX_REFRESH_TOKENS.0)
+                        && is_within(grant.user.clone(), MAX_REFRESH_TOKENS.1)) =>
             {
                 without_expiry += usize::from(grant.expires_ms == 0);
                 plan.add_record(
@@ -173,7 +173,7 @@ fn add_consents(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys: &Acc
                     (&location, &label),
                     key,
                     ImportRecordKind::Approval(ImportedGrant {
-                        person: user,
+                        user,
                         client,
                         scope,
                         expires_ms,

@@ -17,7 +17,7 @@ fn parse_scopes(grant: &ImportedGrant) -> Result<ScopeList, ImportError> {
 
 impl Importer<'_, '_, '_> {
     pub(super) fn import_consent(&mut self, grant: &ImportedGrant) -> Result<ImportedRecord, ImportError> {
-        let user = self.resolve_user(&grant.person)?;
+        let user = self.resolve_user(&grant.user)?;
         let client = self.resolve_client(&grant.client)?;
         let scopes = parse_scopes(grant)?;
         let approved =
@@ -26,7 +26,7 @@ impl Importer<'_, '_, '_> {
     }
 
     pub(super) fn import_refresh_token(&mut self, grant: &ImportedGrant) -> Result<ImportedRecord, ImportError> {
-        let user = self.resolve_user(&grant.person)?;
+        let user = self.resolve_user(&grant.user)?;
         let token = ImportedRefreshToken {
             digest: decode_sha256(&grant.digest)?,
             client: self.resolve_client(&grant.client)?,

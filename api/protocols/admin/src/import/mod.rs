@@ -68,7 +68,7 @@ impl From<HandlerError<Problem>> for ImportError {
 }
 
 fn reject(reason: impl std::fmt::Display) -> ImportError {
-    ImportError::Skipped(ImportOutcome { state: ImportStatus::Refused, notes: vec![reason.to_string()] })
+    ImportError::Skipped(ImportOutcome { state: ImportStatus::Rejected, notes: vec![reason.to_string()] })
 }
 
 /// A record that now exists in the realm.

@@ -30,7 +30,7 @@ async fn collect_leavers(writer: &mut SyncWriter<'_>) -> Result<u64, ConnectorEr
             let Some(managed) = row.managed.filter(|managed| !managed.suspended) else { continue };
             total += 1;
             // A user may have signed in for the first time while the directory was being read.
-            let is_newer = managed.vouched_ms.max(managed.read_ms) > started_ms;
+            let is_newer = managed.authenticated_ms.max(managed.read_ms) > started_ms;
             if writer.report.full && !is_newer && !writer.listed_users.contains(&id) {
                 writer.users_to_suspend.push(id);
             }

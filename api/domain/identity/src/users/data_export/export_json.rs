@@ -159,7 +159,8 @@ to_export_json! {
         managed = managed.as_deref().map_or(Value::Null, ToExportJson::to_export_json),
     }
     SourceLink {
-        source_id as "manager", external_id, login, fields, groups, suspended, missing, vouched_ms,
+        source_id as "manager", external_id, login, fields, groups, suspended, missing,
+        authenticated_ms as "vouched_ms",
         - provisioned suspended_locally read_ms
     }
     NameParts { given, family, middle, prefix, suffix, formatted, }

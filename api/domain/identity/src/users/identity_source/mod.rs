@@ -68,6 +68,6 @@ pub(crate) fn is_unconfirmed(read: &impl Read, user: &StoredRecord<Users>) -> Re
     Ok(match get(read, user.realm_id(), &id)?.map(|source| source.row.login_validity_ms) {
         None => true,
         Some(0) => false,
-        Some(validity_ms) => managed.vouched_ms.saturating_add(validity_ms) <= read.now().0,
+        Some(validity_ms) => managed.authenticated_ms.saturating_add(validity_ms) <= read.now().0,
     })
 }

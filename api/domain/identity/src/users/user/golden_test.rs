@@ -106,7 +106,7 @@ pub(crate) fn fully_populated_user() -> User {
             groups: vec![vec![1; 16]],
             suspended: true,
             suspended_locally: true,
-            vouched_ms: 11,
+            authenticated_ms: 11,
             read_ms: 12,
         })),
         aup_signed_ms: 7,

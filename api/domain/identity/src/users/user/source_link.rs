@@ -41,7 +41,7 @@ pub struct SourceLink {
     pub suspended_locally: bool,
     /// When the user last signed in through the source, or was linked to it, as cluster time in ms.
     #[prost(uint64, tag = "9")]
-    pub vouched_ms: u64,
+    pub authenticated_ms: u64,
     /// When the source data that last changed the record was read, as cluster time in ms. Data read before then is
     /// stale.
     #[prost(uint64, tag = "10")]
