@@ -7,9 +7,10 @@ use woad_http::{ErrorFormat, RejectionResponder, Routes, Services, middleware};
 use woad_ui::error::DefaultPageRenderer;
 
 /// Returns the routes of each protocol.
-fn routes() -> [Routes<Services>; 10] {
+fn routes() -> [Routes<Services>; 11] {
     [
         woad_oauth::routes(),
+        woad_oauth::shared_signals_routes(),
         woad_authzen::routes(),
         woad_pages::routes(),
         woad_console::routes(),

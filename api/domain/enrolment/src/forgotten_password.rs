@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::authentication::password_reset_link::{self, LinkKind};
 use woad_identity::events::outbox;
 use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::users::user::Users;
@@ -20,7 +20,7 @@ use crate::email::{
 };
 
 /// The lifetime of the link. It is short because the link is as good as the password and stays in a mailbox.
-pub const LINK_LIFETIME: Duration = one_time_link::MAX_LIFETIME;
+pub const LINK_LIFETIME: Duration = password_reset_link::MAX_LIFETIME;
 /// The maximum number of accounts that get an email when several share one address.
 pub const MAX_ACCOUNTS: usize = 3;
 
@@ -66,7 +66,14 @@ pub fn request_reset(
         sent |= send_reset_link(tx, realm, user, randomness, caller)?;
     }
     if let (false, Some(LinkRandomness { token, .. })) = (sent, randomness.first()) {
-        one_time_link::create_decoy(tx, &realm.key, LinkKind::ForgottenPassword, token.hash(), LINK_LIFETIME, caller)?;
+        password_reset_link::create_decoy(
+            tx,
+            &realm.key,
+            LinkKind::ForgottenPassword,
+            token.hash(),
+            LINK_LIFETIME,
+            caller,
+        )?;
     }
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -108,7 +115,7 @@ fn send_reset_link(
     }
     let kind = LinkKind::ForgottenPassword;
     // Only the owner of the mailbox sees the link, so the requester needs no permission.
-    let created = one_time_link::create(
+    let created = password_reset_link::create(
         tx,
         &realm.key,
         user.id(),
@@ -201,10 +208,10 @@ mod tests {
         let redeem = || {
             fixture
                 .memory_store
-                .run(|tx| one_time_link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &anonymous))
+                .run(|tx| password_reset_link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &anonymous))
                 .unwrap()
         };
-        assert_eq!((redeem(), redeem()), (Ok(ANNA), Err(one_time_link::InvalidLinkError)));
+        assert_eq!((redeem(), redeem()), (Ok(ANNA), Err(password_reset_link::InvalidLinkError)));
         let verified = fixture
             .memory_store
             .with_view(|view| Ok(unchecked::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
@@ -228,7 +235,7 @@ mod tests {
         let is_valid = |email: &EmailContent| {
             fixture
                 .memory_store
-                .with_view(|view| one_time_link::validate(view, &vo(), &extract_link_token(email)))
+                .with_view(|view| password_reset_link::validate(view, &vo(), &extract_link_token(email)))
                 .unwrap()
                 .is_ok()
         };
@@ -261,8 +268,9 @@ mod tests {
         let fixture = new_fixture("en");
         request_reset_for(&fixture, "anna@example.org");
         let hash = extract_link_token(&queued_emails(&fixture)[0]);
-        let is_live =
-            || fixture.memory_store.with_view(|view| one_time_link::validate(view, &vo(), &hash)).unwrap().is_ok();
+        let is_live = || {
+            fixture.memory_store.with_view(|view| password_reset_link::validate(view, &vo(), &hash)).unwrap().is_ok()
+        };
         assert!(is_live());
         fixture.advance_time(LINK_LIFETIME);
         assert!(!is_live());
@@ -328,7 +336,7 @@ mod tests {
         request_reset_for(&fixture, "ben");
         let hash = extract_link_token(&queued_emails(&fixture)[0]);
         fixture.run_operation(|tx| {
-            one_time_link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &Caller::anonymous(None, "r2"))
+            password_reset_link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &Caller::anonymous(None, "r2"))
         });
         assert!(fixture.read_as_system(|seen| seen.has_password(UserId([7; 16]))));
     }

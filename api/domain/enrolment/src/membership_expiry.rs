@@ -11,7 +11,7 @@ use std::time::Duration;
 use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 use woad_identity::events::outbox;
-use woad_identity::lifecycle::group_request::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
+use woad_identity::lifecycle::membership_expiry_cursor::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::{group, user};
 use woad_identity::users::group::Memberships;

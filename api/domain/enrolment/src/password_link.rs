@@ -3,7 +3,7 @@
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::authentication::one_time_link::{self, CreateLinkError, LinkKind};
+use woad_identity::authentication::password_reset_link::{self, CreateLinkError, LinkKind};
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::user;
@@ -63,12 +63,13 @@ pub fn send_link(
     let is_first = !user::has_password(tx, &realm.key, id)?;
     let kind = if is_first { LinkKind::NewAccount } else { LinkKind::ForgottenPassword };
     let lifetime = kind.max_lifetime();
-    let created = match one_time_link::create(tx, &realm.key, id, kind, randomness.token.hash(), lifetime, caller)?
-        .into_inner()
-    {
-        Ok(created) => created,
-        Err(error) => return reject(error.into()),
-    };
+    let created =
+        match password_reset_link::create(tx, &realm.key, id, kind, randomness.token.hash(), lifetime, caller)?
+            .into_inner()
+        {
+            Ok(created) => created,
+            Err(error) => return reject(error.into()),
+        };
     let name = &user.row.user_name;
     let url = absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal()));
     let (email_kind, values) = if is_first {

@@ -10,6 +10,7 @@ mod account_matching;
 mod admission_rule;
 pub mod attribute_endpoint;
 mod claims;
+mod create_update_delete;
 pub mod federation;
 pub mod groups;
 pub mod inbound_scim;
@@ -23,7 +24,6 @@ mod profile;
 pub mod saml_sp;
 pub mod scim_keys;
 mod source;
-mod source_change;
 mod source_view;
 pub mod sync_runs;
 mod upsert;
@@ -32,7 +32,7 @@ mod validate;
 mod warnings;
 
 #[cfg(test)]
-mod source_change_test;
+mod create_update_delete_test;
 #[cfg(test)]
 mod testing;
 #[cfg(test)]
@@ -40,11 +40,11 @@ mod upsert_test;
 
 pub use account_matching::NoAccountReason;
 pub use claims::Claims;
+pub use create_update_delete::{SourceChange, SourceChangeError, build_draft, delete, save};
 pub use mapping::{MappedUser, MappingError, SourceAttributes, UserMapping};
 pub use move_user::{MoveUserError, move_user};
 pub use preview::{AccountSnapshot, MappingPreview, preview_mapping};
 pub use source::{LOCAL, SourceConfig};
-pub use source_change::{SourceChange, SourceChangeError, build_draft, delete, save};
 pub use source_view::{ScimKeyView, SourceView, find_source_view, list_source_views};
 pub use upsert::{AccountChange, UpsertOutcome, UpsertRequest, record_sign_in, suspend_user, upsert_user};
 pub use validate::InvalidSettingError;

@@ -3,14 +3,16 @@
 use raft_store_core::backfill::IndexBackfill;
 use raft_store_core::{AbortError, IndexId, MarkerId, SetId, Table, TableDescriptor, TableId, Tx};
 
-use crate::authentication::{backchannel_logout, factor, one_time_link, password, required_action, session, signin};
+use crate::authentication::{
+    backchannel_logout, factor, password, password_reset_link, required_action, session, signin,
+};
 use crate::clients::{cedar_policies, client};
 use crate::events::{audit, outbox, rejection, schedule, stats, subscription};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure::TraceScanner;
 use crate::lifecycle::{
     aup, email_rate_limit, email_template, erasure, expiry, group_request, import_ledger, invitation, last_use,
-    registration,
+    membership_expiry_cursor, registration,
 };
 use crate::protocols::oauth::{authorize, code, device, exchange, refresh};
 use crate::protocols::{openid_federation, saml_idp, voms};
@@ -110,7 +112,7 @@ tables! {
     110 SESSIONS: session::Sessions => Purged(1, session::purge), [End], Omit, OmittedForUsers;
     111 LOGIN_FAILURES: signin::AttemptCounters => ExpiringShared, [KeepLatest], Omit, Unrelated;
     // Redeeming a link sets a password. A restore repeats that, which invalidates all of the user's links.
-    112 ONE_TIME_LINKS: one_time_link::OneTimeLinks => Expiring, [Repeat], Omit, Unrelated;
+    112 ONE_TIME_LINKS: password_reset_link::OneTimeLinks => Expiring, [Repeat], Omit, Unrelated;
     113 CODES: code::Codes => Expiring, [KeepLatest], Omit, Unrelated;
     114 REFRESH_FAMILIES: refresh::RefreshFamilies => Purged(1, refresh::purge),
         [Repeat, KeepLatestBy(keep_latest::plan_refresh_families)], Omit, OmittedForUsers;
@@ -159,7 +161,7 @@ tables! {
     149 GROUP_REQUESTS: group_request::GroupRequests => Purged(1, group_request::purge),
         [List(groups::compare_request)], Omit, OmittedForUsers;
     // Also refers to some members, until all have been notified that their membership expires.
-    155 EXPIRY_NOTICES: group_request::ExpiryNotices => Cursor, [RollBack], Omit, Unrelated;
+    155 EXPIRY_NOTICES: membership_expiry_cursor::ExpiryNotices => Cursor, [RollBack], Omit, Unrelated;
     150 EMAIL_TEMPLATES: email_template::EmailTemplates => NoUsers, [RollBack], Omit, Unrelated;
     151 EXPIRIES: expiry::ExpiryStates => Purged(1, expiry::purge), [HoldOnRead(hold_deadlines::EXPIRIES)], Omit, OmittedForUsers;
     153 LAST_USES: last_use::LastUses => Purged(1, last_use::purge),

@@ -21,6 +21,9 @@ mod batch_test;
 mod call;
 mod clients;
 mod cluster;
+mod cluster_settings;
+#[cfg(test)]
+mod cluster_settings_test;
 mod configuration;
 mod email_templates;
 mod exchange_policies;
@@ -65,9 +68,6 @@ mod responses;
 mod restore_test;
 mod scope_policies;
 mod scopes;
-mod settings;
-#[cfg(test)]
-mod settings_test;
 mod stale_reads;
 #[cfg(test)]
 mod stale_reads_test;
@@ -153,7 +153,7 @@ fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(cluster_api::VERIFY, cluster::consistency::verify)
         .with(cluster_api::STATS, cluster::stats::show)
         .with(cluster_api::PROGRAMS, cluster::binaries::show)
-        .with(cluster_api::RESTART, cluster::binaries::restart)
+        .with(cluster_api::RESTART, cluster::restart::restart)
         .with(cluster_api::SUPPORT, cluster::support_bundle::show)
         .with(cluster_api::LOG_LEVELS, log_level::show)
         .with(cluster_api::SET_LOG_LEVEL, log_level::set)
@@ -179,10 +179,10 @@ fn add_backup_operations(operations: OperationRegistry) -> OperationRegistry {
 
 fn add_settings_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with(settings_api::SHOW, settings::show)
-        .with(settings_api::UPDATE, settings::update)
-        .with(settings_api::HISTORY, settings::show_history)
-        .with(settings_api::ROLL_BACK, settings::roll_back)
+        .with(settings_api::SHOW, cluster_settings::show)
+        .with(settings_api::UPDATE, cluster_settings::update)
+        .with(settings_api::HISTORY, cluster_settings::show_history)
+        .with(settings_api::ROLL_BACK, cluster_settings::roll_back)
 }
 
 fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
@@ -278,10 +278,10 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(user::REMOVE_ATTRIBUTE, users::labels_and_attributes::remove_attribute)
         .with(user::SET_LABEL, users::labels_and_attributes::set_label)
         .with(user::REMOVE_LABEL, users::labels_and_attributes::remove_label)
-        .with(user::ADD_CERTIFICATE, users::linked_identities::add_certificate)
-        .with(user::REMOVE_CERTIFICATE, users::linked_identities::remove_certificate)
-        .with(user::ADD_SSH_KEY, users::linked_identities::add_ssh_key)
-        .with(user::REMOVE_SSH_KEY, users::linked_identities::remove_ssh_key)
+        .with(user::ADD_CERTIFICATE, users::certificates::add_certificate)
+        .with(user::REMOVE_CERTIFICATE, users::certificates::remove_certificate)
+        .with(user::ADD_SSH_KEY, users::ssh_keys::add_ssh_key)
+        .with(user::REMOVE_SSH_KEY, users::ssh_keys::remove_ssh_key)
         .with(user::LINK_ACCOUNT, users::linked_identities::link)
         .with(user::UNLINK_ACCOUNT, users::linked_identities::unlink)
         .with(user::SET_PASSWORD, users::password::set)
@@ -309,9 +309,9 @@ fn add_group_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(group::MEMBERS, groups::members::list_members)
         .with(group::ADD_MEMBER, groups::members::add_member)
         .with(group::REMOVE_MEMBER, groups::members::remove_member)
-        .with(group::MANAGERS, groups::members::list_managers)
-        .with(group::ADD_MANAGER, groups::members::add_manager)
-        .with(group::REMOVE_MANAGER, groups::members::remove_manager)
+        .with(group::MANAGERS, groups::managers::list_managers)
+        .with(group::ADD_MANAGER, groups::managers::add_manager)
+        .with(group::REMOVE_MANAGER, groups::managers::remove_manager)
 }
 
 fn add_identity_source_operations(operations: OperationRegistry) -> OperationRegistry {

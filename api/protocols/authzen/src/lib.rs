@@ -1,5 +1,4 @@
-//! The OpenID AuthZEN Authorization API 1.0, through which clients request access decisions, and the Shared Signals
-//! metadata.
+//! The OpenID AuthZEN Authorization API 1.0, through which clients request access decisions.
 //!
 //! A denial is a 200 response with `decision: false`. Any other status concerns the request itself.
 
@@ -9,7 +8,6 @@ mod engine_cache;
 mod evaluation;
 mod request;
 mod search;
-mod ssf_configuration;
 
 use woad_http::{ErrorFormat, Route, Routes, Services};
 
@@ -18,7 +16,6 @@ use woad_http::{ErrorFormat, Route, Routes, Services};
 pub fn routes() -> Routes<Services> {
     Routes::new(ErrorFormat::Problem)
         .with(Route::get("/.well-known/authzen-configuration", discovery::authzen_configuration).with_cors())
-        .with(Route::get("/.well-known/ssf-configuration", ssf_configuration::handle).with_cors())
         .with(Route::post(discovery::EVALUATION, evaluation::evaluate))
         .with(Route::post(discovery::EVALUATIONS, evaluation::evaluate_batch))
         .with(Route::post(discovery::SEARCH_SUBJECT, search::search_subjects))

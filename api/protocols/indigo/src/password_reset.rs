@@ -15,8 +15,8 @@ use woad_http::IamError;
 use woad_http::operation::OperationResponse;
 use woad_http::password_pool::PasswordPoolError;
 use woad_identity::RecordKey as _;
-use woad_identity::authentication::one_time_link;
 use woad_identity::authentication::password;
+use woad_identity::authentication::password_reset_link;
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::text::trim;
 use woad_identity::users::user::is_email;
@@ -87,10 +87,11 @@ async fn request_link(call: IamCall) -> Result<TextResponse, IamError> {
 async fn find_valid_link(
     call: &AuthenticatedCall,
     token: &str,
-) -> Result<Option<(TokenHash, one_time_link::LiveLink)>, IamError> {
+) -> Result<Option<(TokenHash, password_reset_link::LiveLink)>, IamError> {
     call.check_throttle("link", token)?;
     let Some(hash) = TokenHash::from_presented(token) else { return Ok(None) };
-    let lookup = call.view(Freshness::Linearizable, |view| Ok(one_time_link::validate(view, call.realm_id(), &hash)?));
+    let lookup =
+        call.view(Freshness::Linearizable, |view| Ok(password_reset_link::validate(view, call.realm_id(), &hash)?));
     Ok(lookup.await?.ok().map(|link| (hash, link)))
 }
 
@@ -146,8 +147,8 @@ async fn reset_password(call: IamCall<ResetPasswordRequest>) -> Result<TextRespo
     let hashed = call.services.password_pool.hash(new, call.services.random()?).await?;
     // The password was already validated, so the only remaining failure is a lack of memory.
     let new = hashed.map_err(|_| IamError::from(PasswordPoolError::Failed))?;
-    let result =
-        call.transact(|tx| Ok(one_time_link::redeem(tx, call.realm_id(), &hash, &new, &call.caller)?.into_inner()));
+    let result = call
+        .transact(|tx| Ok(password_reset_link::redeem(tx, call.realm_id(), &hash, &new, &call.caller)?.into_inner()));
     if result.await?.value.is_err() { invalid_link() } else { Ok(text_response(StatusCode::CREATED, "")) }
 }
 

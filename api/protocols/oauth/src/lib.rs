@@ -1,5 +1,5 @@
 //! OAuth 2.0 and OpenID Connect provider: the discovery, JWKS, authorization, device authorization, token, userinfo,
-//! introspection, revocation and dynamic client registration endpoints.
+//! introspection, revocation and dynamic client registration endpoints. Also the Shared Signals discovery document.
 
 mod authorize;
 mod client_auth;
@@ -13,6 +13,7 @@ mod par;
 mod register;
 mod revocation_list;
 mod revoke;
+mod shared_signals_discovery;
 mod token;
 mod user_attributes;
 mod userinfo;
@@ -101,6 +102,14 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/register/{client}", register::get).with_cors())
         .with(Route::put("/register/{client}", register::replace).with_cors())
         .with(Route::delete("/register/{client}", register::delete).with_cors())
+}
+
+/// Returns the route of the Shared Signals discovery document. Unlike those of [`routes`], its errors are problem
+/// details.
+#[must_use]
+pub fn shared_signals_routes() -> Routes<Services> {
+    Routes::new(ErrorFormat::Problem)
+        .with(Route::get("/.well-known/ssf-configuration", shared_signals_discovery::handle).with_cors())
 }
 
 /// Builds the provider's router, wrapped in the limit, logging and metrics middleware. It also responds to unknown

@@ -23,6 +23,7 @@ mod ignored_attributes;
 mod input;
 mod json;
 pub mod limits;
+mod list_and_search;
 mod me;
 mod normalise;
 mod openapi;
@@ -30,7 +31,6 @@ mod patch;
 mod path;
 mod resource;
 mod response;
-mod search;
 mod users;
 
 #[cfg(test)]
@@ -60,17 +60,17 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/scim/v2/ResourceTypes", discovery::list_resource_types))
         .with(Route::get("/scim/v2/ResourceTypes/{id}", discovery::get_resource_type))
         .with(Route::get("/scim/v2/openapi.json", openapi::handle))
-        .with(Route::post("/scim/v2/.search", search::search_all))
-        .with(Route::get("/scim/v2/Users", search::list_users))
+        .with(Route::post("/scim/v2/.search", list_and_search::search_all))
+        .with(Route::get("/scim/v2/Users", list_and_search::list_users))
         .with(Route::post("/scim/v2/Users", users::create))
-        .with(Route::post("/scim/v2/Users/.search", search::search_users))
+        .with(Route::post("/scim/v2/Users/.search", list_and_search::search_users))
         .with(Route::get("/scim/v2/Users/{id}", users::read_one))
         .with(Route::put("/scim/v2/Users/{id}", users::handle_replace))
         .with(Route::patch("/scim/v2/Users/{id}", users::handle_patch))
         .with(Route::delete("/scim/v2/Users/{id}", users::handle_delete))
-        .with(Route::get("/scim/v2/Groups", search::list_groups))
+        .with(Route::get("/scim/v2/Groups", list_and_search::list_groups))
         .with(Route::post("/scim/v2/Groups", groups::create))
-        .with(Route::post("/scim/v2/Groups/.search", search::search_groups))
+        .with(Route::post("/scim/v2/Groups/.search", list_and_search::search_groups))
         .with(Route::get("/scim/v2/Groups/{id}", groups::read_one))
         .with(Route::put("/scim/v2/Groups/{id}", groups::handle_replace))
         .with(Route::patch("/scim/v2/Groups/{id}", groups::handle_patch))
@@ -92,17 +92,17 @@ pub fn source_routes() -> Routes<Services> {
         .with(Route::get("/scim/v2/idm/{manager}/Schemas/{id}", discovery::get_schema))
         .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes", discovery::list_resource_types))
         .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes/{id}", discovery::get_resource_type))
-        .with(Route::post("/scim/v2/idm/{manager}/.search", search::search_all))
-        .with(Route::get("/scim/v2/idm/{manager}/Users", search::list_users))
+        .with(Route::post("/scim/v2/idm/{manager}/.search", list_and_search::search_all))
+        .with(Route::get("/scim/v2/idm/{manager}/Users", list_and_search::list_users))
         .with(Route::post("/scim/v2/idm/{manager}/Users", users::create))
-        .with(Route::post("/scim/v2/idm/{manager}/Users/.search", search::search_users))
+        .with(Route::post("/scim/v2/idm/{manager}/Users/.search", list_and_search::search_users))
         .with(Route::get("/scim/v2/idm/{manager}/Users/{id}", users::read_one))
         .with(Route::put("/scim/v2/idm/{manager}/Users/{id}", users::handle_replace))
         .with(Route::patch("/scim/v2/idm/{manager}/Users/{id}", users::handle_patch))
         .with(Route::delete("/scim/v2/idm/{manager}/Users/{id}", users::handle_delete))
-        .with(Route::get("/scim/v2/idm/{manager}/Groups", search::list_groups))
+        .with(Route::get("/scim/v2/idm/{manager}/Groups", list_and_search::list_groups))
         .with(Route::post("/scim/v2/idm/{manager}/Groups", groups::create))
-        .with(Route::post("/scim/v2/idm/{manager}/Groups/.search", search::search_groups))
+        .with(Route::post("/scim/v2/idm/{manager}/Groups/.search", list_and_search::search_groups))
         .with(Route::get("/scim/v2/idm/{manager}/Groups/{id}", groups::read_one))
         .with(Route::put("/scim/v2/idm/{manager}/Groups/{id}", groups::handle_replace))
         .with(Route::patch("/scim/v2/idm/{manager}/Groups/{id}", groups::handle_patch))

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use woad_identity::Caller;
-use woad_identity::authentication::one_time_link::LinkKind;
 use woad_identity::authentication::password;
+use woad_identity::authentication::password_reset_link::LinkKind;
 use woad_identity::authentication::session::SessionId;
 use woad_identity::clients::client::ClientPatch;
 use woad_identity::opaque_token::TokenHash;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use raft_store_core::Read as _;
 use woad_identity::authentication::factor;
-use woad_identity::authentication::one_time_link::LinkKind;
+use woad_identity::authentication::password_reset_link::LinkKind;
 use woad_identity::clients::client::ClientPatch;
 use woad_identity::realms::realm::{self, HostName, RealmPatch, SettingsPatch};
 use woad_identity::users::user::{self, Email, Provenance, UserPatch};

@@ -38,7 +38,7 @@ async fn every_page_is_available_in_another_language() {
     let fixture = Fixture::new();
     let browser = fixture.signed_in("alice").await;
     let consent = format!("/consent?continue={}", fixture.continuation("rp", &[]));
-    let reset = fixture.create_link(2, woad_identity::authentication::one_time_link::LinkKind::SetPassword);
+    let reset = fixture.create_link(2, woad_identity::authentication::password_reset_link::LinkKind::SetPassword);
     for path in ["/login?done=logout", "/account", "/logout?state=a%26b", &consent, &reset] {
         for tag in ["de", "fr", "it", "en"] {
             let switched = browser.get(&language_link(&browser.get(path).await, tag)).await;

@@ -8,8 +8,8 @@ use raft_store_core::Freshness;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 use woad_identity::RecordKey as _;
-use woad_identity::authentication::one_time_link::{self, LinkKind, LiveLink};
 use woad_identity::authentication::password;
+use woad_identity::authentication::password_reset_link::{self, LinkKind, LiveLink};
 use woad_identity::opaque_token::TokenHash;
 
 use crate::error::PageError;
@@ -51,7 +51,7 @@ async fn render(
 async fn load_link(page_request: &PageRequest, path: &TokenPath) -> Result<(TokenHash, LiveLink), PageError> {
     let hash = emailed_link::token_hash(page_request, path)?;
     let lookup = page_request
-        .view(Freshness::Linearizable, |view| one_time_link::validate(view, &page_request.call.realm.key, &hash))
+        .view(Freshness::Linearizable, |view| password_reset_link::validate(view, &page_request.call.realm.key, &hash))
         .await?;
     lookup.map(|link| (hash, link)).map_err(|_| page_request.fail(PageErrorKind::InvalidLink))
 }
@@ -96,7 +96,7 @@ pub(crate) async fn submit(
     }
     let new = new_password::hash(&page_request, new).await?;
     let caller = page_request.call.caller(None);
-    let redeemed = page_request.transact(|tx| one_time_link::redeem(tx, realm, &hash, &new, &caller)).await?;
+    let redeemed = page_request.transact(|tx| password_reset_link::redeem(tx, realm, &hash, &new, &caller)).await?;
     redeemed.map_err(|_| page_request.fail(PageErrorKind::InvalidLink))?;
     Ok(page::see_other(&login::url_after_password_change(&link.user.row.user_name)))
 }

@@ -1,7 +1,7 @@
 //! Tests of the properties of every page: headers, escaping and limits.
 
 use woad_identity::Caller;
-use woad_identity::authentication::one_time_link::LinkKind;
+use woad_identity::authentication::password_reset_link::LinkKind;
 use woad_identity::clients::client::ClientPatch;
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 

@@ -10,8 +10,8 @@ use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
 use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse};
 use woad_http::{Metrics, Services};
-use woad_identity::authentication::one_time_link::LinkKind;
 use woad_identity::authentication::password;
+use woad_identity::authentication::password_reset_link::LinkKind;
 use woad_identity::{Caller, UserId};
 
 use crate::testing::{Browser, Fixture, PASSWORD, PageExt, is_login_redirect, password_hash, vo};

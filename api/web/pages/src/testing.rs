@@ -11,8 +11,8 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::{ErrorFormat, RejectionResponder, middleware};
 use woad_http::{Metrics, Services};
 use woad_identity::authentication::continuation::{self, ContinuationKind};
-use woad_identity::authentication::one_time_link::{self, LinkKind};
 use woad_identity::authentication::password::{self, HashParams, PasswordHash};
+use woad_identity::authentication::password_reset_link::{self, LinkKind};
 use woad_identity::clients::client::{self, AuthMethod, ClientPatch, ClientProof, NewClient, PresentedCredentials};
 use woad_identity::events::outbox;
 use woad_identity::opaque_token::OpaqueToken;
@@ -148,7 +148,7 @@ impl Fixture {
         let token = OpaqueToken::from_random(&[user; 32]);
         let lifetime = Duration::from_secs(600);
         self.run_operation(|tx| {
-            one_time_link::create(tx, &vo(), UserId([user; 16]), kind, token.hash(), lifetime, &Caller::system())
+            password_reset_link::create(tx, &vo(), UserId([user; 16]), kind, token.hash(), lifetime, &Caller::system())
         });
         format!("/link/{}", token.reveal())
     }

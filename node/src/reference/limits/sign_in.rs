@@ -4,7 +4,7 @@ use woad_identity::authentication::signin::{
     COUNTER_LIFETIME_MS, DEVICE_COOKIE_LIFETIME, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
     FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_USER_CODE_ATTEMPTS, MAX_DELAY_MS,
 };
-use woad_identity::authentication::{csrf, one_time_link, session};
+use woad_identity::authentication::{csrf, password_reset_link, session};
 use woad_identity::protocols::oauth::authorize;
 
 use super::LimitRow;
@@ -56,7 +56,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
         (
             "Lifetime of a one-time link",
-            format_duration(one_time_link::MAX_LIFETIME),
+            format_duration(password_reset_link::MAX_LIFETIME),
             "the link remains in the user's mailbox",
         ),
         (

@@ -1,13 +1,12 @@
-//! Defines and deletes roles.
+//! Creates roles and replaces their definitions.
 
 use std::collections::BTreeMap;
 
 use raft_store_core::{Read, Row as _, Tx};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::json;
 use woad_identity::access::Permission;
-use woad_identity::references::ReferenceTarget;
 use woad_identity::users::app_role::{
     AssignmentsOfGroups, CatalogueCache, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName,
 };
@@ -86,7 +85,7 @@ fn require_individual_assignment(
     Ok(())
 }
 
-fn require_operator(tx: &Tx<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<()> {
+pub(super) fn require_operator(tx: &Tx<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<()> {
     if find::has_permission(tx, realm, caller, Permission::Operate)? {
         Ok(())
     } else {
@@ -94,7 +93,7 @@ fn require_operator(tx: &Tx<'_>, realm: &RealmId, caller: &Caller) -> Authorizat
     }
 }
 
-fn store_catalogue(
+pub(super) fn store_catalogue(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     application: &str,
@@ -185,20 +184,4 @@ pub fn define(
     }
     store_catalogue(tx, realm, role.application(), catalogue)?;
     Ok(unchecked::record_event(tx, &write_access, "app_role.define", &role.to_string(), changes)?)
-}
-
-/// Deletes a role. From the commit on, its holders have neither this role nor a later one with the same name;
-/// [`sweep`](crate::sweep) removes the records that refer to it.
-pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, caller: &Caller) -> AuthorizationResult<()> {
-    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
-    let mut catalogue = CatalogueCache::new(tx, realm).get(role.application())?.clone();
-    let old = catalogue.roles.remove(role.name()).ok_or_else(|| AuthorizationError::RoleNotFound(role.to_string()))?;
-    if old.needs_approval {
-        require_operator(tx, realm, caller)?;
-    }
-    if let Some(referrers) = unchecked::references::list_blockers(tx, realm, &ReferenceTarget::Role(role.clone()))? {
-        return AuthorizationError::RoleInUse(referrers).into_result();
-    }
-    store_catalogue(tx, realm, role.application(), catalogue)?;
-    Ok(unchecked::record_event(tx, &write_access, "app_role.delete", &role.to_string(), Value::Null)?)
 }

@@ -6,6 +6,7 @@
 mod approval;
 mod assign;
 mod define;
+mod delete;
 mod group_assignments;
 mod holders;
 mod list;
@@ -15,7 +16,8 @@ mod tests;
 
 pub use approval::{approve, reject};
 pub use assign::{GrantOutcome, grant, revoke};
-pub use define::{RoleSettings, define, delete};
+pub use define::{RoleSettings, define};
+pub use delete::delete;
 pub use group_assignments::find_with_groups;
 pub use holders::list_direct_holders;
 pub use list::{ApplicationRoleView, RoleProposalView, is_assigned, list, list_proposals};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::authentication::password_reset_link::{self, LinkKind};
 use woad_identity::authentication::{factor, password};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
@@ -125,7 +125,7 @@ fn user_administrator_cannot_take_over_a_privileged_account_by_any_operation() {
             fixture.run(|tx| password::remove(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| factor::reset(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| {
-                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, link_hash, lifetime, &helen)
+                password_reset_link::create(tx, &vo(), user, LinkKind::SetPassword, link_hash, lifetime, &helen)
                     .into_result()
                     .map(drop)
             }),

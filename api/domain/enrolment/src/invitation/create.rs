@@ -1,4 +1,4 @@
-//! Creates and resends invitations.
+//! Creates invitations.
 
 use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
@@ -104,26 +104,5 @@ pub fn create(
     };
     let group_ids: Vec<String> = groups.iter().map(ToString::to_string).collect();
     unchecked::record_event(tx, &write_access, "invitation.create", &id.to_string(), json!({ "groups": group_ids }))?;
-    Ok(TxDecision::Commit(Ok(stored)))
-}
-
-/// Resends an invitation with a new link that has its full lifetime. The earlier link is revoked.
-///
-/// # Errors
-/// Inner error: see [`InviteError`]; nothing is written in that case.
-pub fn resend(
-    tx: &mut Tx<'_>,
-    realm: &StoredRecord<Realms>,
-    id: InvitationId,
-    randomness: &LinkRandomness,
-    caller: &Caller,
-) -> TxResult<StoredRecord<Invitations>, InviteError> {
-    let Some(existing) = invitation::get(tx, &realm.key, id)? else { return fail(InvitationNotFoundError.into()) };
-    let write_access = access::authorize_admission(tx, &realm.key, &existing.row.groups()?, caller)?;
-    let stored = match send_invitation(tx, realm, id, existing.row, randomness)? {
-        Ok(stored) => stored,
-        Err(error) => return fail(error.into()),
-    };
-    unchecked::record_event(tx, &write_access, "invitation.send_again", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(stored)))
 }

@@ -12,17 +12,19 @@ mod fulfil;
 mod list;
 mod notifications;
 mod register;
+mod resend;
 mod revoke;
 
 #[cfg(test)]
 mod tests;
 
 pub use accept::{AcceptOutcome, accept, has_email};
-pub use create::{InviteError, MAX_GROUPS, NewInvitation, create, resend};
+pub use create::{InviteError, MAX_GROUPS, NewInvitation, create};
 pub use decide::{approve_claim, reject_claim};
 pub use list::{ResolvedInvitation, can_invite_to_any_group, find_by_token, list, list_invitable_groups};
 pub use notifications::LINK_LIFETIME;
 pub use register::{InviteeRegistrationError, InviteeRegistrationOutcome, RegistrationIds, register};
+pub use resend::resend;
 pub use revoke::revoke;
 
 use raft_store_core::TxDecision;

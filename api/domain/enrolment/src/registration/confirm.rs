@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::authentication::password_reset_link::{self, LinkKind};
 use woad_identity::lifecycle::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::{Realms, RegistrationMode};
@@ -116,7 +116,8 @@ fn auto_approve(
     }
     let Ok(user) = account::create_account(tx, realm, &row, caller)? else { return Ok(row) };
     let actor = unchecked::elevated_caller(caller);
-    let _ = one_time_link::create(tx, &realm.key, user.id(), LinkKind::NewAccount, *token, LINK_LIFETIME, &actor)?;
+    let _ =
+        password_reset_link::create(tx, &realm.key, user.id(), LinkKind::NewAccount, *token, LINK_LIFETIME, &actor)?;
     let message = notify_auto_approved(tx, realm, id, &row, &user, random)?;
     mark_approved(tx, &unchecked::unchecked_access(&realm.key, caller), id, row, &user, message)
 }

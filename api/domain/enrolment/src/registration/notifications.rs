@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::json;
-use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::authentication::password_reset_link::{self, LinkKind};
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::ids::MessageId;
 use woad_identity::lifecycle::registration::RegistrationRequest;
@@ -161,7 +161,7 @@ pub(super) fn create_password_link(
     let hash = randomness.token.hash();
     // Only the owner of the mailbox sees the link, so the caller needs no permission on the account.
     let actor = unchecked::elevated_caller(caller);
-    Ok(one_time_link::create(tx, &realm.key, user.id(), LinkKind::NewAccount, hash, LINK_LIFETIME, &actor)?
+    Ok(password_reset_link::create(tx, &realm.key, user.id(), LinkKind::NewAccount, hash, LINK_LIFETIME, &actor)?
         .into_inner()
         .is_ok())
 }

@@ -2,7 +2,7 @@
 
 use raft_store_core::{StoreError, StoredRecord};
 use woad_identity::access::Caller;
-use woad_identity::authentication::one_time_link::{self, InvalidLinkError, LiveLink};
+use woad_identity::authentication::password_reset_link::{self, InvalidLinkError, LiveLink};
 use woad_identity::events::outbox::{self, EmailContent, MessageContent, MessageKind, MessageState};
 use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus};
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
@@ -110,7 +110,7 @@ impl Fixture {
     }
 
     pub(crate) fn password_link(&self, link: &LinkRandomness) -> Result<LiveLink, InvalidLinkError> {
-        self.memory_store.with_view(|view| one_time_link::validate(view, &vo(), &link.token.hash())).unwrap()
+        self.memory_store.with_view(|view| password_reset_link::validate(view, &vo(), &link.token.hash())).unwrap()
     }
 
     pub(crate) fn user_named(&self, user_name: &str) -> Option<User> {

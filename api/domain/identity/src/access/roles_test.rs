@@ -6,8 +6,8 @@ use raft_store_core::{AbortError, StoreError, TxDecision};
 
 use super::tests::{client_token_caller, session_caller, user_token_caller};
 use super::*;
-use crate::authentication::one_time_link::{self, LinkKind};
 use crate::authentication::password::{self, HashParams, PasswordHash};
+use crate::authentication::password_reset_link::{self, LinkKind};
 use crate::clients::client::{self, ClientPatch, ClientSecret, NewClient, RevocationScope, registration};
 use crate::ids::{GroupId, UserId};
 use crate::opaque_token::{OpaqueToken, TokenHash};
@@ -186,7 +186,7 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
         (
             "a link",
             Box::new(move |tx, provenance| {
-                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, link_hash, lifetime, provenance)
+                password_reset_link::create(tx, &vo(), user, LinkKind::SetPassword, link_hash, lifetime, provenance)
                     .into_result()
                     .map(drop)
             }),

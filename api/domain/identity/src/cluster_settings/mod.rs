@@ -9,6 +9,7 @@ mod backup_target;
 mod compare;
 mod drill;
 mod record;
+mod roll_back;
 mod update;
 
 #[cfg(test)]
@@ -21,7 +22,8 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 pub use compare::{SettingDifference, diff};
 pub use drill::{DrillStatus, find_due_drill, load_drill_status, save_drill_result};
 pub use record::{BackupSchedule, ClusterSettings, LatestSettings, PreviousSettings, SettingsVersion};
-pub use update::{KEPT_VERSIONS, SettingsError, find_new_backup_target, roll_back, save_backup_mark, update};
+pub use roll_back::roll_back;
+pub use update::{KEPT_VERSIONS, SettingsError, find_new_backup_target, save_backup_mark, update};
 
 /// Returns the settings that are in effect. Reads one key.
 ///

@@ -1,4 +1,4 @@
-//! Updates and rolls back the cluster settings.
+//! Updates the cluster settings.
 
 use raft_store_core::{AbortError, AuditChain, Read, Revision, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -80,28 +80,6 @@ pub fn find_new_backup_target(
     Ok(planned.filter(|planned| now.backup.as_ref().map(backup_target) != Some(backup_target(planned))))
 }
 
-/// Creates a new version with the content of an earlier one.
-///
-/// # Errors
-/// Inner error: see [`SettingsError`]. Nothing is written in that case.
-pub fn roll_back(
-    tx: &mut Tx<'_>,
-    version: u64,
-    if_revision: Option<Revision>,
-    caller: &Caller,
-) -> TxResult<(), SettingsError> {
-    let Some(newest) = load_for_update(tx, if_revision, caller)? else {
-        return fail(SettingsError::ConcurrentChange);
-    };
-    if version == newest.version && version > 0 {
-        return Ok(TxDecision::NoWrite(Ok(())));
-    }
-    let Some(previous) = tx.get::<PreviousSettings>(&version)? else {
-        return fail(SettingsError::VersionNotFound(version));
-    };
-    write_version(tx, newest, previous.row.settings()?, &previous.row.settings, "settings.roll_back", caller)
-}
-
 /// Saves the ID that the first backup left at the target `to`. This creates no new version, because no operator changed
 /// anything. Returns whether the schedule now has this mark: `false` if it has another target by now, or already had
 /// another mark.
@@ -134,7 +112,7 @@ pub fn save_backup_mark(
 
 /// Returns the latest version, or an empty one if there is none. Returns `None` if its revision is not the expected
 /// one.
-fn load_for_update(
+pub(super) fn load_for_update(
     tx: &Tx<'_>,
     expected: Option<Revision>,
     caller: &Caller,
@@ -146,7 +124,7 @@ fn load_for_update(
 }
 
 /// Writes `settings` as the version after `newest`. `base` supplies the fields that this release does not know.
-fn write_version(
+pub(super) fn write_version(
     tx: &mut Tx<'_>,
     mut newest: SettingsVersion,
     mut settings: ClusterSettings,

@@ -13,4 +13,5 @@ pub mod import;
 pub mod import_ledger;
 pub mod invitation;
 pub mod last_use;
+pub mod membership_expiry_cursor;
 pub mod registration;

@@ -7,8 +7,8 @@ use super::testing::{
     repeat_all, restore, setup, sync_operator,
 };
 use super::*;
-use crate::authentication::one_time_link::{self, LinkKind};
 use crate::authentication::password;
+use crate::authentication::password_reset_link::{self, LinkKind};
 use crate::authentication::session::testing::create_user;
 use crate::clients::client::{self, AuthMethod, ClientPatch, ClientSecret, RevocationScope};
 use crate::opaque_token::TokenHash;
@@ -190,11 +190,11 @@ fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_clien
     let hash = TokenHash::digest(b"link");
     let lifetime = std::time::Duration::from_secs(60);
     last.transact(|tx| {
-        one_time_link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, hash, lifetime, &sync_operator())
+        password_reset_link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, hash, lifetime, &sync_operator())
     })
     .unwrap();
     last.transact(|tx| {
-        one_time_link::redeem(tx, &vo(), &hash, &hash_password("planted"), &Caller::anonymous(None, "r2"))
+        password_reset_link::redeem(tx, &vo(), &hash, &hash_password("planted"), &Caller::anonymous(None, "r2"))
     })
     .unwrap();
     let secret = ClientSecret::from_random(&[2; 64]);

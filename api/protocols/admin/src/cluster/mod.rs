@@ -8,6 +8,7 @@ pub(crate) mod join;
 pub(crate) mod key_rotation;
 pub(crate) mod promote_demote;
 pub(crate) mod remove_member;
+pub(crate) mod restart;
 pub(crate) mod reverted_restrictions;
 pub(crate) mod stats;
 pub(crate) mod status;

@@ -1,5 +1,6 @@
 //! Handlers for the groups of a realm. A path identifies a group by its ID, or by `name:` followed by its full name.
 
+pub(crate) mod managers;
 pub(crate) mod members;
 
 use axum::Json;

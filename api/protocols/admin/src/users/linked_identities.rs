@@ -1,11 +1,10 @@
-//! Handlers for a user's external identities: certificates, SSH keys and accounts at other providers. Adding a
-//! certificate or key that the user already has is not an error: it gets the label in the body, and becomes primary if
-//! the body says so.
+//! Handlers that link a user's accounts at other providers, and the code that parses and adds every type of external
+//! identity: accounts, certificates and SSH keys.
 
 use axum::Json;
 use raft_store_core::Tx;
 use woad_admin_api::JsonObject;
-use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, RemoveSshKeyRequest, SshKey, UserFields};
+use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey, UserFields};
 use woad_http::Problem;
 use woad_identity::transaction_step::{HandlerError, OperationError, TransactionStep};
 use woad_identity::users::user::{
@@ -18,9 +17,6 @@ use super::conflicts::UniqueValue;
 use super::{PROVENANCE, UserView, change_and_show};
 use crate::call::{AdminCall, ClusterCall};
 use crate::path::UserPath;
-
-/// The prefix that OpenSSH writes before a fingerprint.
-const FINGERPRINT_PREFIX: &str = "SHA256:";
 
 pub(crate) fn parse_certificate(body: &Certificate) -> Result<NewCertificate, Problem> {
     let from_names = || CertificateIdentity::from_names(&body.subject, &body.issuer);
@@ -93,22 +89,22 @@ impl NewIdentities {
 }
 
 /// Adds identities to a user.
-struct IdentityLinker<'a, 't, 'v> {
-    tx: &'t mut Tx<'v>,
-    call: &'a ClusterCall,
-    realm: &'a RealmId,
-    id: UserId,
-    provenance: Provenance,
+pub(super) struct IdentityLinker<'a, 't, 'v> {
+    pub(super) tx: &'t mut Tx<'v>,
+    pub(super) call: &'a ClusterCall,
+    pub(super) realm: &'a RealmId,
+    pub(super) id: UserId,
+    pub(super) provenance: Provenance,
 }
 
 impl IdentityLinker<'_, '_, '_> {
-    fn add_certificate(&mut self, new: &NewCertificate) -> Result<(), HandlerError<Problem>> {
+    pub(super) fn add_certificate(&mut self, new: &NewCertificate) -> Result<(), HandlerError<Problem>> {
         let added =
             user::add_certificate(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
         self.map_conflict(added, new.identity.normalised().identity_key())
     }
 
-    fn add_ssh_key(&mut self, new: &NewSshKey) -> Result<(), HandlerError<Problem>> {
+    pub(super) fn add_ssh_key(&mut self, new: &NewSshKey) -> Result<(), HandlerError<Problem>> {
         let added =
             user::add_ssh_key(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
         let key = user::SshKey { fingerprint: new.key.fingerprint().to_owned(), ..user::SshKey::default() };
@@ -129,43 +125,6 @@ impl IdentityLinker<'_, '_, '_> {
         let access = self.call.authorize_read(&*self.tx, self.realm)?;
         added.map(drop).map_err(|error| UniqueValue::Identity(identity).build_handler_error(error, access, self.id))
     }
-}
-
-/// Handles `POST /v1/realms/{realm}/users/{user}/certificates`.
-pub(crate) async fn add_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
-    let new = parse_certificate(&call.body)?;
-    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_certificate(&new)
-    });
-    changed.await
-}
-
-/// Handles `POST /v1/realms/{realm}/users/{user}/certificates/remove`.
-pub(crate) async fn remove_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
-    let certificate = parse_certificate(&call.body)?;
-    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::remove_certificate(tx, &realm.key, id, &certificate.identity, &call.caller).into_result()?)
-    });
-    changed.await
-}
-
-/// Handles `POST /v1/realms/{realm}/users/{user}/ssh-keys`.
-pub(crate) async fn add_ssh_key(call: AdminCall<SshKey, UserPath>) -> Result<Json<UserView>, Problem> {
-    let new = parse_ssh_key(&call.body)?;
-    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_ssh_key(&new)
-    });
-    changed.await
-}
-
-/// Handles `POST /v1/realms/{realm}/users/{user}/ssh-keys/remove`.
-pub(crate) async fn remove_ssh_key(call: AdminCall<RemoveSshKeyRequest, UserPath>) -> Result<Json<UserView>, Problem> {
-    let fingerprint = &call.body.fingerprint;
-    let fingerprint = fingerprint.strip_prefix(FINGERPRINT_PREFIX).unwrap_or(fingerprint);
-    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::remove_ssh_key(tx, &realm.key, id, fingerprint, &call.caller).into_result()?)
-    });
-    changed.await
 }
 
 /// Handles `POST /v1/realms/{realm}/users/{user}/linked`.

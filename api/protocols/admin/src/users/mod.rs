@@ -3,6 +3,7 @@
 pub(crate) mod aup_signatures;
 pub(crate) mod authorities;
 pub(crate) mod batch;
+pub(crate) mod certificates;
 mod conflicts;
 pub(crate) mod create;
 pub(crate) mod data_export;
@@ -21,6 +22,7 @@ mod list_test;
 mod parts;
 pub(crate) mod password;
 pub(crate) mod sessions;
+pub(crate) mod ssh_keys;
 pub(crate) mod suspend_resume;
 
 use axum::Json;

@@ -8,8 +8,8 @@ use serde::Serialize;
 use woad_admin_api::Secret;
 use woad_admin_api::user::{CreatePasswordLinkRequest, SetPasswordRequest};
 use woad_http::{Problem, UnavailableError};
-use woad_identity::authentication::one_time_link::{self, LinkKind, MAX_LIFETIME};
 use woad_identity::authentication::password::{self, PasswordHash, check_policy};
+use woad_identity::authentication::password_reset_link::{self, LinkKind, MAX_LIFETIME};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm::Realms;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
@@ -68,7 +68,8 @@ impl PasswordLinkView {
         lifetime: Duration,
         caller: &Caller,
     ) -> Result<Self, HandlerError<Problem>> {
-        let created = one_time_link::create(tx, &realm.key, id, kind, token.hash(), lifetime, caller).into_result()?;
+        let created =
+            password_reset_link::create(tx, &realm.key, id, kind, token.hash(), lifetime, caller).into_result()?;
         let base = woad_identity::tokens::discovery::endpoint_url(&realm.row.issuer, "");
         Ok(Self { url: format!("{base}/link/{}", token.reveal()), expires_ms: created.expires_at.0 })
     }

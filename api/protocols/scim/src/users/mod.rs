@@ -3,6 +3,7 @@
 mod create;
 mod delete;
 mod fields;
+mod get;
 mod password;
 mod patch;
 mod replace;
@@ -10,20 +11,17 @@ mod update;
 
 pub(crate) use create::handle as create;
 pub(crate) use delete::{delete, handle as handle_delete};
+pub(crate) use get::read_one;
 pub(crate) use patch::{handle as handle_patch, patch};
 pub(crate) use replace::{handle as handle_replace, replace};
 
-use axum::response::Response;
-use woad_http::{Services, WithPath};
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_scim_resources::schema::USERS;
 
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
 use crate::me::is_visible;
 use crate::path::ResourcePath;
-use crate::resource;
 
 /// The target user of a request, and how much of their record may be changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,13 +57,4 @@ impl UserAccess {
 /// Parses the user ID in the path. A malformed ID yields 404, as does a user who does not exist.
 fn access_from_path(path: &ResourcePath) -> Result<UserAccess, ScimApiError> {
     UserId::parse(&path.id).map(UserAccess::Provisioning).map_err(|_| ScimApiError::not_found())
-}
-
-/// `GET /Users/{id}` (RFC 7644 §3.4.1).
-pub(crate) async fn read_one(
-    services: Services,
-    WithPath(call, path): WithPath<ScimCall, ResourcePath>,
-) -> Result<Response, ScimApiError> {
-    let id = access_from_path(&path)?.id();
-    resource::read(&services, &call, (&USERS, id.0), Permission::ReadUsers, |_| true).await
 }

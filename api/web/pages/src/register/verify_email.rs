@@ -11,7 +11,7 @@ use woad_enrolment::registration::{self, MergeRegistrationError};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 use woad_identity::access;
-use woad_identity::authentication::one_time_link;
+use woad_identity::authentication::password_reset_link;
 use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus};
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm;
@@ -42,7 +42,7 @@ async fn load_registration(
     let realm = &page_request.call.realm.key;
     let linked = page_request.view(Freshness::Linearizable, |view| {
         let Some(request) = registration::find_by_link(view, realm, &hash)? else { return Ok(None) };
-        let sets_password = one_time_link::validate(view, realm, &hash)?.is_ok();
+        let sets_password = password_reset_link::validate(view, realm, &hash)?.is_ok();
         Ok(Some(LinkedRegistration { status: request.row.status()?, request, sets_password }))
     });
     linked.await?.map(|linked| (hash, linked)).ok_or_else(|| page_request.fail(PageErrorKind::InvalidLink))

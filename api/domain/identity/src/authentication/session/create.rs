@@ -75,7 +75,7 @@ pub(crate) fn create(
     };
     let fresh = params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, now));
     row.set_evidence(earlier.iter().copied().chain(fresh).collect());
-    super::saml_idp::index_session(tx, &realm.key, &row)?;
+    super::upstream_saml_logout::index_session(tx, &realm.key, &row)?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Sessions>((realm.key.clone(), params.hash), row.clone())?;
     LiveSession::new(params.hash, row, user)

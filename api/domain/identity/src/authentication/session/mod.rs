@@ -8,8 +8,8 @@ mod acr;
 mod create;
 mod list;
 mod record;
-mod saml_idp;
 mod terminate;
+mod upstream_saml_logout;
 mod validation;
 
 #[cfg(test)]
@@ -22,9 +22,9 @@ pub use create::{MAX_SESSIONS, SessionParams};
 pub use list::SessionId;
 pub(crate) use list::list;
 pub use record::{Amr, AuthenticationEvidence, SamlIdpSession, Session, Sessions, SessionsByUser, SessionsOfUser};
-pub(crate) use saml_idp::SamlNameIds;
-pub use saml_idp::{set_idp_session, terminate_for_idp};
 pub use terminate::{SessionNotFoundError, revoke_all_access, sign_out, terminate};
+pub(crate) use upstream_saml_logout::SamlNameIds;
+pub use upstream_saml_logout::{set_idp_session, terminate_for_idp};
 pub use validation::{InvalidSessionError, LiveSession, is_touch_due, touch, validate, validate_ignoring_blockers};
 
 pub(crate) use create::create;

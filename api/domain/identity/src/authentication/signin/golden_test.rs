@@ -4,7 +4,7 @@ use prost::Message;
 
 use super::{AttemptCounter, LastLogin};
 use crate::authentication::factor::{AuthenticatorApp, Passkey, UserFactors};
-use crate::authentication::one_time_link::OneTimeLink;
+use crate::authentication::password_reset_link::OneTimeLink;
 use crate::authentication::required_action::PendingSignIn;
 use crate::authentication::session::{AuthenticationEvidence, Session};
 use crate::golden::{compare, hex};

@@ -5,6 +5,9 @@ mod auth_patch;
 mod authenticate;
 mod certificate;
 mod create;
+mod delete;
+mod enable_disable;
+mod error;
 mod field_enums;
 mod field_validators;
 mod home_page;
@@ -25,7 +28,7 @@ mod rotate_secret;
 pub(crate) mod saml;
 mod search;
 mod secret;
-mod update_delete;
+mod update;
 mod uris;
 pub(crate) mod used_assertion;
 
@@ -47,6 +50,10 @@ pub use authenticate::{
 };
 pub use certificate::ClientCertificate;
 pub use create::{CreateClientError, CreatedClient, NewClient, create};
+pub use delete::delete;
+pub(crate) use delete::delete_unchecked;
+pub use enable_disable::set_active;
+pub use error::{ClientNotFoundError, ClientOperationError};
 pub use field_enums::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
@@ -67,10 +74,8 @@ pub use rotate_secret::{RevocationScope, SecretNotUsedError, is_current_secret, 
 pub use saml::SamlSettings;
 pub use search::{ClientMatch, ClientOrder, ClientSearch, SearchField};
 pub use secret::{ClientSecret, MIN_SECRET_CHARS};
-pub use update_delete::{ClientNotFoundError, ClientOperationError, delete, set_active, update};
+pub use update::update;
 pub use uris::is_redirect as is_redirect_uri;
-
-pub(crate) use update_delete::delete_unchecked;
 
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm;

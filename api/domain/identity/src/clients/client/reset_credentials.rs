@@ -2,10 +2,11 @@
 
 use raft_store_core::Tx;
 
+use super::enable_disable::set_active;
+use super::error::{ClientNotFoundError, ClientOperationError};
 use super::registration;
 use super::rotate_secret::{RevocationScope, SecretNotUsedError, rotate_secret};
 use super::secret::ClientSecret;
-use super::update_delete::{ClientNotFoundError, ClientOperationError, set_active};
 use crate::TxResult;
 use crate::access::Caller;
 use crate::domain_error::DomainError;

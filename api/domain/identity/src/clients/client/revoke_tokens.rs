@@ -3,8 +3,8 @@
 use raft_store_core::{Read, Revision, Tx, TxDecision};
 use serde_json::json;
 
+use super::error::ClientNotFoundError;
 use super::record::ClientNotBefore;
-use super::update_delete::ClientNotFoundError;
 use crate::access::{self, Caller};
 use crate::ids::{ClientId, RealmId};
 use crate::{TxResult, fail};

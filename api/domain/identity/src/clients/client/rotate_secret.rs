@@ -3,10 +3,10 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
+use super::error::ClientOperationError;
 use super::put;
 use super::record::{Client, ClientNotBefore};
 use super::secret::{self, ClientSecret};
-use super::update_delete::ClientOperationError;
 use crate::access::{self, Caller};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId};

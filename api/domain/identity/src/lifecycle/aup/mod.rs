@@ -8,8 +8,10 @@
 //! The check needs only two records that every user token reads anyway: the [`AupTerms`] in the realm's record, and the
 //! time of the signature in the user's. Tokens therefore cost the same with and without an AUP.
 
+mod import;
 mod patch;
 mod record;
+mod remove;
 mod set;
 mod sign;
 mod terms;
@@ -19,9 +21,11 @@ mod tests;
 
 use raft_store_core::{AbortError, Read, Table as _};
 
+pub use import::import;
 pub use patch::{AupPatch, InvalidAupError, SignatureRenewal};
 pub use record::{AupDocument, AupDocuments, AupReminders, ReminderProgress};
-pub use set::{AupError, import, plan, remove, set};
+pub use remove::remove;
+pub use set::{AupError, plan, set};
 pub(crate) use sign::accept;
 pub use sign::{SignAupError, require_new_signature, sign, sign_at_registration, sign_on_behalf};
 pub use terms::{AupTerms, DEFAULT_GRACE_MS};

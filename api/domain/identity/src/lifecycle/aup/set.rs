@@ -1,10 +1,10 @@
-//! Creating, updating and deleting a realm's AUP.
+//! Creates and updates a realm's AUP.
 
 use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
 use serde_json::json;
 
 use super::patch::{AupPatch, InvalidAupError, SignatureRenewal};
-use super::record::{AupDocuments, AupReminders};
+use super::record::AupDocuments;
 use super::terms::AupTerms;
 use super::{AcceptableUsePolicy, get};
 use crate::access::{self, Caller, Permission};
@@ -91,45 +91,7 @@ pub fn set(
     Ok(TxDecision::Commit(Ok(rules)))
 }
 
-/// Deletes the realm's AUP, so that users no longer have to sign.
-///
-/// # Errors
-/// Inner error: the realm has no AUP.
-pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> TxResult<(), AupError> {
-    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
-    if get(tx, realm)?.is_none() {
-        return fail(AupError::NotFound);
-    }
-    tx.delete::<AupDocuments>(realm)?;
-    tx.delete::<AupReminders>(realm)?;
-    put_terms(tx, realm, None)?;
-    write_access.record_event(tx, "rules.delete", realm.as_str(), serde_json::Value::Null)?;
-    Ok(TxDecision::Commit(Ok(())))
-}
-
-fn put_terms(tx: &mut Tx<'_>, realm: &RealmId, rules: Option<AupTerms>) -> Result<(), AbortError> {
+pub(super) fn put_terms(tx: &mut Tx<'_>, realm: &RealmId, rules: Option<AupTerms>) -> Result<(), AbortError> {
     let Some(stored) = realm::get(tx, realm)? else { return Ok(()) };
     tx.put::<Realms>(realm.clone(), Realm { rules, ..stored.row })?.map_err(|_| AbortError::corrupt("realm index"))
-}
-
-/// Imports another server's AUP, which took effect there at `since_ms`, into a realm that has none. Signatures from
-/// then on are valid, and users without one are blocked, as on that server.
-///
-/// # Errors
-/// Inner error: see [`AupError`]; nothing is written then.
-pub fn import(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    patch: &AupPatch,
-    since_ms: u64,
-    caller: &Caller,
-) -> TxResult<(), AupError> {
-    access::authorize(tx, realm, caller, Permission::Operate)?;
-    let terms = match set(tx, realm, patch, caller)?.into_inner() {
-        Ok(rules) => rules.terms,
-        Err(error) => return fail(error),
-    };
-    let since_ms = since_ms.clamp(super::SIGNATURE_REQUESTED + 1, terms.effective_at_ms);
-    put_terms(tx, realm, Some(AupTerms { effective_at_ms: since_ms, grace_until_ms: since_ms, ..terms }))?;
-    Ok(TxDecision::Commit(Ok(())))
 }

@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::Caller;
-use crate::authentication::one_time_link;
-use crate::authentication::one_time_link::OneTimeLinks;
+use crate::authentication::password_reset_link;
+use crate::authentication::password_reset_link::OneTimeLinks;
 use crate::authentication::session::testing::{create_user, start_session};
 use crate::authentication::session::{Amr, SessionParams};
 use crate::authentication::signin::testing::{
@@ -133,10 +133,10 @@ pub(super) fn setup() -> TestRealm {
         let valid_until = None;
         let new = NewMessage { purpose: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until };
         outbox::enqueue(tx, Some(&realm), &new, [3; 10]).unwrap().into_inner().unwrap();
-        let one_time = one_time_link::OneTimeLink {
+        let one_time = password_reset_link::OneTimeLink {
             user: MIRA.0.to_vec(),
             expires_ms: u64::MAX,
-            ..one_time_link::OneTimeLink::default()
+            ..password_reset_link::OneTimeLink::default()
         };
         tx.put::<OneTimeLinks>((realm, TokenHash::digest(b"link")), one_time).unwrap().unwrap();
     });

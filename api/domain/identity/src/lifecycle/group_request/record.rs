@@ -174,7 +174,7 @@ mod tests {
 
     use super::*;
     use crate::golden::{compare, hex};
-    use crate::lifecycle::group_request::ExpiryNotice;
+    use crate::lifecycle::membership_expiry_cursor::ExpiryNotice;
 
     /// A difference means that the format on disk has changed.
     #[test]

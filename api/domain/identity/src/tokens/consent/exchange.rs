@@ -3,8 +3,8 @@
 
 use raft_store_core::{AbortError, Read, Tx};
 
-use super::merge_scopes;
 use super::record::{Consent, Consents, ExchangeRecord};
+use super::remember::merge_scopes;
 use crate::clients::client::Client;
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::tokens::grant::{self, Grant};

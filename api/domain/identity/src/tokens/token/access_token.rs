@@ -4,8 +4,8 @@ use raft_store_core::Revision;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use super::decide::{DelegatedSubject, ExchangedSubject, IssueTokenError, TokenPermit, UserLogin};
 use super::group_limit::PROXY_GROUPS;
+use super::issuance_decision::{DelegatedSubject, ExchangedSubject, IssueTokenError, TokenPermit, UserLogin};
 use super::jti::Jti;
 use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE};
 use super::user_claims::ROLES;

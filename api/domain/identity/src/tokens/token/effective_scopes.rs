@@ -5,8 +5,8 @@ use serde_json::Value;
 
 use super::aarc_claims::VOPERSON_ID;
 use super::active::ActiveToken;
-use super::evaluate::{current_client_scopes, current_user_scopes};
 use super::profile::JwtProfile;
+use super::scope_evaluation::{current_client_scopes, current_user_scopes};
 use super::user_claims::{ROLES, ROLES_OF, TokenUser};
 use super::verify::{AccessClaims, VerifiedToken};
 use super::wlcg_claims::WLCG_VERSION_CLAIM;

@@ -2,9 +2,9 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::decide::{IssueTokenError, compute_lifetime};
-use super::evaluate::{EvaluationInput, ScopeSource, ScopeVerdict, evaluate};
+use super::issuance_decision::{IssueTokenError, compute_lifetime};
 use super::profile::JwtProfile;
+use super::scope_evaluation::{EvaluationInput, ScopeSource, ScopeVerdict, evaluate};
 use crate::clients::client::{Clients, GrantType};
 use crate::ids::UserId;
 use crate::realms::realm::Realms;

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use super::decide::TokenPermit;
+use super::issuance_decision::TokenPermit;
 use super::pairwise;
 use super::profile::JwtProfile;
 use super::user_claims::TokenUser;

@@ -4,9 +4,9 @@ use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::active::{ActiveToken, InactiveTokenReason, check_active};
-use super::evaluate::{current_client_scopes, current_user_scopes};
 use super::profile::JwtProfile;
 use super::roles;
+use super::scope_evaluation::{current_client_scopes, current_user_scopes};
 use super::user_claims::{ROLES, TokenUser, is_user_claim};
 use super::verify::{AccessClaims, VerifiedToken, verify};
 use super::wlcg_claims::{WLCG_GROUPS, retain_current};

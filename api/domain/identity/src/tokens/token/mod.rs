@@ -8,13 +8,13 @@ mod aarc_claims;
 mod access_token;
 mod act;
 mod active;
-mod decide;
+mod client_and_user_checks;
 mod effective_scopes;
-mod evaluate;
 mod explain;
 mod group_limit;
 mod id_token;
 mod introspect;
+mod issuance_decision;
 pub mod jti;
 mod owner_limits;
 pub(crate) mod pairwise;
@@ -25,6 +25,7 @@ mod revoke;
 mod revoked_grant;
 pub mod revoked_token;
 mod roles;
+mod scope_evaluation;
 mod scope_policy_simulation;
 mod size;
 mod user_claims;
@@ -53,17 +54,16 @@ pub(crate) use aarc_claims::CLAIMS as AFFILIATION_CLAIMS;
 pub use access_token::{PreparedToken, issue};
 pub use act::{MAX_ACTORS, parse_actors};
 pub use active::{ActiveToken, ConsentNotBefore, InactiveTokenReason, check_active};
-pub use decide::{
-    DelegatedSubject, ExchangedSubject, InvalidExpiresInError, IssueTokenError, IssueTokenRequest, TokenPermit,
-    TokenSubject, UserSubject, decide, parse_expires_in,
-};
 pub use effective_scopes::effective_scopes;
-pub use evaluate::{ScopeDropReason, ScopeGrantReason, ScopeVerdict};
 pub use explain::{PreviewRequest, ScopeExplanation, TokenExplanation, explain, preview_scopes};
 pub use group_limit::GroupLimit;
 pub(crate) use id_token::MAX_ID_TOKEN_BYTES;
 pub use id_token::{IdTokenClaims, IdTokenError, IdTokenRequest, issue_id_token, verify_id_token};
 pub use introspect::{Introspection, IntrospectionDenial, IntrospectionInactiveReason, introspect};
+pub use issuance_decision::{
+    DelegatedSubject, ExchangedSubject, InvalidExpiresInError, IssueTokenError, IssueTokenRequest, TokenPermit,
+    TokenSubject, UserSubject, decide, parse_expires_in,
+};
 pub use jti::{GrantId, Jti};
 pub(crate) use owner_limits::list_blocked_owners;
 pub use preview::{TokenPreview, preview_tokens};
@@ -73,6 +73,7 @@ pub use revocation_list::{ErasedSubjects, RevocationListError, build_revocation_
 pub use revoke::{RevocationOutcome, TokenNotFoundError, revoke, revoke_all, revoke_by_id};
 pub(crate) use revoked_grant::revoke_grant_tokens;
 pub use revoked_grant::{RevokedGrant, RevokedGrants};
+pub use scope_evaluation::{ScopeDropReason, ScopeGrantReason, ScopeVerdict};
 pub use scope_policy_simulation::{ScopePolicySimulation, list_permitted_scopes, list_scopes_in_use};
 pub use size::{LARGE_TOKEN_BYTES, TokenSizeEstimate, estimate_size};
 pub(crate) use user_claims::CLAIMS as USER_CLAIMS;

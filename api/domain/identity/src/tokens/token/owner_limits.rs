@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::evaluate::{ScopeDropReason, ScopeVerdict, evaluate_for_user, load_roles};
+use super::scope_evaluation::{ScopeDropReason, ScopeVerdict, evaluate_for_user, load_roles};
 use super::user_claims::TokenUser;
 use super::verify::AccessClaims;
 use crate::RecordKey as _;

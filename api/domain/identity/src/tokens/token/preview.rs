@@ -6,11 +6,11 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
-use super::decide::{DecisionInput, IssueTokenError, TokenPermit, TokenSubject, UserSubject, decide_with};
-use super::evaluate::OPENID;
 use super::explain::{PreviewRequest, TokenExplanation, explain};
 use super::id_token::ResponseBinding;
+use super::issuance_decision::{DecisionInput, IssueTokenError, TokenPermit, TokenSubject, UserSubject, decide_with};
 use super::jti::{GrantId, Jti};
+use super::scope_evaluation::OPENID;
 use super::verify::AccessClaims;
 use super::{access_token, id_token, userinfo};
 use crate::access::{self, Caller, Permission};

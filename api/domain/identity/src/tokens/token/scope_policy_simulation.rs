@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 
-use super::evaluate::{ScopeGrantReason, ScopeVerdict, evaluate_for_user, load_roles};
+use super::scope_evaluation::{ScopeGrantReason, ScopeVerdict, evaluate_for_user, load_roles};
 use super::user_claims::TokenUser;
 use crate::RecordKey as _;
 use crate::clients::client;

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::access_token;
-use super::decide::{DecisionInput, TokenSubject, UserSubject, decide_with};
 use super::explain::{PreviewRequest, preview_scopes};
+use super::issuance_decision::{DecisionInput, TokenSubject, UserSubject, decide_with};
 use super::jti::{GrantId, Jti};
 use crate::authentication::session::Amr;
 use crate::realms::realm::Realms;

@@ -4,9 +4,9 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
 use super::active::{InactiveTokenReason, check_active};
-use super::evaluate::{OPENID, current_user_scopes};
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
+use super::scope_evaluation::{OPENID, current_user_scopes};
 use super::user_claims::TokenUser;
 use super::verify::{AUTHENTICATION_CLAIMS, AccessClaims, VerifiedToken};
 use super::wlcg_claims::{WLCG_GROUPS, retain_current};

@@ -9,8 +9,8 @@ use crate::access::Caller;
 use crate::authentication::factor::testing::{
     enrol_app, fresh_challenge, new_authenticator, require_mfa, sign_challenge, sign_in, try_add_passkey,
 };
-use crate::authentication::one_time_link::{self, LinkKind};
 use crate::authentication::password::Passwords;
+use crate::authentication::password_reset_link::{self, LinkKind};
 use crate::authentication::required_action;
 use crate::authentication::session::{Amr, SessionParams};
 use crate::authentication::signin::testing::{
@@ -209,9 +209,11 @@ impl Fixture {
             AccessMethod::OneTimeLink => {
                 let token = TokenHash::digest(b"link");
                 let kind = LinkKind::SetPassword;
-                fixture.transact(|tx| one_time_link::create(tx, &vo(), ANNA, kind, token, HOUR, &root())).unwrap();
+                fixture
+                    .transact(|tx| password_reset_link::create(tx, &vo(), ANNA, kind, token, HOUR, &root()))
+                    .unwrap();
                 Box::new(move || {
-                    fixture.store.with_view(|view| one_time_link::validate(view, &vo(), &token)).unwrap().is_ok()
+                    fixture.store.with_view(|view| password_reset_link::validate(view, &vo(), &token)).unwrap().is_ok()
                 })
             }
             AccessMethod::PasswordChange => {

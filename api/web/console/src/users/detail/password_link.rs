@@ -6,7 +6,7 @@ use http::StatusCode;
 use raft_store_core::TxDecision;
 use woad_enrolment::email;
 use woad_identity::UserId;
-use woad_identity::authentication::one_time_link::{self, CreateLinkError, LinkKind, MAX_LIFETIME};
+use woad_identity::authentication::password_reset_link::{self, CreateLinkError, LinkKind, MAX_LIFETIME};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -47,7 +47,8 @@ pub(in crate::users) async fn show(
             return Ok(TxDecision::NoWrite(Err(CreateLinkError::UserNotFound)));
         };
         let kind = LinkKind::SetPassword;
-        let created = one_time_link::create(tx, &realm.key, id, kind, token.hash(), MAX_LIFETIME, &request.caller)?;
+        let created =
+            password_reset_link::create(tx, &realm.key, id, kind, token.hash(), MAX_LIFETIME, &request.caller)?;
         let url = email::absolute_url(&realm.row, &format!("/link/{}", token.reveal()));
         Ok(created.map(|created| created.map(|created| (url, created.expires_at.0))))
     });

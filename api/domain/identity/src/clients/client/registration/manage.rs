@@ -8,7 +8,7 @@ use super::record::load_registration;
 use super::register::{NewCredentials, RegisteredClient, RegistrationError};
 use super::{ClientMetadata, locked_values, owner, provenance, rate_limit, sector};
 use crate::access::{self, Caller, Permission, WriteAccess};
-use crate::clients::client::update_delete::diff_fields;
+use crate::clients::client::update::diff_fields;
 use crate::clients::client::{self, Client, Clients, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::opaque_token::TokenHash;

@@ -1,9 +1,11 @@
-//! The evaluation behind every token decision and its explanation.
+//! Evaluates which scopes a token gets, with a reason for each. The decision to issue a token and its explanation share
+//! this evaluation, which also runs the checks of the client and the user.
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::decide::IssueTokenError;
+use super::client_and_user_checks::{check_client, load_user};
 use super::group_limit::GroupLimit;
+use super::issuance_decision::IssueTokenError;
 use super::owner_limits;
 use super::profile::JwtProfile;
 use super::user_claims::TokenUser;
@@ -15,9 +17,8 @@ use crate::tokens::scope::{
     HeldScopes, MAX_SCOPES, Scope, ScopeList, ScopeRequestError, capability_set_group, check_requested, governing_scope,
 };
 use crate::tokens::scope_policy::{ApplicablePolicies, PolicyRule, ScopePolicyDecision};
-use crate::users::access_blocker::{self, AccessMethod, UserBlockedError};
+use crate::users::access_blocker::AccessMethod;
 use crate::users::admin_role::{self, Role};
-use crate::users::user;
 
 /// The scope that no policy can deny, because it reveals nothing but the user's ID.
 pub(super) const OPENID: &str = "openid";
@@ -202,45 +203,6 @@ pub(super) fn current_client_scopes(
     let scopes = scopes.iter().filter(|scope| held_scopes.allows(scope)).cloned().collect();
     let service = service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
     owner_limits::remaining_scopes(read, realm, service.as_ref().unwrap_or(client), scopes)
-}
-
-fn check_client(input: &EvaluationInput<'_>) -> Option<IssueTokenError> {
-    let client = &input.client.row;
-    if !client.active {
-        return Some(IssueTokenError::ClientSuspended);
-    }
-    let is_allowed = match input.grant_type {
-        GrantType::ClientCredentials => input.user.is_none() && !input.exchanged,
-        GrantType::AuthorizationCode | GrantType::DeviceCode | GrantType::Password => {
-            input.user.is_some() && !input.exchanged
-        }
-        GrantType::RefreshToken => input.user.is_some() || input.exchanged,
-        // The exchange of a token, or of a user's certificate.
-        GrantType::TokenExchange => input.exchanged || input.user.is_some(),
-        _ => false,
-    };
-    if !is_allowed || !client.allows_grant(input.grant_type) {
-        return Some(IssueTokenError::GrantTypeNotAllowed(input.grant_type));
-    }
-    (input.user.is_none() && input.auth_method == AuthMethod::None).then_some(IssueTokenError::PublicClient)
-}
-
-/// Loads the token's user, with the reason they may not get a token, if there is one.
-fn load_user(
-    read: &impl Read,
-    realm: &StoredRecord<Realms>,
-    input: &EvaluationInput<'_>,
-) -> Result<(Option<TokenUser>, Option<IssueTokenError>), AbortError> {
-    let Some(id) = input.user else { return Ok((None, None)) };
-    let Some(user) = user::get(read, &realm.key, id)? else { return Ok((None, Some(IssueTokenError::UserNotFound))) };
-    let blocker = access_blocker::find_in_realm(
-        read,
-        &realm.row,
-        &user,
-        AccessMethod::from_grant(input.grant_type, input.exchanged),
-    )?;
-    let error = blocker.map(|blocker| UserBlockedError::new(&user, blocker).into());
-    Ok((Some(TokenUser::load(read, realm, user)?.limit_groups(input.group_limit)), error))
 }
 
 fn evaluate_scopes(

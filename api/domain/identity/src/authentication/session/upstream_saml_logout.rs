@@ -1,4 +1,5 @@
-//! Sessions that began at a SAML identity provider, which can terminate them by its own `NameID` and `SessionIndex`.
+//! Sessions that began at an upstream SAML identity provider, which can terminate them by its own `NameID` and
+//! `SessionIndex`.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Read, Table, TableId, Timestamp, Tx};

@@ -2,11 +2,11 @@
 
 use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp};
 
-use super::evaluate::{EvaluationInput, OPENID, ScopeSource, evaluate};
 use super::group_limit::GroupLimit;
 use super::jti::GrantId;
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
+use super::scope_evaluation::{EvaluationInput, OPENID, ScopeSource, evaluate};
 use super::user_claims::TokenUser;
 use crate::RecordKey as _;
 use crate::access;

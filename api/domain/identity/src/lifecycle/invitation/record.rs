@@ -1,13 +1,10 @@
-//! The stored record of an invitation, which asks one email address to join the realm and some of its groups.
+//! The stored record of an invitation.
 
-use raft_store_core::{
-    AbortError, ClusterLevel, Index, IndexId, Read, Revision, StoredRecord, Table, TableId, Timestamp, UniqueIndex,
-    View,
-};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Table, TableId, Timestamp, UniqueIndex};
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, UserId};
 use crate::opaque_token::TokenHash;
-use crate::{restore, tables};
+use crate::tables;
 
 /// An invitation's record. It is deleted when the invitation is accepted.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -128,41 +125,3 @@ impl Index for InvitationByToken {
 }
 
 impl UniqueIndex for InvitationByToken {}
-
-/// Returns the invitation whose link has this token, if the link is still valid.
-///
-/// # Errors
-/// When storage fails.
-pub fn find_by_token(
-    read: &impl Read,
-    realm: &RealmId,
-    token: &TokenHash,
-) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
-    if read.level() < Invitations::SINCE {
-        return Ok(None);
-    }
-    let Some(invitation) = read.find::<InvitationByToken>(&(realm.clone(), *token))? else { return Ok(None) };
-    let is_valid = read.now().0 < invitation.row.link_expires_ms
-        && restore::is_revision_retained(read, Revision(invitation.row.created_revision))?;
-    Ok(is_valid.then_some(invitation))
-}
-
-/// Returns the invitation with this ID.
-///
-/// # Errors
-/// When storage fails.
-pub fn get(
-    read: &impl Read,
-    realm: &RealmId,
-    id: InvitationId,
-) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
-    if read.level() < Invitations::SINCE { Ok(None) } else { read.get::<Invitations>(&(realm.clone(), id)) }
-}
-
-/// Lists all invitations of a realm. Unguarded, so only for listings.
-///
-/// # Errors
-/// When storage fails.
-pub fn list(view: &View<'_>, realm: &RealmId) -> Result<Vec<StoredRecord<Invitations>>, AbortError> {
-    if view.level() < Invitations::SINCE { Ok(Vec::new()) } else { view.scan::<Invitations>(realm, None, usize::MAX) }
-}

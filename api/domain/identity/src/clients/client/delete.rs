@@ -1,0 +1,56 @@
+//! Deletes a client.
+
+use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
+use serde_json::Value;
+
+use super::error::ClientNotFoundError;
+use super::record::{ClientNotBefore, Clients};
+use super::{registration, role_audiences};
+use crate::access::{self, Caller};
+use crate::clients::cedar_policies;
+use crate::ids::{ClientId, RealmId};
+use crate::lifecycle::expiry;
+use crate::references::ReferenceTarget;
+use crate::references::cascade::remove_references;
+use crate::users::app_role::RoleCatalogues;
+use crate::{TxResult, fail};
+
+/// Deletes a client and revokes every token issued to it.
+///
+/// # Errors
+/// Inner error: the client does not exist.
+pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> TxResult<(), ClientNotFoundError> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
+    access::authorize_dependant_deletion(tx, realm, caller, id)?;
+    if !delete_unchecked(tx, realm, id, caller)? {
+        return fail(ClientNotFoundError);
+    }
+    write_access.record_event(tx, "client.delete", id.as_str(), Value::Null)?;
+    Ok(TxDecision::Commit(Ok(())))
+}
+
+/// Deletes a client and its owners without an access check, and revokes every token issued to it. Returns whether the
+/// client existed.
+pub(crate) fn delete_unchecked(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: &ClientId,
+    caller: &Caller,
+) -> Result<bool, AbortError> {
+    let key = (realm.clone(), id.clone());
+    let Some(old) = tx.get::<Clients>(&key)? else { return Ok(false) };
+    tx.delete::<Clients>(&key)?;
+    // Cannot fail: deleting a client claims no entity ID.
+    let _ = super::saml::sync_entity_id(tx, realm, id, [Some(&old.row), None])?;
+    tx.touch::<ClientNotBefore>(&key);
+    registration::delete_registration(tx, realm, id)?;
+    // A later client with this ID must inherit neither roles nor policies.
+    remove_references(tx, realm, &ReferenceTarget::Client(id.to_string()), caller)?;
+    cedar_policies::delete_policy_set(tx, realm, id)?;
+    role_audiences::remove_from_all(tx, realm, id)?;
+    if tx.level() >= RoleCatalogues::SINCE {
+        tx.delete::<RoleCatalogues>(&(realm.clone(), id.to_string()))?;
+    }
+    expiry::delete(tx, realm, expiry::LifecycleSubject::Client(id.clone()))?;
+    Ok(true)
+}

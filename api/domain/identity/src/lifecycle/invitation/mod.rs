@@ -1,0 +1,8 @@
+//! Invitations, each of which asks one email address to join the realm and some of its groups. The workflow is in
+//! `woad-enrolment`.
+
+mod lookup;
+mod record;
+
+pub use lookup::{find_by_token, get, list};
+pub use record::{Invitation, InvitationByToken, Invitations};
