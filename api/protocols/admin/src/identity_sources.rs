@@ -9,7 +9,7 @@ use woad_admin_api::identity_source::{
     CreateScimKeyRequest, CreateSourceRequest, MoveUserRequest, SHOW, SourceSettingValues, SyncSourceRequest,
     TestSourceRequest, UpdateSourceRequest,
 };
-use woad_connectors::connection_test::{self, ConnectionTestResponse, ConnectionTestResult};
+use woad_connectors::connection_check::{self, ConnectionTestResponse, ConnectionTestResult};
 use woad_connectors::{SourceRequestContext, with_generated_key};
 use woad_http::Problem;
 use woad_identity::opaque_token::OpaqueToken;
@@ -69,7 +69,7 @@ async fn load_status(call: &ClusterCall, id: &SourceId) -> Result<SourceView, Pr
 async fn save(call: &ClusterCall, id: &SourceId, change: &SourceChange, untested: bool) -> Result<SourceView, Problem> {
     if !untested {
         flatten_result(
-            connection_test::run_before_saving(&build_request_context(call).await?, &call.realm_id()?, id, change)
+            connection_check::run_before_saving(&build_request_context(call).await?, &call.realm_id()?, id, change)
                 .await,
         )?;
     }
@@ -142,7 +142,7 @@ pub(crate) async fn test(
     let change = build_change(call.body.preset.as_deref(), &call.body.settings, None);
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
-    flatten_result(connection_test::run(&build_request_context(&call).await?, &realm, &id, &change).await).map(Json)
+    flatten_result(connection_check::run(&build_request_context(&call).await?, &realm, &id, &change).await).map(Json)
 }
 
 /// Handles `POST /v1/realms/{realm}/identity-managers/{manager}/preview`.
@@ -151,7 +151,7 @@ pub(crate) async fn preview(call: AdminCall<TestSourceRequest, SourcePath>) -> R
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
     flatten_result(
-        connection_test::preview(&build_request_context(&call).await?, &realm, &id, &change, &call.body.user).await,
+        connection_check::preview(&build_request_context(&call).await?, &realm, &id, &change, &call.body.user).await,
     )
     .map(Json)
 }

@@ -5,7 +5,7 @@
 //! result afterwards. A [`SourceConnector`] holds the state that a node keeps for a source between requests.
 
 mod attribute_endpoint;
-pub mod connection_test;
+pub mod connection_check;
 mod connector;
 mod context;
 mod error;

@@ -8,9 +8,11 @@ mod audit;
 mod client_form;
 mod clients;
 mod dashboard;
+mod event_subscriptions;
 mod groups;
 mod home;
 mod identity_sources;
+mod organisations;
 mod own_clients;
 mod panel;
 mod path;
@@ -40,6 +42,8 @@ pub fn routes() -> Routes<Services> {
         groups::routes(),
         clients::routes(),
         access::routes(),
+        event_subscriptions::routes(),
+        organisations::routes(),
         identity_sources::routes(),
         reports::routes(),
         audit::routes(),

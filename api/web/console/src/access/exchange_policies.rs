@@ -21,7 +21,8 @@ use woad_ui::html::{escape_text, isolate, message_with_html};
 use woad_ui::i18n::Lang;
 
 use super::html::{code_html, format_scopes, strip_html, user_text_html};
-use super::list::{self, AccessTab, ListConfig, ListRow};
+use super::list::{self, ListConfig, ListRow};
+use super::tabs::AccessTab;
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::ExchangePolicies,

@@ -32,10 +32,10 @@ use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
 use super::html::code_html;
-use super::list::{AccessTab, TabLink, tabs};
 use super::lookup::{self, NameMatch, with_candidates};
 use super::policy_text;
 use super::scope_policies::href;
+use super::tabs::{AccessTab, TabLink, tabs};
 
 const USER: &str = "person";
 const CLIENT: &str = "application";

@@ -13,45 +13,15 @@ use woad_identity::text::fold;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::html::escape_text;
-use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{self, Pagination};
 use woad_ui::{csv, page};
 
+use super::tabs::{AccessTab, TabLink, tabs};
+
 /// A list offers a search once it has this many rows.
 const SEARCH_THRESHOLD: usize = 11;
-
-/// A tab of the access section.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum AccessTab {
-    ScopePolicies,
-    Scopes,
-    ExchangePolicies,
-    Explain,
-    ClientRoles,
-    CedarPolicies,
-    Subscriptions,
-    Organisations,
-}
-
-/// A tab's URL and label, and whether it is the current tab.
-pub(super) type TabLink = (String, String, bool);
-
-/// Returns the tabs of the access section.
-pub(super) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
-    let tabs = [
-        (AccessTab::ScopePolicies, "/access", "policy-tab-rules"),
-        (AccessTab::Scopes, "/access/scopes", "policy-tab-scopes"),
-        (AccessTab::ExchangePolicies, "/access/exchange", "policy-tab-exchange"),
-        (AccessTab::Explain, "/access/why", "policy-tab-explain"),
-        (AccessTab::ClientRoles, "/access/roles", "app-roles-title"),
-        (AccessTab::CedarPolicies, "/access/policies", "app-policies-title"),
-        (AccessTab::Subscriptions, "/access/receivers", "subscriptions-title"),
-        (AccessTab::Organisations, "/access/organisations", "organisations-title"),
-    ];
-    tabs.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == current)).into()
-}
 
 /// A row of the list.
 pub(super) struct ListRow {

@@ -1,9 +1,9 @@
 //! Access control pages: scope policies shown as sentences, scopes, token exchange policies and the explanation of
-//! scope decisions; also client roles, Cedar policies, event subscriptions and organisations.
+//! scope decisions; also application roles and Cedar policies.
 
-mod client_policies;
-mod client_role;
-mod client_roles;
+mod application_role;
+mod application_roles;
+mod cedar_policies;
 mod detail;
 mod exchange_policies;
 mod exchange_policy;
@@ -11,7 +11,6 @@ mod explain;
 mod html;
 mod list;
 mod lookup;
-mod organisations;
 mod policy_text;
 mod scope;
 mod scope_policies;
@@ -19,7 +18,7 @@ mod scope_policy_delete;
 mod scope_policy_edit;
 mod scope_policy_form;
 mod scopes;
-mod subscriptions;
+pub(crate) mod tabs;
 
 #[cfg(test)]
 mod tests;
@@ -44,15 +43,11 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/access/exchange/{id}", exchange_policy::show),
         Route::post("/access/exchange/{id}", exchange_policy::delete),
         Route::get("/access/why", explain::show),
-        Route::get("/access/roles", client_roles::show),
-        Route::post("/access/roles", client_roles::submit),
-        Route::get("/access/role", client_role::show),
-        Route::post("/access/role", client_role::submit),
-        Route::get("/access/policies", client_policies::show),
-        Route::post("/access/policies", client_policies::submit),
-        Route::get("/access/receivers", subscriptions::show),
-        Route::post("/access/receivers", subscriptions::submit),
-        Route::get("/access/organisations", organisations::show),
-        Route::post("/access/organisations", organisations::submit),
+        Route::get("/access/roles", application_roles::show),
+        Route::post("/access/roles", application_roles::submit),
+        Route::get("/access/role", application_role::show),
+        Route::post("/access/role", application_role::submit),
+        Route::get("/access/policies", cedar_policies::show),
+        Route::post("/access/policies", cedar_policies::submit),
     ]
 }

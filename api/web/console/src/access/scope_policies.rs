@@ -14,8 +14,9 @@ use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
 
 use super::html::user_text_html;
-use super::list::{self, AccessTab, ListConfig, ListRow};
+use super::list::{self, ListConfig, ListRow};
 use super::policy_text::{describe_with_name, subject_name};
+use super::tabs::AccessTab;
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::ScopePolicies,

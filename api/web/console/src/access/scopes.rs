@@ -16,7 +16,8 @@ use woad_ui::i18n::Lang;
 use woad_ui::scopes::{CustomScopeDescriptions, describe};
 
 use super::html::{code_html, strip_html};
-use super::list::{self, AccessTab, ListConfig, ListRow};
+use super::list::{self, ListConfig, ListRow};
+use super::tabs::AccessTab;
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::Scopes,

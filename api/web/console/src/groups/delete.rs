@@ -20,7 +20,7 @@ use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
 use woad_ui::menu::MenuSection;
 
-use super::members::MAX_SMALL_GROUP;
+use super::member_list::MAX_SMALL_GROUP;
 use super::{GroupContext, href};
 use crate::path::IdPath;
 use crate::references::DeletionNotice;

@@ -24,7 +24,7 @@ use woad_ui::{page, urls};
 use super::labels::format_label;
 use super::managers::{GroupManagerView, list_managers};
 use super::member_actions::{EXPIRY_FIELD, USER_PREFIX, return_url};
-use super::members::{self, MAX_SMALL_GROUP, MemberBatch, MemberQuery};
+use super::member_list::{self, MAX_SMALL_GROUP, MemberBatch, MemberQuery};
 use super::tree::level_href;
 use super::{AncestorLink, GroupContext, href, load_ancestors};
 use crate::path::IdPath;
@@ -284,7 +284,7 @@ pub(super) async fn show(
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let context = GroupContext::load(&request, &path, Permission::ReadGroup).await?;
     if request.query_param("as") == "csv" {
-        return Ok(members::download(request, context));
+        return Ok(member_list::download(request, context));
     }
     render(&request, &context, GroupFormErrors::default()).await
 }

@@ -23,7 +23,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::urls;
 
 use super::detail::{self, GroupFormErrors};
-use super::members::PAGE_SIZE;
+use super::member_list::PAGE_SIZE;
 use super::undo::{MembershipPeriods, MembershipUndo, load_memberships, restore_memberships};
 use super::{GroupContext, multiline_outcome};
 use crate::path::IdPath;

@@ -8,7 +8,7 @@ mod edit;
 mod labels;
 mod managers;
 mod member_actions;
-mod members;
+mod member_list;
 mod move_group;
 pub(crate) mod picker;
 mod tree;

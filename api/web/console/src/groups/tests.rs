@@ -5,7 +5,7 @@ use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, GroupId, RecordKey, UserId};
 
-use super::members::{MemberQuery, PAGE_SIZE};
+use super::member_list::{MemberQuery, PAGE_SIZE};
 use super::undo::restore_memberships;
 use crate::testing::{ADA, BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
 

@@ -1,7 +1,7 @@
 //! `POST /identity-managers/{id}`: handles the buttons on an identity source's page.
 
 use axum::response::Response;
-use woad_connectors::connection_test;
+use woad_connectors::connection_check;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::SourceId;
@@ -98,7 +98,7 @@ pub(super) async fn submit(
         "preview" => {
             let user = request.form().get("person").unwrap_or_else(|| field_value("lines-claims")).to_owned();
             let result =
-                connection_test::preview(&request_context(&request), realm, &id, &SourceChange::default(), &user)
+                connection_check::preview(&request_context(&request), realm, &id, &SourceChange::default(), &user)
                     .await
                     .map_err(|error| request.page.store_error(error))?;
             return render(

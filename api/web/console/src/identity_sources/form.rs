@@ -5,7 +5,7 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::Revision;
-use woad_connectors::connection_test::{self, ConnectionTestError};
+use woad_connectors::connection_check::{self, ConnectionTestError};
 use woad_connectors::with_generated_key;
 use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_http::{Form, Services, WithPath};
@@ -192,7 +192,7 @@ impl SourceFormView {
         let realm = request.realm();
         let mut result = Ok(());
         if !request.form().has(UNTESTED) {
-            result = connection_test::run_before_saving(&request_context(request), realm, id, change)
+            result = connection_check::run_before_saving(&request_context(request), realm, id, change)
                 .await
                 .map_err(|error| request.page.store_error(error))?;
         }

@@ -19,7 +19,7 @@ use woad_identity::{GroupId, InvitationId, RecordKey as _};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::form_fields::ACTION_FIELD;
 
-use super::invitations::{InvitationsPageState, render};
+use super::invitation_list::{InvitationsPageState, render};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;

@@ -2,7 +2,7 @@
 
 mod groups;
 mod invitation_actions;
-mod invitations;
+mod invitation_list;
 mod registrations;
 mod tabs;
 
@@ -11,14 +11,14 @@ use woad_http::{Route, Services};
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/requests", registrations::list::show),
-        Route::post("/requests", registrations::submit::submit),
+        Route::post("/requests", registrations::approve_reject::submit),
         Route::get("/requests/{id}", registrations::detail::show),
         Route::post("/requests/{id}", registrations::detail::submit),
         Route::get("/requests/groups", groups::show),
         Route::post("/requests/groups", groups::decide),
         Route::get("/requests/groups/{group}", groups::show_expiring),
         Route::post("/requests/groups/{group}", groups::extend),
-        Route::get("/requests/invitations", invitations::show),
+        Route::get("/requests/invitations", invitation_list::show),
         Route::post("/requests/invitations", invitation_actions::submit),
     ]
 }

@@ -19,9 +19,9 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::menu::MenuSection;
 
+use super::approve_reject::{decide_one, parse_decision};
 use super::outcome::{self, outcomes_url};
 use super::row::{describe_duplicate, describe_invitation, list_possible_duplicates};
-use super::submit::{decide_one, parse_decision};
 use crate::path::IdPath;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;

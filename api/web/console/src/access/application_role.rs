@@ -1,4 +1,4 @@
-//! `/access/role?name=…`: a client role's holders and definition.
+//! `/access/role?name=…`: an application role's holders and definition.
 
 use axum::response::Response;
 use raft_store_core::DAY_MS;
@@ -18,7 +18,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::menu::MenuSection;
 use woad_ui::urls;
 
-use super::client_roles::{LIST_PATH, build_inputs, href, parse_fields};
+use super::application_roles::{LIST_PATH, build_inputs, href, parse_fields};
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, cell_text, field_value, optional_input, optional_value,
 };

@@ -16,7 +16,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::menu::MenuSection;
 use woad_ui::{time_format, urls};
 
-use super::list::{AccessTab, tabs};
+use super::tabs::{AccessTab, tabs};
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, checkbox_input, field_value,
     optional_input, required_input,

@@ -2,9 +2,9 @@
 
 use axum::response::Response;
 use woad_events::{EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionKind, SubscriptionView};
-use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
+use woad_http::{Route, Services};
 use woad_identity::access::Permission;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -16,7 +16,7 @@ use woad_ui::input::{FormInput, InputChoice, InputKind};
 use woad_ui::menu::MenuSection;
 use woad_ui::{time_format, urls};
 
-use super::list::{AccessTab, tabs};
+use crate::access::tabs::{AccessTab, tabs};
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, checkbox_input, field_value,
     optional_input, optional_value, required_input,
@@ -28,6 +28,10 @@ const KINDS: [(SubscriptionKind, &str); 3] = [
     (SubscriptionKind::Ssf, "subscriptions-ssf"),
     (SubscriptionKind::Scim, "subscriptions-scim"),
 ];
+
+pub(crate) fn routes() -> Vec<Route<Services>> {
+    vec![Route::get(PATH, show), Route::post(PATH, submit)]
+}
 
 fn href(id: &str) -> String {
     urls::build(PATH, &[("name", id)])
@@ -212,7 +216,7 @@ async fn render(
     Panel { action: PATH.to_owned(), one_time_secret, errors, ..panel }.render(request, MenuSection::Access).await
 }
 
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     render(&request, request.query_param("name"), None, FormErrors::empty()).await
 }
@@ -250,7 +254,7 @@ async fn save(request: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<
     }
 }
 
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let lang = request.lang();
     let realm = request.realm();

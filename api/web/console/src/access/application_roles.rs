@@ -1,4 +1,4 @@
-//! `/access/roles`: client roles, role grants that await approval, and the form for a new role.
+//! `/access/roles`: application roles, role grants that await approval, and the form for a new role.
 
 use axum::response::Response;
 use woad_authorization::resolve_holder;
@@ -15,7 +15,7 @@ use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
 use woad_ui::{time_format, urls};
 
-use super::list::{AccessTab, tabs};
+use super::tabs::{AccessTab, tabs};
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, checkbox_input, field_value,
     optional_input, required_input,

@@ -2,9 +2,9 @@
 
 use axum::response::Response;
 use woad_authorization::organisation::{self, OrganisationView, SetOrganisationRequest};
-use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
+use woad_http::{Route, Services};
 use woad_identity::access::Permission;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -16,7 +16,7 @@ use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
 use woad_ui::urls;
 
-use super::list::{AccessTab, tabs};
+use crate::access::tabs::{AccessTab, tabs};
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, cell_text, field_value, optional_input,
     optional_value, required_input,
@@ -25,6 +25,10 @@ use crate::panel::{
 const PATH: &str = "/access/organisations";
 /// The maximum number of users listed on the deletion confirmation page.
 const MAX_LISTED_USERS: usize = 50;
+
+pub(crate) fn routes() -> Vec<Route<Services>> {
+    vec![Route::get(PATH, show), Route::post(PATH, submit)]
+}
 
 fn href(id: &str) -> String {
     urls::build(PATH, &[("name", id)])
@@ -111,7 +115,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
     Panel { action: PATH.to_owned(), errors, ..panel }.render(request, MenuSection::Access).await
 }
 
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     render(&request, request.query_param("name"), FormErrors::empty()).await
 }
@@ -150,7 +154,7 @@ async fn delete(request: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
     .await
 }
 
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let lang = request.lang();
     let group = field_value(&request, "name");

@@ -1,0 +1,34 @@
+//! The tabs of the access section, which also lead to event subscriptions and organisations.
+
+use woad_ui::i18n::Lang;
+
+/// A tab of the access section.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum AccessTab {
+    ScopePolicies,
+    Scopes,
+    ExchangePolicies,
+    Explain,
+    ClientRoles,
+    CedarPolicies,
+    Subscriptions,
+    Organisations,
+}
+
+/// A tab's URL and label, and whether it is the current tab.
+pub(crate) type TabLink = (String, String, bool);
+
+/// Returns the tabs of the access section.
+pub(crate) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
+    let tabs = [
+        (AccessTab::ScopePolicies, "/access", "policy-tab-rules"),
+        (AccessTab::Scopes, "/access/scopes", "policy-tab-scopes"),
+        (AccessTab::ExchangePolicies, "/access/exchange", "policy-tab-exchange"),
+        (AccessTab::Explain, "/access/why", "policy-tab-explain"),
+        (AccessTab::ClientRoles, "/access/roles", "app-roles-title"),
+        (AccessTab::CedarPolicies, "/access/policies", "app-policies-title"),
+        (AccessTab::Subscriptions, "/access/receivers", "subscriptions-title"),
+        (AccessTab::Organisations, "/access/organisations", "organisations-title"),
+    ];
+    tabs.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == current)).into()
+}
