@@ -7,7 +7,8 @@ use raft_store_core::{Freshness, StoreError, StoredRecord};
 use woad_identity::realms::realm::{self, HostName, Realms};
 
 use crate::context::RequestContext;
-use crate::error::HttpRequestError;
+use crate::error::{ErrorFormat, HttpRequestError, OAuthError};
+use crate::incoming::Rejection;
 use crate::services::Services;
 
 /// Returns the request's host.
@@ -86,6 +87,14 @@ pub(crate) async fn find_local_realm(
     let request = context.store_request();
     let found = services.store.view(&request, Freshness::Local, |view| realm::find_by_host(view, &host)).await;
     found.ok()?.value
+}
+
+/// Returns the OAuth error response for a request whose realm was not found.
+pub(crate) fn reject_unknown_realm(error: RealmLookupError) -> Rejection {
+    match error {
+        RealmLookupError::Rejected(rejection) => rejection.respond(ErrorFormat::OAuth).into(),
+        RealmLookupError::Store(error) => OAuthError::from(error).into(),
+    }
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ mod auth_throttle;
 pub mod bearer;
 pub mod body;
 pub mod certificates;
+mod client_authentication;
 pub mod client_keys;
 mod client_proof;
 mod cluster_health;
@@ -42,12 +43,12 @@ pub mod page;
 pub mod password_pool;
 pub mod path;
 mod permission_check;
+mod public_call;
 pub mod qr_code;
 pub mod rate_limit;
 mod rate_limit_error;
 pub mod rejection_responder;
 mod route;
-pub mod route_requirements;
 mod security_headers;
 pub mod server;
 pub mod services;
@@ -68,6 +69,7 @@ pub use bearer::{BearerCall, BearerError, ScimCall, TokenLocation, UserinfoCall,
 pub use certificates::{
     CertificateAuthError, ClientCertChain, ClientCertError, ClientCertValidator, ClientCertificates,
 };
+pub use client_authentication::{ClientCall, QueryCall, TokenCall};
 pub use client_keys::ClientKeyCache;
 pub use cluster_health::{ClusterHealthProvider, ClusterHealthSummary};
 pub use context::{Peer, RequestContext};
@@ -90,10 +92,10 @@ pub use page::{
 pub use password_pool::{PasswordPool, PasswordPoolError, SignInPermit};
 pub use path::{NoPath, WithPath};
 pub use permission_check::PermissionCheck;
+pub use public_call::PublicCall;
 pub use rate_limit_error::RateLimitError;
 pub use rejection_responder::RejectionResponder;
 pub use route::{RequirementKind, Route, RouteRequirement, Routes};
-pub use route_requirements::{ClientCall, PublicCall, QueryCall, TokenCall};
 pub use services::{RandomSource, Services, SessionCheck, SystemRandom};
 pub use table_scan::scan_table;
 pub use woad_admission::IpNetwork;

@@ -12,11 +12,10 @@ use woad_identity::realms::realm::Realms;
 use crate::bearer::{BearerCall, TokenLocation, token_from_header};
 use crate::context::RequestContext;
 use crate::error::{ErrorFormat, OAuthError};
-use crate::host;
+use crate::host::{self, reject_unknown_realm};
 use crate::incoming::{IncomingRequest, Rejection};
 use crate::page::{is_same_origin, may_be_same_origin};
 use crate::route::{RequirementKind, RouteRequirement};
-use crate::route_requirements::reject_unknown_realm;
 use crate::services::Services;
 use crate::session_cookie;
 

@@ -8,10 +8,10 @@ use woad_identity::realms::realm::Realm;
 use woad_identity::{RealmId, UserId};
 
 use crate::auth_throttle::to_retry_seconds;
+use crate::client_authentication::ClientCall;
 use crate::context::RequestContext;
 use crate::credentials::Credentials;
 use crate::rate_limit_error::{RateLimitError, RateLimitKind};
-use crate::route_requirements::ClientCall;
 use crate::services::Services;
 
 /// Derives the counter key, which is the same on every node.

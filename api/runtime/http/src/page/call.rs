@@ -1,14 +1,13 @@
 //! The request types that page handlers receive.
 
 use http::Method;
-use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
+use raft_store_core::StoredRecord;
 use woad_identity::Caller;
-use woad_identity::authentication::csrf;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realms;
 
-use super::{CSRF_FIELD, ErrorPage, PageErrorKind, PageRenderer, origin, render_error_page};
+use super::{ErrorPage, PageErrorKind, PageRenderer, render_error_page};
 use crate::context::RequestContext;
 use crate::cookie::{self, Cookie};
 use crate::form::{self, Form};
@@ -21,8 +20,8 @@ use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
 use crate::session_cookie;
 
-/// A browser's request for a page. A posted form may come from another site: use [`CsrfCheckedCall`] for forms that
-/// change state.
+/// A browser's request for a page. A posted form may come from another site: use
+/// [`CsrfCheckedCall`](super::CsrfCheckedCall) for forms that change state.
 pub struct PageCall {
     /// The request context.
     pub context: RequestContext,
@@ -42,7 +41,7 @@ pub struct PageCall {
 }
 
 impl PageCall {
-    async fn from_incoming(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
+    pub(super) async fn from_incoming(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let realm = resolve_realm_and_check_path(services, &mut incoming).await?;
         let reject_with =
             |kind, incoming: &IncomingRequest| reject(services.page_renderer.as_ref(), kind, incoming, Some(&realm));
@@ -61,7 +60,7 @@ impl PageCall {
         Self { context, realm, parts, query, form, session: None, presented_session }
     }
 
-    async fn confirm_session(self, services: &Services) -> Result<Self, Rejection> {
+    pub(super) async fn confirm_session(self, services: &Services) -> Result<Self, Rejection> {
         match services.confirm_session(&self.context, &self.realm.key, self.presented_session).await {
             Ok(session) => Ok(Self { session, ..self }),
             Err(error) => Err(render_error_page(
@@ -78,43 +77,10 @@ impl PageCall {
         cookie.get(&self.parts.headers)
     }
 
-    /// Returns the token hash that a form's CSRF proof is bound to: the session token or, before sign-in, the token in
-    /// the pre-login cookie. If the browser has neither, the page must first set [`cookie::PRE_LOGIN`] to a fresh
-    /// token.
-    #[must_use]
-    pub fn csrf_binding(&self) -> Option<TokenHash> {
-        self.presented_session.or_else(|| self.cookie(cookie::PRE_LOGIN).and_then(TokenHash::from_presented))
-    }
-
     /// Returns the hash of the token with which this browser has opened pushed requests.
     #[must_use]
     pub fn pushed_request_binding(&self) -> Option<TokenHash> {
         self.cookie(cookie::PUSHED_REQUEST).and_then(TokenHash::from_presented)
-    }
-
-    /// Returns whether the posted form was shown to this browser by one of our own pages.
-    ///
-    /// # Errors
-    /// When storage fails.
-    pub fn has_valid_csrf(&self, read: &impl Read) -> Result<bool, AbortError> {
-        self.csrf_binding().map_or(Ok(false), |browser| self.has_valid_csrf_for(read, &browser))
-    }
-
-    /// Returns whether the browser's headers confirm that one of this realm's pages sent the form. Only
-    /// [`has_valid_csrf`](Self::has_valid_csrf) confirms that it was shown to this particular session.
-    #[must_use]
-    pub fn is_same_origin(&self) -> bool {
-        origin::is_same_origin(&self.parts.headers, &self.realm.row)
-    }
-
-    /// Returns whether one of our own pages showed the posted form to the holder of this token.
-    ///
-    /// # Errors
-    /// When storage fails.
-    pub fn has_valid_csrf_for(&self, read: &impl Read, token: &TokenHash) -> Result<bool, AbortError> {
-        let Some(proof) = self.form.get(CSRF_FIELD) else { return Ok(false) };
-        Ok(origin::may_be_same_origin(&self.parts.headers, &self.realm.row)
-            && csrf::verify_token(read, &self.realm.key, token, proof)?)
     }
 
     /// Creates an error page in this request's realm and language.
@@ -175,31 +141,6 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for UploadCall {
         let (form, files) =
             incoming.read_upload().await.map_err(|error| reject_with(to_error_kind(&error), &incoming))?;
         Ok(Self { page: PageCall::new(incoming, realm, query, form).confirm_session(services).await?, files })
-    }
-}
-
-/// A form that one of our own pages showed to this browser. Any other form is rejected with 403.
-pub struct CsrfCheckedCall(pub PageCall);
-
-impl<S: AsRef<Services> + Sync> RouteRequirement<S> for CsrfCheckedCall {
-    const KIND: RequirementKind = RequirementKind::CsrfCheckedForm;
-
-    async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let services = state.as_ref();
-        let call = PageCall::from_incoming(services, incoming).await?;
-        let request = call.context.store_request();
-        let verified = services.store.view(&request, Freshness::Local, |view| call.has_valid_csrf(view)).await;
-        match verified {
-            Ok(verified) if verified.value => call.confirm_session(services).await.map(Self),
-            Ok(_) => {
-                Err(render_error_page(services.page_renderer.as_ref(), &call.error_page(PageErrorKind::CsrfFailure))
-                    .into())
-            }
-            Err(error) => {
-                let page = call.error_page(PageErrorKind::Unavailable).with_store_error(error);
-                Err(render_error_page(services.page_renderer.as_ref(), &page).into())
-            }
-        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! Page support shared by all protocols: error pages, and the request types that page handlers receive.
 
 mod call;
+mod csrf;
 mod origin;
 
 #[cfg(test)]
@@ -20,7 +21,8 @@ use crate::context::RequestContext;
 use crate::cookie;
 use crate::error::{HttpRequestError, UnavailableError};
 
-pub use call::{CsrfCheckedCall, PageCall, RawParametersCall, SessionlessCall, UploadCall};
+pub use call::{PageCall, RawParametersCall, SessionlessCall, UploadCall};
+pub use csrf::CsrfCheckedCall;
 
 pub(crate) use origin::{is_same_origin, may_be_same_origin};
 

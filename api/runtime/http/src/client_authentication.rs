@@ -1,4 +1,5 @@
-//! The route requirements shared by all protocols.
+//! The route requirements for requests with a client's credentials. They read the credentials and apply the throttle
+//! and the rate limit. The operation then verifies the credentials in its own view or transaction.
 
 use raft_store_core::{Freshness, StoreResponse, StoredRecord};
 use woad_identity::clients::client::{self, GrantType};
@@ -11,7 +12,7 @@ use crate::credentials::Credentials;
 use crate::dpop;
 use crate::error::{ErrorFormat, HttpRequestError, OAuthError, OAuthErrorCode};
 use crate::form::Form;
-use crate::host::{self, RealmLookupError};
+use crate::host::{self, reject_unknown_realm};
 use crate::incoming::{BodyError, IncomingRequest, Rejection};
 use crate::rate_limit_error::ClientRateLimit;
 use crate::route::{RequirementKind, RouteRequirement};
@@ -19,26 +20,6 @@ use crate::services::Services;
 
 /// The throttle treats all assertions of a client as this single credential.
 const ASSERTION_THROTTLE_KEY: &str = "client_assertion";
-
-/// A request to a realm that needs no authentication.
-pub struct PublicCall {
-    /// The request context.
-    pub context: RequestContext,
-    /// The realm for the request's host, as known to this replica.
-    pub realm: StoredRecord<Realms>,
-    /// The method, URI and headers.
-    pub parts: http::request::Parts,
-}
-
-impl<S: AsRef<Services> + Sync> RouteRequirement<S> for PublicCall {
-    const KIND: RequirementKind = RequirementKind::Public;
-
-    async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let IncomingRequest { context, parts, .. } = incoming;
-        let realm = host::resolve_realm(state.as_ref(), &context, &parts).await.map_err(reject_unknown_realm)?;
-        Ok(Self { context, realm, parts })
-    }
-}
 
 /// A form posted by a client with its credentials, which are not verified yet.
 pub struct ClientCall {
@@ -227,11 +208,4 @@ async fn resolve_basic_ambiguity(
         return if use_literal { *other } else { credentials };
     }
     credentials
-}
-
-pub(crate) fn reject_unknown_realm(error: RealmLookupError) -> Rejection {
-    match error {
-        RealmLookupError::Rejected(rejection) => rejection.respond(ErrorFormat::OAuth).into(),
-        RealmLookupError::Store(error) => OAuthError::from(error).into(),
-    }
 }
