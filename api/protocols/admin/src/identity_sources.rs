@@ -10,7 +10,7 @@ use woad_admin_api::identity_source::{
     TestSourceRequest, UpdateSourceRequest,
 };
 use woad_connectors::connection_check::{self, ConnectionTestResponse, ConnectionTestResult};
-use woad_connectors::{SourceRequestContext, with_generated_key};
+use woad_connectors::{SourceRequestContext, mapping_preview, with_generated_key};
 use woad_http::Problem;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::transaction_step::TransactionStep;
@@ -151,7 +151,7 @@ pub(crate) async fn preview(call: AdminCall<TestSourceRequest, SourcePath>) -> R
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
     flatten_result(
-        connection_check::preview(&build_request_context(&call).await?, &realm, &id, &change, &call.body.user).await,
+        mapping_preview::preview(&build_request_context(&call).await?, &realm, &id, &change, &call.body.user).await,
     )
     .map(Json)
 }

@@ -13,6 +13,7 @@ pub mod federation;
 mod key_generation;
 mod ldap;
 pub mod ldap_sync;
+pub mod mapping_preview;
 pub mod oidc_upstream;
 mod password;
 pub mod saml_sp;

@@ -131,7 +131,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let notes = vec![lang.text("app-roles-intro")];
     Panel {
         title,
-        tabs: tabs(lang, AccessTab::ClientRoles),
+        tabs: tabs(lang, AccessTab::ApplicationRoles),
         notes,
         action: LIST_PATH.to_owned(),
         parts,

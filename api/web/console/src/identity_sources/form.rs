@@ -1,19 +1,14 @@
-//! `/identity-managers/new` and `/identity-managers/{id}/change`: tests an identity source's settings and then saves
-//! them.
+//! The form that creating and editing an identity source share. It tests the settings and then saves them.
 
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::Revision;
 use woad_connectors::connection_check::{self, ConnectionTestError};
-use woad_connectors::with_generated_key;
-use woad_http::page::{PageCall, PageErrorKind, UploadCall};
-use woad_http::{Form, Services, WithPath};
+use woad_http::Form;
 use woad_identity::SourceId;
 use woad_identity::access::Permission;
-use woad_identity::text::trim;
 use woad_identity::tokens::discovery;
-use woad_identity_sources::setting::{self, PRESETS, SETTINGS, SourceKind, SourcePreset, SourceSetting};
+use woad_identity_sources::setting::{self, PRESETS, SETTINGS, SourceKind, SourceSetting};
 use woad_identity_sources::{SourceChange, SourceChangeError, SourceView};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -25,21 +20,12 @@ use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
 use super::fields::{self, InitialSettings};
-use super::{LIST_PATH, href, kind_label, load_source, request_context};
-use crate::path::IdPath;
+use super::{LIST_PATH, href, request_context};
 
-const ID: &str = "id";
-const PRESET: &str = "preset";
-const REVISION: &str = "revision";
+pub(super) const ID: &str = "id";
+pub(super) const PRESET: &str = "preset";
+pub(super) const REVISION: &str = "revision";
 const UNTESTED: &str = "untested";
-
-#[derive(Template)]
-#[template(path = "identity_source_presets.html")]
-struct SourcePresetsPage {
-    layout: PageLayout,
-    /// The presets, grouped by heading.
-    preset_groups: Vec<(String, Vec<&'static SourcePreset>)>,
-}
 
 #[derive(Template)]
 #[template(path = "identity_source_form.html")]
@@ -55,28 +41,28 @@ struct SourceFormPage {
 }
 
 /// The content of the form for a new or existing identity source.
-struct SourceFormView {
+pub(super) struct SourceFormView {
     title: String,
     action: String,
     back_url: String,
     hidden_field: (&'static str, String),
     /// The redirect URI to register with the provider.
     redirect_uri: Option<String>,
-    initial: InitialSettings,
+    pub(super) initial: InitialSettings,
     /// The settings that are shown expanded. They are required unless optional by nature.
     primary_settings: Vec<&'static SourceSetting>,
     is_new: bool,
 }
 
 #[derive(Default)]
-struct SourceFormErrors {
+pub(super) struct SourceFormErrors {
     /// The reason nothing was saved, and the technical detail.
-    error: Option<(String, String)>,
-    errors: FormErrors,
+    pub(super) error: Option<(String, String)>,
+    pub(super) errors: FormErrors,
 }
 
 impl SourceFormView {
-    fn from_preset(request: &AuthenticatedRequest, name: &str) -> Option<Self> {
+    pub(super) fn from_preset(request: &AuthenticatedRequest, name: &str) -> Option<Self> {
         let preset = PRESETS.iter().find(|preset| preset.id == name)?;
         let mut values: std::collections::BTreeMap<_, _> =
             preset.values.iter().map(|(setting, value)| (setting.name, (*value).to_owned())).collect();
@@ -94,7 +80,7 @@ impl SourceFormView {
         })
     }
 
-    fn from_source(request: &AuthenticatedRequest, source: SourceView) -> Self {
+    pub(super) fn from_source(request: &AuthenticatedRequest, source: SourceView) -> Self {
         let kind = SourceKind::ALL.into_iter().find(|kind| kind.name() == source.kind).unwrap_or(SourceKind::Scim);
         let preset_settings =
             PRESETS.iter().rfind(|preset| preset.kind == kind).map_or(&[][..], |preset| preset.prompts);
@@ -112,7 +98,7 @@ impl SourceFormView {
         }
     }
 
-    async fn render(
+    pub(super) async fn render(
         self,
         request: &AuthenticatedRequest,
         form_errors: SourceFormErrors,
@@ -182,7 +168,7 @@ impl SourceFormView {
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 
-    async fn save(
+    pub(super) async fn save(
         self,
         request: &AuthenticatedRequest,
         id: &SourceId,
@@ -233,82 +219,4 @@ impl SourceFormView {
         };
         self.render(request, form_errors).await
     }
-}
-
-/// Shows the available presets or, if one is selected, its form.
-pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_page(services, call).await?;
-    if let Some(form_view) = SourceFormView::from_preset(&request, request.query_param(PRESET)) {
-        return form_view.render(&request, SourceFormErrors::default()).await;
-    }
-    let layout = request.read(|view| {
-        request
-            .authorize_read(view, Permission::Administer)
-            .and_then(|_| request.layout(view, MenuSection::IdentitySources))
-    });
-    let presets_for = |source_kind: SourceKind| {
-        (
-            kind_label(request.lang(), source_kind.name()),
-            PRESETS.iter().filter(|preset| preset.kind == source_kind).collect(),
-        )
-    };
-    Ok(page::render_console(
-        StatusCode::OK,
-        &SourcePresetsPage { layout: layout.await?, preset_groups: SourceKind::ALL.map(presets_for).into() },
-    ))
-}
-
-pub(super) async fn create(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_form(services, call.page).await?;
-    let form = request.form();
-    let preset = request.form().get(PRESET).unwrap_or_default();
-    let form_view =
-        SourceFormView::from_preset(&request, preset).ok_or_else(|| request.page.fail(PageErrorKind::Stale))?;
-    if request.is_redisplay() {
-        return form_view.render(&request, SourceFormErrors::default()).await;
-    }
-    let Ok(id) = SourceId::parse(&trim(form.get(ID).unwrap_or_default()).to_ascii_lowercase()) else {
-        return form_view
-            .render(
-                &request,
-                SourceFormErrors {
-                    error: None,
-                    errors: FormErrors::single(ID, request.lang().text("source-id-wrong")),
-                },
-            )
-            .await;
-    };
-    let change =
-        SourceChange { preset: Some(preset.to_owned()), values: form_view.initial.changes(form), if_revision: None };
-    let change = with_generated_key(&request_context(&request), request.realm(), change)
-        .await
-        .map_err(|error| request.page.store_error(error))?;
-    form_view.save(&request, &id, &change).await
-}
-
-pub(super) async fn show_edit(
-    services: Services,
-    WithPath(call, path): WithPath<PageCall, IdPath>,
-) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_page(services, call).await?;
-    SourceFormView::from_source(&request, load_source(&request, &path).await?.1)
-        .render(&request, SourceFormErrors::default())
-        .await
-}
-
-pub(super) async fn update(
-    services: Services,
-    WithPath(call, path): WithPath<UploadCall, IdPath>,
-) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_form(services, call.page).await?;
-    let (id, source) = load_source(&request, &path).await?;
-    let form_view = SourceFormView::from_source(&request, source);
-    let form = request.form();
-    if request.is_redisplay() {
-        return form_view.render(&request, SourceFormErrors::default()).await;
-    }
-    let base_revision = Revision(form.get(REVISION).and_then(|text| text.parse().ok()).unwrap_or_default());
-    let change =
-        SourceChange { preset: None, values: form_view.initial.changes(form), if_revision: Some(base_revision) };
-    form_view.save(&request, &id, &change).await
 }

@@ -1,10 +1,17 @@
 //! Identity sources: connecting a directory or a provider, checking its status, and previewing its settings for a user.
 
-mod actions;
+mod confirm;
+mod create;
+mod delete;
+mod edit;
 mod fields;
 mod form;
 mod list;
+mod mapping_preview;
+mod scim_keys;
 mod show;
+mod submit;
+mod sync;
 
 #[cfg(test)]
 mod tests;
@@ -26,12 +33,12 @@ const LIST_PATH: &str = "/identity-managers";
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/identity-managers", list::show),
-        Route::get("/identity-managers/new", form::show_new),
-        Route::post("/identity-managers/new", form::create),
+        Route::get("/identity-managers/new", create::show),
+        Route::post("/identity-managers/new", create::submit),
         Route::get("/identity-managers/{id}", show::show),
-        Route::post("/identity-managers/{id}", actions::submit),
-        Route::get("/identity-managers/{id}/change", form::show_edit),
-        Route::post("/identity-managers/{id}/change", form::update),
+        Route::post("/identity-managers/{id}", submit::submit),
+        Route::get("/identity-managers/{id}/change", edit::show),
+        Route::post("/identity-managers/{id}/change", edit::submit),
     ]
 }
 

@@ -1,11 +1,11 @@
-//! A user's second factors on the account page: removing one, and regenerating recovery codes.
+//! A user's second factors on the account page: listing them, and removing one.
 
 use axum::response::Response;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::authentication::factor::{self, ChangeFactorError, FactorSelector, RecoveryCodes, UserFactors};
+use woad_identity::authentication::factor::{self, ChangeFactorError, FactorSelector, UserFactors};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::flash::FlashMessage;
@@ -13,7 +13,7 @@ use woad_ui::login_redirect::REAUTHENTICATION_URL;
 use woad_ui::menu::MenuSection;
 
 use super::pending_sign_in::reload_realm;
-use super::{recovery_codes, step_up};
+use super::step_up;
 use crate::error::PageError;
 use crate::html::plain;
 use crate::i18n::Lang;
@@ -69,7 +69,7 @@ impl FactorsView {
 
 /// Asks the user for confirmation, unless they have already confirmed. The message keys are for the title, the
 /// description and the button.
-async fn require_confirmation(
+pub(super) async fn require_confirmation(
     request: &AuthenticatedRequest,
     action: &str,
     [title_key, description_key, submit_key]: [&str; 3],
@@ -96,7 +96,10 @@ async fn require_confirmation(
     Err(PageError::from_response(request.render_confirmation(MenuSection::Account, prompt).await?))
 }
 
-async fn handle_rejection(request: &AuthenticatedRequest, reason: ChangeFactorError) -> Result<Response, PageError> {
+pub(super) async fn handle_rejection(
+    request: &AuthenticatedRequest,
+    reason: ChangeFactorError,
+) -> Result<Response, PageError> {
     match reason {
         ChangeFactorError::ReauthenticationRequired => {
             let continuation = login_redirect::create_continuation(&request.page, "/account?done=again").await?;
@@ -134,22 +137,6 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
                 .redirect_with_outcome("/account", FlashMessage::success(request.lang().text("factor-removed")))
                 .await
         }
-        Err(reason) => handle_rejection(&request, reason).await,
-    }
-}
-
-/// Handles `POST /account/recovery-codes`.
-pub(crate) async fn renew_recovery_codes(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_form(services, call).await?;
-    let messages = ["factor-renew-title", "factor-renew-text", "factor-renew"];
-    require_confirmation(&request, "/account/recovery-codes", messages).await?;
-    let codes = RecoveryCodes::from_random(&request.page.random()?);
-    let result = request.transact(|tx| {
-        let realm = reload_realm(&request.page, tx)?;
-        factor::renew_recovery_codes(tx, &realm, &codes, &request.caller)
-    });
-    match result.await? {
-        Ok(()) => recovery_codes::render_before_redirect(&request.page, &codes, page::see_other("/account")).await,
         Err(reason) => handle_rejection(&request, reason).await,
     }
 }

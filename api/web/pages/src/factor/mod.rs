@@ -12,10 +12,11 @@ mod step_up;
 mod verify;
 
 pub(crate) use email_link::{open as open_email_link, send as send_email_link};
-pub(crate) use manage::{FactorsView, remove, renew_recovery_codes};
+pub(crate) use manage::{FactorsView, remove};
 pub(crate) use passkey_login::{
     is_available as is_passkey_available, show as show_passkey, submit as sign_in_with_passkey,
 };
+pub(crate) use recovery_codes::renew_recovery_codes;
 pub(crate) use register_passkey_or_totp::{show as show_new, submit as add};
 pub(crate) use step_up::{begin_enrolment, page_url as step_up_url, step_up};
 pub(crate) use verify::{show, submit};

@@ -1,12 +1,17 @@
-//! The page that shows new recovery codes, only once.
+//! Regenerates a user's recovery codes, and shows new codes only once.
 
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use http::header::{LOCATION, SET_COOKIE};
 use raft_store_core::Freshness;
-use woad_identity::authentication::factor::RecoveryCodes;
+use woad_http::Services;
+use woad_http::page::PageCall;
+use woad_identity::authentication::factor::{self, RecoveryCodes};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
+use super::manage::{handle_rejection, require_confirmation};
+use super::pending_sign_in::reload_realm;
 use crate::error::PageError;
 use crate::layout::PageLayout;
 use crate::page;
@@ -40,4 +45,20 @@ pub(super) async fn render_before_redirect(
         response.headers_mut().append(SET_COOKIE, cookie.clone());
     }
     Ok(response)
+}
+
+/// Handles `POST /account/recovery-codes`.
+pub(crate) async fn renew_recovery_codes(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let messages = ["factor-renew-title", "factor-renew-text", "factor-renew"];
+    require_confirmation(&request, "/account/recovery-codes", messages).await?;
+    let codes = RecoveryCodes::from_random(&request.page.random()?);
+    let result = request.transact(|tx| {
+        let realm = reload_realm(&request.page, tx)?;
+        factor::renew_recovery_codes(tx, &realm, &codes, &request.caller)
+    });
+    match result.await? {
+        Ok(()) => render_before_redirect(&request.page, &codes, page::see_other("/account")).await,
+        Err(reason) => handle_rejection(&request, reason).await,
+    }
 }

@@ -2,15 +2,12 @@
 
 use raft_store_core::{StoredRecord, Tx};
 use woad_http::Form;
-use woad_identity::access::{self, Permission};
 use woad_identity::realms::realm::Realms;
-use woad_identity::transaction_step::{self, HandlerError, TransactionStep};
-use woad_identity::users::group::{add_member, remove_member};
-use woad_identity::users::user::{self, Provenance, User, Users};
-use woad_identity::{Caller, DomainError, GroupId, RealmId, TxResult, UserId};
+use woad_identity::transaction_step;
+use woad_identity::{Caller, DomainError, GroupId, TxResult, UserId};
 use woad_ui::form_fields::ACTION_FIELD;
 
-use crate::groups::undo::{MembershipPeriods, load_memberships};
+use crate::groups::undo::MembershipPeriods;
 
 /// The kind of a bulk action, without its argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -107,47 +104,8 @@ impl BulkAction {
         transaction_step::run_all(tx, |tx| match self {
             Self::Suspend | Self::Resume | Self::SetExpiry(_) => self.apply_to_account(tx, &realm.key, id, caller),
             Self::AddToGroup(group) | Self::RemoveFromGroup(group) => {
-                let before = load_memberships(tx, &realm.key, id, caller)?;
-                if let Self::AddToGroup(_) = self {
-                    add_member(tx, &realm.key, id, group, None, Provenance::Administrator, caller).into_result()?;
-                } else {
-                    remove_member(tx, &realm.key, id, group, caller).into_result()?;
-                }
-                let after = load_memberships(tx, &realm.key, id, caller)?;
-                Ok(if before == after { ActionEffect::Unchanged } else { ActionEffect::Groups(before, after) })
+                self.apply_to_memberships(tx, &realm.key, id, group, caller)
             }
-        })
-    }
-
-    fn apply_to_account(
-        self,
-        tx: &mut Tx<'_>,
-        realm: &RealmId,
-        id: UserId,
-        caller: &Caller,
-    ) -> Result<ActionEffect, HandlerError<DomainError>> {
-        let load = |tx: &Tx<'_>| access::authorize_read(tx, realm, caller, Permission::ReadUser(id))?.user(id);
-        let before = load(tx)?;
-        let inverse: fn(&User) -> Self = match self {
-            Self::SetExpiry(ms) => {
-                user::set_end_time(tx, realm, id, Some(ms).filter(|ms| *ms != 0), caller).into_result()?;
-                |before| Self::SetExpiry(before.end_time_ms)
-            }
-            Self::Resume => {
-                user::set_status(tx, realm, id, true, caller).into_result()?;
-                |_| Self::Suspend
-            }
-            _ => {
-                user::set_status(tx, realm, id, false, caller).into_result()?;
-                |_| Self::Resume
-            }
-        };
-        let account_state = |user: &StoredRecord<Users>| (user.row.status, user.row.end_time_ms);
-        let (Some(before), Some(after)) = (before, load(tx)?) else { return Ok(ActionEffect::Unchanged) };
-        Ok(if account_state(&before) == account_state(&after) {
-            ActionEffect::Unchanged
-        } else {
-            ActionEffect::Account(inverse(&before.row))
         })
     }
 }

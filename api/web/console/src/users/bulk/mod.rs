@@ -3,7 +3,9 @@
 mod action;
 mod apply_to_all;
 mod confirm;
+mod group_membership;
 mod submit;
+mod suspend_resume_expiry;
 
 pub(super) use action::BulkActionKind;
 pub(super) use confirm::label_key;

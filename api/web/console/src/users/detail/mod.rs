@@ -2,20 +2,31 @@
 
 mod account_sections;
 mod action;
+mod admin_roles;
+mod attributes_and_labels;
+mod aup_signature;
 mod authentication_sections;
 mod confirm;
+mod delete_erase;
 mod group_and_role_sections;
+mod linked_credentials;
+mod outcome;
 mod password_link;
+mod reset_mfa;
+mod revoke_consent;
+mod revoke_sessions;
 mod section;
 mod show;
 mod submit;
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx};
 use woad_enrolment::group_request::display_name;
 use woad_http::page::PageErrorKind;
-use woad_identity::UserId;
 use woad_identity::access::{self, Permission};
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::transaction_step::{self, HandlerError};
 use woad_identity::users::user::Users;
+use woad_identity::{DomainError, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 
@@ -31,6 +42,20 @@ pub(super) async fn load_user(request: &AuthenticatedRequest, path: &IdPath) -> 
     let id = UserId::parse(&path.id).map_err(|_| not_found())?;
     let found = request.read(|view| request.authorize_read(view, Permission::SearchUsers)?.user(id)).await?;
     found.ok_or_else(not_found)
+}
+
+/// Runs an operation in one transaction.
+async fn run_in_transaction<T: Send>(
+    request: &AuthenticatedRequest,
+    mut operation: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>) -> Result<T, HandlerError<DomainError>> + Send,
+) -> Result<Result<T, DomainError>, PageError> {
+    let run = request.transact(|tx| {
+        let Some(realm) = realm::get(tx, request.realm())? else {
+            return Err(AbortError::denied(PermissionDenial::CredentialInvalid));
+        };
+        transaction_step::run_all(tx, |tx| operation(tx, &realm))
+    });
+    run.await
 }
 
 /// Returns the URL of a user's page.

@@ -1,0 +1,62 @@
+//! Grants and revokes a user's administrative roles.
+
+use woad_http::page::PageErrorKind;
+use woad_identity::text::trim;
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::{GroupId, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::form_errors::FormErrors;
+
+use super::confirm::{DAY, GROUP, MANAGER, ROLE};
+use super::outcome::UserActionOutcome;
+use super::run_in_transaction;
+use crate::groups::picker::{self, GroupScope, GroupSelection};
+
+/// Grants the role selected in the form.
+pub(super) async fn grant(request: &AuthenticatedRequest, id: UserId) -> Result<UserActionOutcome, PageError> {
+    let lang = request.lang();
+    let form = request.form();
+    let invalid =
+        |field: &'static str, key: &str| UserActionOutcome::InvalidInput(FormErrors::single(field, lang.text(key)));
+    let role_name = form.get(ROLE).unwrap_or_default();
+    let group = if role_name == MANAGER {
+        match picker::parse_selection(request, GROUP, &GroupScope::managed(request).await?).await? {
+            GroupSelection::Group { id, .. } => Some(id),
+            GroupSelection::Empty => return Ok(invalid(GROUP, "users-need-group")),
+            GroupSelection::Unknown => return Ok(invalid(GROUP, "tree-unknown")),
+        }
+    } else {
+        None
+    };
+    let role = Role::from_name(role_name, group).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
+    let ends_ms = match trim(form.get(DAY).unwrap_or_default()) {
+        "" => None,
+        day => match parse_end_of_day(day) {
+            Some(ends_ms) => Some(ends_ms),
+            None => return Ok(invalid(DAY, "group-requests-no-day")),
+        },
+    };
+    let granted = run_in_transaction(request, |tx, realm| {
+        Ok(admin_role::grant(tx, &realm.key, role, RoleHolder::User(id), ends_ms, &request.caller).into_result()?)
+    });
+    Ok(UserActionOutcome::from_result(lang, Some(ROLE), "user-done-role", granted.await?))
+}
+
+/// Revokes the role named in the form.
+pub(super) async fn revoke(request: &AuthenticatedRequest, id: UserId) -> Result<UserActionOutcome, PageError> {
+    let role =
+        request.form().get(ROLE).and_then(parse_role).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+    let result = run_in_transaction(request, |tx, realm| {
+        Ok(admin_role::revoke(tx, &realm.key, role, RoleHolder::User(id), &request.caller).into_result()?)
+    });
+    Ok(UserActionOutcome::from_result(request.lang(), None, "user-done-role-revoked", result.await?))
+}
+
+/// Parses a role in the format of `Role`'s `Display`.
+fn parse_role(text: &str) -> Option<Role> {
+    let (name, group) = text.split_once(':').map_or((text, None), |(name, group)| (name, Some(group)));
+    Role::from_name(name, group.map(GroupId::parse).transpose().ok()?).ok()
+}
