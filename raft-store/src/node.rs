@@ -1,21 +1,28 @@
 //! A running node: how it is initialised, joined to a cluster or restarted, and shut down in order.
 
 mod assemble;
+mod data_dir_owner;
 mod move_damaged_data;
+mod open_database;
 mod options;
 mod peer_runtime;
+mod raft_config;
+mod resources;
 mod start;
 mod stop;
 mod table_observer;
 
 #[cfg(feature = "simulation")]
-pub(crate) use assemble::{NodeBuilder, NodeResources, PeerListener, StartMode};
+pub(crate) use assemble::{NodeBuilder, StartMode};
 pub use move_damaged_data::move_damaged_data;
 pub(crate) use move_damaged_data::{REPLACED_PREFIX, move_aside};
 pub use options::{CompactionPolicy, DataDirState, NodeOptions, REJOIN_ADVICE, StartError};
+#[cfg(feature = "simulation")]
+pub(crate) use resources::{NodeResources, PeerListener};
 pub use start::{init, inspect_data_dir, join, start};
 
-pub(crate) use assemble::{check_owner, encode_owner, load_node_identity, open_database};
+pub(crate) use data_dir_owner::{check_owner, encode_owner, load_node_identity};
+pub(crate) use open_database::open_database;
 pub(crate) use start::{MEMBER_FILE, lock_data_dir, parse_advertised_address, read_member_file, write_member_file};
 
 use openraft::async_runtime::WatchReceiver;

@@ -18,7 +18,7 @@ use raft_store::env::{Env as _, SystemEnv};
 use raft_store::recovery::restore::{RestoreOutcome, RestoreSession, RestoreStateKind};
 use raft_store::recovery::{RebuiltState, StateLoader};
 use raft_store::trust::earlier_keys::EarlierKeys;
-use raft_store::trust::join_tokens::JoinTokens;
+use raft_store::trust::join_token_table::JoinTokens;
 use raft_store::trust::keyring::{self, DataKeys};
 use raft_store_core::key::Key as _;
 use raft_store_core::layout::row_key;

@@ -19,7 +19,7 @@ use super::Cluster;
 use super::nodes::{NodeRecord, NodeState, list_nodes};
 use super::roles::LEVEL_TOO_LOW_MESSAGE;
 use super::rotate::RecoveryBundleText;
-use crate::trust::{JoinToken, PeerAddress, cluster_record, join_tokens, rotation};
+use crate::trust::{JoinToken, PeerAddress, cluster_record, join_token_table, rotation};
 use crate::types::members_until_removal;
 
 /// Interval between checks whether the CA is still being rotated.
@@ -61,7 +61,7 @@ impl Cluster {
                 return Ok(TxDecision::NoWrite(Err(LEVEL_TOO_LOW_MESSAGE.to_owned())));
             }
             let created =
-                join_tokens::create(tx, &token, lifetime, None, join_options)?.map_err(|error| error.to_string());
+                join_token_table::create(tx, &token, lifetime, None, join_options)?.map_err(|error| error.to_string());
             Ok(if created.is_ok() { TxDecision::Commit(created) } else { TxDecision::NoWrite(created) })
         });
         let expires_at = created.await?.value.map_err(ClusterError::Unsafe)?;

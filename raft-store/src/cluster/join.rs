@@ -23,7 +23,8 @@ use crate::net::RejectedPeerCounter;
 use crate::proto;
 use crate::trust::events;
 use crate::trust::{
-    JoinToken, NodeKey, PeerAddress, PeerIdentity, TokenId, TokenSecret, WallClock, ca, join_tls, join_tokens, rotation,
+    JoinToken, NodeKey, PeerAddress, PeerIdentity, TokenId, TokenSecret, WallClock, ca, join_tls, join_token_table,
+    rotation,
 };
 
 /// The log target of released versions, which operators' log filters may name.
@@ -111,7 +112,7 @@ impl Cluster {
                         "the node's version does not support the cluster level".to_owned()
                     )));
                 }
-                let join_options = match join_tokens::redeem(tx, id, &secret, &address)? {
+                let join_options = match join_token_table::redeem(tx, id, &secret, &address)? {
                     Ok(join_options) => join_options,
                     Err(error) => return Ok(TxDecision::NoWrite(Err(error.to_string()))),
                 };

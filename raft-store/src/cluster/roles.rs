@@ -1,5 +1,5 @@
 //! Promotion and demotion between voter and read replica. A node's record holds its intended role, and the leader
-//! changes Raft's membership accordingly (`background_tasks.rs`).
+//! changes Raft's membership accordingly (`background_tasks/reconcile_membership.rs`).
 
 use openraft::async_runtime::WatchReceiver as _;
 use raft_store_core::cluster::ClusterError;

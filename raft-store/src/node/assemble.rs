@@ -3,13 +3,16 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use openraft::{Config, SnapshotPolicy};
 use raft_store_core::backfill::Backfills;
 use raft_store_core::{ClusterLevel, Store, TableDescriptor};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
+use super::data_dir_owner::{check_owner, load_node_identity};
+use super::open_database::open_database;
 use super::options::{NodeOptions, StartError, trust_error};
+use super::raft_config::build_raft_config;
+use super::resources::{NodeResources, PeerListener};
 use super::start::{parse_advertised_address, wall_clock, write_member_file};
 use super::table_observer::InternalTableObserver;
 use super::{Node, OwnedResources, PeerRuntime};
@@ -18,10 +21,7 @@ use crate::backfill::BackfillTask;
 use crate::background_tasks::BackgroundTasks;
 use crate::certificate_renewal::{CertificateRenewer, PeerCredentials};
 use crate::cluster::{CatchUpTracker, Cluster, HealthReports, NodeFiles, Nodes, PeerDirectory, Reachability};
-use crate::dial::PeerDialer;
-use crate::disk::{
-    DataDirLock, Database, DiskMonitor, LogStore, OpenError, OpenFailure, Sentinel, SyncThread, classify_open_error,
-};
+use crate::disk::{DataDirLock, Database, DiskMonitor, LogStore, Sentinel, SyncThread};
 use crate::env::SharedEnv;
 use crate::fatal_error::FatalError;
 use crate::machine::Raft;
@@ -29,7 +29,6 @@ use crate::machine::{StateMachine, StateObserver};
 use crate::metrics::{PeerFailureCounter, StoreMetrics};
 use crate::net::{
     HeartbeatAcks, NetworkFactory, PeerChannels, PeerGate, PeerLimiters, PeerService, ReplicationTracker, TlsDialer,
-    serve_tls,
 };
 use crate::origin::{
     ClockOffsets, DiskAdmission, FreshnessTracker, InternalStore, LeaderClock, LeaderReads, ProposalForwarder,
@@ -37,13 +36,8 @@ use crate::origin::{
 };
 use crate::tracked_tasks::TrackedTasks;
 use crate::trust::keyring::DataKey;
-use crate::trust::{ClusterId, ClusterKey, KeyringSealer, NodeIdentity, PeerTls};
+use crate::trust::{ClusterId, ClusterKey, KeyringSealer, PeerTls};
 
-/// The heartbeat interval in milliseconds; reads trigger additional heartbeats. It exceeds a round trip between distant
-/// sites, because openraft logs a heartbeat as failed if it gets no response within this time.
-const HEARTBEAT_INTERVAL_MS: u64 = 250;
-/// Minimum and maximum election timeout, in milliseconds.
-const ELECTION_TIMEOUT_MS: (u64, u64) = (400, 800);
 /// Returns the number of threads for the Raft and peer runtime, on which user traffic never runs. On two processors, a
 /// second thread costs more than it gains: the two wake each other for every transaction, while other threads need the
 /// processors.
@@ -63,94 +57,6 @@ pub(crate) struct NodeBuilder {
     pub(crate) mode: StartMode,
 }
 
-/// Loads the node's key and certificate. Fails if the certificate belongs to another node or cluster.
-pub(crate) fn load_node_identity(files: &NodeFiles, node: u64, cluster: ClusterId) -> Result<NodeIdentity, StartError> {
-    let missing_certificate = || StartError::MismatchedFiles("the peer certificate is missing".to_owned());
-    let identity = files.load_identity()?.ok_or_else(missing_certificate)?;
-    let name = identity.name();
-    if name.node.0 != node || name.cluster != cluster {
-        let reason = format!("the certificate belongs to {name}, but the directory to node {node}");
-        return Err(StartError::MismatchedFiles(reason));
-    }
-    Ok(identity)
-}
-
-/// Opens the database in a data directory. Unless `is_new` is set, the database must exist, because an empty one would
-/// otherwise be created in its place.
-pub(crate) fn open_database(data_dir: &std::path::Path, is_new: bool) -> Result<Database, StartError> {
-    let current = data_dir.join("db").join("CURRENT");
-    if !is_new && !current.exists() {
-        return Err(StartError::Damaged { reason: format!("the database is missing: {}", current.display()) });
-    }
-    Database::open(data_dir).map_err(|error| match error {
-        OpenError::Database { source, .. } => match classify_open_error(data_dir, source.as_ref()) {
-            OpenFailure::Damaged(reason) => StartError::Damaged { reason },
-            OpenFailure::Disk(reason) => StartError::Disk(reason),
-        },
-        OpenError::CorruptWal(reason) => StartError::Damaged { reason },
-        other => other.into(),
-    })
-}
-
-/// Encodes the node and cluster that a database belongs to, in the form that the database stores.
-pub(crate) fn encode_owner(node: u64, cluster: ClusterId) -> Vec<u8> {
-    format!("{node} {cluster}").into_bytes()
-}
-
-/// Checks that the database belongs to this node. A new database is marked as this node's.
-pub(crate) fn check_owner(database: &Database, node: u64, cluster: ClusterId, is_new: bool) -> Result<(), StartError> {
-    let owner = encode_owner(node, cluster);
-    match database.meta("owner")? {
-        // With an empty database and its old ID, the node could vote a second time in a term that it has forgotten.
-        None if !is_new => {
-            Err(StartError::Damaged { reason: "the database is empty and has no recorded owner".to_owned() })
-        }
-        None => Ok(database.set_meta("owner", &owner)?),
-        Some(stored_owner) if stored_owner == owner => Ok(()),
-        Some(stored_owner) => {
-            let stored_owner = String::from_utf8_lossy(&stored_owner).into_owned();
-            Err(StartError::MismatchedFiles(format!(
-                "the database belongs to node {stored_owner}, but the directory to node {node} {cluster}"
-            )))
-        }
-    }
-}
-
-/// A node's storage, and its inbound and outbound networking.
-pub(crate) struct NodeResources {
-    pub(crate) database: Arc<Database>,
-    pub(crate) sync_thread: Arc<SyncThread>,
-    pub(crate) disk_monitor: Arc<DiskMonitor>,
-    /// `None` in a simulation.
-    pub(crate) sentinel: Option<Arc<Sentinel>>,
-    pub(crate) dialer: Arc<dyn PeerDialer>,
-    pub(crate) listener: PeerListener,
-    /// `None` in a simulation.
-    pub(crate) tls: Option<Arc<PeerTls>>,
-}
-
-/// The listener through which other nodes connect to this one.
-pub(crate) enum PeerListener {
-    Tls(TcpListener, Arc<PeerTls>),
-    #[cfg(feature = "simulation")]
-    Plain(Box<dyn crate::dial::PeerAcceptor>),
-}
-
-impl PeerListener {
-    async fn serve(
-        self,
-        limiters: PeerLimiters,
-        service: PeerService,
-        stop: CancellationToken,
-    ) -> Result<(), tonic::transport::Error> {
-        match self {
-            Self::Tls(listener, tls) => serve_tls(listener, tls, limiters, service, stop).await,
-            #[cfg(feature = "simulation")]
-            Self::Plain(incoming) => crate::net::serve_plain(incoming, service, stop).await,
-        }
-    }
-}
-
 /// The way in which a node starts using its data directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum StartMode {
@@ -160,28 +66,6 @@ pub(crate) enum StartMode {
     Join,
     /// The node is an existing member that restarts.
     Restart,
-}
-
-fn build_raft_config(cluster: &str, quarantine: &Quarantine) -> Result<Arc<Config>, StartError> {
-    let config = Config {
-        cluster_name: cluster.to_owned(),
-        heartbeat_interval: HEARTBEAT_INTERVAL_MS,
-        election_timeout_min: ELECTION_TIMEOUT_MS.0,
-        election_timeout_max: ELECTION_TIMEOUT_MS.1,
-        quorum_loss_probe_interval: Some(2 * ELECTION_TIMEOUT_MS.1),
-        enable_elect: !quarantine.is_active(),
-        enable_pre_vote: Some(true),
-        enable_leader_restore: Some(false),
-        allow_log_reversion: Some(false),
-        snapshot_policy: SnapshotPolicy::Never,
-        max_in_snapshot_log_to_keep: u64::MAX,
-        replication_lag_threshold: u64::MAX,
-        purge_batch_size: 4096,
-        max_payload_entries: 1024,
-        install_snapshot_timeout: 600_000,
-        ..Config::default()
-    };
-    config.validate().map(Arc::new).map_err(|error| StartError::Raft(error.to_string()))
 }
 
 /// Returns the reason Raft did not start: the first fatal error that was reported, or else the given error.

@@ -2,8 +2,9 @@
 //!
 //! One certificate authority (CA), created with the cluster, issues a certificate to every node: [`ca`], [`identity`].
 //! Peers authenticate each other only by these certificates: [`peer_tls`]. A new node presents a single-use token
-//! instead: [`join_token`], [`join_tokens`]. Secrets in the replicated state are sealed with data keys ([`sealer`]).
-//! These are stored in a replicated [`keyring`], wrapped by the [`cluster_key`], which never appears in the log.
+//! instead: [`join_token`], [`join_token_table`]. Secrets in the replicated state are sealed with data keys
+//! ([`sealer`]). These are stored in a replicated [`keyring`], wrapped by the [`cluster_key`], which never appears in
+//! the log.
 //!
 //! Nothing here reads a clock or waits. The time is passed in as an argument, and so are the random bytes of tokens,
 //! keys and nonces; only key pairs and signatures take their randomness from the crypto provider.
@@ -22,7 +23,7 @@ pub mod events;
 pub mod identity;
 pub mod join_tls;
 pub mod join_token;
-pub mod join_tokens;
+pub mod join_token_table;
 pub mod keyring;
 mod p256;
 pub mod peer_identity;
@@ -55,7 +56,7 @@ pub(crate) use x509::split as split_certificates;
 
 /// The tables of this module. Table IDs 10 to 19 are reserved for it.
 pub const TABLES: [TableDescriptor; 6] = [
-    TableDescriptor::for_table::<join_tokens::JoinTokens>(),
+    TableDescriptor::for_table::<join_token_table::JoinTokens>(),
     TableDescriptor::for_table::<keyring::DataKeys>(),
     TableDescriptor::for_table::<cluster_record::ClusterRecord>(),
     TableDescriptor::for_table::<rotation::Rotations>(),

@@ -3,7 +3,7 @@
 use prost::Message;
 use raft_store::trust::cluster_key::ClusterKey;
 use raft_store::trust::cluster_record::{self, ClusterRecord, ClusterRow};
-use raft_store::trust::join_tokens::{JoinTokenRow, JoinTokens};
+use raft_store::trust::join_token_table::{JoinTokenRow, JoinTokens};
 use raft_store::trust::keyring::{DataKey, DataKeyRow, DataKeys, wrap_key};
 use raft_store::trust::sealer::KeyringSealer;
 use raft_store_core::kv::{Batch, Kv, WriteOp};
