@@ -25,7 +25,7 @@ mod outbox;
 mod queue_backchannel_logouts;
 mod realm_steps;
 mod restore_drill;
-mod role_cleanup;
+mod role_policy_subscription_cleanup;
 mod runner;
 mod scheduled_events;
 mod source_sync;
@@ -72,7 +72,7 @@ const JOBS: &[JobDefinition] = &[
     declare::<source_sync::SourceSyncJob>(),
     declare::<subscriptions::SubscriptionJob>(),
     declare::<access_reviews::AccessReviewJob>(),
-    declare::<role_cleanup::RoleCleanupJob>(),
+    declare::<role_policy_subscription_cleanup::CleanupJob>(),
     declare::<group_reference_migration::ReferenceMigrationJob>(),
     declare::<scheduled_events::ScheduledEventsJob>(),
 ];

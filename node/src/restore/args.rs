@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use clap::Args;
 use woad_backup::TargetAddress;
 
-use super::copy::CopyArgs;
 use super::parse_restore_point::{RestorePoint, parse_restore_point};
 
 /// The backup to restore, the restore point, and further options.
@@ -49,6 +48,29 @@ pub struct RestoreArgs {
     pub(super) yes: bool,
     #[command(flatten)]
     pub(super) copy: CopyArgs,
+}
+
+/// Options for restoring a copy.
+#[derive(Clone, Debug, Args)]
+#[command(next_help_heading = "Copies alongside a running cluster")]
+pub(super) struct CopyArgs {
+    /// Omit the backup schedule, so that the copy does not write to the original cluster's backup targets.
+    #[arg(long)]
+    pub(super) no_schedule: bool,
+    /// Create a test copy: names, addresses, passwords, keys, secrets, sessions, tokens, free text and the audit log
+    /// are replaced or removed. Record counts, IDs, group names and memberships are kept.
+    #[arg(long, conflicts_with_all = ["leave_out", "end_tokens"])]
+    pub(super) scrub: bool,
+    /// File with a password to give to every user in the test copy. Default: users have no password.
+    #[arg(long, value_name = "FILE", requires = "scrub")]
+    pub(super) test_password: Option<PathBuf>,
+    /// First rebuild the backup's state from an older backup and the log between them, if there are any. Nothing is
+    /// restored unless both states are identical byte for byte.
+    #[arg(long = "verify-replay", alias = "prove")]
+    pub(super) prove: bool,
+    /// Count the restored records, check their consistency, and write the result as JSON to this new file.
+    #[arg(long, value_name = "FILE")]
+    pub(super) report: Option<PathBuf>,
 }
 
 fn parse_address(text: &str) -> Result<TargetAddress, String> {

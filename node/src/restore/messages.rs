@@ -5,7 +5,7 @@ use std::io::{self, Write};
 
 use raft_store::recovery::restore::RestoreOutcome;
 
-use super::copy::CopyArgs;
+use super::args::CopyArgs;
 use crate::config::{Config, Severity};
 
 /// Lists the problems with this machine's configuration and certificates, which no backup contains.

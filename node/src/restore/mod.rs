@@ -2,7 +2,6 @@
 
 mod args;
 mod audit_chains;
-mod copy;
 pub(crate) mod drill;
 mod file_ownership;
 mod messages;
@@ -11,6 +10,7 @@ mod parts;
 mod plan;
 mod point_in_time;
 mod preview;
+mod report;
 mod scrub;
 mod verify_replay;
 
@@ -32,8 +32,8 @@ use crate::config::Config;
 use crate::store::StoreOptions;
 
 pub use args::RestoreArgs;
-use copy::ReportFile;
 pub use drill::run as run_drill;
+use report::ReportFile;
 use scrub::ScrubRun;
 
 /// The number of attempts to remove a directory that a database is still writing to.

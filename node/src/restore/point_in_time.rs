@@ -20,9 +20,9 @@ use woad_identity::tokens::token;
 use woad_identity::{Caller, cluster_settings, restore};
 
 use super::audit_chains::AuditChainCheck;
-use super::copy::RestoreReport;
 use super::parse_restore_point::RestorePoint;
 use super::plan::{ReplayPath, ReplayPlan};
+use super::report::RestoreReport;
 use super::verify_replay::ReplayProof;
 use super::{RestoreArgs, RestoreCommandError, parts};
 

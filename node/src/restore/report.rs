@@ -1,4 +1,4 @@
-//! Options for restoring a copy alongside a running cluster, and the machine-readable restore report.
+//! The JSON report that `woad restore --report` writes.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
@@ -6,36 +6,12 @@ use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::PathBuf;
 
-use clap::Args;
 use serde::Serialize;
 use woad_identity::restore::{ExtractOmissions, Inventory, LaterRestriction};
 
 use super::RestoreCommandError;
 use super::audit_chains::AuditChainCheck;
 use super::verify_replay::ReplayProof;
-
-/// Options for restoring a copy.
-#[derive(Clone, Debug, Args)]
-#[command(next_help_heading = "Copies alongside a running cluster")]
-pub(super) struct CopyArgs {
-    /// Omit the backup schedule, so that the copy does not write to the original cluster's backup targets.
-    #[arg(long)]
-    pub(super) no_schedule: bool,
-    /// Create a test copy: names, addresses, passwords, keys, secrets, sessions, tokens, free text and the audit log
-    /// are replaced or removed. Record counts, IDs, group names and memberships are kept.
-    #[arg(long, conflicts_with_all = ["leave_out", "end_tokens"])]
-    pub(super) scrub: bool,
-    /// File with a password to give to every user in the test copy. Default: users have no password.
-    #[arg(long, value_name = "FILE", requires = "scrub")]
-    pub(super) test_password: Option<PathBuf>,
-    /// First rebuild the backup's state from an older backup and the log between them, if there are any. Nothing is
-    /// restored unless both states are identical byte for byte.
-    #[arg(long = "verify-replay", alias = "prove")]
-    pub(super) prove: bool,
-    /// Count the restored records, check their consistency, and write the result as JSON to this new file.
-    #[arg(long, value_name = "FILE")]
-    pub(super) report: Option<PathBuf>,
-}
 
 /// The report of a restore.
 #[derive(Clone, Debug, Serialize)]

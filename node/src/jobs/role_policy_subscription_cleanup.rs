@@ -15,11 +15,11 @@ const LOG_TARGET: &str = "woad::jobs::role_remains";
 /// The job that removes these leftover records. It skips its first round, because a new leader has more urgent work and
 /// the records are harmless.
 #[derive(Default)]
-pub(super) struct RoleCleanupJob {
+pub(super) struct CleanupJob {
     has_waited: bool,
 }
 
-impl Job for RoleCleanupJob {
+impl Job for CleanupJob {
     const NAME: &'static str = "role-remains";
     const INTERVAL: Duration = Duration::from_secs(3600);
 
