@@ -14,11 +14,11 @@ mod input;
 mod output;
 mod password;
 mod private_file;
+mod realm_export;
 mod strict_json;
 mod table;
 mod timestamp;
 mod units;
-mod user_export;
 
 use std::ffi::OsString;
 use std::process::ExitCode;

@@ -3,10 +3,10 @@
 use super::{Cli, CliCommand, completion};
 use crate::admin::AdminClient;
 use crate::commands::{
-    OperatorContext, access_review, app_policy, app_role, audit, aup, backup, client, cluster, compare, config, email,
-    email_template, exchange_policy, explain, export, group, group_manager, import, invitation, join_token, key,
-    lifecycle, log, member, organisation, realm, registration, report, restore, role, scope, scope_policy, settings,
-    setup, source, subscription, support, top, upgrade, user, voms, webhook,
+    OperatorContext, access_report, access_review, app_policy, app_role, audit, aup, backup, client, cluster, compare,
+    config, email, email_template, exchange_policy, explain, export, group, group_manager, import, invitation,
+    join_token, key, lifecycle, log, member, organisation, realm, registration, report, role, scope, scope_policy,
+    settings, setup, source, subscription, support, top, upgrade, user, voms, webhook,
 };
 use crate::demo;
 use crate::error::CliError;
@@ -17,7 +17,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Demo(args) => return Ok(demo::run(args).await?),
         CliCommand::Completion(args) => return completion::print_script(&args),
         CliCommand::Man(args) => return completion::write_man_pages(&args),
-        CliCommand::Config(config::ConfigCommand::FromIndigo(args)) => return config::convert_indigo(args),
+        CliCommand::Config(config::ConfigCommand::FromIndigo(args)) => return config::from_indigo::run(args),
         command => command,
     };
     let operator = OperatorContext { admin: AdminClient::new(&cli.connection)?, output: cli.output };
@@ -25,7 +25,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Setup(args) => setup::run(&operator, *args).await,
         CliCommand::Cluster(command) => cluster::run(&operator, command).await,
         CliCommand::Backup(command) => backup::run(&operator, command).await,
-        CliCommand::Restore(command) => restore::run(&operator, command).await,
+        CliCommand::Restore(command) => backup::run_restore(&operator, command).await,
         CliCommand::Token(command) => join_token::run(&operator, command).await,
         CliCommand::Upgrade(command) => upgrade::run(&operator, command).await,
         CliCommand::Settings(command) => settings::run(&operator, command).await,
@@ -39,7 +39,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Role(command) => role::run(&operator, command).await,
         CliCommand::AppRole(command) => app_role::run(&operator, command).await,
         CliCommand::AppPolicy(command) => app_policy::run(&operator, command).await,
-        CliCommand::Access(args) => report::run_access(&operator, args).await,
+        CliCommand::Access(args) => access_report::run(&operator, args).await,
         CliCommand::Report(command) => report::run(&operator, command).await,
         CliCommand::Review(command) => access_review::run(&operator, command).await,
         CliCommand::Subscription(command) => subscription::run(&operator, command).await,

@@ -12,10 +12,10 @@ mod tree;
 use clap::{Parser, Subcommand};
 
 use crate::commands::{
-    access_review, app_policy, app_role, audit, aup, backup, client, cluster, config, email, email_template,
-    exchange_policy, explain, export, group, group_manager, import, invitation, join_token, key, lifecycle, log,
-    member, organisation, realm, registration, report, restore, role, scope, scope_policy, settings, setup, source,
-    subscription, support, top, upgrade, user, voms, webhook,
+    access_report, access_review, app_policy, app_role, audit, aup, backup, client, cluster, config, email,
+    email_template, exchange_policy, explain, export, group, group_manager, import, invitation, join_token, key,
+    lifecycle, log, member, organisation, realm, registration, report, role, scope, scope_policy, settings, setup,
+    source, subscription, support, top, upgrade, user, voms, webhook,
 };
 use crate::connection::ConnectionArgs;
 use crate::demo;
@@ -70,7 +70,7 @@ pub(crate) enum CliCommand {
     Backup(backup::BackupCommand),
     /// Former name of `backup drill`.
     #[command(subcommand, hide = true)]
-    Restore(restore::RestoreCommand),
+    Restore(backup::RestoreCommand),
     /// Manage the tokens with which nodes join the cluster.
     #[command(subcommand)]
     Token(join_token::TokenCommand),
@@ -111,7 +111,7 @@ pub(crate) enum CliCommand {
     #[command(subcommand)]
     AppPolicy(app_policy::AppPolicyCommand),
     /// Report who has access to what, and why, today or on a past date.
-    Access(report::AccessReportArgs),
+    Access(access_report::AccessReportArgs),
     /// Report on usage, unused accounts and clients, and weak clients and settings.
     #[command(subcommand)]
     Report(report::ReportCommand),

@@ -10,8 +10,8 @@ use crate::error::CliError;
 use crate::import::records::Progress;
 use crate::output::print_note;
 use crate::private_file;
+use crate::realm_export::{ExportError, export_realm};
 use crate::units;
-use crate::user_export::{ExportError, export_realm};
 
 #[derive(Args)]
 pub(crate) struct ExportRealmArgs {

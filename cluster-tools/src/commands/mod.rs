@@ -1,5 +1,6 @@
 //! The `woadctl` commands, one module per noun.
 
+pub(crate) mod access_report;
 pub(crate) mod access_review;
 pub(crate) mod app_policy;
 pub(crate) mod app_role;
@@ -37,7 +38,6 @@ mod outbox;
 pub(crate) mod realm;
 pub(crate) mod registration;
 pub(crate) mod report;
-pub(crate) mod restore;
 pub(crate) mod role;
 pub(crate) mod scope;
 mod scope_list;

@@ -1,4 +1,4 @@
-//! `woadctl access` and `woadctl report`, and the code that fetches and prints every report.
+//! `woadctl report`, and the code that fetches and prints every report.
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
@@ -10,7 +10,6 @@ use crate::admin::ApiCall;
 use crate::error::CliError;
 use crate::output::{print_note, write_stdout};
 use crate::table::{array_field, render_columns, sanitise_text};
-use crate::timestamp::{EpochMillis, parse_until};
 use crate::units::pluralise;
 
 #[derive(Args, Clone, Copy, Default)]
@@ -18,26 +17,6 @@ pub(crate) struct ReportFormatArgs {
     /// Output CSV, for a spreadsheet.
     #[arg(long)]
     csv: bool,
-}
-
-#[derive(Args)]
-#[group(required = true, multiple = false)]
-struct AccessSubjectArgs {
-    /// Show the groups, roles and scopes of this user, by ID or user name.
-    #[arg(long, value_name = "USER")]
-    user: Option<String>,
-    /// Show all members of this group, by ID or full name.
-    #[arg(long, value_name = "GROUP")]
-    group: Option<String>,
-    /// Show all users with a role in this client.
-    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
-    application: Option<String>,
-    /// Show all users with this role, such as wiki/editor.
-    #[arg(long, value_name = "ROLE")]
-    role: Option<String>,
-    /// Show all users who may have this scope.
-    #[arg(long, value_name = "SCOPE")]
-    scope: Option<String>,
 }
 
 /// Returns the table heading for a column of a report. JSON and CSV output keep the column's name.
@@ -53,19 +32,6 @@ fn column_heading(name: &str) -> String {
         other => other,
     };
     label.to_uppercase().replace('_', " ")
-}
-
-#[derive(Args)]
-pub(crate) struct AccessReportArgs {
-    /// Realm ID.
-    realm: String,
-    #[command(flatten)]
-    subject: AccessSubjectArgs,
-    /// Show groups and application roles as they were at this time, or at the end of this date.
-    #[arg(long, value_name = "TIME", value_parser = parse_until)]
-    at: Option<EpochMillis>,
-    #[command(flatten)]
-    report_format: ReportFormatArgs,
 }
 
 #[derive(Args)]
@@ -155,17 +121,6 @@ pub(super) async fn show(
         print_note(&format!("{} in total", pluralise(rows.len(), "row")));
     }
     Ok(())
-}
-
-pub(crate) async fn run_access(operator: &OperatorContext, args: AccessReportArgs) -> Result<(), CliError> {
-    let AccessSubjectArgs { user, group, application, role, scope } = &args.subject;
-    let filters = [("user", user), ("group", group), ("application", application), ("role", role), ("scope", scope)];
-    let build_call = || {
-        let call = ApiCall::new(&REPORT, &[&args.realm, "access"])
-            .query_opt("at_ms", args.at.map(|EpochMillis(ms)| ms.saturating_sub(1)));
-        filters.iter().fold(call, |call, (name, value)| call.query_opt(name, value.as_ref()))
-    };
-    show(operator, args.report_format, build_call).await
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: ReportCommand) -> Result<(), CliError> {

@@ -11,15 +11,16 @@ use woad_admin_api::realm::LIST;
 
 use super::OperatorContext;
 use super::extract_warnings::collect_warnings;
+use super::restore_source::RestoreSourceArgs;
+use super::restored_copy::{CopyOptions, with_restored_copy};
 use crate::admin::ApiCall;
-use crate::commands::restore::{CopyOptions, RestoreSourceArgs, with_restored_copy};
 use crate::error::CliError;
 use crate::output::print_note;
 use crate::private_file;
+use crate::realm_export::ExportError;
+use crate::realm_export::extract::{DeletedUsers, ExtractSummary, ExtractTarget, extract};
 use crate::table::{array_field, format_cell};
 use crate::units;
-use crate::user_export::ExportError;
-use crate::user_export::extract::{DeletedUsers, ExtractSummary, ExtractTarget, extract};
 
 /// The environment variable that holds the default realm.
 const REALM_VARIABLE: &str = "WOAD_REALM";

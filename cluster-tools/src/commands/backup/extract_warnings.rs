@@ -6,8 +6,8 @@ use serde_json::Value;
 
 use crate::admin::{AdminClient, ApiCall};
 use crate::error::CliError;
+use crate::realm_export::extract::{ExtractSummary, ExtractTarget};
 use crate::table::{array_field, format_cell};
-use crate::user_export::extract::{ExtractSummary, ExtractTarget};
 
 /// The maximum number of users listed on one line, so that an emptied group does not bury the other warnings.
 const MAX_NAMES: usize = 20;

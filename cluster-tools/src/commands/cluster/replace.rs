@@ -9,7 +9,8 @@ use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, CreateJoinTokenRequest, STATUS};
 
-use super::{KeyRotationArgs, OperatorContext, remove_member};
+use super::OperatorContext;
+use super::remove::{KeyRotationArgs, remove_member};
 use crate::admin::ApiCall;
 use crate::commands::duration_parsers::parse_duration_up_to_week;
 use crate::confirm::ConfirmationArgs;
@@ -102,7 +103,7 @@ impl StatusWatcher<'_> {
             let Some(rotation) = array_field(&status, "rotations").first() else { return Ok(()) };
             let waiting: Vec<String> = array_field(rotation, "waiting_for").iter().map(ToString::to_string).collect();
             let key_kind = format_cell(rotation, "what");
-            let label = super::key_label(&key_kind);
+            let label = super::rotate::key_label(&key_kind);
             self.report(format!("the {label} is being rotated; waiting for node {}", waiting.join(", ")));
             tokio::time::sleep(POLL_INTERVAL).await;
         }

@@ -179,7 +179,7 @@ fn render_rotations(status: &Value) -> String {
         let waiting: Vec<String> = array_field(rotation, "waiting_for").iter().map(ToString::to_string).collect();
         format!(
             "  {}: {}; waiting for node {}\n",
-            super::key_label(&format_cell(rotation, "what")),
+            super::rotate::key_label(&format_cell(rotation, "what")),
             describe_stage(&format_cell(rotation, "stage")),
             waiting.join(", ")
         )

@@ -1,4 +1,4 @@
-//! `woadctl user erase|erased|readmit|data`: erases users, readmits them, and exports their data.
+//! `woadctl user erase|erased|readmit`: erases users, lists the erasures, and readmits erased users.
 
 use std::time::{Duration, Instant};
 
@@ -6,7 +6,7 @@ use clap::Args;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 use woad_admin_api::erasure::{LIST, READMIT, ReadmitUserRequest, SHOW};
-use woad_admin_api::user::{self, DELETE, EXPORT_DATA};
+use woad_admin_api::user::{self, DELETE};
 
 use super::{OperatorContext, UserArgs};
 use crate::admin::{ApiCall, Paginator, is_id};
@@ -108,10 +108,4 @@ pub(super) async fn readmit(operator: &OperatorContext, args: &ReadmitUserArgs) 
     let call = ApiCall::with_body(&READMIT, &[&args.realm], &body);
     let render = |_: &Value| format!("{} is readmitted: an account with this name can be created again\n", args.login);
     operator.call_and_show(call, render).await
-}
-
-/// Prints a user's data, as JSON even in table mode, because it is meant to be given to the user.
-pub(super) async fn export_data(operator: &OperatorContext, user: &UserArgs) -> Result<(), CliError> {
-    let data = operator.call(user.request(&EXPORT_DATA, &[])).await?;
-    operator.output.print(&data, |data| format!("{data:#}\n"))
 }

@@ -2,6 +2,7 @@
 
 mod administrator;
 mod conflict;
+mod data_export;
 mod erasure;
 mod factors;
 mod field_lists;
@@ -239,7 +240,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::Erase(args) => return erasure::erase(operator, &args).await,
         UserCommand::Erased(args) => return erasure::list(operator, &args).await,
         UserCommand::Readmit(args) => return erasure::readmit(operator, &args).await,
-        UserCommand::Data(user) => return erasure::export_data(operator, &user).await,
+        UserCommand::Data(user) => return data_export::run(operator, &user).await,
         UserCommand::SetPassword(args) => return password_setup::set_password(operator, &args).await,
         UserCommand::Link(args) => return password_setup::create_link(operator, &args).await,
         UserCommand::HeldEndTimes(args) => return held_end_times::run(operator, &args).await,

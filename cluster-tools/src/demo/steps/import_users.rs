@@ -15,7 +15,7 @@ use crate::demo::scim;
 use crate::demo::user_flows::{REDIRECT_URI, SCOPE};
 use crate::demo::users::{DemoUser, DemoUsers, GROUP_COUNT, USER_COUNT};
 use crate::import::records::{DEFAULT_CONCURRENCY, ImportTotals, Progress, RecordImporter, RecordKind};
-use crate::user_export::{ExportError, export_realm};
+use crate::realm_export::{ExportError, export_realm};
 
 /// The scopes of the administrator's token.
 pub(in crate::demo) const ADMIN_SCOPE: &str =

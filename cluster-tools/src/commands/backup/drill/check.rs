@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 use woad_admin_api::cluster::STATUS;
 use woad_admin_api::realm::LIST;
 
-use super::copy::RestoredCopy;
 use super::tokens::sign_and_verify;
 use crate::admin::ApiCall;
+use crate::commands::backup::restored_copy::RestoredCopy;
 use crate::commands::cluster::doctor;
 use crate::error::CliError;
 use crate::table::{array_field, format_cell};

@@ -16,10 +16,10 @@ use tokio::process::{Child, Command};
 use tokio::time::{sleep, timeout};
 use woad_admin_api::cluster::STATUS;
 
-use super::source::RestoreSourceArgs;
+use super::restore_source::RestoreSourceArgs;
+use super::target::TargetLocation;
 use crate::admin::{AdminClient, ApiCall};
 use crate::commands::OperatorContext;
-use crate::commands::backup::target::TargetLocation;
 use crate::demo::{NodePorts, PortReservation, Watchdog, wait_for_shutdown_signal};
 use crate::error::CliError;
 use crate::output::{OutputFormat, print_note};

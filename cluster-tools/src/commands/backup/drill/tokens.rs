@@ -9,8 +9,8 @@ use reqwest::{Client, RequestBuilder, redirect, retry};
 use serde_json::{Value, json};
 use woad_admin_api::client::CREATE;
 
-use super::copy::RestoredCopy;
 use crate::admin::ApiCall;
+use crate::commands::backup::restored_copy::RestoredCopy;
 use crate::table::{array_field, format_cell};
 
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);

@@ -8,8 +8,8 @@ use serde_json::Value;
 use tempfile::TempDir;
 use woad_backup::{IncarnationBackups, TargetAddress};
 
+use super::target::{ObjectStoreArgs, TargetLocation, backup_error, parse_address};
 use crate::commands::OperatorContext;
-use crate::commands::backup::target::{ObjectStoreArgs, TargetLocation, backup_error, parse_address};
 use crate::error::CliError;
 use crate::units;
 

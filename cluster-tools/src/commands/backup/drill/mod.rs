@@ -1,14 +1,17 @@
 //! `woadctl backup drill`: restores a backup into a temporary copy and checks it.
 
+mod check;
+mod tokens;
+
 use std::path::PathBuf;
 use std::time::Instant;
 
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::check::{self, CheckVerdict, DrillCheck};
-use super::copy::{CopyOptions, with_restored_copy};
-use super::source::RestoreSourceArgs;
+use self::check::{CheckVerdict, DrillCheck};
+use super::restore_source::RestoreSourceArgs;
+use super::restored_copy::{CopyOptions, with_restored_copy};
 use crate::commands::OperatorContext;
 use crate::error::CliError;
 use crate::table::{format_cell, render_columns};
@@ -24,7 +27,7 @@ pub(crate) struct DrillArgs {
     keep: Option<PathBuf>,
 }
 
-pub(in crate::commands) async fn run(operator: &OperatorContext, args: DrillArgs) -> Result<(), CliError> {
+pub(super) async fn run(operator: &OperatorContext, args: DrillArgs) -> Result<(), CliError> {
     let started = Instant::now();
     let options = CopyOptions { keep_dir: args.keep.as_deref(), verify_replay: true, ..CopyOptions::default() };
     let drill = with_restored_copy(&args.source, options, operator, async |copy| {
