@@ -1,4 +1,5 @@
-//! Deletes dynamically registered clients that are not used.
+//! Deletes dynamically registered clients that are not used. The expiry of other unused clients is in
+//! `account_lifecycle.rs`.
 
 use std::time::Duration;
 
