@@ -11,7 +11,7 @@ use woad_identity::{RealmId, references, unchecked};
 
 use super::{Job, JobContext};
 
-/// The log target of released versions, which operators' log filters may name.
+/// The log target, which matches the job's name.
 const LOG_TARGET: &str = "woad::jobs::references";
 
 /// Migrates each realm once per term of leadership, after the upgrade is finalised.

@@ -55,7 +55,7 @@ pub const TABLE: &[(&str, &str, &str)] = &[
     (
         "Group members returned when the request does not ask for them",
         "1000",
-        "a group is read more often than its members",
+        "a group is read more often than its members; a larger group is returned without any members",
     ),
     ("Members per response", "10000", "about 2 MiB"),
     ("Memberships scanned without an index", "30000", "about 200 ms of CPU time"),

@@ -3,8 +3,8 @@
 /// The maximum number of expensive list requests that run concurrently; the others wait. Each occupies a core for a
 /// while, and the node has other work to do.
 pub(crate) const MAX_LISTS: usize = 4;
-/// The maximum number of values of one attribute while a PATCH is applied. It is ten times what a record holds, and
-/// bounded because each value is compared with all others.
+/// The maximum number of values of one attribute while a PATCH is applied. The number is bounded because each value is
+/// compared with all others.
 pub(crate) const MAX_VALUES: usize = 100;
 /// The maximum nesting depth of arrays and objects in a body. No resource reaches a third of it.
 pub(crate) const MAX_JSON_DEPTH: usize = 16;
@@ -19,7 +19,7 @@ pub const TABLE: &[(&str, &str, &str)] = &[
     (
         "Values per attribute in a PATCH",
         "100",
-        "each value is compared with all others; a stored record holds at most 10",
+        "each value is compared with all others; a stored user has at most 10 email addresses and 100 roles",
     ),
     ("Nesting depth of a request body", "16", "at least three times the depth of any resource"),
 ];

@@ -107,8 +107,8 @@ pub const CORS_MAX_AGE_SECONDS: u32 = 3600;
 /// Default limit on failed authentications per source. It tolerates a client that retries an outdated secret every
 /// second, but is too low to help with guessing.
 pub const AUTH_FAILURE_LIMITS: ThrottleLimits = ThrottleLimits { burst: 300, per_minute: 60 };
-/// Limit on device codes and pushed requests per IP address, for clients without credentials. It lets a large class
-/// sign in at the same time, but stops anyone from filling the replicas' disks.
+/// Limit per IP address on device codes, pushed requests and federation registrations together, for clients without
+/// credentials. It lets a large class sign in at the same time, but stops anyone from filling the replicas' disks.
 pub const DEVICE_CODE_LIMITS: ThrottleLimits = ThrottleLimits { burst: 1_000, per_minute: 300 };
 /// Maximum length of an error description in bytes. The rest is truncated.
 pub const MAX_DESCRIPTION: usize = 256;
@@ -182,8 +182,8 @@ pub const REFERENCE_TABLE: &[(&str, &str, &str)] = &[
     ),
     ("HTTP/2 streams that the node resets because of the peer's errors", "64", "more indicate an attack"),
     (
-        "Unauthenticated device code and pushed requests, and federation registrations, per IP address",
+        "Unauthenticated device authorization, pushed authorization and federation registration requests per IP address",
         "1000, plus 300 per minute",
-        "each creates a record on every node",
+        "one budget for all three, because each creates a record on every node",
     ),
 ];
