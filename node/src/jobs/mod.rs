@@ -18,6 +18,7 @@ mod group_reference_migration;
 mod group_request_reminders;
 mod key_rotation;
 mod last_activity;
+mod ldap_and_saml_metadata_sync;
 mod listings;
 mod metrics;
 mod notices;
@@ -28,7 +29,6 @@ mod restore_drill;
 mod role_policy_subscription_cleanup;
 mod runner;
 mod scheduled_events;
-mod source_sync;
 mod subscriptions;
 mod unused_clients;
 mod usage_stats;
@@ -69,7 +69,7 @@ const JOBS: &[JobDefinition] = &[
     declare::<notices::NoticeJob>(),
     declare::<account_lifecycle::LifecycleJob>(),
     declare::<queue_backchannel_logouts::LogoutJob>(),
-    declare::<source_sync::SourceSyncJob>(),
+    declare::<ldap_and_saml_metadata_sync::SourceSyncJob>(),
     declare::<subscriptions::SubscriptionJob>(),
     declare::<access_reviews::AccessReviewJob>(),
     declare::<role_policy_subscription_cleanup::CleanupJob>(),

@@ -12,7 +12,7 @@ use woad_identity::{RecordKey as _, UserId, access, unchecked};
 
 use super::engine::{PolicyEngine, PreparedRequest};
 use super::files::PolicySetFiles;
-use super::named_users::{NamedUsers, UserMatch, find_user};
+use super::referenced_users::{NamedUsers, UserMatch, find_user};
 use super::request_and_denial::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::subject::PolicySubject;
 

@@ -10,7 +10,7 @@ use woad_identity::users::app_role::CatalogueCache;
 use woad_identity::{Caller, RealmId, RecordKey as _, unchecked};
 
 use super::files::PolicySetFiles;
-use super::named_users::{UserMatch, find_user};
+use super::referenced_users::{UserMatch, find_user};
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
 

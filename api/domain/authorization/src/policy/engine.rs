@@ -13,7 +13,7 @@ use super::defects::PolicyDefect;
 use super::diagnostics::format_diagnostic;
 use super::entity_lookups::EntityLookups;
 use super::index::{MAX_MENTIONED, PolicyBucket, PolicyIndex, scope_actions, scope_resource};
-use super::named_users::NamedUsers;
+use super::referenced_users::NamedUsers;
 use super::request_and_denial::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::schema::{PolicySchema, SchemaAction};
 use super::subject::PolicySubject;

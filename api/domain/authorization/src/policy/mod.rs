@@ -12,7 +12,7 @@ mod engine;
 mod entity_lookups;
 mod files;
 mod index;
-mod named_users;
+mod referenced_users;
 mod request_and_denial;
 mod schema;
 mod subject;
@@ -32,6 +32,6 @@ pub use engine::PolicyEngine;
 pub use files::{
     PolicyChange, PolicySetFiles, PolicyVersionView, ValidatedPolicyChange, list_applications, list_versions, save,
 };
-pub(crate) use named_users::NamedUsers;
+pub(crate) use referenced_users::NamedUsers;
 pub use request_and_denial::{DenialReason, EvaluationRequest, PolicyResource};
 pub(crate) use subject::PolicySubject;

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use super::engine::PolicyEngine;
-use super::named_users::NamedUsers;
+use super::referenced_users::NamedUsers;
 use super::request_and_denial::{EvaluationRequest, PolicyResource};
 use super::subject::PolicySubject;
 use crate::error::AuthorizationError;

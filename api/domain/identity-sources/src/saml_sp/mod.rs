@@ -10,11 +10,11 @@ pub mod feeds;
 pub mod identifiers;
 pub mod idps;
 pub mod logout;
-pub mod metadata_sync;
 pub mod response;
 mod search;
 mod service_provider;
 mod settings_validation;
+pub mod store_idps;
 
 pub use search::{IdpSearchIndex, IdpSummary};
 pub use service_provider::{

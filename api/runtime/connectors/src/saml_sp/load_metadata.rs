@@ -14,7 +14,7 @@ use tokio::task::spawn_blocking;
 use woad_identity::text::to_single_line;
 use woad_identity::users::identity_source::{MetadataFeed, SyncReport};
 use woad_identity_sources::saml_sp::feeds::{self, FeedSetting};
-use woad_identity_sources::saml_sp::{idps, metadata_sync};
+use woad_identity_sources::saml_sp::{idps, store_idps};
 use woad_identity_sources::sync_runs::{self, SyncPlan};
 use woad_identity_sources::{SourceConfig, setting};
 use woad_saml::{SamlIdp, UnusableIdpError, certificate, metadata};
@@ -78,10 +78,8 @@ struct MetadataLoader<'a> {
 impl MetadataLoader<'_> {
     async fn write_batch(&mut self, url: &str, batch: &[SamlIdp]) -> Result<(), ConnectorError> {
         let source = self.connector.source();
-        let (created, changed) = self
-            .context
-            .transact(source, self.mode, |tx, _| metadata_sync::upsert_idps(tx, source, url, batch))
-            .await?;
+        let (created, changed) =
+            self.context.transact(source, self.mode, |tx, _| store_idps::upsert_idps(tx, source, url, batch)).await?;
         self.report.created += created;
         self.report.changed += changed;
         Ok(())
@@ -103,7 +101,7 @@ impl MetadataLoader<'_> {
                 continue;
             }
             let reason = match next {
-                Ok(idp) if seen.insert(metadata_sync::build_key(source, url, &idp.entity_id).3) => {
+                Ok(idp) if seen.insert(store_idps::build_key(source, url, &idp.entity_id).3) => {
                     if !source.is_on(setting::FEDERATION) {
                         self.certificate_expiry_ms =
                             certificate::latest_expiry(&idp.certificates).unwrap_or_default() * 1000;
@@ -129,12 +127,10 @@ impl MetadataLoader<'_> {
         let source = self.connector.source();
         let mut after = None;
         loop {
-            let read = |view: &View<'_>| metadata_sync::find_removed(view, source, url, imported_ids, after.as_ref());
+            let read = |view: &View<'_>| store_idps::find_removed(view, source, url, imported_ids, after.as_ref());
             let (removed, Some(next)) = self.context.view(Freshness::Local, read).await? else { return Ok(()) };
             if !removed.is_empty() {
-                self.context
-                    .transact(source, self.mode, |tx, _| metadata_sync::remove_idps(tx, source, &removed))
-                    .await?;
+                self.context.transact(source, self.mode, |tx, _| store_idps::remove_idps(tx, source, &removed)).await?;
             }
             self.report.removed += removed.len() as u64;
             after = Some(next);
@@ -212,7 +208,7 @@ pub async fn load_metadata(
     let certificate_expiry_ms = loader.certificate_expiry_ms;
     context
         .transact(source, WriteMode::Commit, |tx, _| {
-            metadata_sync::finish(tx, source, plan, &report, &outcomes, certificate_expiry_ms, &context.caller)
+            store_idps::finish(tx, source, plan, &report, &outcomes, certificate_expiry_ms, &context.caller)
         })
         .await?;
     Ok(report)

@@ -17,9 +17,9 @@ use woad_ui::flash::FlashMessage;
 use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::i18n::Lang;
 
-use super::action::{ActionEffect, BulkAction, BulkActionKind};
+use super::actions::{ActionEffect, BulkAction, BulkActionKind};
 use super::confirm::{self, MessageKeys};
-use super::submit::{MAX_LISTED_NAMES, MAX_NAME_CHARS, ReturnTarget, confirmation_token};
+use super::handler::{MAX_LISTED_NAMES, MAX_NAME_CHARS, ReturnTarget, confirmation_token};
 use super::{ARGUMENT_FIELD, USER_IDS_FIELD};
 use crate::groups::undo::{self, MembershipUndo};
 use crate::groups::{multiline_outcome, with_undo_fields};

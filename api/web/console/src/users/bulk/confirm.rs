@@ -15,8 +15,8 @@ use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
 
 use super::ARGUMENT_FIELD;
-use super::action::BulkActionKind;
-use super::submit::{BulkTargets, MAX_LISTED_NAMES, ReturnTarget, UserSelection};
+use super::actions::BulkActionKind;
+use super::handler::{BulkTargets, MAX_LISTED_NAMES, ReturnTarget, UserSelection};
 
 /// The content of a confirmation page.
 pub(super) struct BulkPrompt {
@@ -26,7 +26,7 @@ pub(super) struct BulkPrompt {
     pub(super) targets: BulkTargets,
     /// The last user already processed.
     pub(super) after: Option<UserId>,
-    /// The value of [`BulkAction::argument`](super::action::BulkAction::argument); `None` if the page asks for it.
+    /// The value of [`BulkAction::argument`](super::actions::BulkAction::argument); `None` if the page asks for it.
     pub(super) argument: Option<String>,
     pub(super) inputs: Vec<FormInput>,
     pub(super) errors: FormErrors,

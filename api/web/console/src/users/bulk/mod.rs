@@ -1,15 +1,13 @@
 //! Bulk actions on users: the actions, their confirmation page, and how they are applied.
 
-mod action;
+mod actions;
 mod apply_to_all;
 mod confirm;
-mod group_membership;
-mod submit;
-mod suspend_resume_expiry;
+mod handler;
 
-pub(super) use action::BulkActionKind;
+pub(super) use actions::BulkActionKind;
 pub(super) use confirm::label_key;
-pub(super) use submit::submit;
+pub(super) use handler::submit;
 
 /// The form field with the comma-separated IDs of the selected users.
 pub(super) const USER_IDS_FIELD: &str = "people";

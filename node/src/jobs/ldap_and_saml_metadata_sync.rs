@@ -10,7 +10,7 @@ use tokio::task::JoinSet;
 use woad_connectors::{SourceConnector, SourceRequestContext, ldap_sync, saml_sp};
 use woad_identity::realms::realm;
 use woad_identity::{RealmId, SourceId};
-use woad_identity_sources::saml_sp::metadata_sync;
+use woad_identity_sources::saml_sp::store_idps;
 use woad_identity_sources::sync_runs::{self, SyncPlan};
 use woad_identity_sources::{SourceConfig, SourceKind, list_warnings};
 
@@ -83,12 +83,12 @@ async fn sync_source(ctx: JobContext, connector: Arc<SourceConnector>, plan: Syn
 /// Removes the SAML IdPs of metadata sources that no identity source refers to any more.
 async fn remove_orphaned_idps(ctx: &JobContext) -> Result<(), StoreError> {
     while !ctx.is_cancelled() {
-        let keys = ctx.store().view(&ctx.request(), Freshness::Local, metadata_sync::find_orphans).await?.value;
+        let keys = ctx.store().view(&ctx.request(), Freshness::Local, store_idps::find_orphans).await?.value;
         if keys.is_empty() {
             break;
         }
         ctx.store()
-            .transact(&ctx.request(), |tx| metadata_sync::remove_orphans(tx, &keys).map(TxDecision::Commit))
+            .transact(&ctx.request(), |tx| store_idps::remove_orphans(tx, &keys).map(TxDecision::Commit))
             .await?;
     }
     Ok(())
@@ -109,7 +109,7 @@ impl Job for SourceSyncJob {
             for source in list_sources(view)? {
                 warnings += if count_warnings { list_warnings(view, &source)?.len() } else { 0 };
                 let key = (source.realm.clone(), source.id.clone());
-                let plan = sync_runs::find_due(view, &source)?.or(metadata_sync::find_due(
+                let plan = sync_runs::find_due(view, &source)?.or(store_idps::find_due(
                     view,
                     &source,
                     finished_at.get(&key).map(Instant::elapsed),

@@ -1,5 +1,8 @@
 //! Actions that apply to one user or to many at once, and their inverses for undo.
 
+mod group_membership;
+mod suspend_resume_expiry;
+
 use raft_store_core::{StoredRecord, Tx};
 use woad_http::Form;
 use woad_identity::realms::realm::Realms;

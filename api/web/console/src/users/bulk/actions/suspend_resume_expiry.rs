@@ -6,7 +6,7 @@ use woad_identity::transaction_step::{HandlerError, TransactionStep as _};
 use woad_identity::users::user::{self, User, Users};
 use woad_identity::{Caller, DomainError, RealmId, UserId};
 
-use super::action::{ActionEffect, BulkAction};
+use super::{ActionEffect, BulkAction};
 
 impl BulkAction {
     /// Applies `Suspend`, `Resume` or `SetExpiry` to one user.

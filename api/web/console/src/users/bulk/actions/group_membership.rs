@@ -6,7 +6,7 @@ use woad_identity::users::group::{add_member, remove_member};
 use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, DomainError, GroupId, RealmId, UserId};
 
-use super::action::{ActionEffect, BulkAction};
+use super::{ActionEffect, BulkAction};
 use crate::groups::undo::load_memberships;
 
 impl BulkAction {

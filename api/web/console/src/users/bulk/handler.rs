@@ -22,7 +22,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 
-use super::action::{BulkAction, BulkActionKind};
+use super::actions::{BulkAction, BulkActionKind};
 use super::apply_to_all::{apply_to_all, undo_memberships};
 use super::confirm::{self, BulkPrompt};
 use super::{ARGUMENT_FIELD, RETURN_TO_USER_FIELD, USER_IDS_FIELD};
