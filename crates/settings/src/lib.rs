@@ -15,8 +15,8 @@
 //! [`REALM_SETTINGS`] and [`CLIENT_FIELDS`], from which `woadctl` builds its options and labels.
 
 mod client;
-pub mod identity_source;
 mod realm;
+pub mod source_setting;
 
 pub use client::CLIENT_FIELDS;
 pub use realm::REALM_SETTINGS;

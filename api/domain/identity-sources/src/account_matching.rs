@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::users::user::{LinkedIdentity, Provenance, SourceLink, User, Users};
 use woad_identity::{SourceId, unchecked};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use crate::mapping::MappedUser;
 use crate::source::{LOCAL, SourceConfig};
@@ -80,7 +80,7 @@ pub(crate) fn match_account(
         return Ok(if is_other_user { Err(NoAccountReason::IdTaken) } else { Ok(AccountMatch::Managed(stored)) });
     }
     // Never match by name in a federation, where any IdP could send any name.
-    if source.is_on(identity_source::FEDERATION) {
+    if source.is_on(source_setting::FEDERATION) {
         Ok(Ok(AccountMatch::NotFound))
     } else {
         match_by_name(read, source, mapped_user)
@@ -94,7 +94,7 @@ fn match_by_name(
     source: &SourceConfig,
     mapped_user: &MappedUser,
 ) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
-    let from = source.text(identity_source::MOVE_FROM);
+    let from = source.text(source_setting::MOVE_FROM);
     let base_name = user_names::sanitise(&mapped_user.login, &source.id);
     let suffixed_name = SourceId::parse(from).ok().map(|from| user_names::add_suffix(&base_name, &from));
     for name in [base_name].into_iter().chain(suffixed_name) {

@@ -8,7 +8,7 @@ use woad_identity::access::{self, Permission};
 use woad_identity::references::ReferenceTarget;
 use woad_identity::users::identity_source::{IdentitySource, IdentitySources, ScimKeys, ScimKeysOfSource, SyncStates};
 use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, unchecked};
-use woad_settings::identity_source::{self, PRESETS, SETTINGS, SettingType, SourceSetting};
+use woad_settings::source_setting::{self, PRESETS, SETTINGS, SettingType, SourceSetting};
 use zeroize::Zeroizing;
 
 use crate::source::SourceConfig;
@@ -20,16 +20,16 @@ const MAX_SOURCES: usize = 50;
 /// The settings that determine where each secret is sent. Changing one requires the secret to be entered again;
 /// otherwise the caller could have it sent to their own server.
 const SECRET_DESTINATIONS: [(&SourceSetting, &[&SourceSetting]); 4] = [
-    (identity_source::BIND_PASSWORD, &[identity_source::SERVERS]),
+    (source_setting::BIND_PASSWORD, &[source_setting::SERVERS]),
     (
-        identity_source::CLIENT_SECRET,
-        &[identity_source::ISSUER, identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL],
+        source_setting::CLIENT_SECRET,
+        &[source_setting::ISSUER, source_setting::AUTHORIZATION_URL, source_setting::TOKEN_URL],
     ),
     (
-        identity_source::PRIVATE_KEY,
-        &[identity_source::ISSUER, identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL],
+        source_setting::PRIVATE_KEY,
+        &[source_setting::ISSUER, source_setting::AUTHORIZATION_URL, source_setting::TOKEN_URL],
     ),
-    (identity_source::ENDPOINT_PASSWORD, &[identity_source::ENDPOINT]),
+    (source_setting::ENDPOINT_PASSWORD, &[source_setting::ENDPOINT]),
 ];
 
 /// A request to create or update an identity source.
@@ -50,10 +50,10 @@ impl SourceChange {
         let is_saml = |name: &String| {
             PRESETS
                 .iter()
-                .any(|preset| preset.id.eq_ignore_ascii_case(name) && preset.kind == identity_source::SourceKind::Saml)
+                .any(|preset| preset.id.eq_ignore_ascii_case(name) && preset.kind == source_setting::SourceKind::Saml)
         };
         self.preset.as_ref().is_some_and(is_saml)
-            && self.values.get(identity_source::SAML_KEY.name).is_none_or(Option::is_none)
+            && self.values.get(source_setting::SAML_KEY.name).is_none_or(Option::is_none)
     }
 
     /// Returns whether this change creates a source for a provider in an OpenID Federation.
@@ -162,18 +162,18 @@ fn validate_change(
     let error = match &old {
         Some(old) => validate_against_stored(view, old, &new, change)?,
         // Otherwise the source's users would join an existing group that was created for another purpose.
-        None if !change.values.contains_key(identity_source::GROUP_PARENT.name) => {
+        None if !change.values.contains_key(source_setting::GROUP_PARENT.name) => {
             unchecked::group::find_by_full_name(read, realm, id.as_str())?.map(|_| {
                 InvalidSettingError::new(
-                    identity_source::GROUP_PARENT,
+                    source_setting::GROUP_PARENT,
                     format!("a group named {id} already exists: specify it here to use it, or specify another group"),
                 )
             })
         }
         None => None,
     };
-    let document = Some(new.text(identity_source::METADATA))
-        .filter(|item| !item.is_empty() && change.values.contains_key(identity_source::METADATA.name));
+    let document = Some(new.text(source_setting::METADATA))
+        .filter(|item| !item.is_empty() && change.values.contains_key(source_setting::METADATA.name));
     let error = error.or_else(|| crate::saml_sp::validate_metadata(document?, read.now().0 / 1000).err());
     let error = error.or_else(|| validate::validate_source(&new, &sources).err()).or(validate::find_missing_group(
         read,
@@ -188,9 +188,8 @@ fn from_preset(realm: &RealmId, id: &SourceId, preset: &str) -> Result<SourceCon
         .iter()
         .find(|candidate| candidate.id.eq_ignore_ascii_case(preset))
         .ok_or(SourceChangeError::UnknownPreset)?;
-    let name_setting = preset.display_name().map(|name| (identity_source::NAME, name));
-    let values =
-        preset.values.iter().copied().chain(name_setting).chain([(identity_source::GROUP_PARENT, id.as_str())]);
+    let name_setting = preset.display_name().map(|name| (source_setting::NAME, name));
+    let values = preset.values.iter().copied().chain(name_setting).chain([(source_setting::GROUP_PARENT, id.as_str())]);
     Ok(SourceConfig {
         realm: realm.clone(),
         id: id.clone(),
@@ -237,17 +236,17 @@ fn validate_against_stored(
             )));
         }
     }
-    if has_changed(identity_source::FEDERATION) {
+    if has_changed(source_setting::FEDERATION) {
         return Ok(Some(InvalidSettingError::new(
-            identity_source::FEDERATION,
+            source_setting::FEDERATION,
             "cannot be changed: create another identity source",
         )));
     }
     let would_orphan_users =
-        !old.kind.is_provider() && has_changed(identity_source::ID_FROM) && !old.list_users(view, None, 1)?.is_empty();
+        !old.kind.is_provider() && has_changed(source_setting::ID_FROM) && !old.list_users(view, None, 1)?.is_empty();
     Ok(would_orphan_users.then(|| {
         InvalidSettingError::new(
-            identity_source::ID_FROM,
+            source_setting::ID_FROM,
             "cannot be changed because the source's users are identified by it",
         )
     }))
@@ -293,12 +292,12 @@ pub fn save(
         created_ms: tx.get::<IdentitySources>(&key)?.map_or(now, |old| old.row.created_ms),
         modified_ms: now,
         checks_passwords: new.kind.checks_passwords(),
-        login_validity_ms: if new.is_on(identity_source::SCIM) {
+        login_validity_ms: if new.is_on(source_setting::SCIM) {
             0
         } else {
-            new.duration_ms(identity_source::REAUTH_INTERVAL)
+            new.duration_ms(source_setting::REAUTH_INTERVAL)
         },
-        accepts_scim: new.is_on(identity_source::SCIM) && new.is_on(identity_source::ENABLED),
+        accepts_scim: new.is_on(source_setting::SCIM) && new.is_on(source_setting::ENABLED),
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<IdentitySources>(key, row)?;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde_json::json;
 use woad_identity::Caller;
 use woad_identity::realms::realm;
-use woad_settings::identity_source::{self, PRESETS, SETTINGS, SettingType};
+use woad_settings::source_setting::{self, PRESETS, SETTINGS, SettingType};
 
 use crate::testing::{Fixture, LDAP_SETTINGS, OIDC_SETTINGS, source_id, vo};
 use crate::{SourceChangeError, SourceWarning, delete, find_source_view, list_warnings, validate};
@@ -31,7 +31,7 @@ fn each_preset_reports_missing_settings_and_requires_only_those_it_prompts_for()
         change.needs_saml_key() || change.is_joining_federation()
     };
     for preset in PRESETS.iter().filter(|preset| !needs_key(preset.id)) {
-        let fill_setting = |setting: &&'static identity_source::SourceSetting| {
+        let fill_setting = |setting: &&'static source_setting::SourceSetting| {
             let value = match (setting.name, setting.value_type) {
                 ("servers", _) => "ldaps://dc.example",
                 ("tenants", _) => "11111111-2222-3333-4444-555555555555",
@@ -58,13 +58,13 @@ fn each_preset_reports_missing_settings_and_requires_only_those_it_prompts_for()
 #[test]
 fn equivalent_values_are_normalised_to_one_form() {
     for (setting, input, normalised) in [
-        (identity_source::SERVERS, " ldaps://a ,\r\nldaps://b\t", "ldaps://a ldaps://b"),
-        (identity_source::ENABLED, "YES", "true"),
-        (identity_source::MAX_AGE, "0", "0s"),
-        (identity_source::MAX_AGE, "", "5m"),
-        (identity_source::JIT, "Create", "create"),
-        (identity_source::GROUP_MAP, "a=b\r\n\r\n c=d \r\n", "a=b\nc=d"),
-        (identity_source::BIND_PASSWORD, " pass word \r\n", " pass word "),
+        (source_setting::SERVERS, " ldaps://a ,\r\nldaps://b\t", "ldaps://a ldaps://b"),
+        (source_setting::ENABLED, "YES", "true"),
+        (source_setting::MAX_AGE, "0", "0s"),
+        (source_setting::MAX_AGE, "", "5m"),
+        (source_setting::JIT, "Create", "create"),
+        (source_setting::GROUP_MAP, "a=b\r\n\r\n c=d \r\n", "a=b\nc=d"),
+        (source_setting::BIND_PASSWORD, " pass word \r\n", " pass word "),
     ] {
         assert_eq!(validate::normalise_value(setting, input).unwrap().as_str(), normalised);
     }

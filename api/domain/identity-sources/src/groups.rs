@@ -15,7 +15,7 @@ use woad_identity::unchecked::references::resolve_group;
 use woad_identity::users::group::{self, GroupByName, NewGroup, ROOT};
 use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, GroupId, RealmId, RecordKey, UserId};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use crate::source::SourceConfig;
 
@@ -65,7 +65,7 @@ pub(crate) fn list_retained(
     }
     let mut retained = Vec::new();
     if has_unresolved {
-        let mappings = source.text(identity_source::GROUP_MAP).lines().filter_map(parse_group_mapping);
+        let mappings = source.text(source_setting::GROUP_MAP).lines().filter_map(parse_group_mapping);
         let mapped: Vec<_> =
             mappings.map(|(_, local_name)| resolve_group(view, realm, local_name)).collect::<Result<_, _>>()?;
         for id in source_groups.iter().filter_map(|id| id.as_slice().try_into().ok()).map(GroupId) {
@@ -99,7 +99,7 @@ pub fn find_or_create(
                 .ok_or_else(|| format!("group_map refers to the group {name}, which does not exist")));
         }
     };
-    let parent = source.text(identity_source::GROUP_PARENT);
+    let parent = source.text(source_setting::GROUP_PARENT);
     let bound = GroupId::parse(parent).map_or(Ok(None), |id| lookup::full_name(tx, &source.realm, id))?;
     let parents =
         bound.as_deref().unwrap_or(parent).split('/').filter(|leaf| !leaf.is_empty()).map(|leaf| (leaf, false));
@@ -161,7 +161,7 @@ pub(crate) fn join_defaults(
         let _ =
             group::add_member(tx, &source.realm, user, organisation.group_id(), None, Provenance::Provisioning, actor)?;
     }
-    for name in source.text(identity_source::DEFAULT_GROUPS).lines() {
+    for name in source.text(source_setting::DEFAULT_GROUPS).lines() {
         if let Some(group) = resolve_group(tx, &source.realm, name)? {
             let _ = group::add_member(tx, &source.realm, user, group, None, Provenance::Provisioning, actor)?;
         }

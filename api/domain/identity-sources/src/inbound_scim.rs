@@ -13,7 +13,7 @@ use woad_identity::users::user::{
     self, CreateUserError, NewUser, Provenance, SourceLink, UpdateUserError, User, UserPatch, Users, changed_fields,
 };
 use woad_identity::{Caller, ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey, TxResult, UserId};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use crate::source::SourceConfig;
 use crate::{groups, lint, user_names};
@@ -212,7 +212,7 @@ impl ScimSource {
     /// # Errors
     /// When the name looks like personal data.
     pub fn validate_group_name(&self, patch: &GroupPatch) -> Result<(), InvalidGroupError> {
-        let is_personal = self.source.is_on(identity_source::STRICT_NAMES)
+        let is_personal = self.source.is_on(source_setting::STRICT_NAMES)
             && patch.name.as_deref().and_then(lint::detect_personal_data).is_some();
         if is_personal {
             Err(InvalidGroupError { field: "displayName", reason: "looks like personal data" })

@@ -49,5 +49,5 @@ pub use source_view::{ScimKeyView, SourceView, find_source_view, list_source_vie
 pub use upsert::{AccountChange, UpsertOutcome, UpsertRequest, record_sign_in, suspend_user, upsert_user};
 pub use validate::InvalidSettingError;
 pub use warnings::{SourceWarning, list_warnings};
-pub use woad_settings::identity_source as setting;
-pub use woad_settings::identity_source::SourceKind;
+pub use woad_settings::source_setting;
+pub use woad_settings::source_setting::SourceKind;

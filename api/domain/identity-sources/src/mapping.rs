@@ -7,7 +7,7 @@ use woad_identity::references::parse_group_mapping;
 use woad_identity::text::to_single_line;
 use woad_identity::users::group::GroupName;
 use woad_identity::users::user::{Attribute, SourceLink, UserPatch, limits};
-use woad_settings::identity_source::{self, SourceKind, SourceSetting};
+use woad_settings::source_setting::{self, SourceKind, SourceSetting};
 
 use crate::admission_rule::{self, AdmissionRule};
 use crate::attribute_endpoint::EndpointResponse;
@@ -146,12 +146,11 @@ fn parse_attribute_mapping(
     name: &str,
     rest: &str,
 ) -> Result<AttributeMapping, InvalidSettingError> {
-    let invalid_setting = |reason: String| InvalidSettingError::new(identity_source::ATTRIBUTES, reason);
+    let invalid_setting = |reason: String| InvalidSettingError::new(source_setting::ATTRIBUTES, reason);
     if !is_valid_attribute(&Attribute { name: name.to_owned(), ..Attribute::default() }) {
         return Err(invalid_setting(format!("{name} is not a letter followed by letters, digits, -, _ or .")));
     }
-    if let Some(description) = lint::detect_personal_data(name).filter(|_| source.is_on(identity_source::STRICT_NAMES))
-    {
+    if let Some(description) = lint::detect_personal_data(name).filter(|_| source.is_on(source_setting::STRICT_NAMES)) {
         return Err(invalid_setting(format!("{name} looks like {description}")));
     }
     let mut parts = rest.split('|').map(str::trim);
@@ -186,7 +185,7 @@ impl UserMapping {
             let field_names = MappableField::ALL.map(MappableField::name).join(", ");
             let invalid_setting = || {
                 InvalidSettingError::new(
-                    identity_source::PROFILE,
+                    source_setting::PROFILE,
                     format!("expected one of {field_names}, but found {name}"),
                 )
             };
@@ -196,28 +195,28 @@ impl UserMapping {
             ))
         };
         let mut group_map: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for line in source.text(identity_source::GROUP_MAP).lines() {
+        for line in source.text(source_setting::GROUP_MAP).lines() {
             let invalid_setting = || {
-                InvalidSettingError::new(identity_source::GROUP_MAP, format!("expected THEIRS=OURS, but found {line}"))
+                InvalidSettingError::new(source_setting::GROUP_MAP, format!("expected THEIRS=OURS, but found {line}"))
             };
             let (source_name, local_name) = parse_group_mapping(line).ok_or_else(invalid_setting)?;
             group_map.entry(source_name.to_owned()).or_default().push(local_name.to_owned());
         }
-        let attributes = parse_pairs(source, identity_source::ATTRIBUTES)?
+        let attributes = parse_pairs(source, source_setting::ATTRIBUTES)?
             .into_iter()
             .map(|(name, rest)| parse_attribute_mapping(source, name, rest));
         Ok(Self {
-            profile: parse_pairs(source, identity_source::PROFILE)?
+            profile: parse_pairs(source, source_setting::PROFILE)?
                 .into_iter()
                 .map(parse_field)
                 .collect::<Result<_, _>>()?,
             attributes: attributes.collect::<Result<_, _>>()?,
-            rule: optional_setting(identity_source::REQUIRE)
+            rule: optional_setting(source_setting::REQUIRE)
                 .map(AdmissionRule::parse)
                 .transpose()
-                .map_err(|reason| InvalidSettingError::new(identity_source::REQUIRE, reason))?,
-            include: compile_pattern(identity_source::GROUPS_INCLUDE)?,
-            exclude: compile_pattern(identity_source::GROUPS_EXCLUDE)?,
+                .map_err(|reason| InvalidSettingError::new(source_setting::REQUIRE, reason))?,
+            include: compile_pattern(source_setting::GROUPS_INCLUDE)?,
+            exclude: compile_pattern(source_setting::GROUPS_EXCLUDE)?,
             group_map,
             source: source.clone(),
         })
@@ -233,11 +232,11 @@ impl UserMapping {
     #[must_use]
     pub fn referenced_names(&self) -> BTreeSet<&str> {
         let name_settings = [
-            identity_source::ID_FROM,
-            identity_source::USER_NAME_FROM,
-            identity_source::GROUPS_FROM,
-            identity_source::ASSURANCE_FROM,
-            identity_source::LOGIN_ATTRIBUTES,
+            source_setting::ID_FROM,
+            source_setting::USER_NAME_FROM,
+            source_setting::GROUPS_FROM,
+            source_setting::ASSURANCE_FROM,
+            source_setting::LOGIN_ATTRIBUTES,
         ];
         let mut names: BTreeSet<&str> =
             name_settings.into_iter().flat_map(|setting| self.source.items(setting)).collect();
@@ -250,7 +249,7 @@ impl UserMapping {
     /// Returns whether the groups claim is expected but absent.
     #[must_use]
     pub fn is_groups_claim_missing(&self, source_attributes: &SourceAttributes) -> bool {
-        let claim = self.source.text(identity_source::GROUPS_FROM);
+        let claim = self.source.text(source_setting::GROUPS_FROM);
         self.is_authoritative()
             && !claim.is_empty()
             && source_attributes.groups.is_none()
@@ -260,7 +259,7 @@ impl UserMapping {
     /// Returns whether groups and attributes come from the source's own claims, not from SCIM or an endpoint.
     #[must_use]
     pub fn is_authoritative(&self) -> bool {
-        !self.source.is_on(identity_source::SCIM) && !self.source.has_endpoint()
+        !self.source.is_on(source_setting::SCIM) && !self.source.has_endpoint()
     }
 
     /// Maps a source's attributes to a user. A user who does not satisfy the admission rule is inactive.
@@ -270,35 +269,35 @@ impl UserMapping {
     pub fn map_user(&self, source_attributes: &SourceAttributes) -> Result<MappedUser, MappingError> {
         let source = &self.source;
         let claims = &source_attributes.claims;
-        let id_from = source.text(identity_source::ID_FROM);
+        let id_from = source.text(source_setting::ID_FROM);
         let id = source_attributes
             .id
             .as_deref()
             .or_else(|| claims.first(id_from))
-            .or_else(|| source.items(identity_source::ID_FROM).find_map(|name| claims.first(name)));
+            .or_else(|| source.items(source_setting::ID_FROM).find_map(|name| claims.first(name)));
         let id = id.filter(|id| woad_identity::text::validate(id, 1, limits::TEXT).is_ok());
         let external_id = id.ok_or_else(|| MappingError::MissingId(id_from.to_owned()))?.to_owned();
         let login =
-            source.items(identity_source::USER_NAME_FROM).find_map(|name| claims.first(name)).unwrap_or(&external_id);
+            source.items(source_setting::USER_NAME_FROM).find_map(|name| claims.first(name)).unwrap_or(&external_id);
         let mut user = MappedUser {
             login: to_single_line(login, limits::TEXT),
             external_id,
             active: !source_attributes.disabled && self.rule.as_ref().is_none_or(|rule| rule.evaluate(claims)),
             ..MappedUser::default()
         };
-        if !source.is_on(identity_source::SCIM) {
+        if !source.is_on(source_setting::SCIM) {
             let is_verified =
                 claims.first("email_verified").map(|source_attributes| source_attributes.eq_ignore_ascii_case("true"));
-            let is_verified = is_verified.unwrap_or_else(|| source.is_on(identity_source::TRUST_ADDRESSES));
+            let is_verified = is_verified.unwrap_or_else(|| source.is_on(source_setting::TRUST_ADDRESSES));
             user.profile = Some(MappedProfile::from_claims(&self.profile, claims, is_verified, &mut user.notes));
-            user.assurance = map_assurance(source.text(identity_source::ASSURANCE_FROM), claims, &mut user.notes);
+            user.assurance = map_assurance(source.text(source_setting::ASSURANCE_FROM), claims, &mut user.notes);
         }
         if !self.is_authoritative() {
             return Ok(user);
         }
         let map_attribute = |mapping: &AttributeMapping| (mapping.name.clone(), mapping.values(claims));
         user.attributes = Some(build_attributes(self.attributes.iter().map(map_attribute), &mut user.notes));
-        let claim = source.text(identity_source::GROUPS_FROM);
+        let claim = source.text(source_setting::GROUPS_FROM);
         let names = match (&source_attributes.groups, claims.get_all(claim)) {
             (Some(searched), _) => Some(searched.as_slice()),
             (None, _) if claim.is_empty() => Some(&[][..]),
@@ -310,7 +309,7 @@ impl UserMapping {
             {
                 return Err(MappingError::GroupOverage(claim.to_owned()));
             }
-            (None, None) => (source.text(identity_source::GROUPS_ABSENT) != "keep").then_some(&[][..]),
+            (None, None) => (source.text(source_setting::GROUPS_ABSENT) != "keep").then_some(&[][..]),
         };
         user.groups = names.map(|names| self.map_groups(names, &mut user.notes));
         Ok(user)
@@ -343,7 +342,7 @@ impl UserMapping {
             return Vec::new();
         }
         if let Some(description) =
-            lint::detect_personal_data(name).filter(|_| self.source.is_on(identity_source::STRICT_NAMES))
+            lint::detect_personal_data(name).filter(|_| self.source.is_on(source_setting::STRICT_NAMES))
         {
             notes.push(format!("a group was skipped because its name looks like {description}"));
             return Vec::new();

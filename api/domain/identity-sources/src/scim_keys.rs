@@ -80,7 +80,7 @@ pub fn add(
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let error = match SourceConfig::load(tx, realm, id)? {
         None => Some(ScimKeyError::SourceNotFound),
-        Some(source) if !source.is_on(woad_settings::identity_source::SCIM) => Some(ScimKeyError::ScimDisabled),
+        Some(source) if !source.is_on(woad_settings::source_setting::SCIM) => Some(ScimKeyError::ScimDisabled),
         Some(source) => (list(tx, &source)?.len() >= MAX_KEYS).then_some(ScimKeyError::TooManyKeys),
     };
     if let Some(error) = error {

@@ -8,7 +8,7 @@ use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord, Vie
 use woad_identity::users::identity_source::IdentitySources;
 use woad_identity::users::user::Users;
 use woad_identity::{Caller, RealmId, RecordKey as _, SourceId, UserId, unchecked};
-use woad_settings::identity_source::{self, SourceKind, SourceSetting};
+use woad_settings::source_setting::{self, SourceKind, SourceSetting};
 use zeroize::Zeroizing;
 
 /// The value that stands for the realm itself where an identity source ID is expected.
@@ -84,7 +84,7 @@ impl SourceConfig {
     pub fn list_providers(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
         Ok(Self::list(read, realm)?
             .into_iter()
-            .filter(|source| source.kind.is_provider() && source.is_on(identity_source::ENABLED))
+            .filter(|source| source.kind.is_provider() && source.is_on(source_setting::ENABLED))
             .collect())
     }
 
@@ -169,20 +169,20 @@ impl SourceConfig {
     /// Returns the display name, which defaults to the ID.
     #[must_use]
     pub fn display_name(&self) -> &str {
-        Some(self.text(identity_source::NAME)).filter(|name| !name.is_empty()).unwrap_or(self.id.as_str())
+        Some(self.text(source_setting::NAME)).filter(|name| !name.is_empty()).unwrap_or(self.id.as_str())
     }
 
     /// Returns whether an HTTP endpoint controls the groups and attributes of the source's users.
     #[must_use]
     pub fn has_endpoint(&self) -> bool {
-        !self.text(identity_source::ENDPOINT).is_empty()
+        !self.text(source_setting::ENDPOINT).is_empty()
     }
 
     /// Returns whether the leader periodically reads the source: a directory, or SAML metadata from a URL.
     #[must_use]
     pub fn is_synchronised(&self) -> bool {
         self.kind == SourceKind::Ldap
-            || [identity_source::METADATA_URLS, identity_source::MDQ_URL]
+            || [source_setting::METADATA_URLS, source_setting::MDQ_URL]
                 .iter()
                 .any(|setting| !self.text(setting).is_empty())
     }

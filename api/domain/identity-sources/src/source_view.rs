@@ -10,7 +10,7 @@ use woad_identity::realms::realm::Realms;
 use woad_identity::tokens::discovery;
 use woad_identity::users::identity_source::{IdentitySources, SyncState};
 use woad_identity::{Caller, SourceId};
-use woad_settings::identity_source::{self, SETTINGS, SettingType, SourceKind};
+use woad_settings::source_setting::{self, SETTINGS, SettingType, SourceKind};
 
 use crate::source::SourceConfig;
 use crate::warnings::{SourceWarning, list_warnings};
@@ -84,12 +84,12 @@ fn build_view(
         id: source.id.to_string(),
         name: source.display_name().to_owned(),
         kind: source.kind.name(),
-        enabled: source.is_on(identity_source::ENABLED),
+        enabled: source.is_on(source_setting::ENABLED),
         settings: settings.map(|setting| (setting.name, source.text(setting).to_owned())).collect(),
         secrets: stored.row.secrets.keys().cloned().collect(),
         redirect_uri: source.kind.is_provider().then(|| oidc_upstream::redirect_uri(&realm.row, &source)),
         metadata_url: (source.kind == SourceKind::Saml).then(|| saml_sp::metadata_url(&realm.row, &source)),
-        scim_url: source.is_on(identity_source::SCIM).then(scim_url),
+        scim_url: source.is_on(source_setting::SCIM).then(scim_url),
         keys: keys.collect(),
         sync: source.is_synchronised().then(|| sync_runs::load_state(read, &source)).transpose()?,
         warnings: list_warnings(read, &source)?,

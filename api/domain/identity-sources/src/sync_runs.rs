@@ -5,7 +5,7 @@ use serde_json::json;
 use woad_identity::access::{self, Permission};
 use woad_identity::users::identity_source::{SyncReport, SyncState, SyncStates};
 use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, text, unchecked};
-use woad_settings::identity_source::{self, SourceKind};
+use woad_settings::source_setting::{self, SourceKind};
 
 use crate::source::SourceConfig;
 
@@ -39,7 +39,7 @@ impl SyncPlan {
 
     /// Returns the pending run that an administrator has requested, if any.
     pub(crate) fn requested(source: &SourceConfig, state: &SyncState) -> Option<Self> {
-        let dry_run = state.dry_run_requested || !source.is_on(identity_source::ENABLED);
+        let dry_run = state.dry_run_requested || !source.is_on(source_setting::ENABLED);
         (state.requested_runs > state.completed_runs).then(|| Self {
             dry_run,
             approved_suspensions: state.approved_suspensions,
@@ -85,9 +85,9 @@ pub fn find_due(read: &impl Read, source: &SourceConfig) -> Result<Option<SyncPl
         return Ok(Some(requested));
     }
     let plan = SyncPlan::scheduled(&state);
-    let full = source.duration_ms(identity_source::SYNC_EVERY);
-    let changes = source.duration_ms(identity_source::CHANGES_EVERY);
-    if !source.is_on(identity_source::ENABLED) || full == 0 {
+    let full = source.duration_ms(source_setting::SYNC_EVERY);
+    let changes = source.duration_ms(source_setting::CHANGES_EVERY);
+    if !source.is_on(source_setting::ENABLED) || full == 0 {
         return Ok(None);
     }
     let failed = state.last_report.as_ref().filter(|last| !last.error.is_empty());
@@ -99,7 +99,7 @@ pub fn find_due(read: &impl Read, source: &SourceConfig) -> Result<Option<SyncPl
         Some(plan)
     } else {
         let is_due = changes != 0
-            && !source.text(identity_source::CHANGED_ATTRIBUTE).is_empty()
+            && !source.text(source_setting::CHANGED_ATTRIBUTE).is_empty()
             && state.succeeded_ms + changes <= now;
         is_due.then(|| SyncPlan {
             changed_since: Some((state.succeeded_ms.saturating_sub(CLOCK_SKEW_MS), state.server)),
@@ -149,7 +149,7 @@ pub fn request_sync(
     let source = match SourceConfig::load(tx, realm, id)? {
         None => Err(SyncRequestError::SourceNotFound),
         Some(source) if !source.is_synchronised() => Err(SyncRequestError::NothingToSync),
-        Some(source) if !dry_run && !source.is_on(identity_source::ENABLED) => Err(SyncRequestError::Disabled),
+        Some(source) if !dry_run && !source.is_on(source_setting::ENABLED) => Err(SyncRequestError::Disabled),
         Some(source) => Ok(source),
     };
     let state = match source {

@@ -8,7 +8,7 @@ use woad_identity::users::user::{
     self, CreateUserError, Email, LinkedIdentity, NewUser, Provenance, SourceLink, User, UserPatch, UserStatus, Users,
 };
 use woad_identity::{Caller, RecordKey as _, UserId};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use crate::account_matching::{AccountMatch, NoAccountReason, match_account};
 use crate::groups::{self, ResolvedGroup};
@@ -155,7 +155,7 @@ fn create_user(
     }
     let email = update.user.verified_email();
     let is_taken = email.map(|email| is_email_taken(tx, realm, source, email, id)).transpose()? == Some(true);
-    if is_taken && source.text(identity_source::EQUAL_ADDRESSES) == "refuse" {
+    if is_taken && source.text(source_setting::EQUAL_ADDRESSES) == "refuse" {
         return Ok(Err(NoAccountReason::EmailTaken));
     }
     let Some(name) = user_names::find_available(tx, source, &update.user.login, None)? else {
@@ -198,7 +198,7 @@ fn is_email_taken(
     email: &str,
     user_id: UserId,
 ) -> Result<bool, AbortError> {
-    let can_share = source.text(identity_source::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
+    let can_share = source.text(source_setting::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
     let mut holders = if can_share { Vec::new() } else { domain_user::find_by_email(tx, &realm.key, email)? };
     holders.extend(domain_user::find_by_name(tx, &realm.key, email)?);
     Ok(holders.iter().any(|holder| holder.id() != user_id))
@@ -279,7 +279,7 @@ fn sync_user(
 ) -> Result<(bool, bool), AbortError> {
     let id = user.id();
     let mapped = update.user;
-    if source.is_on(identity_source::SCIM) {
+    if source.is_on(source_setting::SCIM) {
         return Ok((false, false));
     }
     let mut managed = user.row.managed.as_deref().cloned().unwrap_or_default();
@@ -376,7 +376,7 @@ pub fn record_sign_in(
     let now = tx.now().0;
     // Skip the write until a hundredth of the validity period has passed.
     let validity_setting =
-        if source.kind.is_provider() { identity_source::REAUTH_INTERVAL } else { identity_source::KEEP_FOR };
+        if source.kind.is_provider() { source_setting::REAUTH_INTERVAL } else { source_setting::KEEP_FOR };
     let is_due = |managed: &&SourceLink| {
         source.duration_ms(validity_setting) != 0
             && managed.authenticated_ms + source.duration_ms(validity_setting) / 100 <= now

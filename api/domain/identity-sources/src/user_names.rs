@@ -4,7 +4,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, Read};
 use woad_identity::users::user::UserName;
 use woad_identity::{RecordKey as _, SourceId, UserId, unchecked};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use crate::source::SourceConfig;
 
@@ -37,7 +37,7 @@ pub(crate) fn find_available(
 ) -> Result<Option<String>, AbortError> {
     let base_name = sanitise(login, &source.id);
     let suffixed_name =
-        (source.text(identity_source::EQUAL_NAMES) == "suffix").then(|| add_suffix(&base_name, &source.id));
+        (source.text(source_setting::EQUAL_NAMES) == "suffix").then(|| add_suffix(&base_name, &source.id));
     for name in [base_name].into_iter().chain(suffixed_name) {
         let mut holders =
             if name.contains('@') { unchecked::user::find_by_email(read, &source.realm, &name)? } else { Vec::new() };

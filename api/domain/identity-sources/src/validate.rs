@@ -9,7 +9,7 @@ use woad_identity::protocols::openid_federation::{TRUST_ANCHORS_FORMAT, TrustAnc
 use woad_identity::references::parse_group_mapping;
 use woad_identity::users::group::GroupName;
 use woad_identity::{SourceId, text, unchecked};
-use woad_settings::identity_source::{self, SettingType, SourceKind, SourceSetting};
+use woad_settings::source_setting::{self, SettingType, SourceKind, SourceSetting};
 use x509_parser::pem::Pem;
 use zeroize::Zeroizing;
 
@@ -133,45 +133,45 @@ pub(crate) fn validate_source(source: &SourceConfig, sources: &[SourceConfig]) -
         SourceKind::Ldap => validate_ldap(source)?,
         SourceKind::Oidc | SourceKind::OAuth2 => validate_provider(source, &other_sources().collect::<Vec<_>>())?,
         SourceKind::Saml => crate::saml_sp::validate_settings(source)?,
-        SourceKind::Endpoint => require_settings(source, &[identity_source::ENDPOINT])?,
+        SourceKind::Endpoint => require_settings(source, &[source_setting::ENDPOINT])?,
         SourceKind::Scim => {}
     }
-    if source.has_setting(identity_source::ID_FROM) {
-        require_settings(source, &[identity_source::ID_FROM, identity_source::USER_NAME_FROM])?;
+    if source.has_setting(source_setting::ID_FROM) {
+        require_settings(source, &[source_setting::ID_FROM, source_setting::USER_NAME_FROM])?;
     }
-    if source.is_on(identity_source::SCIM) && source.has_endpoint() {
+    if source.is_on(source_setting::SCIM) && source.has_endpoint() {
         return Err(InvalidSettingError::new(
-            identity_source::ENDPOINT,
+            source_setting::ENDPOINT,
             "cannot be combined with scim: both would control groups and attributes",
         ));
     }
-    let parent = source.text(identity_source::GROUP_PARENT);
+    let parent = source.text(source_setting::GROUP_PARENT);
     if let Some(invalid) =
         parent.split('/').filter(|_| !parent.is_empty()).find_map(|leaf| GroupName::parse(leaf).err())
     {
         return Err(InvalidSettingError::new(
-            identity_source::GROUP_PARENT,
+            source_setting::GROUP_PARENT,
             format!("must be a group's full name; one of its parts {}", invalid.reason),
         ));
     }
-    if source.text(identity_source::DEFAULT_GROUPS).lines().count() > MAX_DEFAULT_GROUPS {
+    if source.text(source_setting::DEFAULT_GROUPS).lines().count() > MAX_DEFAULT_GROUPS {
         return Err(InvalidSettingError::new(
-            identity_source::DEFAULT_GROUPS,
+            source_setting::DEFAULT_GROUPS,
             format!("must list at most {MAX_DEFAULT_GROUPS} groups"),
         ));
     }
-    let from = source.text(identity_source::MOVE_FROM);
+    let from = source.text(source_setting::MOVE_FROM);
     if !["", LOCAL].contains(&from) && (from == source.id.as_str() || SourceId::parse(from).is_err()) {
         return Err(InvalidSettingError::new(
-            identity_source::MOVE_FROM,
+            source_setting::MOVE_FROM,
             "must be the id of another identity source, or local",
         ));
     }
     if other_sources()
-        .any(|other| other.id.as_str() == from && other.text(identity_source::MOVE_FROM) == source.id.as_str())
+        .any(|other| other.id.as_str() == from && other.text(source_setting::MOVE_FROM) == source.id.as_str())
     {
         return Err(InvalidSettingError::new(
-            identity_source::MOVE_FROM,
+            source_setting::MOVE_FROM,
             format!("{from} already moves users from this identity source"),
         ));
     }
@@ -187,29 +187,29 @@ fn validate_ldap(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     require_settings(
         source,
         &[
-            identity_source::SERVERS,
-            identity_source::BASE,
-            identity_source::FILTER,
-            identity_source::LOGIN_ATTRIBUTES,
-            identity_source::GROUP_MEMBER,
-            identity_source::GROUP_NAME,
+            source_setting::SERVERS,
+            source_setting::BASE,
+            source_setting::FILTER,
+            source_setting::LOGIN_ATTRIBUTES,
+            source_setting::GROUP_MEMBER,
+            source_setting::GROUP_NAME,
         ],
     )?;
     let is_server = |url: Url| {
         let is_bare = url.username().is_empty() && url.path().len() <= 1 && url.query().is_none();
         matches!(url.scheme(), "ldap" | "ldaps") && url.has_host() && is_bare
     };
-    if !source.items(identity_source::SERVERS).all(|server| Url::parse(server).is_ok_and(is_server)) {
+    if !source.items(source_setting::SERVERS).all(|server| Url::parse(server).is_ok_and(is_server)) {
         return Err(InvalidSettingError::new(
-            identity_source::SERVERS,
+            source_setting::SERVERS,
             "must be URLs such as ldaps://dc1.example.org, without a path",
         ));
     }
     // Servers treat a bind with a DN and no password as anonymous and accept it (RFC 4513 §5.1.2).
-    if !source.text(identity_source::BIND_DN).is_empty() {
-        require_settings(source, &[identity_source::BIND_PASSWORD])?;
+    if !source.text(source_setting::BIND_DN).is_empty() {
+        require_settings(source, &[source_setting::BIND_PASSWORD])?;
     }
-    for setting in [identity_source::FILTER, identity_source::GROUP_FILTER] {
+    for setting in [source_setting::FILTER, source_setting::GROUP_FILTER] {
         if !source.text(setting).is_empty() && !is_single_filter(source.text(setting)) {
             return Err(InvalidSettingError::new(
                 setting,
@@ -219,11 +219,11 @@ fn validate_ldap(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     }
     let is_attribute = |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-.".contains(&byte));
     for setting in [
-        identity_source::LOGIN_ATTRIBUTES,
-        identity_source::ID_FROM,
-        identity_source::GROUP_MEMBER,
-        identity_source::GROUP_NAME,
-        identity_source::CHANGED_ATTRIBUTE,
+        source_setting::LOGIN_ATTRIBUTES,
+        source_setting::ID_FROM,
+        source_setting::GROUP_MEMBER,
+        source_setting::GROUP_NAME,
+        source_setting::CHANGED_ATTRIBUTE,
     ] {
         let has_multiple = setting.value_type == SettingType::Text && source.items(setting).count() > 1;
         if has_multiple || !source.items(setting).all(is_attribute) {
@@ -247,84 +247,80 @@ fn is_single_filter(filter: &str) -> bool {
 }
 
 fn validate_federation(source: &SourceConfig) -> Result<(), InvalidSettingError> {
-    require_settings(source, &[identity_source::TRUST_ANCHORS])?;
-    if TrustAnchor::parse_all(source.text(identity_source::TRUST_ANCHORS)).is_none() {
-        Err(InvalidSettingError::new(identity_source::TRUST_ANCHORS, TRUST_ANCHORS_FORMAT))
+    require_settings(source, &[source_setting::TRUST_ANCHORS])?;
+    if TrustAnchor::parse_all(source.text(source_setting::TRUST_ANCHORS)).is_none() {
+        Err(InvalidSettingError::new(source_setting::TRUST_ANCHORS, TRUST_ANCHORS_FORMAT))
     } else if entity_configuration::parse_client_key(source).is_none() {
-        Err(InvalidSettingError::new(
-            identity_source::PRIVATE_KEY,
-            "must be a P-256 private key in PEM format (PKCS 8)",
-        ))
-    } else if source.text(identity_source::AUTHORIZATION_URL).is_empty() {
+        Err(InvalidSettingError::new(source_setting::PRIVATE_KEY, "must be a P-256 private key in PEM format (PKCS 8)"))
+    } else if source.text(source_setting::AUTHORIZATION_URL).is_empty() {
         Ok(())
     } else {
         Err(InvalidSettingError::new(
-            identity_source::AUTHORIZATION_URL,
+            source_setting::AUTHORIZATION_URL,
             "must be empty: the endpoints come from the provider's trust chain",
         ))
     }
 }
 
 fn validate_provider(source: &SourceConfig, others: &[&SourceConfig]) -> Result<(), InvalidSettingError> {
-    require_settings(source, &[identity_source::ISSUER, identity_source::CLIENT_ID])?;
-    match source.text(identity_source::CLIENT_AUTH) {
-        "basic" | "post" => require_settings(source, &[identity_source::CLIENT_SECRET])?,
+    require_settings(source, &[source_setting::ISSUER, source_setting::CLIENT_ID])?;
+    match source.text(source_setting::CLIENT_AUTH) {
+        "basic" | "post" => require_settings(source, &[source_setting::CLIENT_SECRET])?,
         _ if source.kind == SourceKind::OAuth2 => {
-            return Err(InvalidSettingError::new(identity_source::CLIENT_AUTH, "must be basic or post"));
+            return Err(InvalidSettingError::new(source_setting::CLIENT_AUTH, "must be basic or post"));
         }
-        "apple" => require_settings(
-            source,
-            &[identity_source::TEAM_ID, identity_source::KEY_ID, identity_source::PRIVATE_KEY],
-        )?,
+        "apple" => {
+            require_settings(source, &[source_setting::TEAM_ID, source_setting::KEY_ID, source_setting::PRIVATE_KEY])?
+        }
         "federation" => validate_federation(source)?,
-        _ => require_settings(source, &[identity_source::PRIVATE_KEY])?,
+        _ => require_settings(source, &[source_setting::PRIVATE_KEY])?,
     }
     if source.kind == SourceKind::OAuth2 {
         require_settings(
             source,
-            &[identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL, identity_source::USERINFO_URL],
+            &[source_setting::AUTHORIZATION_URL, source_setting::TOKEN_URL, source_setting::USERINFO_URL],
         )?;
     } else {
-        if !source.text(identity_source::AUTHORIZATION_URL).is_empty() {
-            require_settings(source, &[identity_source::TOKEN_URL, identity_source::KEYS_URL])?;
+        if !source.text(source_setting::AUTHORIZATION_URL).is_empty() {
+            require_settings(source, &[source_setting::TOKEN_URL, source_setting::KEYS_URL])?;
         }
-        if !source.items(identity_source::SCOPES).any(|scope| scope == "openid") {
-            return Err(InvalidSettingError::new(identity_source::SCOPES, "must include openid"));
+        if !source.items(source_setting::SCOPES).any(|scope| scope == "openid") {
+            return Err(InvalidSettingError::new(source_setting::SCOPES, "must include openid"));
         }
-        require_settings(source, &[identity_source::ALGORITHMS])?;
+        require_settings(source, &[source_setting::ALGORITHMS])?;
         let is_public =
             |name| AssertionAlg::from_name(name).is_some_and(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
-        if !source.items(identity_source::ALGORITHMS).all(is_public) {
+        if !source.items(source_setting::ALGORITHMS).all(is_public) {
             return Err(InvalidSettingError::new(
-                identity_source::ALGORITHMS,
+                source_setting::ALGORITHMS,
                 "must be algorithms that use public keys, such as RS256, PS256, ES256 or EdDSA",
             ));
         }
     }
     let is_tenant =
         |tenant: &str| tenant.len() == 36 && tenant.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
-    if source.text(identity_source::ISSUER).contains(TENANT_PLACEHOLDER) {
-        require_settings(source, &[identity_source::TENANTS])?;
-        if !source.items(identity_source::TENANTS).all(is_tenant) {
+    if source.text(source_setting::ISSUER).contains(TENANT_PLACEHOLDER) {
+        require_settings(source, &[source_setting::TENANTS])?;
+        if !source.items(source_setting::TENANTS).all(is_tenant) {
             return Err(InvalidSettingError::new(
-                identity_source::TENANTS,
+                source_setting::TENANTS,
                 "must be tenant ids (GUIDs), not tenant names",
             ));
         }
-    } else if !source.text(identity_source::TENANTS).is_empty() {
+    } else if !source.text(source_setting::TENANTS).is_empty() {
         return Err(InvalidSettingError::new(
-            identity_source::TENANTS,
+            source_setting::TENANTS,
             format!("requires an issuer that contains {TENANT_PLACEHOLDER}"),
         ));
     }
     // Two providers that share a callback URL and omit `iss` could impersonate each other (RFC 9207).
-    let omits_iss = |candidate: &SourceConfig| candidate.text(identity_source::CALLBACK) == "indigo-without-iss";
+    let omits_iss = |candidate: &SourceConfig| candidate.text(source_setting::CALLBACK) == "indigo-without-iss";
     if let Some(other) = others.iter().find(|other| omits_iss(other) && omits_iss(source)) {
         let reason = format!(
             "{} already uses this callback without iss: register this source's own redirect URI instead",
             other.id
         );
-        return Err(InvalidSettingError::new(identity_source::CALLBACK, reason));
+        return Err(InvalidSettingError::new(source_setting::CALLBACK, reason));
     }
     Ok(())
 }
@@ -335,10 +331,10 @@ pub(crate) fn find_missing_group(
     source: &SourceConfig,
     old: Option<&SourceConfig>,
 ) -> Result<Option<InvalidSettingError>, AbortError> {
-    for setting in [identity_source::DEFAULT_GROUPS, identity_source::GROUP_MAP] {
+    for setting in [source_setting::DEFAULT_GROUPS, source_setting::GROUP_MAP] {
         let is_new = |line: &&str| old.is_none_or(|old| !old.text(setting).lines().any(|candidate| candidate == *line));
         for line in source.text(setting).lines().filter(is_new) {
-            let name = if setting == identity_source::GROUP_MAP {
+            let name = if setting == source_setting::GROUP_MAP {
                 parse_group_mapping(line).map_or(line, |mapping| mapping.1)
             } else {
                 line

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::users::identity_source::MetadataFeed;
-use woad_settings::identity_source::{self, SourceKind};
+use woad_settings::source_setting::{self, SourceKind};
 
 use crate::saml_sp::idps;
 use crate::source::SourceConfig;
@@ -53,7 +53,7 @@ pub enum SourceWarning {
 /// # Errors
 /// When storage fails.
 pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<SourceWarning>, AbortError> {
-    if !source.is_on(identity_source::ENABLED) {
+    if !source.is_on(source_setting::ENABLED) {
         return Ok(Vec::new());
     }
     let state = sync_runs::load_state(read, source)?;
@@ -61,7 +61,7 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
     let expires_soon = |ends_ms: &u64| *ends_ms != 0 && *ends_ms <= read.now().0 + EXPIRY_WARNING_MS;
     let pinned = idps::parse_pinned(source).and_then(|idp| woad_saml::certificate::latest_expiry(&idp.certificates));
     let certificates = [
-        latest_certificate_expiry(source.text(identity_source::CERTIFICATE)),
+        latest_certificate_expiry(source.text(source_setting::CERTIFICATE)),
         pinned.map(|expiry| expiry * 1000),
         Some(state.certificate_ends_ms),
     ];
@@ -70,15 +70,15 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
         |feed: &MetadataFeed| !feed.last_error.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
     let last_key = keys.iter().map(|key| if key.row.ends_ms == 0 { u64::MAX } else { key.row.ends_ms }).max();
     let warnings = [
-        parse_end_of_day(source.text(identity_source::SECRET_ENDS))
+        parse_end_of_day(source.text(source_setting::SECRET_ENDS))
             .filter(expires_soon)
             .map(|ends_ms| SourceWarning::SecretEnds { ends_ms }),
         certificates.filter(expires_soon).min().map(|ends_ms| SourceWarning::CertificateEnds { ends_ms }),
         last_key
             .filter(expires_soon)
-            .filter(|_| source.is_on(identity_source::SCIM))
+            .filter(|_| source.is_on(source_setting::SCIM))
             .map(|ends_ms| SourceWarning::KeyEnds { ends_ms }),
-        (source.is_on(identity_source::SCIM) && keys.is_empty()).then_some(SourceWarning::NoKey),
+        (source.is_on(source_setting::SCIM) && keys.is_empty()).then_some(SourceWarning::NoKey),
         (state.pending_suspensions != 0).then_some(SourceWarning::Waiting { user_count: state.pending_suspensions }),
         (source.kind == SourceKind::Ldap
             && state.last_report.is_some_and(|last| !last.error.is_empty() && !last.dry_run))

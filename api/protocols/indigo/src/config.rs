@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::{IamError, PublicCall, Services};
 use woad_identity::realms::realm::EditableField;
-use woad_identity_sources::{SourceConfig, setting};
+use woad_identity_sources::{SourceConfig, source_setting};
 
 use crate::operation::{Operation, OperationTable};
 
@@ -77,11 +77,11 @@ async fn list_oidc_providers(services: Services, call: PublicCall) -> Result<Jso
         .await?;
     let to_view = |source: SourceConfig| OidcProviderView {
         name: source.id.to_string(),
-        issuer: source.text(setting::ISSUER).to_owned(),
+        issuer: source.text(source_setting::ISSUER).to_owned(),
         login_button: LoginButton {
             text: source.display_name().to_owned(),
             style: "btn-login",
-            visible: source.is_on(setting::BUTTON),
+            visible: source.is_on(source_setting::BUTTON),
         },
     };
     Ok(Json(providers.value.into_iter().filter(|source| source.kind.is_oauth()).map(to_view).collect()))
@@ -98,8 +98,10 @@ async fn show_wayf_button(services: Services, call: PublicCall) -> Result<Json<L
         .store
         .view(&request, Freshness::Local, |view| SourceConfig::list_providers(view, &call.realm.key))
         .await?;
-    let federation =
-        providers.value.iter().find(|source| source.is_on(setting::FEDERATION) && source.is_on(setting::BUTTON));
+    let federation = providers
+        .value
+        .iter()
+        .find(|source| source.is_on(source_setting::FEDERATION) && source.is_on(source_setting::BUTTON));
     let text = federation.map_or("Sign in with SAML", SourceConfig::display_name).to_owned();
     Ok(Json(LoginButton { text, style: "btn-login", visible: federation.is_some() }))
 }

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use tokio::time::timeout;
 use url::form_urlencoded::Serializer;
 use woad_identity_sources::attribute_endpoint::EndpointResponse;
-use woad_identity_sources::{Claims, MappedUser, SourceAttributes, SourceKind, setting};
+use woad_identity_sources::{Claims, MappedUser, SourceAttributes, SourceKind, source_setting};
 use woad_outgoing::OutgoingResponse;
 use zeroize::Zeroizing;
 
@@ -31,22 +31,23 @@ fn parse_response<T: serde::de::DeserializeOwned>(response: &OutgoingResponse) -
 impl SourceConnector {
     async fn call_endpoint(&self, url: &str, form: &str) -> Result<OutgoingResponse, ConnectorError> {
         let source = self.source();
-        let authorization =
-            Zeroizing::new(match (source.text(setting::ENDPOINT_USER), source.secret(setting::ENDPOINT_PASSWORD)) {
+        let authorization = Zeroizing::new(
+            match (source.text(source_setting::ENDPOINT_USER), source.secret(source_setting::ENDPOINT_PASSWORD)) {
                 ("", "") => String::new(),
                 (user, password) => format!("Basic {}", BASE64_STANDARD.encode(format!("{user}:{password}"))),
-            });
+            },
+        );
         let request = HttpsRequest {
             url,
             authorization: &authorization,
             form,
-            client_identity_pem: source.secret(setting::ENDPOINT_IDENTITY),
+            client_identity_pem: source.secret(source_setting::ENDPOINT_IDENTITY),
         };
         timeout(REQUEST_TIMEOUT, self.send_https(request)).await.map_err(|_| ConnectorError::Timeout)?
     }
 
     async fn query_endpoint(&self, userid: &str) -> Result<OutgoingResponse, ConnectorError> {
-        let base = self.source().text(setting::ENDPOINT);
+        let base = self.source().text(source_setting::ENDPOINT);
         let query = Serializer::new(String::new()).append_pair("userid", userid).finish();
         self.call_endpoint(&format!("{base}{}{query}", if base.contains('?') { '&' } else { '?' }), "").await
     }
@@ -66,7 +67,7 @@ impl SourceConnector {
     fn is_about_another_user(&self, response: &OutgoingResponse, user: &MappedUser) -> Result<bool, ConnectorError> {
         let source = self.source();
         let claims = Claims::from_json(&parse_response(response)?);
-        let id = source.items(setting::ID_FROM).find_map(|name| claims.first(name));
+        let id = source.items(source_setting::ID_FROM).find_map(|name| claims.first(name));
         Ok(source.kind == SourceKind::Endpoint
             && !user.external_id.is_empty()
             && id.is_some_and(|id| id != user.external_id))
@@ -99,7 +100,7 @@ impl SourceConnector {
         let form = Zeroizing::new(
             Serializer::new(String::new()).extend_pairs([("userid", login), ("password", password)]).finish(),
         );
-        let response = self.call_endpoint(self.source().text(setting::ENDPOINT), &form).await?;
+        let response = self.call_endpoint(self.source().text(source_setting::ENDPOINT), &form).await?;
         match response.status {
             StatusCode::OK => {}
             StatusCode::FORBIDDEN | StatusCode::NOT_FOUND => return Ok(None),

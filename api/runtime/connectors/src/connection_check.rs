@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::time::timeout;
 use woad_identity::{ClassifiedError, ErrorClass, RealmId, SourceId};
-use woad_identity_sources::{SourceChange, SourceChangeError, SourceKind, build_draft, setting};
+use woad_identity_sources::{SourceChange, SourceChangeError, SourceKind, build_draft, source_setting};
 
 use crate::connector::SourceConnector;
 use crate::context::SourceRequestContext;
@@ -96,13 +96,17 @@ async fn test_directory(connector: Arc<SourceConnector>) -> Result<ConnectionTes
     let source = connector.source();
     let no_attributes = ["1.1".to_owned()];
     let mut findings = ConnectionTestResponse::default();
-    for server in source.items(setting::SERVERS) {
+    for server in source.items(source_setting::SERVERS) {
         let at_server = async {
             let mut connection = LdapConnection::open(&connector, server).await?;
-            let users =
-                PagedSearch::new(&connector, source.text(setting::BASE), source.text(setting::FILTER), &no_attributes);
+            let users = PagedSearch::new(
+                &connector,
+                source.text(source_setting::BASE),
+                source.text(source_setting::FILTER),
+                &no_attributes,
+            );
             let (users, has_more) = users.collect_at_least(&mut connection, 1).await?;
-            let filter = source.text(setting::GROUP_FILTER);
+            let filter = source.text(source_setting::GROUP_FILTER);
             let mut result = ConnectionTestResponse { users: Some(users.len()), groups: None, has_more };
             if !filter.is_empty() {
                 let (groups, has_more_groups) =
@@ -175,7 +179,7 @@ pub async fn run_before_saving(
 ) -> ConnectionTestResult<()> {
     let result = async {
         match draft_connector(context, realm, id, change).await? {
-            Ok((connector, now_ms)) if connector.source().is_on(setting::ENABLED) => {
+            Ok((connector, now_ms)) if connector.source().is_on(source_setting::ENABLED) => {
                 test_connection(&connector, now_ms).await.map(|_| Ok(()))
             }
             draft => Ok(draft.map(drop)),

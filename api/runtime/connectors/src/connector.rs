@@ -11,7 +11,7 @@ use raft_store_core::{AbortError, Read};
 use woad_http::{Metrics, Services};
 use woad_identity::users::identity_source;
 use woad_identity::{RealmId, SourceId};
-use woad_identity_sources::{SourceConfig, UserMapping, setting};
+use woad_identity_sources::{SourceConfig, UserMapping, source_setting};
 use woad_outgoing::{OutgoingClient, OutgoingRequest, OutgoingResponse, RequestPurpose, TlsOverrides};
 
 use crate::error::ConnectorError;
@@ -117,7 +117,7 @@ impl SourceConnector {
     ) -> Result<Vec<Arc<Self>>, AbortError> {
         let sources = SourceConfig::list(read, realm)?
             .into_iter()
-            .filter(|source| source.is_on(setting::ENABLED) && predicate(source));
+            .filter(|source| source.is_on(source_setting::ENABLED) && predicate(source));
         sources.filter_map(|source| Self::get(services, read, realm, &source.id).transpose()).collect()
     }
 
@@ -144,7 +144,7 @@ impl SourceConnector {
             headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/x-www-form-urlencoded"));
         }
         let trust = TlsOverrides {
-            certificates: self.source().text(setting::CERTIFICATE),
+            certificates: self.source().text(source_setting::CERTIFICATE),
             identity: request.client_identity_pem,
         };
         let body = Bytes::copy_from_slice(request.form.as_bytes());

@@ -5,7 +5,7 @@ use woad_identity::RealmId;
 use woad_identity::access::{self, Permission};
 use woad_identity::realms::realm;
 use woad_identity_sources::federation::entity_configuration::generate_client_key;
-use woad_identity_sources::{SourceChange, setting};
+use woad_identity_sources::{SourceChange, source_setting};
 use woad_saml::SamlKeyPairs;
 
 use crate::context::SourceRequestContext;
@@ -32,11 +32,11 @@ pub async fn with_generated_key(
         source_context.services.store.view(&source_context.request, Freshness::Linearizable, read).await?.value;
     // If no key could be generated, validation rejects the settings and says why.
     let generated = if change.is_joining_federation() {
-        vec![(setting::PRIVATE_KEY, generate_client_key()), (setting::CLIENT_ID, issuer)]
+        vec![(source_setting::PRIVATE_KEY, generate_client_key()), (source_setting::CLIENT_ID, issuer)]
     } else {
         let name = realm.to_string();
         let key = tokio::task::spawn_blocking(move || SamlKeyPairs::generate(&name, now).ok()).await.ok().flatten();
-        vec![(setting::SAML_KEY, key)]
+        vec![(source_setting::SAML_KEY, key)]
     };
     for (setting, value) in generated {
         let setting_value = change.values.entry(setting.name.to_owned()).or_default();

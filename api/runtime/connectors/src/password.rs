@@ -7,7 +7,7 @@ use woad_http::SignInPermit;
 use woad_identity::RealmId;
 use woad_identity::authentication::signin::{self, PasswordChecker, PasswordProof, SignInAttempt};
 use woad_identity::tokens::credential_holder::PresentedCredential;
-use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, record_sign_in, setting};
+use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, record_sign_in, source_setting};
 use zeroize::Zeroizing;
 
 use crate::connector::SourceConnector;
@@ -144,7 +144,7 @@ async fn upsert_verified_user(
         tracing::info!(realm = %source.realm, manager = %source_id, detail, "the password is correct, but the user is not allowed to sign in");
         return Ok(false);
     };
-    if source.duration_ms(setting::KEEP_FOR) != 0 {
+    if source.duration_ms(source_setting::KEEP_FOR) != 0 {
         let write = source_context.transact(source, WriteMode::Commit, |tx, _| {
             source.find_user(tx, user)?.map(|value| record_sign_in(tx, source, value)).transpose()
         });

@@ -15,7 +15,7 @@ use woad_identity::tokens::credential_holder::PresentedCredential;
 use woad_identity::users::user::{SourceLink, Users};
 use woad_identity::{RealmId, UserId};
 use woad_identity_sources::missing_user::set_missing;
-use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, setting, sync_runs};
+use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, source_setting, sync_runs};
 
 use crate::connector::SourceConnector;
 use crate::context::{SourceRequestContext, WriteMode};
@@ -126,7 +126,7 @@ async fn query_source(
 ) -> Result<bool, ConnectorError> {
     let connector = &target.connector;
     let source = target.connector.source();
-    if connector.lookups.is_backing_off() || !source.is_on(setting::ENABLED) {
+    if connector.lookups.is_backing_off() || !source.is_on(source_setting::ENABLED) {
         return Err(ConnectorError::BackingOff);
     }
     let mut user = if source.kind == SourceKind::Ldap {
@@ -177,7 +177,7 @@ async fn refresh_if_stale(
     // Discard the cached result if another node or a sync has since found the opposite.
     last.take_if(|last| last.is_listed == target.source_link.missing && last.requested_ms < target.source_link.read_ms);
     let is_fresh = |last: &LastLookup| {
-        arrived_at.saturating_duration_since(last.requested_at) <= source.duration(setting::MAX_AGE)
+        arrived_at.saturating_duration_since(last.requested_at) <= source.duration(source_setting::MAX_AGE)
     };
     if !last.as_ref().is_some_and(is_fresh) {
         let requested_at = Instant::now();
@@ -200,7 +200,7 @@ async fn refresh_if_stale(
                     *failed = Some(Instant::now());
                 }
                 let responded_ms = target.stored_ms.max(last.map_or(0, |value| value.requested_ms));
-                let keep_for = source.duration_ms(setting::KEEP_FOR);
+                let keep_for = source.duration_ms(source_setting::KEEP_FOR);
                 if error.is_internal() || keep_for == 0 || responded_ms.saturating_add(keep_for) <= target.now_ms {
                     return Err(error);
                 }

@@ -14,7 +14,7 @@ use woad_admin_api::identity_source::{
     self as api, CreateScimKeyRequest, CreateSourceRequest, MoveUserRequest, SyncSourceRequest, TestSourceRequest,
     UpdateSourceRequest,
 };
-use woad_settings::identity_source::PRESETS;
+use woad_settings::source_setting::PRESETS;
 
 use super::{OperatorContext, empty_update_error};
 use crate::admin::{ApiCall, Paginator, format_reference};

@@ -6,7 +6,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use woad_admin_api::Secret;
 use woad_admin_api::identity_source::SourceSettingValues;
-use woad_settings::identity_source::{SETTINGS, SettingType, SourceKind, SourceSetting};
+use woad_settings::source_setting::{SETTINGS, SettingType, SourceKind, SourceSetting};
 
 use crate::error::CliError;
 use crate::input;

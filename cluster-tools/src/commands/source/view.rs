@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use serde_json::{Map, Value};
-use woad_settings::identity_source::{SETTINGS, SettingType};
+use woad_settings::source_setting::{SETTINGS, SettingType};
 
 use crate::table::{array_field, extract_rows, format_cell, is_true, render_columns, render_key_values, sanitise_text};
 

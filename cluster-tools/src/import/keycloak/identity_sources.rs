@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 use woad_admin_api::identity_source::SourceSettingValues;
 use woad_admin_api::import::ImportRecordKind;
-use woad_settings::identity_source::{ISSUER, PRESETS};
+use woad_settings::source_setting::{ISSUER, PRESETS};
 
 use super::super::plan::{RowRef, non_empty_secret};
 use super::super::{ImportPlan, RowVerdict};

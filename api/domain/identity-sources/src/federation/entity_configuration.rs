@@ -9,7 +9,7 @@ use woad_identity::protocols::openid_federation::{EntityKey, REGISTRATION_PATH, 
 use woad_identity::realms::realm::Realms;
 use woad_identity::tokens::discovery::{build_document, endpoint_url};
 use woad_identity::tokens::realm_scope;
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 use zeroize::Zeroizing;
 
 use super::{JsonObject, PROVIDER_ENTITY_TYPE, RELYING_PARTY_ENTITY_TYPE};
@@ -22,14 +22,14 @@ const LIFETIME_SECONDS: u64 = 86_400;
 /// Returns whether the provider authenticates Woad through an OpenID Federation.
 #[must_use]
 pub fn is_federated(source: &SourceConfig) -> bool {
-    source.kind.is_oauth() && source.text(identity_source::CLIENT_AUTH) == "federation"
+    source.kind.is_oauth() && source.text(source_setting::CLIENT_AUTH) == "federation"
 }
 
 /// Parses the key with which Woad authenticates as a client of a federated provider.
 #[must_use]
 pub fn parse_client_key(source: &SourceConfig) -> Option<EntityKey> {
     let lines =
-        source.secret(identity_source::PRIVATE_KEY).lines().map(str::trim).filter(|line| !line.starts_with("-----"));
+        source.secret(source_setting::PRIVATE_KEY).lines().map(str::trim).filter(|line| !line.starts_with("-----"));
     EntityKey::parse(&Zeroizing::new(BASE64_STANDARD.decode(Zeroizing::new(lines.collect::<String>())).ok()?))
 }
 
@@ -47,8 +47,8 @@ pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str
         |name: &str, value: &str| if name == "max_age" { json!(value.parse::<u32>().ok()) } else { json!(value) };
     let pairs = form_urlencoded::parse(query.as_bytes());
     let mut claims: JsonObject = pairs.map(|(name, text)| (name.to_string(), to_claim_value(&name, &text))).collect();
-    let client_id = source.text(identity_source::CLIENT_ID);
-    let issuer = source.text(identity_source::ISSUER);
+    let client_id = source.text(source_setting::CLIENT_ID);
+    let issuer = source.text(source_setting::ISSUER);
     let jwt_claims = [
         ("iss", json!(client_id)),
         ("aud", json!(issuer)),
@@ -62,7 +62,7 @@ pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str
     let query_pairs = [
         ("response_type", "code"),
         ("client_id", client_id),
-        ("scope", source.text(identity_source::SCOPES)),
+        ("scope", source.text(source_setting::SCOPES)),
         ("request", &object),
     ];
     form_urlencoded::Serializer::new(String::new()).extend_pairs(query_pairs).finish()
@@ -75,7 +75,7 @@ fn build_relying_party_metadata(realm: &StoredRecord<Realms>, sources: &[SourceC
         values
     };
     let scopes = sort_and_dedup(
-        sources.iter().flat_map(|source| source.items(identity_source::SCOPES)).map(str::to_owned).collect(),
+        sources.iter().flat_map(|source| source.items(source_setting::SCOPES)).map(str::to_owned).collect(),
     );
     json!({
         "client_name": realm.row.display_name,

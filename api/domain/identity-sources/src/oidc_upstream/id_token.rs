@@ -6,7 +6,7 @@ use woad_identity::authentication::session::SamlIdpSession;
 use woad_identity::clients::client::{AssertionAlg, KeySet, verify_jwt_signature};
 use woad_identity::text::{self, to_single_line};
 use woad_identity::users::user::{LinkedIdentity, limits};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use super::login_state::UpstreamLoginState;
 use super::metadata::is_accepted_issuer;
@@ -51,14 +51,11 @@ impl UpstreamIdentity {
     /// Returns `None` if the claims contain no valid subject.
     #[must_use]
     pub fn from_claims(source: &SourceConfig, claims: Map<String, Value>) -> Option<Self> {
-        let name = if source.kind == identity_source::SourceKind::Oidc {
-            "sub"
-        } else {
-            source.text(identity_source::ID_FROM)
-        };
+        let name =
+            if source.kind == source_setting::SourceKind::Oidc { "sub" } else { source.text(source_setting::ID_FROM) };
         let subject = Claims::from_json(&claims).first(name).filter(|value| is_valid_subject(value))?.to_owned();
         let claimed = claims.get("iss").and_then(Value::as_str).filter(|issuer| is_accepted_issuer(source, issuer));
-        let issuer = claimed.unwrap_or(source.text(identity_source::ISSUER)).to_owned();
+        let issuer = claimed.unwrap_or(source.text(source_setting::ISSUER)).to_owned();
         let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };
         Some(Self { account, claims, used_mfa: false, identifiers: Vec::new(), session: None })
     }
@@ -98,7 +95,7 @@ pub fn verify_id_token(
     now_secs: u64,
 ) -> Result<UpstreamIdentity, UpstreamIdTokenError> {
     let algorithms: Vec<AssertionAlg> =
-        source.items(identity_source::ALGORITHMS).filter_map(AssertionAlg::from_name).collect();
+        source.items(source_setting::ALGORITHMS).filter_map(AssertionAlg::from_name).collect();
     let signed =
         verify_jwt_signature(token, &["", "JWT"], &algorithms, keys).ok_or(UpstreamIdTokenError::InvalidSignature)?;
     let claims: Map<String, Value> =
@@ -109,7 +106,7 @@ pub fn verify_id_token(
     if !is_accepted_issuer(source, issuer) {
         return Err(UpstreamIdTokenError::UnexpectedIssuer(to_single_line(issuer, 200)));
     }
-    let client = source.text(identity_source::CLIENT_ID);
+    let client = source.text(source_setting::CLIENT_ID);
     let claimed = Claims::from_json(&claims);
     let audiences = claimed.get_all("aud").unwrap_or_default();
     let to_float = |seconds: u64| f64::from(u32::try_from(seconds).unwrap_or(u32::MAX));
@@ -138,7 +135,7 @@ pub fn verify_id_token(
     }
     let claimed_methods = || ["acr", "amr"].into_iter().flat_map(|name| claimed.get_all(name).unwrap_or_default());
     let used_mfa =
-        source.items(identity_source::SECOND_FACTOR).any(|accepted| claimed_methods().any(|method| method == accepted));
+        source.items(source_setting::SECOND_FACTOR).any(|accepted| claimed_methods().any(|method| method == accepted));
     Ok(UpstreamIdentity {
         used_mfa,
         ..UpstreamIdentity::from_claims(source, claims).ok_or(UpstreamIdTokenError::InvalidClaim("sub"))?

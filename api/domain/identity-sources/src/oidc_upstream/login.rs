@@ -8,7 +8,7 @@ use woad_identity::realms::realm::{Realm, Realms, RegistrationMode};
 use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity::users::user::{self, LinkedIdentity, Provenance};
 use woad_identity::{Caller, RecordKey as _, TxResult, unchecked};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use super::id_token::UpstreamIdentity;
 use crate::account_matching::{AccountMatch, match_account};
@@ -43,7 +43,7 @@ pub fn decide_login(
 ) -> Result<LoginDecision, AbortError> {
     let must_register = user.verified_email().is_none() && realm.registration()? != RegistrationMode::Off;
     let can_create =
-        source.text(identity_source::JIT) == "create" && !source.is_on(identity_source::SCIM) && !must_register;
+        source.text(source_setting::JIT) == "create" && !source.is_on(source_setting::SCIM) && !must_register;
     Ok(match match_account(read, source, user, Some(account))? {
         Ok(AccountMatch::Linked(_)) => LoginDecision::LinkedAccount,
         Ok(AccountMatch::Managed(_) | AccountMatch::Movable(_)) => LoginDecision::Upsert,
@@ -103,7 +103,7 @@ pub fn record_missing_groups(
     let Some(user) = unchecked::user::find_by_identity(tx, &source.realm, account.identity_key())? else {
         return Ok(TxDecision::NoWrite(()));
     };
-    let result = if too_many { "refused" } else { source.text(identity_source::GROUPS_ABSENT) };
+    let result = if too_many { "refused" } else { source.text(source_setting::GROUPS_ABSENT) };
     let actor = source.as_caller(caller);
     let changes = json!({ "user": user.id().to_string(), "result": result });
     unchecked::record_event(

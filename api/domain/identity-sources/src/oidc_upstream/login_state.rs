@@ -13,7 +13,7 @@ use woad_identity::authentication::continuation;
 use woad_identity::realms::realm::Realm;
 use woad_identity::tokens::discovery;
 use woad_identity::{RealmId, SourceId};
-use woad_settings::identity_source::{self, SourceKind};
+use woad_settings::source_setting::{self, SourceKind};
 
 use super::metadata::{ProviderMetadata, is_accepted_issuer};
 use crate::federation::entity_configuration;
@@ -29,7 +29,7 @@ const MAX_CONTINUATION_BYTES: usize = 2400;
 fn callback_path(source: &SourceConfig) -> String {
     if source.kind == SourceKind::Saml {
         crate::saml_sp::ACS_PATH.to_owned()
-    } else if source.text(identity_source::CALLBACK) == "own" {
+    } else if source.text(source_setting::CALLBACK) == "own" {
         format!("/login/with/{}/back", source.id)
     } else {
         INDIGO_CALLBACK_PATH.to_owned()
@@ -153,7 +153,7 @@ impl UpstreamLoginState {
             .transpose()?
             .flatten();
         Ok(source
-            .filter(|source| source.kind.is_provider() && source.is_on(identity_source::ENABLED))
+            .filter(|source| source.kind.is_provider() && source.is_on(source_setting::ENABLED))
             .map(|source| (login_state, source)))
     }
 
@@ -209,16 +209,16 @@ impl UpstreamLoginState {
         let mut query = Serializer::new(String::new());
         query.extend_pairs([
             ("response_type", "code"),
-            ("client_id", source.text(identity_source::CLIENT_ID)),
+            ("client_id", source.text(source_setting::CLIENT_ID)),
             ("redirect_uri", &redirect_uri(realm, source)),
-            ("scope", source.text(identity_source::SCOPES)),
+            ("scope", source.text(source_setting::SCOPES)),
             ("state", &state),
             ("code_challenge", &BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, self.code_verifier().as_bytes()))),
             ("code_challenge_method", "S256"),
         ]);
         if source.kind == SourceKind::Oidc {
             query.append_pair("nonce", &self.nonce());
-            query.extend_pairs(source.is_on(identity_source::FORM_POST).then_some(("response_mode", "form_post")));
+            query.extend_pairs(source.is_on(source_setting::FORM_POST).then_some(("response_mode", "form_post")));
             query.extend_pairs(
                 self.min_auth_time.map(|_| [("prompt", "login"), ("max_age", "0")]).into_iter().flatten(),
             );
@@ -250,7 +250,7 @@ impl UpstreamLoginState {
         }
         match params.issuer {
             Some(issuer) if !is_accepted_issuer(source, issuer) => Err(CallbackError::IssuerMismatch),
-            None if source.text(identity_source::CALLBACK) == "indigo" => Err(CallbackError::MissingIssuer),
+            None if source.text(source_setting::CALLBACK) == "indigo" => Err(CallbackError::MissingIssuer),
             _ => Ok(destination),
         }
     }

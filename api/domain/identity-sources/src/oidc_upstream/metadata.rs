@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 use woad_identity::text::to_single_line;
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use crate::source::SourceConfig;
 use crate::validate::is_https;
@@ -31,10 +31,10 @@ pub struct ProviderMetadata {
 /// Returns whether an issuer belongs to the identity source: it is the configured issuer or that of one of its tenants.
 #[must_use]
 pub fn is_accepted_issuer(source: &SourceConfig, issuer: &str) -> bool {
-    let configured = source.text(identity_source::ISSUER);
+    let configured = source.text(source_setting::ISSUER);
     if configured.contains(TENANT_PLACEHOLDER) {
         source
-            .items(identity_source::TENANTS)
+            .items(source_setting::TENANTS)
             .any(|tenant| configured.replace(TENANT_PLACEHOLDER, &tenant.to_ascii_lowercase()) == issuer)
     } else {
         source.kind.is_oauth() && configured == issuer
@@ -44,13 +44,13 @@ pub fn is_accepted_issuer(source: &SourceConfig, issuer: &str) -> bool {
 /// Returns the URL of the provider's discovery document, or `None` if the settings specify the endpoints.
 #[must_use]
 pub fn discovery_url(source: &SourceConfig) -> Option<String> {
-    let tenant = match source.items(identity_source::TENANTS).collect::<Vec<_>>().as_slice() {
+    let tenant = match source.items(source_setting::TENANTS).collect::<Vec<_>>().as_slice() {
         [single] => *single,
         _ => "common",
     };
-    let issuer = source.text(identity_source::ISSUER).replace(TENANT_PLACEHOLDER, tenant);
+    let issuer = source.text(source_setting::ISSUER).replace(TENANT_PLACEHOLDER, tenant);
     let url = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
-    source.text(identity_source::AUTHORIZATION_URL).is_empty().then_some(url)
+    source.text(source_setting::AUTHORIZATION_URL).is_empty().then_some(url)
 }
 
 impl ProviderMetadata {
@@ -59,10 +59,10 @@ impl ProviderMetadata {
     pub fn from_settings(source: &SourceConfig) -> Self {
         let setting_text = |setting| source.text(setting).to_owned();
         Self {
-            authorization_endpoint: setting_text(identity_source::AUTHORIZATION_URL),
-            token_endpoint: setting_text(identity_source::TOKEN_URL),
-            userinfo_endpoint: setting_text(identity_source::USERINFO_URL),
-            jwks_uri: setting_text(identity_source::KEYS_URL),
+            authorization_endpoint: setting_text(source_setting::AUTHORIZATION_URL),
+            token_endpoint: setting_text(source_setting::TOKEN_URL),
+            userinfo_endpoint: setting_text(source_setting::USERINFO_URL),
+            jwks_uri: setting_text(source_setting::KEYS_URL),
             ..Self::default()
         }
     }
@@ -76,7 +76,7 @@ impl ProviderMetadata {
         let mut members: serde_json::Map<String, Value> = serde_json::from_slice(document).map_err(invalid_document)?;
         members.retain(|_, value| !value.is_null());
         let metadata: Self = serde_json::from_value(members.into()).map_err(invalid_document)?;
-        if metadata.issuer != source.text(identity_source::ISSUER) && !is_accepted_issuer(source, &metadata.issuer) {
+        if metadata.issuer != source.text(source_setting::ISSUER) && !is_accepted_issuer(source, &metadata.issuer) {
             return Err(format!(
                 "the provider's issuer is {}, which does not match the issuer setting",
                 to_single_line(&metadata.issuer, 200)

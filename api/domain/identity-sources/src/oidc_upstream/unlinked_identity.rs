@@ -8,7 +8,7 @@ use woad_identity::access::{self, Permission};
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::users::user::{self, LinkIdentityError, LinkedIdentity, Provenance};
 use woad_identity::{Caller, RealmId, TxResult, unchecked};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use super::id_token::UpstreamIdentity;
 use crate::mapping::MappedUser;
@@ -42,7 +42,7 @@ impl UnlinkedIdentity {
     pub fn new(source: &SourceConfig, identity: &UpstreamIdentity, user: &MappedUser) -> Self {
         let LinkedIdentity { kind, issuer, subject, .. } = identity.account.clone();
         let (name, email) = user.name_and_email();
-        let can_register = source.text(identity_source::JIT) != "refuse" && !source.is_on(identity_source::SCIM);
+        let can_register = source.text(source_setting::JIT) != "refuse" && !source.is_on(source_setting::SCIM);
         Self {
             provider: source.display_name().to_owned(),
             issuer,

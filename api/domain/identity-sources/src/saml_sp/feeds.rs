@@ -4,7 +4,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use url::form_urlencoded::byte_serialize;
 use woad_identity::users::identity_source::{MetadataFeed, SyncState};
 use woad_saml::certificate;
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use crate::source::SourceConfig;
 use crate::validate::{InvalidSettingError, is_https};
@@ -25,9 +25,9 @@ pub(crate) fn hash(text: &str) -> [u8; 32] {
 
 /// Returns the feed URLs in order of precedence.
 pub(crate) fn list_urls(source: &SourceConfig) -> impl Iterator<Item = String> {
-    let files = source.text(identity_source::METADATA_URLS).lines().filter_map(|line| line.split_whitespace().next());
-    let base = Some(source.text(identity_source::MDQ_URL).trim_end_matches('/')).filter(|base| !base.is_empty());
-    let queries = source.text(identity_source::IDPS).lines().filter_map(move |entity| {
+    let files = source.text(source_setting::METADATA_URLS).lines().filter_map(|line| line.split_whitespace().next());
+    let base = Some(source.text(source_setting::MDQ_URL).trim_end_matches('/')).filter(|base| !base.is_empty());
+    let queries = source.text(source_setting::IDPS).lines().filter_map(move |entity| {
         Some(format!("{}/entities/{}", base?, byte_serialize(entity.as_bytes()).collect::<String>()))
     });
     files.map(str::to_owned).chain(queries)
@@ -38,12 +38,12 @@ pub(crate) fn list_urls(source: &SourceConfig) -> impl Iterator<Item = String> {
 /// # Errors
 /// When a line is invalid. Saved settings are always valid.
 pub fn parse_settings(source: &SourceConfig) -> Result<Vec<FeedSetting>, InvalidSettingError> {
-    let all_certificates = certificate::parse_pem(source.text(identity_source::METADATA_CERTIFICATES));
-    let mut lines = source.text(identity_source::METADATA_URLS).lines();
+    let all_certificates = certificate::parse_pem(source.text(source_setting::METADATA_CERTIFICATES));
+    let mut lines = source.text(source_setting::METADATA_URLS).lines();
     let mut feeds = Vec::<FeedSetting>::new();
     for url in list_urls(source) {
         let invalid_setting =
-            |reason: &str| InvalidSettingError::new(identity_source::METADATA_URLS, format!("{reason}: {url}"));
+            |reason: &str| InvalidSettingError::new(source_setting::METADATA_URLS, format!("{reason}: {url}"));
         if !is_https(&url) || feeds.iter().any(|candidate| candidate.url == url) {
             return Err(invalid_setting("expected one https URL per line, without duplicates"));
         }

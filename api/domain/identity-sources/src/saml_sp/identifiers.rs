@@ -12,7 +12,7 @@ use woad_identity::authentication::session::SamlIdpSession;
 use woad_identity::users::user::{LinkedIdentity, limits};
 use woad_identity::{Caller, RecordKey as _, UserId, text, unchecked};
 use woad_saml::{NameId, SamlIdp, VerifiedAssertion, attribute};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use super::feeds::hash;
 use crate::claims::Claims;
@@ -39,7 +39,7 @@ fn find_identifier<'a>(assertion: &'a VerifiedAssertion, word: &'a str) -> Optio
 /// Converts an assertion's attributes to claims, each under its URI and its friendly name. Values in a scope for which
 /// the IdP is not authoritative are dropped.
 fn build_claims(source: &SourceConfig, idp: &SamlIdp, assertion: &VerifiedAssertion) -> Map<String, Value> {
-    let checks_scopes = source.is_on(identity_source::FEDERATION) || !idp.scopes.is_empty();
+    let checks_scopes = source.is_on(source_setting::FEDERATION) || !idp.scopes.is_empty();
     let mut claims = Map::new();
     for (uri, values) in &assertion.attributes {
         let known_attribute = attribute::find_known(uri);
@@ -70,7 +70,7 @@ pub fn map_assertion(
     assertion: &VerifiedAssertion,
 ) -> Result<(UpstreamIdentity, SourceAttributes), MappingError> {
     let format_subject = |(name, value): (&str, &str)| format!("{name}:{value}");
-    let received = source.items(identity_source::ID_FROM).filter_map(|word| find_identifier(assertion, word));
+    let received = source.items(source_setting::ID_FROM).filter_map(|word| find_identifier(assertion, word));
     let received: Vec<_> = received
         .filter(|identifier| text::validate(&format_subject(*identifier), 1, limits::IDENTITY).is_ok())
         .collect();
@@ -81,9 +81,9 @@ pub fn map_assertion(
         ..LinkedIdentity::default()
     };
     let first = received.first().ok_or_else(|| {
-        MappingError::MissingId(source.items(identity_source::ID_FROM).collect::<Vec<_>>().join(" or "))
+        MappingError::MissingId(source.items(source_setting::ID_FROM).collect::<Vec<_>>().join(" or "))
     })?;
-    let id = if source.is_on(identity_source::FEDERATION) || first.1.chars().count() > limits::TEXT {
+    let id = if source.is_on(source_setting::FEDERATION) || first.1.chars().count() > limits::TEXT {
         BASE64_URL_SAFE_NO_PAD.encode(hash(&format!("{}\n{}", assertion.issuer, format_subject(*first))))
     } else {
         first.1.to_owned()
@@ -100,7 +100,7 @@ pub fn map_assertion(
     let claims = build_claims(source, idp, assertion);
     let attributes =
         SourceAttributes { id: Some(id), claims: Claims::from_json(&claims), ..SourceAttributes::default() };
-    let used_mfa = source.items(identity_source::SECOND_FACTOR).any(|class| class == assertion.authn_context_class);
+    let used_mfa = source.items(source_setting::SECOND_FACTOR).any(|class| class == assertion.authn_context_class);
     Ok((
         UpstreamIdentity {
             account: to_identity(first),

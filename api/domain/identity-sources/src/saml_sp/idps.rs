@@ -4,7 +4,7 @@
 use raft_store_core::{AbortError, Read, View};
 use woad_identity::users::identity_source::{SamlIdpRecord, SamlIdps};
 use woad_saml::{SamlIdp, metadata};
-use woad_settings::identity_source::{self, SourceKind};
+use woad_settings::source_setting::{self, SourceKind};
 
 use super::feeds::{self, hash};
 use crate::source::SourceConfig;
@@ -36,7 +36,7 @@ conversions!(entity_id names keywords certificates sign_in_url logout_url logout
 /// Returns whether the `institutes` setting allows this entity ID.
 #[must_use]
 pub fn is_listed(source: &SourceConfig, entity_id: &str) -> bool {
-    let listed = source.text(identity_source::IDPS);
+    let listed = source.text(source_setting::IDPS);
     listed.is_empty() || listed.lines().any(|line| line == entity_id)
 }
 
@@ -44,7 +44,7 @@ fn is_eligible(source: &SourceConfig, idp: &SamlIdp, now_secs: u64) -> bool {
     is_listed(source, &idp.entity_id)
         && idp.valid_until.is_none_or(|expiry| expiry > now_secs)
         && source
-            .items(identity_source::CATEGORIES)
+            .items(source_setting::CATEGORIES)
             .all(|word| idp.categories.iter().any(|uri| uri == category_uri(word)))
 }
 
@@ -52,7 +52,7 @@ fn is_eligible(source: &SourceConfig, idp: &SamlIdp, now_secs: u64) -> bool {
 /// afterwards.
 #[must_use]
 pub fn parse_pinned(source: &SourceConfig) -> Option<SamlIdp> {
-    let document = Some(source.text(identity_source::METADATA)).filter(|document| !document.is_empty())?;
+    let document = Some(source.text(source_setting::METADATA)).filter(|document| !document.is_empty())?;
     metadata::parse_single_idp(document.as_bytes(), 0).ok().map(|candidate| SamlIdp { valid_until: None, ..candidate })
 }
 
@@ -124,7 +124,7 @@ pub fn for_each(view: &View<'_>, source: &SourceConfig, mut visit: impl FnMut(Sa
 /// When storage fails.
 pub fn find_single(view: &View<'_>, source: &SourceConfig) -> Result<Option<SamlIdp>, AbortError> {
     let mut idps = Vec::new();
-    if !source.is_on(identity_source::FEDERATION) {
+    if !source.is_on(source_setting::FEDERATION) {
         for_each(view, source, |candidate| idps.push(candidate))?;
     }
     Ok(idps.pop())

@@ -7,7 +7,7 @@ use woad_identity::opaque_token::TokenHash;
 use woad_identity::users::identity_source::{PostedSamlResponse, PostedSamlResponses};
 use woad_identity::{RealmId, unchecked};
 use woad_saml::VerifiedAssertion;
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use crate::oidc_upstream::{CallbackError, UpstreamLoginState};
 use crate::source::SourceConfig;
@@ -86,7 +86,7 @@ impl VerifiedResponse {
     /// See [`CallbackError`].
     pub fn validate(&self, source: &SourceConfig, login_state: &UpstreamLoginState) -> Result<(), CallbackError> {
         let assertion = &self.assertion;
-        let contexts = source.text(identity_source::AUTHN_CONTEXTS);
+        let contexts = source.text(source_setting::AUTHN_CONTEXTS);
         if !bool::from(assertion.in_response_to.as_bytes().ct_eq(login_state.request_id(&assertion.issuer).as_bytes()))
         {
             Err(CallbackError::StateMismatch)

@@ -6,7 +6,7 @@ use woad_identity::realms::realm::Realm;
 use woad_identity::tokens::discovery;
 use woad_identity::{RealmId, SourceId};
 use woad_saml::{AuthnRequest, LocalSp, NameId, SamlIdp, SamlKeyPairs, attribute};
-use woad_settings::identity_source::{self, SourceKind};
+use woad_settings::source_setting::{self, SourceKind};
 
 use crate::mapping::UserMapping;
 use crate::oidc_upstream::UpstreamLoginState;
@@ -26,7 +26,7 @@ pub fn metadata_url(realm: &Realm, source: &SourceConfig) -> String {
 /// Returns the entity ID by which the source's IdPs know Woad.
 #[must_use]
 pub fn entity_id(realm: &Realm, source: &SourceConfig) -> String {
-    Some(source.text(identity_source::ENTITY_ID).to_owned())
+    Some(source.text(source_setting::ENTITY_ID).to_owned())
         .filter(|id| !id.is_empty())
         .unwrap_or_else(|| metadata_url(realm, source))
 }
@@ -73,12 +73,12 @@ pub fn build_sign_in_url(
     let request = AuthnRequest {
         id: &login_state.request_id(&idp.entity_id),
         force_authn: login_state.min_auth_time.is_some(),
-        name_id_format: match source.text(identity_source::NAME_ID) {
+        name_id_format: match source.text(source_setting::NAME_ID) {
             "persistent" => NameId::PERSISTENT,
             "transient" => NameId::TRANSIENT,
             _ => "",
         },
-        authn_contexts: source.items(identity_source::AUTHN_CONTEXTS).collect(),
+        authn_contexts: source.items(source_setting::AUTHN_CONTEXTS).collect(),
         relay_state: if login_state.continuation("") == destination { "" } else { destination },
     };
     sp.build_sign_in_url(idp, &request, now_secs)

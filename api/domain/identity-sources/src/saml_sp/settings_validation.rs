@@ -2,7 +2,7 @@
 
 use url::Url;
 use woad_saml::{SamlKeyPairs, metadata};
-use woad_settings::identity_source;
+use woad_settings::source_setting;
 
 use super::feeds;
 use super::idps::category_uri;
@@ -18,37 +18,37 @@ const MAX_FEEDS: usize = 100;
 pub(crate) fn validate_metadata(document: &str, now_secs: u64) -> Result<(), InvalidSettingError> {
     if document.len() > MAX_DOCUMENT_BYTES {
         return Err(InvalidSettingError::new(
-            identity_source::METADATA,
+            source_setting::METADATA,
             "must be at most 128 KiB: use metadata_urls for larger documents",
         ));
     }
     metadata::parse_single_idp(document.as_bytes(), now_secs)
         .map(drop)
-        .map_err(|reason| InvalidSettingError::new(identity_source::METADATA, reason))
+        .map_err(|reason| InvalidSettingError::new(source_setting::METADATA, reason))
 }
 
 fn validate_feeds(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     let feeds = feeds::parse_settings(source)?;
-    let is_federation = source.is_on(identity_source::FEDERATION);
-    let has_document = !source.text(identity_source::METADATA).is_empty();
+    let is_federation = source.is_on(source_setting::FEDERATION);
+    let has_document = !source.text(source_setting::METADATA).is_empty();
     let (setting, reason) = match feeds.len() + usize::from(has_document) {
-        _ if !source.text(identity_source::MDQ_URL).is_empty() && source.text(identity_source::IDPS).is_empty() => {
-            (identity_source::IDPS, "is required with mdq_url, which is queried for these entities")
+        _ if !source.text(source_setting::MDQ_URL).is_empty() && source.text(source_setting::IDPS).is_empty() => {
+            (source_setting::IDPS, "is required with mdq_url, which is queried for these entities")
         }
-        0 => (identity_source::METADATA_URLS, "is required unless metadata or mdq_url is set"),
+        0 => (source_setting::METADATA_URLS, "is required unless metadata or mdq_url is set"),
         2.. if !is_federation => (
-            identity_source::METADATA_URLS,
+            source_setting::METADATA_URLS,
             "a single identity provider has one metadata feed; use the edugain preset for several",
         ),
         count if count > MAX_FEEDS => (
-            identity_source::METADATA_URLS,
+            source_setting::METADATA_URLS,
             "must list at most 100 feeds, counting one for each identity provider queried at mdq_url",
         ),
         _ if is_federation && has_document => {
-            (identity_source::METADATA, "is not allowed for a federation: specify the metadata URL in metadata_urls")
+            (source_setting::METADATA, "is not allowed for a federation: specify the metadata URL in metadata_urls")
         }
-        _ if is_federation && source.text(identity_source::METADATA_CERTIFICATES).is_empty() => (
-            identity_source::METADATA_CERTIFICATES,
+        _ if is_federation && source.text(source_setting::METADATA_CERTIFICATES).is_empty() => (
+            source_setting::METADATA_CERTIFICATES,
             "is required: a federation's metadata is trusted only with a valid signature",
         ),
         _ => return Ok(()),
@@ -59,22 +59,22 @@ fn validate_feeds(source: &SourceConfig) -> Result<(), InvalidSettingError> {
 /// Validates that the SAML settings are consistent with each other.
 pub(crate) fn validate_settings(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     validate_feeds(source)?;
-    SamlKeyPairs::parse(source.secret(identity_source::SAML_KEY))
-        .map_err(|reason| InvalidSettingError::new(identity_source::SAML_KEY, reason.to_string()))?;
-    if source.items(identity_source::CATEGORIES).any(|word| Url::parse(category_uri(word)).is_err()) {
+    SamlKeyPairs::parse(source.secret(source_setting::SAML_KEY))
+        .map_err(|reason| InvalidSettingError::new(source_setting::SAML_KEY, reason.to_string()))?;
+    if source.items(source_setting::CATEGORIES).any(|word| Url::parse(category_uri(word)).is_err()) {
         return Err(InvalidSettingError::new(
-            identity_source::CATEGORIES,
+            source_setting::CATEGORIES,
             "must be sirtfi, research-and-scholarship, or the URI of a category",
         ));
     }
-    if source.text(identity_source::ENTITY_ID).len() > 1024 || source.items(identity_source::ENTITY_ID).count() > 1 {
-        return Err(InvalidSettingError::new(identity_source::ENTITY_ID, "must be a URI of at most 1024 characters"));
+    if source.text(source_setting::ENTITY_ID).len() > 1024 || source.items(source_setting::ENTITY_ID).count() > 1 {
+        return Err(InvalidSettingError::new(source_setting::ENTITY_ID, "must be a URI of at most 1024 characters"));
     }
     // Any IdP in a federation could claim any user name, and IDs are unique only within one IdP.
-    let unsupported = [identity_source::MOVE_FROM, identity_source::SCIM]
+    let unsupported = [source_setting::MOVE_FROM, source_setting::SCIM]
         .into_iter()
         .find(|setting| source.text(setting) != setting.default);
-    match unsupported.filter(|_| source.is_on(identity_source::FEDERATION)) {
+    match unsupported.filter(|_| source.is_on(source_setting::FEDERATION)) {
         Some(setting) => Err(InvalidSettingError::new(setting, "is not allowed for a federation")),
         None => Ok(()),
     }

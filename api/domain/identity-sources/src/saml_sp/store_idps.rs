@@ -9,7 +9,7 @@ use serde_json::json;
 use woad_identity::users::identity_source::{MetadataFeed, SamlIdps, SyncReport, SyncState, SyncStates};
 use woad_identity::{Caller, text, unchecked};
 use woad_saml::SamlIdp;
-use woad_settings::identity_source::{self, SourceKind};
+use woad_settings::source_setting::{self, SourceKind};
 
 use super::feeds::{self, hash};
 use super::idps::to_record;
@@ -41,12 +41,12 @@ pub fn find_due(
     if let Some(requested) = SyncPlan::requested(source, &state) {
         return Ok(Some(requested));
     }
-    let interval = source.duration(identity_source::SYNC_EVERY);
+    let interval = source.duration(source_setting::SYNC_EVERY);
     let has_failed = state.feeds.iter().any(|feed| !feed.last_error.is_empty());
     let delay = if has_failed { interval.min(MAX_RETRY_DELAY) } else { interval };
     let is_due = state.settings_revision != source.revision.0
         || (!interval.is_zero() && elapsed.is_none_or(|elapsed| elapsed >= delay));
-    Ok((is_due && source.is_on(identity_source::ENABLED)).then(|| SyncPlan::scheduled(&state)))
+    Ok((is_due && source.is_on(source_setting::ENABLED)).then(|| SyncPlan::scheduled(&state)))
 }
 
 fn put_state(tx: &mut Tx<'_>, source: &SourceConfig, state: SyncState) -> Result<(), AbortError> {

@@ -2,7 +2,7 @@
 //! listed.
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Table as _, View};
-use woad_settings::identity_source::{GROUP_PARENT, MOVE_FROM};
+use woad_settings::source_setting::{GROUP_PARENT, MOVE_FROM};
 
 use super::declarations::{OnDelete, TargetKind};
 use super::reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};

@@ -4,7 +4,7 @@
 //! Binding changes nothing that administrators see, so it writes no audit event.
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
-use woad_settings::identity_source::GROUP_PARENT;
+use woad_settings::source_setting::GROUP_PARENT;
 
 use super::declarations::TargetKind;
 use super::find::find_by_kind;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx};
-use woad_settings::identity_source::{GROUP_PARENT, SCIM};
+use woad_settings::source_setting::{GROUP_PARENT, SCIM};
 
 use super::cascade::invalidate_compiled_policies;
 use super::declarations::TargetKind;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
-use woad_settings::identity_source::{DEFAULT_GROUPS, GROUP_MAP, GROUP_PARENT};
+use woad_settings::source_setting::{DEFAULT_GROUPS, GROUP_MAP, GROUP_PARENT};
 
 use crate::RecordKey as _;
 use crate::clients::cedar_policies::BINDINGS_SINCE;

@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 use url::Url;
 use woad_identity::text::to_single_line;
-use woad_identity_sources::setting;
+use woad_identity_sources::source_setting;
 use woad_outgoing::{FetchError, TlsOverrides};
 
 use super::entry::{LdapEntry, malformed_response};
@@ -73,7 +73,10 @@ impl LdapConnection {
         let stream = outgoing.connect(url.host_str().unwrap_or_default(), port, &STANDARD_PORTS).await?;
         let stream = stream.set_nodelay(true).and_then(|()| stream.into_std()).map_err(FetchError::from)?;
         let tls = outgoing
-            .tls_config(TlsOverrides { certificates: connector.source().text(setting::CERTIFICATE), identity: "" })
+            .tls_config(TlsOverrides {
+                certificates: connector.source().text(source_setting::CERTIFICATE),
+                identity: "",
+            })
             .await?;
         let settings =
             LdapConnSettings::new().set_starttls(true).set_config(tls).set_std_stream(StdStream::Tcp(stream));
@@ -88,8 +91,8 @@ impl LdapConnection {
     pub(crate) async fn open(connector: &SourceConnector, server: &str) -> Result<Self, ConnectorError> {
         let mut connection = Self::connect_unbound(connector, server).await?;
         let source = connector.source();
-        let dn = source.text(setting::BIND_DN);
-        let password = if dn.is_empty() { "" } else { source.secret(setting::BIND_PASSWORD) };
+        let dn = source.text(source_setting::BIND_DN);
+        let password = if dn.is_empty() { "" } else { source.secret(source_setting::BIND_PASSWORD) };
         let result = with_timeout(connection.ldap.simple_bind(dn, password)).await?;
         if result.rc == 0 { Ok(connection) } else { Err(result_error("the bind", &result)) }
     }
@@ -179,7 +182,7 @@ pub(crate) struct PagedSearch<'a> {
 
 impl<'a> PagedSearch<'a> {
     pub(crate) fn new(connector: &SourceConnector, base: &'a str, filter: &'a str, attributes: &'a [String]) -> Self {
-        let size = i32::try_from(connector.source().number(setting::PAGE_SIZE)).unwrap_or(i32::MAX);
+        let size = i32::try_from(connector.source().number(source_setting::PAGE_SIZE)).unwrap_or(i32::MAX);
         Self { base_dn: base, filter, attributes, page_size: size, cookie: Some(Vec::new()) }
     }
 

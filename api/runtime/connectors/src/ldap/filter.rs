@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use time::OffsetDateTime;
 use uuid::Uuid;
-use woad_identity_sources::{SourceConfig, setting};
+use woad_identity_sources::{SourceConfig, source_setting};
 
 use super::entry::{BINARY_PREFIX, GUID};
 
@@ -44,8 +44,8 @@ pub(crate) fn changed_since(source: &SourceConfig, filter: &str, ms: u64) -> Str
     let time = i64::try_from(ms / 1000).ok().and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
     let time = time.unwrap_or(OffsetDateTime::UNIX_EPOCH);
     let day = format!("{:04}{:02}{:02}", time.year(), u8::from(time.month()), time.day());
-    let suffix = if source.is_on(setting::ACTIVE_DIRECTORY) { ".0Z" } else { "Z" };
-    let name = source.text(setting::CHANGED_ATTRIBUTE);
+    let suffix = if source.is_on(source_setting::ACTIVE_DIRECTORY) { ".0Z" } else { "Z" };
+    let name = source.text(source_setting::CHANGED_ATTRIBUTE);
     format!("(&{filter}({name}>={day}{:02}{:02}{:02}{suffix}))", time.hour(), time.minute(), time.second())
 }
 

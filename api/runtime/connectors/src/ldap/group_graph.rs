@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use aws_lc_rs::digest::{SHA256, digest};
-use woad_identity_sources::{SourceConfig, setting};
+use woad_identity_sources::{SourceConfig, source_setting};
 
 use super::connection::{LdapConnection, PagedSearch};
 use super::entry::{LdapEntry, SID, split_dn};
@@ -48,13 +48,13 @@ impl GroupGraph {
     ) -> Result<Self, ConnectorError> {
         let source = connector.source();
         let mut graph = Self::default();
-        let filter = source.text(setting::GROUP_FILTER);
+        let filter = source.text(source_setting::GROUP_FILTER);
         if filter.is_empty() || !connector.mapping.is_authoritative() {
             return Ok(graph);
         }
-        let name = source.text(setting::GROUP_NAME);
-        let members = source.text(setting::GROUP_MEMBER);
-        let sid = source.is_on(setting::ACTIVE_DIRECTORY).then_some("objectSid");
+        let name = source.text(source_setting::GROUP_NAME);
+        let members = source.text(source_setting::GROUP_MEMBER);
+        let sid = source.is_on(source_setting::ACTIVE_DIRECTORY).then_some("objectSid");
         let attributes: Vec<String> = [name, members].into_iter().chain(sid).map(str::to_owned).collect();
         let mut pages = PagedSearch::new(connector, group_base(source), filter, &attributes);
         while let Some(page) = pages.next_page(connection).await? {
@@ -87,7 +87,7 @@ impl GroupGraph {
         let mut level = vec![member_key(source, member_value(source, user))];
         level.extend(user.primary_group().map(|sid| hash_key(SID, &sid)));
         let mut visited = BTreeSet::new();
-        for _ in 0..=source.number(setting::NESTING) {
+        for _ in 0..=source.number(source_setting::NESTING) {
             let parents =
                 level.iter().flat_map(|member| self.direct_groups(*member)).filter(|index| visited.insert(*index));
             level = parents.filter_map(|index| Some(self.groups.get(index)?.1)).collect();

@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::time::timeout;
 use woad_identity::text::fold;
 use woad_identity::users::user::SourceLink;
-use woad_identity_sources::{SourceAttributes, SourceConfig, SourceKind, setting};
+use woad_identity_sources::{SourceAttributes, SourceConfig, SourceKind, source_setting};
 use zeroize::Zeroizing;
 
 use super::connection::{LdapConnection, PagedSearch};
@@ -54,7 +54,7 @@ pub(crate) enum LookupOutcome {
 /// Returns the names of the user attributes to read.
 pub(crate) fn user_attribute_names(connector: &SourceConnector) -> Vec<String> {
     let mut names = connector.mapping.referenced_names();
-    if connector.source().is_on(setting::ACTIVE_DIRECTORY) {
+    if connector.source().is_on(source_setting::ACTIVE_DIRECTORY) {
         names.extend(["userAccountControl", "accountExpires", "primaryGroupID", "objectSid"]);
     }
     names.into_iter().map(str::to_owned).collect()
@@ -62,12 +62,14 @@ pub(crate) fn user_attribute_names(connector: &SourceConnector) -> Vec<String> {
 
 /// Returns the base DN for group searches.
 pub(crate) fn group_base(source: &SourceConfig) -> &str {
-    Some(source.text(setting::GROUP_BASE)).filter(|base| !base.is_empty()).unwrap_or(source.text(setting::BASE))
+    Some(source.text(source_setting::GROUP_BASE))
+        .filter(|base| !base.is_empty())
+        .unwrap_or(source.text(source_setting::BASE))
 }
 
 /// Returns whether groups list their members by user name, as in POSIX, rather than by distinguished name.
 pub(super) fn lists_members_by_uid(source: &SourceConfig) -> bool {
-    source.text(setting::GROUP_MEMBER).eq_ignore_ascii_case("memberUid")
+    source.text(source_setting::GROUP_MEMBER).eq_ignore_ascii_case("memberUid")
 }
 
 /// Returns the value by which groups list this user.
@@ -84,8 +86,8 @@ pub(crate) fn to_source_attributes(
     now_ms: u64,
 ) -> SourceAttributes {
     let first_rdn_value = |dn: &String| Some(split_dn(dn).first()?.split_once('=')?.1.to_owned());
-    groups.extend(entry.values(source.text(setting::GROUPS_FROM)).iter().filter_map(first_rdn_value));
-    let disabled = source.is_on(setting::ACTIVE_DIRECTORY) && entry.is_disabled(now_ms);
+    groups.extend(entry.values(source.text(source_setting::GROUPS_FROM)).iter().filter_map(first_rdn_value));
+    let disabled = source.is_on(source_setting::ACTIVE_DIRECTORY) && entry.is_disabled(now_ms);
     SourceAttributes { id: None, claims: entry.into_claims(), groups: Some(groups), disabled }
 }
 
@@ -95,14 +97,14 @@ async fn find_entry(
     key: &LookupKey,
 ) -> Result<Option<LdapEntry>, ConnectorError> {
     let source = connector.source();
-    let login_attributes = || source.items(setting::LOGIN_ATTRIBUTES);
+    let login_attributes = || source.items(source_setting::LOGIN_ATTRIBUTES);
     let alternatives: Vec<String> = match key {
         LookupKey::Login(login) => login_attributes().map(|name| equality(name, login)).collect(),
-        LookupKey::ExternalId(id) => vec![decoded_equality(source.text(setting::ID_FROM), id)],
+        LookupKey::ExternalId(id) => vec![decoded_equality(source.text(source_setting::ID_FROM), id)],
     };
-    let filter = and_any(source.text(setting::FILTER), alternatives);
+    let filter = and_any(source.text(source_setting::FILTER), alternatives);
     let attributes = user_attribute_names(connector);
-    let (mut found, _) = PagedSearch::new(connector, source.text(setting::BASE), &filter, &attributes)
+    let (mut found, _) = PagedSearch::new(connector, source.text(source_setting::BASE), &filter, &attributes)
         .collect_at_least(connection, 2)
         .await?;
     if let LookupKey::Login(login) = key {
@@ -125,16 +127,16 @@ async fn find_groups(
     user: &LdapEntry,
 ) -> Result<Vec<String>, ConnectorError> {
     let source = connector.source();
-    let filter = source.text(setting::GROUP_FILTER);
-    let member = source.text(setting::GROUP_MEMBER);
+    let filter = source.text(source_setting::GROUP_FILTER);
+    let member = source.text(source_setting::GROUP_MEMBER);
     if filter.is_empty() || !connector.mapping.is_authoritative() {
         return Ok(Vec::new());
     }
-    let name = [source.text(setting::GROUP_NAME).to_owned()];
+    let name = [source.text(source_setting::GROUP_NAME).to_owned()];
     let mut level = vec![equality(member, member_value(source, user))];
     level.extend(user.primary_group().map(|sid| decoded_equality(SID, &sid)));
     let mut found_groups: BTreeMap<String, Option<String>> = BTreeMap::new();
-    for _ in 0..=if lists_members_by_uid(source) { 0 } else { source.number(setting::NESTING) } {
+    for _ in 0..=if lists_members_by_uid(source) { 0 } else { source.number(source_setting::NESTING) } {
         let mut parents = Vec::new();
         for chunk in level.chunks(GROUPS_PER_FILTER) {
             let filter = and_any(filter, chunk.iter().cloned());

@@ -6,7 +6,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
-use woad_identity_sources::setting;
+use woad_identity_sources::source_setting;
 
 use super::connection::LdapConnection;
 use crate::connector::SourceConnector;
@@ -62,7 +62,7 @@ async fn connect_to_server(connector: &SourceConnector, server: &str) -> Result<
 
 /// Connects to the server that responded last or, if that fails, to the next one that responds.
 pub(crate) async fn connect(connector: &SourceConnector) -> Result<LdapConnection, ConnectorError> {
-    let servers: Vec<(usize, &str)> = connector.source().items(setting::SERVERS).enumerate().collect();
+    let servers: Vec<(usize, &str)> = connector.source().items(source_setting::SERVERS).enumerate().collect();
     let (earlier, later) = servers.split_at(connector.pool.preferred_server.load(Ordering::Relaxed).min(servers.len()));
     let mut failure = ConnectorError::OutgoingDisabled;
     for (attempt, (index, server)) in later.iter().chain(earlier).enumerate() {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use tokio::sync::mpsc::Sender;
 use woad_identity_sources::groups::GroupPath;
 use woad_identity_sources::sync_runs::SyncPlan;
-use woad_identity_sources::{MappedUser, setting};
+use woad_identity_sources::{MappedUser, source_setting};
 
 use crate::connector::SourceConnector;
 use crate::error::ConnectorError;
@@ -56,12 +56,12 @@ pub(super) async fn read_directory(
 ) -> Result<ReadSummary, ConnectorError> {
     let source = connector.source();
     let mut connection = ldap::connect(&connector).await?;
-    let user_base = source.text(setting::BASE);
-    let user_filter = source.text(setting::FILTER);
+    let user_base = source.text(source_setting::BASE);
+    let user_filter = source.text(source_setting::FILTER);
     // Modification times in Active Directory are specific to each server.
     let mut since = plan.changed_since.filter(|(_, server)| *server == connection.server).map(|(since, _)| since);
     let group_base = ldap::group_base(source);
-    let group_filter = source.text(setting::GROUP_FILTER);
+    let group_filter = source.text(source_setting::GROUP_FILTER);
     // Joining or leaving a group does not modify the user's entry, so a changed group requires a full search.
     if let Some(ms) = since
         && has_changed(&connector, &mut connection, group_base, group_filter, ms).await?

@@ -11,7 +11,7 @@ use serde_json::{Map, Value, json};
 use url::form_urlencoded::{Serializer, byte_serialize};
 use woad_identity::text::to_single_line;
 use woad_identity_sources::federation::entity_configuration;
-use woad_identity_sources::{InvalidSettingError, SourceConfig, setting};
+use woad_identity_sources::{InvalidSettingError, SourceConfig, source_setting};
 use zeroize::Zeroizing;
 
 use crate::connector::{HttpsRequest, SourceConnector};
@@ -27,11 +27,13 @@ fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
     if entity_configuration::is_federated(source) {
         return entity_configuration::parse_client_key(source)?.sign("JWT", claims);
     }
-    let der = PrivatePkcs8KeyDer::from_pem_slice(source.secret(setting::PRIVATE_KEY).as_bytes()).ok()?;
+    let der = PrivatePkcs8KeyDer::from_pem_slice(source.secret(source_setting::PRIVATE_KEY).as_bytes()).ok()?;
     let signing_input = |alg: &str| {
         let mut header = Map::from_iter([("alg".to_owned(), alg.into())]);
         header.extend(
-            Some(source.text(setting::KEY_ID)).filter(|id| !id.is_empty()).map(|id| ("kid".to_owned(), id.into())),
+            Some(source.text(source_setting::KEY_ID))
+                .filter(|id| !id.is_empty())
+                .map(|id| ("kid".to_owned(), id.into())),
         );
         [Value::Object(header).to_string(), claims.to_string()]
             .map(|part| BASE64_URL_SAFE_NO_PAD.encode(part))
@@ -57,17 +59,18 @@ fn build_credentials(
     audience: &str,
     now_secs: u64,
 ) -> Result<(String, FormParams), ConnectorError> {
-    let id = source.text(setting::CLIENT_ID);
-    let secret = source.secret(setting::CLIENT_SECRET);
+    let id = source.text(source_setting::CLIENT_ID);
+    let secret = source.secret(source_setting::CLIENT_SECRET);
     let reason = "must be an RSA or P-256 private key in PEM (PKCS 8) format".to_owned();
-    let sign =
-        |claims| sign_jwt(source, &claims).ok_or(InvalidSettingError { setting: setting::PRIVATE_KEY.name, reason });
+    let sign = |claims| {
+        sign_jwt(source, &claims).ok_or(InvalidSettingError { setting: source_setting::PRIVATE_KEY.name, reason })
+    };
     let client_id = ("client_id", id.to_owned());
-    let parameters = match source.text(setting::CLIENT_AUTH) {
+    let parameters = match source.text(source_setting::CLIENT_AUTH) {
         "post" => vec![client_id, ("client_secret", secret.to_owned())],
         "apple" => {
-            let team = source.text(setting::TEAM_ID);
-            let apple = source.text(setting::ISSUER);
+            let team = source.text(source_setting::TEAM_ID);
+            let apple = source.text(source_setting::ISSUER);
             vec![
                 client_id,
                 (

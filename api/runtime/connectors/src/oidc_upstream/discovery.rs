@@ -10,7 +10,7 @@ use woad_identity::clients::client::KeySet;
 use woad_identity::protocols::openid_federation::TrustAnchor;
 use woad_identity_sources::federation::{PROVIDER_ENTITY_TYPE, entity_configuration};
 use woad_identity_sources::oidc_upstream::{ProviderMetadata, discovery_url};
-use woad_identity_sources::setting;
+use woad_identity_sources::source_setting;
 use woad_outgoing::RequestPurpose;
 
 use crate::connector::{HttpsRequest, SourceConnector};
@@ -70,20 +70,20 @@ impl SourceConnector {
     async fn resolve_federated_metadata(&self) -> Result<ProviderMetadata, ConnectorError> {
         let source = self.source();
         let now = unix_now();
-        let anchors = TrustAnchor::parse_all(source.text(setting::TRUST_ANCHORS)).unwrap_or_default();
+        let anchors = TrustAnchor::parse_all(source.text(source_setting::TRUST_ANCHORS)).unwrap_or_default();
         let requirements = EntityRequirements {
             anchors: &anchors,
             entity_type: PROVIDER_ENTITY_TYPE,
-            trust_marks: source.text(setting::TRUST_MARKS),
+            trust_marks: source.text(source_setting::TRUST_MARKS),
         };
         let resolver = TrustChainResolver::new(
             self.outgoing()?,
             RequestPurpose::IdentitySources,
-            source.text(setting::CERTIFICATE),
+            source.text(source_setting::CERTIFICATE),
             now,
         );
         let fetched = resolver
-            .resolve(source.text(setting::ISSUER), None, requirements)
+            .resolve(source.text(source_setting::ISSUER), None, requirements)
             .await
             .map_err(ConnectorError::BadResponse)?;
         let mut metadata = ProviderMetadata::parse(source, Value::from(fetched.metadata).to_string().as_bytes())

@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 use woad_http::Services;
 use woad_identity::realms::realm::Realms;
 use woad_identity_sources::oidc_upstream::is_accepted_issuer;
-use woad_identity_sources::{Claims, SourceConfig, setting};
+use woad_identity_sources::{Claims, SourceConfig, source_setting};
 
 use crate::connector::SourceConnector;
 use crate::error::ConnectorError;
@@ -46,7 +46,7 @@ pub fn find_trusted_provider(
         return Ok(None);
     };
     let is_candidate =
-        |source: &SourceConfig| source.is_on(setting::INTROSPECTION) && is_accepted_issuer(source, &issuer);
+        |source: &SourceConfig| source.is_on(source_setting::INTROSPECTION) && is_accepted_issuer(source, &issuer);
     let connector = SourceConnector::list_enabled(services, read, &realm.key, is_candidate)?.into_iter().next();
     Ok(connector.map(|connector| TrustedProvider { connector, issuer, now_secs: read.now().0 / 1000 }))
 }

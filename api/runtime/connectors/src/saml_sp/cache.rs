@@ -6,7 +6,7 @@ use raft_store_core::{Freshness, View};
 use tokio::sync::Mutex;
 use woad_identity::realms::realm::Realm;
 use woad_identity_sources::saml_sp::{self, IdpSearchIndex, LocalSp, SamlKeyPairs, idps};
-use woad_identity_sources::setting;
+use woad_identity_sources::source_setting;
 
 use crate::connector::SourceConnector;
 use crate::context::SourceRequestContext;
@@ -27,7 +27,8 @@ impl SourceConnector {
     /// Returns the service provider that we act as towards the source's IdPs, or `None` if it is not a SAML source.
     #[must_use]
     pub fn service_provider(&self, realm: &Realm) -> Option<LocalSp<'_>> {
-        let keys = self.saml.keys.get_or_init(|| SamlKeyPairs::parse(self.source().secret(setting::SAML_KEY)).ok());
+        let keys =
+            self.saml.keys.get_or_init(|| SamlKeyPairs::parse(self.source().secret(source_setting::SAML_KEY)).ok());
         Some(saml_sp::build_service_provider(realm, self.source(), keys.as_ref()?))
     }
 

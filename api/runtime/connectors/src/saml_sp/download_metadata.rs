@@ -9,7 +9,7 @@ use futures::future::try_join_all;
 use tokio::io::AsyncWriteExt as _;
 use tokio::sync::mpsc;
 use woad_identity_sources::saml_sp::feeds::{self, FeedSetting};
-use woad_identity_sources::setting;
+use woad_identity_sources::source_setting;
 use woad_outgoing::TlsOverrides;
 use woad_saml::metadata;
 
@@ -25,7 +25,7 @@ const CHANNEL_CAPACITY: usize = 4;
 
 impl SourceConnector {
     async fn stream_metadata(&self, url: &str, chunks: mpsc::Sender<Bytes>) -> Result<(), ConnectorError> {
-        let trust = TlsOverrides { certificates: self.source().text(setting::CERTIFICATE), identity: "" };
+        let trust = TlsOverrides { certificates: self.source().text(source_setting::CERTIFICATE), identity: "" };
         Ok(self.outgoing()?.fetch_saml_metadata(url, trust, chunks).await?)
     }
 }
@@ -67,7 +67,7 @@ async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now_secs: u6
     }
     metadata::verify(&prefix[..], &feed.certificates, now_secs)?;
     let source = connector.source();
-    if source.is_on(setting::FEDERATION) || !source.text(setting::IDPS).is_empty() {
+    if source.is_on(source_setting::FEDERATION) || !source.text(source_setting::IDPS).is_empty() {
         return Ok(());
     }
     metadata::parse_single_idp(&prefix, now_secs).map(drop).map_err(ConnectorError::BadResponse)

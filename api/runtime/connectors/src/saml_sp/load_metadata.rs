@@ -16,7 +16,7 @@ use woad_identity::users::identity_source::{MetadataFeed, SyncReport};
 use woad_identity_sources::saml_sp::feeds::{self, FeedSetting};
 use woad_identity_sources::saml_sp::{idps, store_idps};
 use woad_identity_sources::sync_runs::{self, SyncPlan};
-use woad_identity_sources::{SourceConfig, setting};
+use woad_identity_sources::{SourceConfig, source_setting};
 use woad_saml::{SamlIdp, UnusableIdpError, certificate, metadata};
 
 use super::download_metadata;
@@ -54,7 +54,7 @@ fn verify_document(
         0 => unusable.map_or("the metadata describes no listed SAML 2 identity provider".to_owned(), |reason| {
             reason.to_string()
         }),
-        2.. if !source.is_on(setting::FEDERATION) => {
+        2.. if !source.is_on(source_setting::FEDERATION) => {
             format!(
                 "the metadata describes {usable} identity providers: set institutes to one, or use the edugain preset"
             )
@@ -102,7 +102,7 @@ impl MetadataLoader<'_> {
             }
             let reason = match next {
                 Ok(idp) if seen.insert(store_idps::build_key(source, url, &idp.entity_id).3) => {
-                    if !source.is_on(setting::FEDERATION) {
+                    if !source.is_on(source_setting::FEDERATION) {
                         self.certificate_expiry_ms =
                             certificate::latest_expiry(&idp.certificates).unwrap_or_default() * 1000;
                     }

@@ -10,7 +10,7 @@ use woad_identity::SourceId;
 use woad_identity::access::Permission;
 use woad_identity::text::trim;
 use woad_identity_sources::SourceChange;
-use woad_identity_sources::setting::{PRESETS, SourceKind, SourcePreset};
+use woad_identity_sources::source_setting::{PRESETS, SourceKind, SourcePreset};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;

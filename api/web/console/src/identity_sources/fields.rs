@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use woad_http::Form;
-use woad_identity_sources::setting::{self, SETTINGS, SettingType, SourceKind, SourceSetting};
+use woad_identity_sources::source_setting::{self, SETTINGS, SettingType, SourceKind, SourceSetting};
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 use zeroize::Zeroizing;
@@ -121,7 +121,7 @@ pub(super) fn setting_text(lang: Lang, prefix: &str, name: &str) -> String {
 
 fn is_multiline(item: &SourceSetting) -> bool {
     matches!(item.value_type, SettingType::Lines | SettingType::Pem | SettingType::Xml)
-        || [setting::PRIVATE_KEY, setting::SAML_KEY, setting::ENDPOINT_IDENTITY].contains(&item)
+        || [source_setting::PRIVATE_KEY, source_setting::SAML_KEY, source_setting::ENDPOINT_IDENTITY].contains(&item)
 }
 
 /// Returns the name of a setting's form field. The page that preserves a submitted form omits fields with `secret` in
@@ -134,10 +134,11 @@ pub(super) fn field_name(setting: &SourceSetting) -> String {
 
 /// Returns the message key for the collapsed section that contains a setting.
 pub(super) fn section_key(item: &SourceSetting) -> &'static str {
-    let is_user_setting = SETTINGS.iter().skip_while(|other| **other != setting::ID_FROM).any(|other| *other == item);
-    if item.name.contains("group") || [setting::NESTING, setting::STRICT_NAMES].contains(&item) {
+    let is_user_setting =
+        SETTINGS.iter().skip_while(|other| **other != source_setting::ID_FROM).any(|other| *other == item);
+    if item.name.contains("group") || [source_setting::NESTING, source_setting::STRICT_NAMES].contains(&item) {
         "source-its-groups"
-    } else if is_user_setting || [setting::JIT, setting::LOCAL_PASSWORDS].contains(&item) {
+    } else if is_user_setting || [source_setting::JIT, source_setting::LOCAL_PASSWORDS].contains(&item) {
         "source-its-users"
     } else {
         "source-connection"
@@ -176,7 +177,9 @@ impl InitialSettings {
             ),
             SettingType::Number(..) => InputKind::SingleLine("numeric"),
             // Use the URL input mode, so that machine-readable names are not autocorrected.
-            _ if ![setting::NAME, setting::REQUIRE_MESSAGE].contains(&setting) => InputKind::SingleLine("url"),
+            _ if ![source_setting::NAME, source_setting::REQUIRE_MESSAGE].contains(&setting) => {
+                InputKind::SingleLine("url")
+            }
             _ => InputKind::SingleLine("text"),
         };
         if setting.value_type == SettingType::Secret {

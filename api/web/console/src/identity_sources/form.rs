@@ -8,7 +8,7 @@ use woad_http::Form;
 use woad_identity::SourceId;
 use woad_identity::access::Permission;
 use woad_identity::tokens::discovery;
-use woad_identity_sources::setting::{self, PRESETS, SETTINGS, SourceKind, SourceSetting};
+use woad_identity_sources::source_setting::{self, PRESETS, SETTINGS, SourceKind, SourceSetting};
 use woad_identity_sources::{SourceChange, SourceChangeError, SourceView};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -66,7 +66,7 @@ impl SourceFormView {
         let preset = PRESETS.iter().find(|preset| preset.id == name)?;
         let mut values: std::collections::BTreeMap<_, _> =
             preset.values.iter().map(|(setting, value)| (setting.name, (*value).to_owned())).collect();
-        values.extend(preset.display_name().map(|name| (setting::NAME.name, name.to_owned())));
+        values.extend(preset.display_name().map(|name| (source_setting::NAME.name, name.to_owned())));
         let issuer = &request.page.call.realm.row.issuer;
         Some(Self {
             title: request.lang().with("source-connect-one", "name", preset.title),
@@ -75,7 +75,7 @@ impl SourceFormView {
             hidden_field: (PRESET, preset.id.to_owned()),
             redirect_uri: preset.kind.is_oauth().then(|| discovery::endpoint_url(issuer, "/login/with/ID/back")),
             initial: InitialSettings { kind: preset.kind, values, secrets: Vec::new() },
-            primary_settings: [setting::NAME].iter().chain(preset.prompts).copied().collect(),
+            primary_settings: [source_setting::NAME].iter().chain(preset.prompts).copied().collect(),
             is_new: true,
         })
     }
@@ -93,7 +93,11 @@ impl SourceFormView {
             hidden_field: (REVISION, revision),
             redirect_uri: None,
             initial: InitialSettings { kind, values: source.settings, secrets: source.secrets },
-            primary_settings: [setting::NAME, setting::ENABLED].iter().chain(preset_settings).copied().collect(),
+            primary_settings: [source_setting::NAME, source_setting::ENABLED]
+                .iter()
+                .chain(preset_settings)
+                .copied()
+                .collect(),
             is_new: false,
         }
     }
@@ -119,19 +123,19 @@ impl SourceFormView {
             ..FormInput::single_line(ID, lang.text("source-id"), "off")
         };
         let optional = [
-            setting::NAME,
-            setting::BIND_DN,
-            setting::BIND_PASSWORD,
-            setting::CERTIFICATE,
-            setting::SECRET_ENDS,
-            setting::ENDPOINT_USER,
-            setting::ENDPOINT_PASSWORD,
+            source_setting::NAME,
+            source_setting::BIND_DN,
+            source_setting::BIND_PASSWORD,
+            source_setting::CERTIFICATE,
+            source_setting::SECRET_ENDS,
+            source_setting::ENDPOINT_USER,
+            source_setting::ENDPOINT_PASSWORD,
         ];
         let primary_input = |setting: &&SourceSetting| {
-            let is_alternative = self.primary_settings.contains(&setting::METADATA);
+            let is_alternative = self.primary_settings.contains(&source_setting::METADATA);
             let required = !optional.contains(setting)
                 && !is_alternative
-                && (self.is_new || setting.value_type != setting::SettingType::Secret);
+                && (self.is_new || setting.value_type != source_setting::SettingType::Secret);
             FormInput { required, ..self.initial.input(lang, setting, form) }
         };
         let inputs = self

@@ -7,7 +7,7 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::users::identity_source::{MetadataFeed, SyncReport};
-use woad_identity_sources::setting::{self, SourceSetting};
+use woad_identity_sources::source_setting::{self, SourceSetting};
 use woad_identity_sources::{AccountSnapshot, MappingPreview, ScimKeyView, SourceView};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -138,15 +138,15 @@ pub(super) async fn render(
         Some((fields::setting_text(lang, "source-set-", item.name), source.settings.get(item.name)?.clone()))
     };
     let facts = [
-        setting::SERVERS,
-        setting::BASE,
-        setting::ISSUER,
-        setting::CLIENT_ID,
-        setting::ENTITY_ID,
-        setting::METADATA_URLS,
-        setting::MDQ_URL,
-        setting::ENDPOINT,
-        setting::GROUP_PARENT,
+        source_setting::SERVERS,
+        source_setting::BASE,
+        source_setting::ISSUER,
+        source_setting::CLIENT_ID,
+        source_setting::ENTITY_ID,
+        source_setting::METADATA_URLS,
+        source_setting::MDQ_URL,
+        source_setting::ENDPOINT,
+        source_setting::GROUP_PARENT,
     ];
     let base_facts = [
         ("source-id", Some(&source.id)),

@@ -1,6 +1,6 @@
 //! Tests of the identity source pages that need no external server.
 
-use woad_identity_sources::setting::{PRESETS, SETTINGS, SettingType};
+use woad_identity_sources::source_setting::{PRESETS, SETTINGS, SettingType};
 use woad_ui::i18n::Lang;
 
 use super::fields;
@@ -52,7 +52,7 @@ async fn failing_settings_are_saved_only_on_request_and_secrets_are_not_echoed()
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
     let path = format!("{NEW_PATH}?preset=google");
-    let defaults: Vec<(String, &str)> = woad_identity_sources::setting::SETTINGS
+    let defaults: Vec<(String, &str)> = woad_identity_sources::source_setting::SETTINGS
         .iter()
         .filter(|setting| !["", "false"].contains(&setting.default))
         .map(|setting| (super::fields::field_name(setting), setting.default))

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{ClusterLevel, RecordSet, SetAccessPath, SetId, Table, TableId};
-use woad_settings::identity_source::{LOCAL_PASSWORDS, NAME, SourceKind};
+use woad_settings::source_setting::{LOCAL_PASSWORDS, NAME, SourceKind};
 
 use crate::ids::{RealmId, SourceId};
 use crate::tables;

@@ -9,7 +9,7 @@ use woad_connectors::{SourceRequestContext, with_generated_key};
 use woad_http::Problem;
 use woad_identity::SourceId;
 use woad_identity::transaction_step::{self, TransactionStep as _};
-use woad_identity_sources::setting::{self, PRESETS, SETTINGS, SettingType, SourcePreset, SourceSetting};
+use woad_identity_sources::source_setting::{self, PRESETS, SETTINGS, SettingType, SourcePreset, SourceSetting};
 use woad_identity_sources::{SourceChange, SourceConfig};
 use zeroize::Zeroizing;
 
@@ -41,8 +41,8 @@ fn find_preset(name: &str) -> Result<&'static SourcePreset, Problem> {
 fn default_value<'a>(preset: &'static SourcePreset, id: &'a str, definition: &'static SourceSetting) -> &'a str {
     let preset_value = preset.values.iter().find(|(entry, _)| entry.name == definition.name).map(|(_, value)| *value);
     match definition.name {
-        name if name == setting::GROUP_PARENT.name => id,
-        name if name == setting::NAME.name => preset.display_name().unwrap_or(definition.default),
+        name if name == source_setting::GROUP_PARENT.name => id,
+        name if name == source_setting::NAME.name => preset.display_name().unwrap_or(definition.default),
         _ => preset_value.unwrap_or(definition.default),
     }
 }
@@ -70,8 +70,8 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
     let preset = find_preset(match status.kind {
         _ if status
             .settings
-            .get(setting::FEDERATION.name)
-            .is_some_and(|value| value != setting::FEDERATION.default) =>
+            .get(source_setting::FEDERATION.name)
+            .is_some_and(|value| value != source_setting::FEDERATION.default) =>
         {
             FEDERATED
         }
@@ -93,8 +93,8 @@ fn build_values(
 ) -> Result<BTreeMap<String, Option<Zeroizing<String>>>, Problem> {
     let mut values = BTreeMap::new();
     // A federation member is its own client, with an ID that is filled in when the source is created.
-    for entry in
-        non_secret_settings(preset).filter(|entry| preset.id != FEDERATED || entry.name != setting::CLIENT_ID.name)
+    for entry in non_secret_settings(preset)
+        .filter(|entry| preset.id != FEDERATED || entry.name != source_setting::CLIENT_ID.name)
     {
         let value = default_value(preset, &desired.name, entry);
         values.insert(entry.name.to_owned(), (value != entry.default).then(|| value.to_owned().into()));
@@ -155,7 +155,7 @@ pub(super) fn validate_group_parent(
     desired: &ItemFields,
     old: Option<&StoredItem>,
 ) -> ConfigResult<()> {
-    let field = setting::GROUP_PARENT.name;
+    let field = source_setting::GROUP_PARENT.name;
     if let Some(parent) = old.filter(|_| !desired.contains_key(field)).and_then(|old| old.fields.get(field)?.as_str())
         && context.authorize_read(tx)?.group_by_full_name(parent)?.is_some()
     {

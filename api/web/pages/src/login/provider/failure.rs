@@ -2,7 +2,7 @@
 
 use axum::response::Response;
 use raft_store_core::{AbortError, Read};
-use woad_identity_sources::{SourceConfig, setting};
+use woad_identity_sources::{SourceConfig, source_setting};
 use woad_ui::urls;
 
 use crate::page;
@@ -84,7 +84,7 @@ pub(in crate::login) fn failure_message(
     let source = SourceConfig::list_providers(read, &page_request.call.realm.key)?
         .into_iter()
         .find(|item| query.get(PROVIDER) == Some(item.id.as_str()));
-    Ok(source.map(|source| match source.text(setting::REQUIRE_MESSAGE) {
+    Ok(source.map(|source| match source.text(source_setting::REQUIRE_MESSAGE) {
         custom if failure == ProviderFailureReason::RuleNotMet && !custom.is_empty() => custom.to_owned(),
         _ => page_request.lang.with(failure.message_key(), "provider", source.display_name()),
     }))

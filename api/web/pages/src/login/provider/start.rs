@@ -9,7 +9,7 @@ use woad_connectors::SourceConnector;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath, cookie};
 use woad_identity_sources::oidc_upstream::{UpstreamLoginState, is_accepted_issuer};
-use woad_identity_sources::{SourceConfig, setting};
+use woad_identity_sources::{SourceConfig, source_setting};
 use woad_ui::urls;
 
 use super::failure::ProviderFailureReason;
@@ -44,7 +44,7 @@ pub(crate) fn list_buttons(
     first: Option<&str>,
 ) -> Result<Vec<ProviderButton>, AbortError> {
     let is_visible = |source: &SourceConfig| {
-        source.kind.is_provider() && (source.is_on(setting::BUTTON) || first == Some(source.id.as_str()))
+        source.kind.is_provider() && (source.is_on(source_setting::BUTTON) || first == Some(source.id.as_str()))
     };
     let build_button = |connector: &Arc<SourceConnector>| {
         let source = connector.source();

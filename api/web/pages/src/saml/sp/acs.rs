@@ -12,7 +12,7 @@ use woad_identity::opaque_token::{OpaqueToken, TokenHash};
 use woad_identity_sources::oidc_upstream::{CallbackError, UpstreamLoginState};
 use woad_identity_sources::saml_sp::response::{self, VerifiedResponse};
 use woad_identity_sources::saml_sp::{ACS_PATH, ReceivedMessage, SamlError, idps};
-use woad_identity_sources::{SourceKind, setting};
+use woad_identity_sources::{SourceKind, source_setting};
 use woad_ui::urls;
 
 use super::{SamlMessageError, discovery, reject};
@@ -42,7 +42,7 @@ async fn verify_response(page_request: &PageRequest) -> Result<Result<VerifiedRe
     };
     let load = |view: &View<'_>| {
         let connector = SourceConnector::get(&page_request.services, view, &realm.key, &source_id)?
-            .filter(|item| item.source().is_on(setting::ENABLED));
+            .filter(|item| item.source().is_on(source_setting::ENABLED));
         let idp =
             connector.as_ref().map(|connector| idps::find(view, connector.source(), &received.issuer())).transpose()?;
         Ok((connector.zip(idp.flatten()), view.now().0 / 1000))
@@ -111,7 +111,7 @@ async fn consume_response(
         return reject(page_request, &SamlMessageError::WrongBrowser, true).await;
     }
     let should_remember = matches!(outcome, Ok(UpstreamLoginOutcome::Linked(_) | UpstreamLoginOutcome::Unlinked(_)))
-        && source.is_on(setting::FEDERATION);
+        && source.is_on(source_setting::FEDERATION);
     let mut response =
         complete_sign_in(page_request, source, login_state, login_state.continuation(&verified.relay_state), outcome)
             .await?;

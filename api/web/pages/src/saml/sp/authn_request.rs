@@ -7,7 +7,7 @@ use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity_sources::oidc_upstream::UpstreamLoginState;
 use woad_identity_sources::saml_sp::{self, idps};
-use woad_identity_sources::setting;
+use woad_identity_sources::source_setting;
 use woad_ui::urls;
 
 use crate::error::PageError;
@@ -41,7 +41,7 @@ pub(crate) async fn build_sign_in_url(
         let parameters = [("continue", continuation), (LINK, query.get(LINK).unwrap_or_default())];
         let discovery_redirect =
             page::see_other(&urls::build(&format!("{}/institutes", start_path(source)), &parameters));
-        return Err(PageError::from_response(if source.is_on(setting::FEDERATION) {
+        return Err(PageError::from_response(if source.is_on(source_setting::FEDERATION) {
             discovery_redirect
         } else {
             ProviderFailureReason::Unavailable.redirect_to_login(source, continuation)

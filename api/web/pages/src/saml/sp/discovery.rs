@@ -16,7 +16,7 @@ use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath, cookie};
 use woad_identity_sources::saml_sp::{IdpSearchIndex, IdpSummary, idps};
-use woad_identity_sources::setting;
+use woad_identity_sources::source_setting;
 use woad_ui::urls;
 
 use super::authn_request::IDP;
@@ -67,7 +67,7 @@ async fn load_index(
 ) -> Result<(Arc<SourceConnector>, Arc<IdpSearchIndex>), PageError> {
     let connector = page_request.view(Freshness::Local, |view| super::find_source(page_request, path, view)).await?;
     let connector = connector
-        .filter(|entry| entry.source().is_on(setting::ENABLED))
+        .filter(|entry| entry.source().is_on(source_setting::ENABLED))
         .ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     let search = connector
         .idp_index(&SourceRequestContext::anonymous(&page_request.services, &page_request.call.context))

@@ -10,7 +10,7 @@ use woad_http::{Services, cookie};
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::authentication::session::LiveSession;
 use woad_identity_sources::saml_sp::{self, IdpSummary, LOGOUT_PATH, ReceivedMessage, idps};
-use woad_identity_sources::{SourceConfig, setting};
+use woad_identity_sources::{SourceConfig, source_setting};
 
 use super::{SamlMessageError, reject};
 use crate::error::PageError;
@@ -34,7 +34,7 @@ pub(crate) async fn redirect_to_idp_logout(
     let realm = &page_request.call.realm;
     let id = generate_message_id(page_request)?;
     let wants_logout =
-        |source: &SourceConfig| source.id.as_str() == idp_session.source && source.is_on(setting::SINGLE_LOGOUT);
+        |source: &SourceConfig| source.id.as_str() == idp_session.source && source.is_on(source_setting::SINGLE_LOGOUT);
     let load = |view: &View<'_>| {
         let Some(connector) =
             SourceConnector::list_enabled(&page_request.services, view, &realm.key, wants_logout)?.pop()
@@ -53,7 +53,7 @@ pub(crate) async fn redirect_to_idp_logout(
     });
     let Some(url) = url else { return Ok(None) };
     let listed = IdpSummary::from_idp(&idp);
-    let name = if connector.source().is_on(setting::FEDERATION) {
+    let name = if connector.source().is_on(source_setting::FEDERATION) {
         listed.name(page_request.lang.tag())
     } else {
         connector.source().display_name()
