@@ -63,8 +63,8 @@ pub use managed_fields::ManagedBySourceError;
 pub use move_issuer::{count_certificates_by_issuer, move_issuer};
 pub use name::UserName;
 pub(crate) use own_certificate::record_renewal;
-pub use own_certificate::{UnlinkOwnIdentityError, link_own_certificate, unlink_own_certificate};
-pub use own_linked_identity::unlink_own_identity;
+pub use own_certificate::{link_own_certificate, unlink_own_certificate};
+pub use own_linked_identity::{UnlinkOwnIdentityError, unlink_own_identity};
 pub use parts::{
     Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, IdentityKey, Label, LinkedIdentity, NameParts,
     Phone, Photo, PostalAddress, Provenance, SshKey,

@@ -4,8 +4,9 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 
 use super::certificate::{NewCertificate, add_certificate, remove_certificate};
 use super::certificate_identity::CertificateIdentity;
-use super::linked_identity::{LinkIdentityError, UnlinkIdentityError};
+use super::linked_identity::LinkIdentityError;
 use super::lookup;
+use super::own_linked_identity::UnlinkOwnIdentityError;
 use super::parts::Provenance;
 use super::record::Users;
 use super::update::write;
@@ -13,17 +14,6 @@ use crate::access::Caller;
 use crate::authentication::password;
 use crate::ids::{RealmId, UserId};
 use crate::{TxResult, fail};
-
-/// An error from a user unlinking one of their own identities.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum UnlinkOwnIdentityError {
-    /// See [`UnlinkIdentityError`].
-    #[error(transparent)]
-    Unlink(#[from] UnlinkIdentityError),
-    /// The identity is the user's only way to sign in.
-    #[error("the account would be left without a way to sign in")]
-    LastSignInMethod,
-}
 
 /// Links a certificate whose private key the user has proved to possess. A certificate that is already linked keeps its
 /// label.

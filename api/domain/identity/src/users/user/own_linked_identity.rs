@@ -1,16 +1,26 @@
-//! Self-service unlinking of accounts at other identity providers.
+//! Self-service unlinking of accounts at other identity providers. Unlinking a certificate shares the error type.
 
 use raft_store_core::{StoredRecord, Tx};
 
-use super::linked_identity::unlink_identity;
+use super::linked_identity::{UnlinkIdentityError, unlink_identity};
 use super::lookup;
-use super::own_certificate::UnlinkOwnIdentityError;
 use super::parts::LinkedIdentity;
 use super::record::Users;
 use crate::access::Caller;
 use crate::authentication::password;
 use crate::ids::{RealmId, UserId};
 use crate::{TxResult, fail};
+
+/// An error from a user unlinking one of their own identities.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum UnlinkOwnIdentityError {
+    /// See [`UnlinkIdentityError`].
+    #[error(transparent)]
+    Unlink(#[from] UnlinkIdentityError),
+    /// The identity is the user's only way to sign in.
+    #[error("the account would be left without a way to sign in")]
+    LastSignInMethod,
+}
 
 /// Unlinks an account at another provider, unless it is the user's only way to sign in. For a SAML IdP, all of the
 /// user's identifiers there are unlinked, because a remaining one would bring the others back.
