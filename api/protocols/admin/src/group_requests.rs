@@ -14,7 +14,7 @@ use woad_identity::lifecycle::group_request::{GroupRequestState, GroupRequests};
 use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{DomainError, RecordKey as _, RequestId};
 
-use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};
+use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::groups::GroupRef;
 use crate::path::GroupRequestPath;
 use crate::users::UserRef;
@@ -132,5 +132,5 @@ async fn apply_decision(
         let realm = call.load_realm(view)?.key;
         Ok(build_view(view, &realm, result.value.clone())?)
     });
-    Ok(Json(request_view.await?.ok_or_else(realm_not_found)?.into()))
+    Ok(Json(request_view.await?.ok_or_else(request_not_found)?.into()))
 }
