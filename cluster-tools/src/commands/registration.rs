@@ -28,7 +28,7 @@ pub(crate) enum RegistrationCommand {
     Reject(RejectRegistrationArgs),
     /// Resend the link that an applicant is waiting for, optionally to a corrected email address.
     Resend(ResendRegistrationArgs),
-    /// Ask an applicant whether an existing account is theirs. Their second login is then linked to that account.
+    /// Ask an applicant whether an existing account is theirs. If they sign in to it, the request is merged into it.
     Offer(OfferAccountArgs),
 }
 

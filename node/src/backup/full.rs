@@ -61,7 +61,7 @@ impl BackupWorker {
     }
 
     async fn create_backup(&self) -> Result<Backup, BoxError> {
-        let target = target::open_checked(&self.schedule).await?;
+        let target = target::open_target(&self.schedule).await?;
         let keys = target::key_ring(&self.source)?;
         self.prune_if_verified(&target, &keys).await;
         let started_ms = wall_ms();
@@ -86,7 +86,7 @@ impl BackupWorker {
     /// Reads a backup back to verify it, then prunes older ones. Returns a description of the damage if the backup is
     /// corrupt.
     async fn verify_and_prune(&self, backup: &Backup) -> Result<Option<String>, BoxError> {
-        let target = target::open_checked(&self.schedule).await?;
+        let target = target::open_target(&self.schedule).await?;
         let keys = target::key_ring(&self.source)?;
         let name = &backup.manifest.name;
         match verify(&target, backup, &keys, |_, _| ()).await {

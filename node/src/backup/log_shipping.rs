@@ -61,7 +61,7 @@ impl BackupWorker {
     /// Ships all entries after index `after`. Returns `false` if it stopped early because the schedule changed.
     async fn ship(&self, mut after: u64, mut time_ms: u64) -> Result<bool, BoxError> {
         // Checked even if there is nothing to ship, so that a missing disk is reported before it is needed.
-        let target = target::open_checked(&self.schedule).await?;
+        let target = target::open_target(&self.schedule).await?;
         loop {
             let piece = match self.source.copy_log(after, MAX_SEGMENT_BYTES).await {
                 Ok(Some(piece)) => piece,

@@ -38,7 +38,7 @@ use target_probe::ProbeCache;
 
 pub use metrics::BackupMetrics;
 pub use scheduler::BackupScheduler;
-pub(crate) use target::{BackupTargetError, open_checked as open_target};
+pub(crate) use target::{BackupTargetError, open_target};
 
 /// Creates backups from the node's own store.
 pub struct BackupService {

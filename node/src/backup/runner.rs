@@ -146,7 +146,7 @@ impl BackupWorker {
 
     /// Reads the contents of the target and plans the next step.
     async fn inspect_target(&self) -> Result<BackupTimetable<Backup>, BoxError> {
-        let target = target::open_checked(&self.schedule).await?;
+        let target = target::open_target(&self.schedule).await?;
         if self.schedule.target_id.is_empty() {
             self.record_marker(&target).await?;
             // This changed the schedule, so the scheduler will stop this runner and start a new one.

@@ -79,7 +79,7 @@ pub(super) async fn ensure_marker(schedule: &BackupSchedule) -> Result<String, B
 
 /// Opens the target for writing. It must have the marker that was recorded when it was configured; otherwise it is a
 /// different disk.
-pub(crate) async fn open_checked(schedule: &BackupSchedule) -> Result<BackupTarget, BackupTargetError> {
+pub(crate) async fn open_target(schedule: &BackupSchedule) -> Result<BackupTarget, BackupTargetError> {
     let target = open(schedule)?;
     target.expect_marker(Some(&schedule.target_id).filter(|marker| !marker.is_empty()).map(String::as_str)).await?;
     Ok(target)

@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use super::{CopyPosition, framing};
-use crate::machine::{ChunkReader, STATE_FAMILY, SharedState, StreamHeader, copy_state, read_position};
+use crate::machine::{ChunkReader, STATE_FAMILY, SharedState, StreamHeader, build_snapshot, read_position};
 use crate::proto::snapshot_chunk::Part;
 use crate::recovery::INCARNATION_BITS;
 use crate::types::Vote;
@@ -29,7 +29,7 @@ pub struct StateCopy {
 
 impl StateCopy {
     pub(super) fn create(shared: &Arc<SharedState>, cluster: String, node: u64) -> io::Result<Self> {
-        let snapshot = copy_state(shared)?;
+        let snapshot = build_snapshot(shared)?;
         let position = read_position(&snapshot.snapshot)?;
         let last = snapshot.meta.last_log_id.ok_or_else(|| io::Error::other("the state is empty"))?;
         let heading = StreamHeader { vote: Vote::new(0, 0), meta: snapshot.meta, cluster_id: String::new() };

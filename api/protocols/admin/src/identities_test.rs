@@ -1,4 +1,4 @@
-//! Tests for a user's linked identities, individual attributes and labels, and which email addresses are treated as
+//! Tests for a user's linked accounts, individual attributes and labels, and which email addresses are treated as
 //! verified.
 
 use serde_json::{Value, json};

@@ -49,7 +49,7 @@ impl TrustedProxies {
 
     /// Returns the forwarded client certificate, if `peer` is a proxy that is trusted to forward certificates.
     pub(crate) fn client_certificate(&self, peer: IpAddr, headers: &HeaderMap) -> Option<ClientCertChain> {
-        (self.trust_certificates && self.is_trusted(peer)).then(|| certificates::forwarded(headers))
+        (self.trust_certificates && self.is_trusted(peer)).then(|| certificates::parse_forwarded_chain(headers))
     }
 
     fn is_trusted(&self, ip: IpAddr) -> bool {

@@ -67,9 +67,9 @@ impl AuthenticatedRequest {
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 
-    /// Returns whether the user confirmed exactly `fingerprint`, the value that they would be asked to confirm now.
+    /// Returns whether the user confirmed exactly `confirmation_value`, which they would be asked to confirm now.
     #[must_use]
-    pub fn has_confirmed(&self, fingerprint: &str) -> bool {
-        self.page.call.form.get(CONFIRMATION_FIELD) == Some(fingerprint)
+    pub fn has_confirmed(&self, confirmation_value: &str) -> bool {
+        self.page.call.form.get(CONFIRMATION_FIELD) == Some(confirmation_value)
     }
 }

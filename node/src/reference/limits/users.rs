@@ -29,7 +29,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         ),
         ("Labels per user or group", limits::LABELS.to_string(), "the record is read for every token"),
         (
-            "Certificates, SSH keys and linked identities per user, counted separately",
+            "Certificates, SSH keys and linked accounts per user, counted separately",
             limits::IDENTITIES.to_string(),
             "each needs an index entry",
         ),

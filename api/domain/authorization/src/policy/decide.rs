@@ -12,7 +12,7 @@ use woad_identity::{RecordKey as _, UserId, access, unchecked};
 
 use super::engine::{PolicyEngine, PreparedRequest};
 use super::files::PolicySetFiles;
-use super::referenced_users::{NamedUsers, UserMatch, find_user};
+use super::referenced_users::{ReferencedUsers, UserMatch, find_user};
 use super::request_and_denial::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::subject::PolicySubject;
 
@@ -112,7 +112,7 @@ impl DecisionClient {
         resource: &PolicyResource,
         context: &Map<String, Value>,
     ) -> Result<Result<PreparedRequest<'a>, PolicyDenial>, AbortError> {
-        let users = NamedUsers::load(read, &self.0, engine, action, resource, context)?;
+        let users = ReferencedUsers::load(read, &self.0, engine, action, resource, context)?;
         Ok(engine.prepare(action, resource, context, &users))
     }
 

@@ -13,7 +13,7 @@ use super::defects::PolicyDefect;
 use super::diagnostics::format_diagnostic;
 use super::entity_lookups::EntityLookups;
 use super::index::{MAX_MENTIONED, PolicyBucket, PolicyIndex, scope_actions, scope_resource};
-use super::referenced_users::NamedUsers;
+use super::referenced_users::ReferencedUsers;
 use super::request_and_denial::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::schema::{PolicySchema, SchemaAction};
 use super::subject::PolicySubject;
@@ -38,7 +38,7 @@ pub struct PolicyEngine {
     /// The IDs of all `User` literals.
     pub(super) user_literals: BTreeSet<String>,
     /// The IDs of the `User` literals whose attributes or groups a policy reads.
-    pub(super) read_users: BTreeSet<String>,
+    pub(super) users_needing_attributes: BTreeSet<String>,
     /// The policies that read data that Woad cannot supply.
     pub(super) defects: Vec<PolicyDefect>,
 }
@@ -100,7 +100,7 @@ impl PolicyEngine {
             index: PolicyIndex::default(),
             policies: BTreeMap::new(),
             user_literals: BTreeSet::new(),
-            read_users: BTreeSet::new(),
+            users_needing_attributes: BTreeSet::new(),
             defects: Vec::new(),
         };
         for (name, text) in files.iter().filter(|(name, _)| name.ends_with(POLICY_EXTENSION)) {
@@ -117,7 +117,7 @@ impl PolicyEngine {
                 let id: &str = policy.id().as_ref();
                 let lookups = EntityLookups::analyse(&policy, &engine.schema)
                     .map_err(|reason| AuthorizationError::InvalidPolicyFile(name.clone(), reason))?;
-                engine.read_users.extend(lookups.users);
+                engine.users_needing_attributes.extend(lookups.users);
                 engine
                     .defects
                     .extend(lookups.unavailable_data.iter().map(|data| PolicyDefect::unavailable(name, id, data)));
@@ -195,7 +195,7 @@ impl PolicyEngine {
         action: &str,
         resource: &PolicyResource,
         context: &Map<String, Value>,
-        NamedUsers { aliases, subjects, ambiguous_id }: &NamedUsers,
+        ReferencedUsers { aliases, subjects, ambiguous_id }: &ReferencedUsers,
     ) -> Result<PreparedRequest<'_>, PolicyDenial> {
         if let Some(id) = ambiguous_id {
             return Err(PolicyDenial::invalid_value(format!(
@@ -260,7 +260,12 @@ impl PolicyEngine {
     }
 
     /// Returns whether the policies permit a request.
-    pub(crate) fn permits(&self, subject: &PolicySubject, request: &EvaluationRequest, users: &NamedUsers) -> bool {
+    pub(crate) fn permits(
+        &self,
+        subject: &PolicySubject,
+        request: &EvaluationRequest,
+        users: &ReferencedUsers,
+    ) -> bool {
         self.prepare(&request.action, &request.resource, &request.context, users)
             .is_ok_and(|prepared| prepared.decide(subject).is_ok())
     }

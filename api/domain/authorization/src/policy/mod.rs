@@ -32,6 +32,6 @@ pub use engine::PolicyEngine;
 pub use files::{
     PolicyChange, PolicySetFiles, PolicyVersionView, ValidatedPolicyChange, list_applications, list_versions, save,
 };
-pub(crate) use referenced_users::NamedUsers;
+pub(crate) use referenced_users::ReferencedUsers;
 pub use request_and_denial::{DenialReason, EvaluationRequest, PolicyResource};
 pub(crate) use subject::PolicySubject;

@@ -79,28 +79,29 @@ impl PolicySubject {
     }
 }
 
-/// User IDs, each with whether a policy can read that user. Members of a set can only be compared.
+/// The user IDs in a request. The flag is set if a policy may access that user's attributes or groups. Cedar cannot
+/// access the attributes of a set's members, so their attributes are not loaded.
 #[derive(Default)]
 struct UserMentions<'a>(BTreeMap<&'a str, bool>);
 
 impl<'a> UserMentions<'a> {
-    fn add_record(&mut self, shape: &RecordShape, record: &'a Map<String, Value>, is_readable: bool) {
+    fn add_record(&mut self, shape: &RecordShape, record: &'a Map<String, Value>, needs_attributes: bool) {
         for (kind, value) in shape.iter().filter_map(|(name, kind)| Some((kind, record.get(name)?))) {
-            self.add_value(kind, value, is_readable);
+            self.add_value(kind, value, needs_attributes);
         }
     }
 
-    fn add_value(&mut self, kind: &SchemaType, value: &'a Value, is_readable: bool) {
+    fn add_value(&mut self, kind: &SchemaType, value: &'a Value, needs_attributes: bool) {
         match (kind, value) {
             (SchemaType::Entity(kind), Value::String(id)) if kind.basename() == "User" => {
-                *self.0.entry(id).or_default() |= is_readable;
+                *self.0.entry(id).or_default() |= needs_attributes;
             }
             (SchemaType::Set(kind), Value::Array(items)) => {
                 for item in items {
                     self.add_value(kind, item, false);
                 }
             }
-            (SchemaType::Record(shape), Value::Object(record)) => self.add_record(shape, record, is_readable),
+            (SchemaType::Record(shape), Value::Object(record)) => self.add_record(shape, record, needs_attributes),
             _ => {}
         }
     }
@@ -108,14 +109,14 @@ impl<'a> UserMentions<'a> {
 
 /// The users that one request refers to. An unknown user has no groups, roles or attributes.
 #[derive(Default)]
-pub(crate) struct NamedUsers {
+pub(crate) struct ReferencedUsers {
     pub(super) aliases: UserAliases,
     pub(super) subjects: Vec<PolicySubject>,
     /// An ID that matches two users.
     pub(super) ambiguous_id: Option<String>,
 }
 
-impl NamedUsers {
+impl ReferencedUsers {
     /// Loads the users regardless of their status: a suspended author is still a member of their groups.
     pub(crate) fn load(
         read: &impl Read,
@@ -125,7 +126,7 @@ impl NamedUsers {
         resource: &PolicyResource,
         context: &Map<String, Value>,
     ) -> Result<Self, AbortError> {
-        let mut mentions = UserMentions(engine.read_users.iter().map(|id| (id.as_str(), true)).collect());
+        let mut mentions = UserMentions(engine.users_needing_attributes.iter().map(|id| (id.as_str(), true)).collect());
         if let (Some(action), Some((_, shape))) =
             (engine.schema.actions.get(action), engine.schema.entities.get(&resource.kind))
         {
@@ -138,13 +139,13 @@ impl NamedUsers {
         let parents = parents.filter(|parent| parent.get("type").is_some_and(|kind| kind == "User"));
         mentions.0.extend(parents.filter_map(|parent| Some((parent.get("id")?.as_str()?, true))));
         let mut users = Self::default();
-        for (id, is_readable) in mentions.0 {
+        for (id, needs_attributes) in mentions.0 {
             match find_user(read, client, id)? {
                 UserMatch::Unknown => {}
                 UserMatch::Ambiguous => users.ambiguous_id = Some(id.to_owned()),
                 UserMatch::Found(user) => {
                     let subject = resolve_entity_id(read, client, engine, id, &user)?;
-                    if is_readable {
+                    if needs_attributes {
                         let loaded =
                             PolicySubject::load(read, client, &user)?.with_resolved_users(read, client, engine)?;
                         users.subjects.push(PolicySubject { id: subject.clone(), ..loaded });

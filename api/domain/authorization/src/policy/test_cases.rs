@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use super::engine::PolicyEngine;
-use super::referenced_users::NamedUsers;
+use super::referenced_users::ReferencedUsers;
 use super::request_and_denial::{EvaluationRequest, PolicyResource};
 use super::subject::PolicySubject;
 use crate::error::AuthorizationError;
@@ -42,8 +42,12 @@ pub(super) fn run(
         let cases: Vec<PolicyTestCase> = serde_json::from_str(text).map_err(|error| invalid(error.to_string()))?;
         for PolicyTestCase { name, subject, users, action, resource, context, decision } in cases {
             // A misspelt action is denied too, and would be mistaken for a working ban.
-            let prepared =
-                engine.prepare(&action, &resource, &context, &NamedUsers { subjects: users, ..NamedUsers::default() });
+            let prepared = engine.prepare(
+                &action,
+                &resource,
+                &context,
+                &ReferencedUsers { subjects: users, ..ReferencedUsers::default() },
+            );
             let prepared = prepared.map_err(|denial| {
                 invalid(format!("the case {name:?} does not fit the schema: {:?} {}", denial.reason, denial.detail))
             })?;

@@ -219,7 +219,7 @@ proptest! {
         let subject: PolicySubject = serde_json::from_value(subject).unwrap();
         for action in ["read", "edit"] {
             let request = build_request(action, &json!({ "parents": [{ "type": "Folder", "id": name(facts[3], "f") }] }));
-            let users = NamedUsers::default();
+            let users = ReferencedUsers::default();
             prop_assert_eq!(indexed.permits(&subject, &request, &users), plain.permits(&subject, &request, &users));
         }
     }

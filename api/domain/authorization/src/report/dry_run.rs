@@ -14,7 +14,7 @@ use woad_identity::{Caller, RealmId, unchecked};
 
 use super::table::{ReportColumns, ReportRow, RunningReport, scan_users, user_cells};
 use crate::error::{AuthorizationError, AuthorizationResult};
-use crate::policy::{EvaluationRequest, NamedUsers, PolicyEngine, PolicySubject, ValidatedPolicyChange};
+use crate::policy::{EvaluationRequest, PolicyEngine, PolicySubject, ReferencedUsers, ValidatedPolicyChange};
 
 const COLUMNS: ReportColumns = &["user_id", "user_name", "gains", "loses"];
 /// Maximum number of requests to evaluate for each user.
@@ -105,7 +105,7 @@ impl PolicySimulation {
                 let describe = || format!("{} {}:{}", request.action, request.resource.kind, request.resource.id);
                 let permits = |engine: &PolicyEngine| {
                     let subject = subject.clone().with_resolved_users(view, &client, engine)?;
-                    NamedUsers::load(view, &client, engine, &request.action, &request.resource, &request.context)
+                    ReferencedUsers::load(view, &client, engine, &request.action, &request.resource, &request.context)
                         .map(|users| engine.permits(&subject, request, &users))
                 };
                 match (permits(&self.before)?, permits(&self.after)?) {

@@ -18,7 +18,7 @@ use crate::clients::client::{
 };
 use crate::realms::realm::{ClientRegistrationPolicy, Realm};
 use crate::tokens::realm_scope::KnownScope;
-use crate::tokens::token::{AFFILIATION_CLAIMS, USER_CLAIMS};
+use crate::tokens::token::{AARC_CLAIMS, USER_CLAIMS};
 
 /// The client authentication methods of the token and revocation endpoints. `none` is for public clients, which redeem
 /// codes and revoke their tokens.
@@ -35,7 +35,7 @@ const CERTIFICATE_AUTH_METHODS: [AuthMethod; 2] = [AuthMethod::TlsClientAuth, Au
 /// entry and all support it.
 const ID_TOKEN_ALGS: [IdTokenAlg; 2] = [IdTokenAlg::Rs256, IdTokenAlg::Es256];
 /// The claims of an ID token that describe the token and the login. Claims about the user are in [`USER_CLAIMS`] and
-/// [`AFFILIATION_CLAIMS`].
+/// [`AARC_CLAIMS`].
 const ID_TOKEN_CLAIMS: [&str; 10] = ["iss", "sub", "aud", "exp", "iat", "auth_time", "nonce", "at_hash", "acr", "amr"];
 
 /// Builds a realm's discovery document for this cluster level. `realm_scopes` holds the realm's scopes. The issuer is
@@ -73,7 +73,7 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
     // Public clients may not introspect.
     let confidential: Vec<_> = methods.iter().filter(|method| **method != AuthMethod::None.name()).collect();
     let algs: Vec<_> = AssertionAlg::ALL.iter().filter(|_| accepts_assertions).map(|alg| alg.name()).collect();
-    let claims = [&ID_TOKEN_CLAIMS[..], &USER_CLAIMS, &AFFILIATION_CLAIMS].concat();
+    let claims = [&ID_TOKEN_CLAIMS[..], &USER_CLAIMS, &AARC_CLAIMS].concat();
     let scopes: Vec<&str> =
         realm_scopes.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str()).collect();
     let grants =

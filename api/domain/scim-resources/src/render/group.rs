@@ -22,7 +22,7 @@ impl Renderer<'_> {
         let row = &stored.row;
         let id = stored.id();
         let mut revision = stored.revision;
-        let mut fields = render_fields(row);
+        let mut fields = render_group_fields(row);
         let mut extension = match fields.remove(INDIGO_GROUP.id) {
             Some(Value::Object(extension)) => extension,
             _ => Map::new(),
@@ -101,7 +101,7 @@ pub fn member_name(user: &User) -> &str {
 
 /// Renders the attributes that need only the group's own record.
 #[must_use]
-pub fn render_fields(row: &Group) -> Map<String, Value> {
+pub fn render_group_fields(row: &Group) -> Map<String, Value> {
     let mut out = Map::new();
     insert_string(&mut out, "externalId", &row.external_id);
     insert_string(&mut out, "displayName", &row.name);

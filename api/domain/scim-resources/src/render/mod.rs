@@ -19,9 +19,9 @@ use crate::limits::{MAX_MEMBERS, MAX_MEMBERSHIPS_SCANNED};
 use crate::path::AttributeSlot;
 use crate::schema::ResourceType;
 
-pub use group::{member_name, render_fields as group_fields};
+pub use group::{member_name, render_group_fields};
 pub use related::RelatedData;
-pub use user::render_fields as user_fields;
+pub use user::render_user_fields;
 
 /// A resource has more members or groups than one response may return or scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -71,11 +71,11 @@ impl Renderer<'_> {
 ///
 /// # Errors
 /// When the record has a status that this version does not know.
-pub fn render_fields(row: &User) -> Result<Map<String, Value>, AbortError> {
+pub fn render_user_fields(row: &User) -> Result<Map<String, Value>, AbortError> {
     render_selected_fields(row, |_| true)
 }
 
-/// Like [`render_fields`], but includes expensive attributes only if `includes` selects them.
+/// Like [`render_user_fields`], but includes expensive attributes only if `includes` selects them.
 fn render_selected_fields(row: &User, includes: impl Fn(&str) -> bool) -> Result<Map<String, Value>, AbortError> {
     let mut out = Map::new();
     insert_string(&mut out, "externalId", &row.external_id);

@@ -4,7 +4,7 @@
 use axum::response::Response;
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
-use woad_scim_resources::render::group_fields;
+use woad_scim_resources::render::render_group_fields;
 use woad_scim_resources::schema::GROUPS;
 
 use super::fields;
@@ -29,7 +29,7 @@ pub(crate) async fn handle(
     let members = members.into_iter().map(MemberChange::from_operation).collect::<Result<Vec<_>, _>>()?;
     let outcome = call.transact(&services, |tx| {
         let (write_access, stored) = load_for_update(tx, &call, id, &conditions)?;
-        let mut resource = group_fields(&stored.row);
+        let mut resource = render_group_fields(&stored.row);
         patch::apply(operations.clone(), &mut resource).map_err(ScimApiError::from)?;
         write_group(tx, &call, write_access, &stored, &fields::from_resource(&resource)?, &members)?;
         Ok(write_access)

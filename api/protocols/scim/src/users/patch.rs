@@ -3,7 +3,7 @@
 use axum::response::Response;
 use serde_json::Value;
 use woad_http::{Services, WithPath};
-use woad_scim_resources::render::user_fields;
+use woad_scim_resources::render::render_user_fields;
 use woad_scim_resources::schema::USERS;
 
 use super::password::PasswordChange;
@@ -41,7 +41,7 @@ pub(crate) async fn patch(services: &Services, call: &ScimCall, access: UserAcce
             .await?;
     let committed = call.transact(services, |tx| {
         let (write_access, stored) = load_for_update(tx, call, access, &conditions)?;
-        let mut resource = user_fields(&stored.row)?;
+        let mut resource = render_user_fields(&stored.row)?;
         patch::apply(operations.clone(), &mut resource).map_err(ScimApiError::from)?;
         write_user(tx, call, access, &stored, fields::to_patch(access, &resource), &password)?;
         Ok(write_access)

@@ -17,7 +17,7 @@ const END: &str = "-----END CERTIFICATE-----";
 
 /// Extracts the certificate from a request's headers. The caller must trust the sender. Other headers, such as
 /// `X-SSL-Client-Verify`, are ignored, because this node validates the certificate itself.
-pub(crate) fn from_headers(headers: &HeaderMap) -> ClientCertChain {
+pub(crate) fn parse_forwarded_chain(headers: &HeaderMap) -> ClientCertChain {
     let mut values = headers.get_all(CERTIFICATE_HEADER).iter().map(http::HeaderValue::as_bytes);
     let parsed = match (values.next(), values.next()) {
         (None, _) => return ClientCertChain::default(),

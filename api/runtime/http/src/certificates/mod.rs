@@ -15,7 +15,7 @@ mod tests;
 use woad_identity::realms::realm::{HostName, Realm};
 
 pub use chain::ClientCertChain;
-pub(crate) use forwarded::from_headers as forwarded;
+pub(crate) use forwarded::parse_forwarded_chain;
 pub use validator::{ClientCertError, ClientCertValidator};
 
 /// The client certificate validator, and the port on which browsers present certificates.

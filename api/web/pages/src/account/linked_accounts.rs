@@ -59,13 +59,13 @@ async fn render_link_confirmation(
 }
 
 /// Handles `GET /account/logins/link`.
-pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show_link_account(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     render_link_confirmation(&request, &load_unlinked_identity(&request).await?).await
 }
 
 /// Handles `POST /account/logins/link`.
-pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn link_account(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let identity = load_unlinked_identity(&request).await?;
     let lang = request.lang();
@@ -86,24 +86,24 @@ pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response,
 
 /// Handles `POST /account/logins/remove`. Asks for confirmation first, because the account may be the user's usual way
 /// to sign in.
-pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn unlink_account(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let field_value = |name: &str| request.form().get(name).unwrap_or_default();
     let is_selected =
         |linked: &&LinkedIdentity| linked.issuer == field_value(ISSUER) && linked.subject == field_value(SUBJECT);
-    let Some(login) = request.session.user().row.linked.iter().find(is_selected) else {
+    let Some(identity) = request.session.user().row.linked.iter().find(is_selected) else {
         return Ok(page::see_other("/account"));
     };
     let lang = request.lang();
-    let fingerprint = login.subject.as_str();
-    if request.is_redisplay() || !request.has_confirmed(fingerprint) {
+    let confirmation_value = identity.subject.as_str();
+    if request.is_redisplay() || !request.has_confirmed(confirmation_value) {
         let prompt = ConfirmationPrompt {
             title: lang.text("account-login-remove-title"),
-            text: vec![message_with_text(lang, "account-login-remove-text", "issuer", &login.issuer)],
+            text: vec![message_with_text(lang, "account-login-remove-text", "issuer", &identity.issuer)],
             submit: lang.text("account-identity-remove"),
             action: "/account/logins/remove".to_owned(),
             fields: [ISSUER, SUBJECT].map(|name| (name.to_owned(), field_value(name).to_owned())).into(),
-            confirmation_value: fingerprint.to_owned(),
+            confirmation_value: confirmation_value.to_owned(),
             back_url: "/account".to_owned(),
             ..ConfirmationPrompt::default()
         };
@@ -112,7 +112,7 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
     let realm = request.realm();
     let id = request.user_id();
     let caller = &request.caller;
-    let result = request.transact(|tx| user::unlink_own_identity(tx, realm, id, login, caller)).await?;
+    let result = request.transact(|tx| user::unlink_own_identity(tx, realm, id, identity, caller)).await?;
     let outcome = match result {
         Err(UnlinkOwnIdentityError::LastSignInMethod) => FlashMessage::failure(lang.text("account-login-last")),
         Ok(_) | Err(UnlinkOwnIdentityError::Unlink(_)) => FlashMessage::success(lang.text("account-login-removed")),

@@ -24,7 +24,7 @@ pub(crate) use email::{
 pub(crate) use export::download_data;
 pub(crate) use groups::{show as show_groups, submit as change_groups};
 pub(crate) use legacy_revoke_consent::remove as revoke_consent;
-pub(crate) use linked_accounts::{link as link_login, show_link as show_login_link, unlink as unlink_login};
+pub(crate) use linked_accounts::{link_account, show_link_account, unlink_account};
 pub(crate) use password::change_password;
 pub(crate) use profile::{change_profile, show as show_profile};
 pub(crate) use sessions::{terminate as terminate_session, terminate_all as terminate_all_sessions};

@@ -88,7 +88,7 @@ impl ProfileField {
         let parse_attribute = || {
             let (kind, name) = name.split_at_checked(ATTRIBUTE_PREFIX.len())?;
             let attribute = Attribute { name: name.to_owned(), ..Attribute::default() };
-            let valid = crate::users::user::check_attributes(&[attribute]).is_ok();
+            let valid = crate::users::user::validate_attributes(&[attribute]).is_ok();
             (kind.eq_ignore_ascii_case(ATTRIBUTE_PREFIX) && valid)
                 .then(|| Self::Attribute(format!("{ATTRIBUTE_PREFIX}{name}")))
         };

@@ -54,7 +54,7 @@ macro_rules! declare {
             $(
                 $(#[doc = $help])+
                 #[prost($kind, tag = $tag)]
-                pub $name: <$type as SettingType>::Stored,
+                pub $name: <$type as SettingType>::StoredValue,
             )*
         }
     };

@@ -11,18 +11,18 @@ use crate::tokens::token::JwtProfile;
 /// A type that realm settings can have.
 pub trait SettingType: Sized {
     /// The representation in the realm's record.
-    type Stored;
+    type StoredValue;
     /// The representation in the API.
     type ApiValue;
 
     /// Converts the value for the record.
-    fn to_record(&self) -> Self::Stored;
+    fn to_record(&self) -> Self::StoredValue;
 
     /// Converts the value from the record.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    fn from_record(stored: &Self::Stored) -> Result<Self, AbortError>;
+    fn from_record(stored: &Self::StoredValue) -> Result<Self, AbortError>;
 
     /// Converts the value for the API.
     fn to_api(&self) -> Self::ApiValue;
@@ -38,7 +38,7 @@ pub trait SettingType: Sized {
 macro_rules! impl_plain_setting {
     ($($type:ty)*) => {$(
         impl SettingType for $type {
-            type Stored = Self;
+            type StoredValue = Self;
             type ApiValue = Self;
 
             fn to_record(&self) -> Self {
@@ -66,7 +66,7 @@ impl_plain_setting!(bool u32 u64 String);
 macro_rules! impl_enum_setting {
     ($($type:ident: $choices:expr,)*) => {$(
         impl SettingType for $type {
-            type Stored = i32;
+            type StoredValue = i32;
             type ApiValue = String;
 
             fn to_record(&self) -> i32 {

@@ -17,7 +17,7 @@ const ENTITLEMENTS: &str = "entitlements";
 /// The older name for entitlements. Its scope releases both claims.
 const EDUPERSON_ENTITLEMENT: &str = "eduperson_entitlement";
 /// The claims that only this module writes.
-pub(crate) const CLAIMS: [&str; 6] =
+pub(crate) const AARC_CLAIMS: [&str; 6] =
     [VOPERSON_ID, AFFILIATIONS[0], AFFILIATIONS[1], AFFILIATIONS[2], ENTITLEMENTS, EDUPERSON_ENTITLEMENT];
 /// The assurance that INDIGO IAM reports for every user: the organisation conforms to the framework, and no identity
 /// was verified.

@@ -1,4 +1,4 @@
-//! Access tokens, which are signed JWTs that are never stored, and ID tokens, userinfo, introspection and revocation.
+//! Access tokens, ID tokens, userinfo, introspection and revocation. Access tokens are signed JWTs and are not stored.
 //!
 //! An access token's lifecycle: [`decide()`] determines whether it may be issued, [`issue()`] builds its claims, and
 //! they are signed. Later, [`verify`] checks its signature and [`check_active`] checks that it is still active.
@@ -50,7 +50,7 @@ mod user_test;
 #[cfg(test)]
 mod userinfo_test;
 
-pub(crate) use aarc_claims::CLAIMS as AFFILIATION_CLAIMS;
+pub(crate) use aarc_claims::AARC_CLAIMS;
 pub use access_token::{PreparedToken, issue};
 pub use act::{MAX_ACTORS, parse_actors};
 pub use active::{ActiveToken, ConsentNotBefore, InactiveTokenReason, check_active};
@@ -76,7 +76,7 @@ pub use revoked_grant::{RevokedGrant, RevokedGrants};
 pub use scope_evaluation::{ScopeDropReason, ScopeGrantReason, ScopeVerdict};
 pub use scope_policy_simulation::{ScopePolicySimulation, list_permitted_scopes, list_scopes_in_use};
 pub use size::{LARGE_TOKEN_BYTES, TokenSizeEstimate, estimate_size};
-pub(crate) use user_claims::CLAIMS as USER_CLAIMS;
+pub(crate) use user_claims::USER_CLAIMS;
 pub(crate) use userinfo::build_claims_without_token;
 pub use userinfo::{UserinfoDenial, UserinfoResponse, build_userinfo};
 pub use verify::{AccessClaims, OneOrMany, VerifiedToken, verify};

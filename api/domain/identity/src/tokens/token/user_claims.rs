@@ -19,7 +19,7 @@ use crate::users::group;
 use crate::users::user::{NameParts, PostalAddress, User, Users};
 
 /// The claims of access tokens, ID tokens and introspection that depend on the user's current data, apart from those in
-/// [`aarc_claims::CLAIMS`].
+/// [`aarc_claims::AARC_CLAIMS`].
 const USER_DATA_CLAIMS: [&str; 14] = [
     ROLES_OF,
     REALM_ACCESS,
@@ -39,13 +39,13 @@ const USER_DATA_CLAIMS: [&str; 14] = [
 
 /// Returns whether a claim depends on the user's current data.
 pub(super) fn is_user_claim(claim: &str) -> bool {
-    USER_DATA_CLAIMS.contains(&claim) || aarc_claims::CLAIMS.contains(&claim)
+    USER_DATA_CLAIMS.contains(&claim) || aarc_claims::AARC_CLAIMS.contains(&claim)
 }
 
 /// The claim for the user's identity assurance.
 pub(super) const ASSURANCE: &str = "eduperson_assurance";
 /// The claims about a user that the discovery document lists, for ID tokens and userinfo.
-pub(crate) const CLAIMS: [&str; 25] = [
+pub(crate) const USER_CLAIMS: [&str; 25] = [
     "name",
     "preferred_username",
     "given_name",

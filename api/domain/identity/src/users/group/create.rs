@@ -14,7 +14,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, SourceId};
 use crate::references::{self, GroupNameError};
 use crate::text::fold;
-use crate::users::user::{Attribute, Label, check_labels};
+use crate::users::user::{Attribute, Label, validate_labels};
 use crate::{TxResult, fail};
 
 /// A group to create.
@@ -177,7 +177,8 @@ pub fn create(
 fn validate(new: &NewGroup, level: ClusterLevel) -> Result<GroupName, InvalidGroupError> {
     check_description(&new.description)?;
     check_external_id(&new.external_id)?;
-    check_labels(&new.labels).map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
+    validate_labels(&new.labels)
+        .map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
     check_attributes(&new.attributes, level)?;
     GroupName::parse(&new.name)
 }

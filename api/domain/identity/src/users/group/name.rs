@@ -104,7 +104,7 @@ pub(super) fn check_attributes(attributes: &[Attribute], level: ClusterLevel) ->
         let reason = "can be set once the cluster's upgrade is finalised";
         return Err(InvalidGroupError { field: "attributes", reason });
     }
-    user::check_attributes(attributes)
+    user::validate_attributes(attributes)
         .map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
     Ok(())
 }

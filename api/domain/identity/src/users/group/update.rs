@@ -12,7 +12,7 @@ use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId};
 use crate::references::{self, GroupNameError};
-use crate::users::user::{Attribute, Label, check_labels};
+use crate::users::user::{Attribute, Label, validate_labels};
 use crate::{RecordKey as _, TxResult, fail};
 
 /// The maximum number of descendants of a group that gets a longer name. Checking each one's full name takes one of the
@@ -152,7 +152,7 @@ impl GroupPatch {
             row.description.clone_from(description);
         }
         if let Some(labels) = &self.labels {
-            check_labels(labels)
+            validate_labels(labels)
                 .map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
             row.labels.clone_from(labels);
         }

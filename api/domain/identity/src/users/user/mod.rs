@@ -83,5 +83,5 @@ pub use ssh_public_key::{SshKeyError, SshPublicKey};
 pub use status::{UserStatusError, set_status};
 pub use update::{UpdateUserError, update};
 pub use validation::{InvalidUserError, is_email, is_web_url, limits};
-pub(crate) use validation::{is_assigned, validate_attributes as check_attributes, validate_labels as check_labels};
+pub(crate) use validation::{is_assigned, validate_attributes, validate_labels};
 pub(crate) use verify_email::mark_email_verified;

@@ -31,23 +31,23 @@ pub fn unlink_own_identity(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
-    login: &LinkedIdentity,
+    identity: &LinkedIdentity,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkOwnIdentityError> {
     let row = lookup::get(tx, realm, id)?.map(|stored| stored.row).unwrap_or_default();
     let is_sibling = |item: &&LinkedIdentity| {
-        (item.kind, login.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && item.issuer == login.issuer
+        (item.kind, identity.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && item.issuer == identity.issuer
     };
-    let other_identities = || row.linked.iter().filter(|item| item.identity_key() != login.identity_key());
+    let other_identities = || row.linked.iter().filter(|item| item.identity_key() != identity.identity_key());
     if row.certificates.is_empty()
         && other_identities().all(|item| is_sibling(&item))
         && password::load_hash(tx, realm, id)?.is_none()
     {
         return fail(UnlinkOwnIdentityError::LastSignInMethod);
     }
-    // If `login` is not linked to the user, nothing is committed.
+    // If `identity` is not linked to the user, nothing is committed.
     for sibling in other_identities().filter(is_sibling) {
         let _ = unlink_identity(tx, realm, id, sibling, caller)?;
     }
-    Ok(unlink_identity(tx, realm, id, login, caller)?.map(|result| result.map_err(UnlinkOwnIdentityError::from)))
+    Ok(unlink_identity(tx, realm, id, identity, caller)?.map(|result| result.map_err(UnlinkOwnIdentityError::from)))
 }

@@ -91,7 +91,7 @@ pub(super) fn extra_buttons(
         (is_administrator, UserAction::GrantRole, "user-give-role"),
         (can_link_certificate, UserAction::AddCertificate, "user-add-certificate"),
         (can_link, UserAction::AddKey, "user-add-key"),
-        (can_edit, UserAction::AddLogin, "user-add-login"),
+        (can_edit, UserAction::LinkAccount, "user-add-login"),
         (is_administrator, UserAction::SetAttribute, "user-set-attribute"),
         (is_administrator, UserAction::SetLabel, "user-set-label"),
     ];

@@ -45,8 +45,8 @@ user_actions! {
     RemoveCertificate "remove-certificate",
     AddKey "add-key",
     RemoveKey "remove-key",
-    AddLogin "add-login",
-    RemoveLogin "remove-login",
+    LinkAccount "add-login",
+    UnlinkAccount "remove-login",
     GrantRole "give-role",
     RevokeRole "withdraw-role",
     /// Requires the user to sign the AUP again.

@@ -105,7 +105,7 @@ pub(super) fn credentials_section(
         let fields = [("kind", kind.as_str()), ("issuer", &item.issuer), ("subject", &item.subject)];
         SectionRow {
             details: vec![lang.text("account-identity-linked"), item.issuer.clone()],
-            buttons: remove(&label, UserAction::RemoveLogin, &fields),
+            buttons: remove(&label, UserAction::UnlinkAccount, &fields),
             label,
             ..SectionRow::default()
         }

@@ -45,8 +45,8 @@ const fn title_and_submit_keys(action: UserAction) -> Option<(&'static str, &'st
         UserAction::RevokeConsent => ("user-ask-revoke", "user-revoke"),
         UserAction::AddCertificate => ("user-ask-certificate", "user-add"),
         UserAction::AddKey => ("user-ask-key", "user-add"),
-        UserAction::AddLogin => ("user-ask-login", "user-add"),
-        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => {
+        UserAction::LinkAccount => ("user-ask-login", "user-add"),
+        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::UnlinkAccount => {
             ("user-ask-unlink", "user-unlink-it")
         }
         UserAction::GrantRole => ("user-ask-role", "user-give"),
@@ -66,7 +66,7 @@ const fn effect_key(action: UserAction) -> Option<&'static str> {
         UserAction::ResetFactors => "user-means-reset-factors",
         UserAction::SignOutEverywhere => "user-means-end-access",
         UserAction::RevokeConsent => "user-means-revoke",
-        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => "user-means-unlink",
+        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::UnlinkAccount => "user-means-unlink",
         UserAction::RevokeRole => "user-means-revoke-role",
         UserAction::RequireAupSignature => "user-means-sign-again",
         UserAction::SetAttribute => "user-means-attribute",
@@ -161,7 +161,7 @@ async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Res
             let hint = lang.text("user-key-hint");
             vec![FormInput { kind: InputKind::TextArea, max_length: 16_384, hint, ..text_input(lang, KEY, "user-key") }]
         }
-        UserAction::AddLogin => {
+        UserAction::LinkAccount => {
             let kinds = [(LinkedIdentity::OIDC, "OpenID Connect"), (LinkedIdentity::SAML, "SAML")];
             let kinds = kinds.map(|(kind, name)| InputChoice::new(kind.to_string(), name));
             vec![

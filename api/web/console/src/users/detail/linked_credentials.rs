@@ -27,7 +27,7 @@ fn parse_certificate(form: &Form) -> Result<CertificateIdentity, LinkIdentityErr
     read.map_err(LinkIdentityError::from)
 }
 
-/// Links or unlinks a certificate, an SSH key or an external identity.
+/// Links or unlinks a certificate, an SSH key or an account at another provider.
 pub(super) async fn link_or_unlink(
     request: &AuthenticatedRequest,
     id: UserId,
@@ -37,7 +37,7 @@ pub(super) async fn link_or_unlink(
     let realm = request.realm();
     let caller = &request.caller;
     let field_value = |field| trim(form.get(field).unwrap_or_default()).to_owned();
-    let login = LinkedIdentity {
+    let linked_identity = LinkedIdentity {
         kind: field_value(KIND).parse().unwrap_or_default(),
         issuer: field_value(ISSUER),
         subject: field_value(SUBJECT),
@@ -69,15 +69,17 @@ pub(super) async fn link_or_unlink(
                 .into_result()?;
             }
             UserAction::RemoveKey => drop(user::remove_ssh_key(tx, realm, id, &fingerprint, caller).into_result()?),
-            UserAction::AddLogin => drop(user::link_identity(tx, realm, id, &login, PROVENANCE, caller).into_result()?),
-            _ => drop(user::unlink_identity(tx, realm, id, &login, caller).into_result()?),
+            UserAction::LinkAccount => {
+                drop(user::link_identity(tx, realm, id, &linked_identity, PROVENANCE, caller).into_result()?)
+            }
+            _ => drop(user::unlink_identity(tx, realm, id, &linked_identity, caller).into_result()?),
         }
         Ok(())
     });
     let (field, key) = match action {
         UserAction::AddCertificate => (Some(CERTIFICATE), "user-done-added"),
         UserAction::AddKey => (Some(KEY), "user-done-added"),
-        UserAction::AddLogin => (Some(SUBJECT), "user-done-added"),
+        UserAction::LinkAccount => (Some(SUBJECT), "user-done-added"),
         _ => (None, "user-done-unlinked"),
     };
     Ok(UserActionOutcome::from_result(request.lang(), field, key, result.await?))

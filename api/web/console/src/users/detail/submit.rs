@@ -34,8 +34,8 @@ async fn execute(
         | UserAction::RemoveCertificate
         | UserAction::AddKey
         | UserAction::RemoveKey
-        | UserAction::AddLogin
-        | UserAction::RemoveLogin => linked_credentials::link_or_unlink(request, id, action).await,
+        | UserAction::LinkAccount
+        | UserAction::UnlinkAccount => linked_credentials::link_or_unlink(request, id, action).await,
         UserAction::SetAttribute | UserAction::SetLabel | UserAction::RemoveAttribute | UserAction::RemoveLabel => {
             attributes_and_labels::set_or_remove(request, user, action).await
         }
