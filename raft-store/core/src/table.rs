@@ -83,8 +83,10 @@ pub trait RecordSet: 'static {
     fn prefixes(key: &<Self::Table as Table>::Key, row: &<Self::Table as Table>::Row) -> Vec<Self::Prefix>;
 }
 
-/// A not-before marker: a record whose revision invalidates everything issued before it (docs/internals/store.md, rule
-/// 11).
+/// A record that holds only the revision of its last update (docs/internals/store.md, rule 11).
+///
+/// A not-before marker invalidates everything issued before that revision. A marker can also make two transactions
+/// conflict: one updates it and the other reads it.
 pub trait Marker: 'static {
     /// Identifies what the marker applies to.
     type Key: Key;

@@ -85,7 +85,7 @@ POST /identity-managers/zebra/scim-keys | /identity-managers/zebra used_ms | rem
 PUT /users/name:ann/identity-manager {"to":"zebra"} | /identity-managers/zebra/people ann | still belong to this identity source
 "#;
 
-/// The requests for one kind of target. Clients, roles and identity sources cannot be renamed.
+/// The requests for one kind of target. The IDs of clients, roles and identity sources never change.
 struct TargetRequests {
     kind: TargetKind,
     create: &'static str,

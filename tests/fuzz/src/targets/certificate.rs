@@ -35,6 +35,6 @@ pub fn target(data: &[u8]) {
     if csr(data) {
         let signed = &REQUEST[3..5 + usize::from(REQUEST[4])];
         let contains_signed_part = data.windows(signed.len()).any(|part| part == signed);
-        assert!(contains_signed_part, "an accepted certificate must contain the signed bytes");
+        assert!(contains_signed_part, "an accepted signing request must contain the signed bytes");
     }
 }

@@ -14,8 +14,8 @@ use crate::users::group;
 /// Nodes of 0.3 interpret every group in a policy or in an identity source's settings as a name.
 pub const BINDINGS_SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 
-/// Touched when a group of the realm is renamed, moved or deleted. Policies may name more groups than a transaction can
-/// guard.
+/// Touched when a group of the realm is renamed, moved or deleted, so that a concurrent saving of policies conflicts.
+/// Policies may name more groups than a transaction can guard.
 pub(crate) struct GroupNameMarker;
 
 impl Marker for GroupNameMarker {
@@ -23,7 +23,7 @@ impl Marker for GroupNameMarker {
     const ID: MarkerId = tables::GROUP_NAMES_CHANGED;
 }
 
-/// Touched when policies of the realm are saved.
+/// Touched when policies of the realm are saved, so that a concurrent change to a group conflicts.
 struct PolicySaveMarker;
 
 impl Marker for PolicySaveMarker {
