@@ -270,7 +270,7 @@ fn validate_provider(source: &SourceConfig, others: &[&SourceConfig]) -> Result<
             return Err(InvalidSettingError::new(source_setting::CLIENT_AUTH, "must be basic or post"));
         }
         "apple" => {
-            require_settings(source, &[source_setting::TEAM_ID, source_setting::KEY_ID, source_setting::PRIVATE_KEY])?
+            require_settings(source, &[source_setting::TEAM_ID, source_setting::KEY_ID, source_setting::PRIVATE_KEY])?;
         }
         "federation" => validate_federation(source)?,
         _ => require_settings(source, &[source_setting::PRIVATE_KEY])?,

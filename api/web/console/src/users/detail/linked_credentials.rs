@@ -70,7 +70,7 @@ pub(super) async fn link_or_unlink(
             }
             UserAction::RemoveKey => drop(user::remove_ssh_key(tx, realm, id, &fingerprint, caller).into_result()?),
             UserAction::LinkAccount => {
-                drop(user::link_identity(tx, realm, id, &linked_identity, PROVENANCE, caller).into_result()?)
+                drop(user::link_identity(tx, realm, id, &linked_identity, PROVENANCE, caller).into_result()?);
             }
             _ => drop(user::unlink_identity(tx, realm, id, &linked_identity, caller).into_result()?),
         }
