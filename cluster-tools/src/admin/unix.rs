@@ -33,22 +33,22 @@ impl Drop for AbortOnDrop {
 
 async fn execute(path: &Path, call: &ApiCall) -> Result<OpenResponse, TransportError> {
     let target = path.display().to_string();
-    let to_error =
-        |sent: bool, reason: String| TransportError { target: target.clone(), reason, may_have_been_sent: sent };
-    let timed_out = |sent: bool| to_error(sent, "the request timed out".to_owned());
+    let not_sent = |reason: String| TransportError { target: target.clone(), reason, may_have_been_sent: false };
+    let maybe_sent = |reason: String| TransportError { target: target.clone(), reason, may_have_been_sent: true };
+    let timed_out = || "the request timed out".to_owned();
 
-    let stream = timeout(CONNECT_TIMEOUT, UnixStream::connect(path)).await.map_err(|_| timed_out(false))?;
-    let stream = stream.map_err(|error| to_error(false, describe_connect_error(&error)))?;
+    let stream = timeout(CONNECT_TIMEOUT, UnixStream::connect(path)).await.map_err(|_| not_sent(timed_out()))?;
+    let stream = stream.map_err(|error| not_sent(describe_connect_error(&error)))?;
     let handshake = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await;
-    let (mut sender, connection) = handshake.map_err(|error| to_error(false, error.to_string()))?;
+    let (mut sender, connection) = handshake.map_err(|error| not_sent(error.to_string()))?;
 
-    let request = build_request(call).map_err(|error| to_error(false, error.to_string()))?;
+    let request = build_request(call).map_err(|error| not_sent(error.to_string()))?;
     // Queue the request before the connection task starts: a request that is queued while the connection closes can
     // hang forever (hyper issue 4122).
     let response = sender.send_request(request);
     let connection = AbortOnDrop(tokio::spawn(connection));
-    let response = timeout(call.timeout, response).await.map_err(|_| timed_out(true))?;
-    let response = response.map_err(|error| to_error(true, error.to_string()))?;
+    let response = timeout(call.timeout, response).await.map_err(|_| maybe_sent(timed_out()))?;
+    let response = response.map_err(|error| maybe_sent(error.to_string()))?;
     Ok(OpenResponse { response, _connection: connection })
 }
 

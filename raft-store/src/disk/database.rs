@@ -214,7 +214,7 @@ impl Database {
     pub(crate) fn set_meta(&self, key: &str, value: &[u8]) -> io::Result<()> {
         let mut batch = self.log_batch()?;
         batch.put(FamilySlot::Second, key.as_bytes(), value);
-        batch.commit(true)
+        batch.commit_synced()
     }
 
     /// Returns an empty batch over [`LOG_AND_META`].

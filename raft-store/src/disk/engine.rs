@@ -55,6 +55,16 @@ pub(crate) trait EngineBatch {
     fn size_bytes(&self) -> usize;
     /// Makes the batch readable. With `synced`, also makes it and all earlier writes durable.
     fn commit(self: Box<Self>, synced: bool) -> io::Result<()>;
+
+    /// Makes the batch readable, and makes it and all earlier writes durable.
+    fn commit_synced(self: Box<Self>) -> io::Result<()> {
+        self.commit(true)
+    }
+
+    /// Makes the batch readable, without waiting for it to be durable.
+    fn commit_unsynced(self: Box<Self>) -> io::Result<()> {
+        self.commit(false)
+    }
 }
 
 /// An open database.

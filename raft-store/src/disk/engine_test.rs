@@ -65,7 +65,7 @@ fn apply_op(database: &Database, step: &EngineOp) {
         EngineOp::DeleteRange(second, from, to) => {
             let mut batch = database.engine.batch(FAMILIES).unwrap();
             batch.delete_range(family_slot(*second), &[*from], &[*to]);
-            batch.commit(false).unwrap();
+            batch.commit_unsynced().unwrap();
         }
         EngineOp::Sync => database.sync_wal().unwrap(),
         EngineOp::Checkpoint => {

@@ -195,7 +195,7 @@ impl Kv for Database {
                 WriteOp::DeleteRange(space, from, to) => out.delete_range(family_slot(space), &from, &to),
             }
         }
-        out.commit(false).map_err(to_kv_error)
+        out.commit_unsynced().map_err(to_kv_error)
     }
 
     fn sync(&self) -> Result<(), KvError> {

@@ -279,7 +279,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         {
             let mut batch = self.database.log_batch()?;
             batch.put(FamilySlot::Second, b"vote", &vote_to_proto(vote).encode_to_vec());
-            batch.commit(false)?;
+            batch.commit_unsynced()?;
         }
         if Mutant::VoteUnsynced.is_active() {
             return Ok(());
@@ -303,7 +303,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             written.push((entry, record.len()));
         }
         self.appended_bytes.fetch_add(batch.size_bytes() as u64, Ordering::Relaxed);
-        batch.commit(false)?;
+        batch.commit_unsynced()?;
         if let Some((entry, _)) = written.last() {
             let mut log_bounds = self.bounds.lock();
             log_bounds.last = Some(entry.log_id);
@@ -328,7 +328,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             batch.delete(FamilySlot::First, &index.to_be_bytes());
         }
         self.bounds.lock().cache.truncate(from);
-        batch.commit(false)?;
+        batch.commit_unsynced()?;
         let mut log_bounds = self.bounds.lock();
         log_bounds.last = last_log_id.or(log_bounds.purged);
         Ok(())
@@ -357,7 +357,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             // Delete from index zero: reclaimed files may have contained older tombstones, and the entries that those
             // covered in the remaining files would reappear.
             batch.delete_range(FamilySlot::First, &0_u64.to_be_bytes(), &(log_id.index + 1).to_be_bytes());
-            batch.commit(false)?;
+            batch.commit_unsynced()?;
         }
         // Reclaiming files is immediate and irreversible, so the purge must be durable first. Otherwise a power failure
         // would leave a hole in the log.

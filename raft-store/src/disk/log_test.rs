@@ -129,7 +129,7 @@ async fn reappearing_purged_entry_is_not_the_end_of_the_log() {
     let count_entries = |disk: &TestStorage| disk.database.engine.scan(LOG_FAMILY, &[], None).unwrap().count();
     let mut batch = disk.database.log_batch().unwrap();
     batch.put(FamilySlot::First, &60_u64.to_be_bytes(), &entry_to_proto(&entry(1, 60)).encode_to_vec());
-    batch.commit(true).unwrap();
+    batch.commit_synced().unwrap();
     assert_eq!(count_entries(&disk), 1);
     disk.close();
 
@@ -200,7 +200,7 @@ async fn a_hole_in_the_log_is_an_error_and_never_skipped() {
     let remove = |index: u64| {
         let mut batch = disk.database.log_batch().unwrap();
         batch.delete(FamilySlot::First, &index.to_be_bytes());
-        batch.commit(false).unwrap();
+        batch.commit_unsynced().unwrap();
     };
     remove(12);
     remove(6);

@@ -34,10 +34,10 @@ impl Database {
                 let (key, value) = pair?;
                 batch.put(family_slot(space), &key, &value);
                 if batch.size_bytes() >= COPY_BATCH_BYTES {
-                    std::mem::replace(&mut batch, self.engine.batch(families)?).commit(false)?;
+                    std::mem::replace(&mut batch, self.engine.batch(families)?).commit_unsynced()?;
                 }
             }
-            batch.commit(false)?;
+            batch.commit_unsynced()?;
         }
         let mut batch = self.engine.batch(families)?;
         for write in changes.writes {
@@ -47,7 +47,7 @@ impl Database {
                 WriteOp::DeleteRange(space, from, to) => batch.delete_range(family_slot(space), &from, &to),
             }
         }
-        batch.commit(true)?;
+        batch.commit_synced()?;
 
         let mut switch = self.log_batch()?;
         switch.delete_range(FamilySlot::First, &0u64.to_be_bytes(), &u64::MAX.to_be_bytes());
@@ -58,6 +58,6 @@ impl Database {
             }
         }
         switch.put(FamilySlot::Second, b"generation", &next.number.to_be_bytes());
-        switch.commit(true)
+        switch.commit_synced()
     }
 }

@@ -51,14 +51,27 @@ pub(super) fn db_options(wal_tail: WalTail) -> Options {
     options.set_keep_log_file_num(4);
     options.set_max_open_files(512);
     options.set_stats_dump_period_sec(0);
-    configure_family(&mut options, None, false);
+    configure_family(&mut options, None, FamilyKind::Other);
     options
 }
 
-fn configure_family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
+/// The contents of a column family.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum FamilyKind {
+    /// State, which is compressed and has a Bloom filter.
+    State,
+    /// The log, or the default column family.
+    Other,
+}
+
+fn configure_family(options: &mut Options, cache: Option<&Cache>, kind: FamilyKind) {
     options.set_write_buffer_size(MEMTABLE_BYTES);
     options.set_max_write_buffer_number(3);
-    options.set_compression_type(if bloom { DBCompressionType::Lz4 } else { DBCompressionType::None });
+    options.set_compression_type(if kind == FamilyKind::State {
+        DBCompressionType::Lz4
+    } else {
+        DBCompressionType::None
+    });
     // A write stall in any column family stalls Raft appends.
     options.set_level_zero_slowdown_writes_trigger(40);
     options.set_level_zero_stop_writes_trigger(80);
@@ -74,7 +87,7 @@ fn configure_family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
         table.set_pin_top_level_index_and_filter(true);
         table.set_pin_l0_filter_and_index_blocks_in_cache(true);
     }
-    if bloom {
+    if kind == FamilyKind::State {
         table.set_bloom_filter(10.0, false);
     }
     options.set_block_based_table_factory(&table);
@@ -83,7 +96,7 @@ fn configure_family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
 /// Returns the options for column families that hold state, and for SST files written for them.
 pub(super) fn state_family_options(cache: &Cache) -> Options {
     let mut options = Options::default();
-    configure_family(&mut options, Some(cache), true);
+    configure_family(&mut options, Some(cache), FamilyKind::State);
     options
 }
 
@@ -119,7 +132,7 @@ impl RocksEngine {
         let cache = Cache::new_lru_cache_opts(&cache);
         let state_options = state_family_options(&cache);
         let mut log = Options::default();
-        configure_family(&mut log, None, false);
+        configure_family(&mut log, None, FamilyKind::Other);
         let names = if path.join("CURRENT").exists() {
             Db::list_cf(&base, path)?
         } else {

@@ -125,7 +125,7 @@ mod tests {
         for number in 0..200_usize {
             let mut batch = database.log_batch().unwrap();
             batch.put(FamilySlot::First, &number.to_be_bytes(), &vec![7; number * number * 2]);
-            batch.commit(false).unwrap();
+            batch.commit_unsynced().unwrap();
         }
         let synced = WalPosition::current_end(&dir.path().join("db")).unwrap();
         database.close();

@@ -309,7 +309,7 @@ impl RestoreBuilder<'_> {
                 None => batch.delete(FamilySlot::Second, name.as_bytes()),
             }
         }
-        Ok(batch.commit(true)?)
+        Ok(batch.commit_synced()?)
     }
 }
 

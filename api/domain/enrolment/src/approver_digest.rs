@@ -48,6 +48,13 @@ fn cursor_name(address: &str) -> String {
     format!("requests/{}", fold::email(address))
 }
 
+/// The kinds of request that a digest counts separately.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum PendingRequestKind {
+    Registration,
+    Group,
+}
+
 /// Returns the digests that are due now.
 ///
 /// # Errors
@@ -56,12 +63,14 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
     let mut digests: BTreeMap<String, ApproverDigest> = BTreeMap::new();
     let incarnation = incarnation_of(view.revision());
     let mut add =
-        |recipient: EmailRecipient, (since, revision): (u64, Revision), label: String, is_registration: bool| {
+        |recipient: EmailRecipient, (since, revision): (u64, Revision), label: String, kind: PendingRequestKind| {
             let digest = digests
                 .entry(mailbox::key(&recipient.email))
                 .or_insert_with(|| ApproverDigest { recipient, ..ApproverDigest::default() });
-            digest.registration_count += usize::from(is_registration);
-            digest.group_request_count += usize::from(!is_registration);
+            match kind {
+                PendingRequestKind::Registration => digest.registration_count += 1,
+                PendingRequestKind::Group => digest.group_request_count += 1,
+            }
             digest.pending_requests.push((since, label));
             if incarnation_of(revision) == incarnation {
                 digest.newest_request_at_ms = digest.newest_request_at_ms.max(since);
@@ -69,7 +78,12 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
         };
     for request in registration::list(view, &realm.key, RequestStatus::Confirmed)? {
         for recipient in approver_recipients(realm, &list_registration_approvers(view, realm, &request.row)?) {
-            add(recipient, (request.row.changed_ms, request.revision), request.row.full_name(), true);
+            add(
+                recipient,
+                (request.row.changed_ms, request.revision),
+                request.row.full_name(),
+                PendingRequestKind::Registration,
+            );
         }
     }
     // Realms from earlier releases have members who request groups, but may have no mail server. A realm that accepts
@@ -87,7 +101,7 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
                 recipient,
                 (request.row.created_ms, request.revision),
                 format!("{}: {group}", display_name(&user.row)),
-                false,
+                PendingRequestKind::Group,
             );
         }
     }

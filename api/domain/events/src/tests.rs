@@ -170,7 +170,7 @@ fn shared_signals_report_credential_and_session_events() {
     );
     fixture.create_group(1, "cms", None);
     fixture.run_operation(|tx| password::remove(tx, &vo(), MIRA, &root()));
-    fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
+    fixture.run_operation(|tx| user::suspend(tx, &vo(), MIRA, &root()));
     let decode_part = |token: &str, index| -> Value {
         serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(index).unwrap()).unwrap()).unwrap()
     };
@@ -211,12 +211,12 @@ fn a_user_whose_deactivation_may_have_arrived_is_sent_again_when_resumed() {
     fixture.join(MIRA, fixture.create_group(1, "cms", None));
     fixture.set_subscription(&json!({ "kind": "scim", "url": URL, "groups": ["cms"] })).unwrap();
     assert_eq!(fixture.provision(), [(MIRA, "active")]);
-    fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
+    fixture.run_operation(|tx| user::suspend(tx, &vo(), MIRA, &root()));
     let target = fixture.target().unwrap();
     let task = fixture.memory_store.with_view(|view| target.plan_task(view, MIRA, false)).unwrap().unwrap();
     // The leader exits before it can record the outcome.
     fixture.memory_store.run(|tx| target.record_outcome(tx, &task, &ProvisioningOutcome::Started)).unwrap();
-    fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, true, &root()));
+    fixture.run_operation(|tx| user::resume(tx, &vo(), MIRA, &root()));
     assert_eq!(fixture.provision(), [(MIRA, "active")]);
 }
 

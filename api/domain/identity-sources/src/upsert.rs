@@ -299,7 +299,7 @@ fn sync_user(
             managed.external_id.clone_from(&mapped.external_id);
         }
         if managed.suspended {
-            let _ = user::set_status(tx, &realm.key, id, true, actor)?;
+            let _ = user::resume(tx, &realm.key, id, actor)?;
             managed.suspended = false;
             managed.suspended_locally = false;
         }
@@ -350,7 +350,7 @@ pub fn suspend_user(
     if !source.find_user(tx, id)?.is_some_and(|user| user.row.managed.as_deref().is_some_and(is_due)) {
         return Ok(AccountChange::Unchanged);
     }
-    match user::set_status(tx, &source.realm, id, false, &source.as_caller(caller))?.into_inner() {
+    match user::suspend(tx, &source.realm, id, &source.as_caller(caller))?.into_inner() {
         Ok(user) if user.row.status()? == UserStatus::Suspended => {
             let managed = user.row.managed.as_deref().map(|managed| SourceLink { read_ms, ..managed.clone() });
             let _ = domain_user::set_source_link(tx, &user, managed)?;

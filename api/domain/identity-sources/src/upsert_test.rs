@@ -131,7 +131,7 @@ fn source_and_administrator_lift_only_their_own_suspension() {
     let disable_at_source = || fixture.upsert(&mira_attributes(&json!({"disabled": 1})));
     let enable_at_source = || fixture.upsert(&mira_attributes(&json!({})));
     assert_eq!((disable_at_source().change, is_active()), (AccountChange::Suspended, false));
-    let restored = fixture.memory_store.run(|tx| user::set_status(tx, &vo(), user, true, &Caller::system())).unwrap();
+    let restored = fixture.memory_store.run(|tx| user::resume(tx, &vo(), user, &Caller::system())).unwrap();
     assert!(restored.unwrap_err().to_string().contains("is managed by the user's identity source"));
     assert_eq!((enable_at_source().change, is_active()), (AccountChange::Changed, true));
     for here_first in [true, false] {

@@ -241,7 +241,7 @@ async fn users_can_be_searched() {
 #[tokio::test]
 async fn user_count_is_public_unless_the_realm_hides_it() {
     let fixture = Fixture::new();
-    fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, false, &Caller::system()));
+    fixture.run_operation(|tx| user::suspend(tx, &vo(), MIRA, &Caller::system()));
     let response = fixture.send(TestCaller::Anonymous, "GET", "/stats", &[], "").await;
     assert_eq!(response.json(), json!({ "numberOfUsers": 5, "totalUsers": 5, "activeUsers": 4 }));
 }

@@ -57,6 +57,13 @@ struct IssuancePlan {
     now: Timestamp,
 }
 
+/// Whether a server-only certificate is accepted from a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum HostCertificates {
+    Accept,
+    Reject,
+}
+
 impl AttributeAuthority {
     /// Creates an authority over this node's state. `trust` returns the current set of trusted CAs.
     #[must_use]
@@ -107,14 +114,13 @@ impl AttributeAuthority {
         })
     }
 
-    /// Validates the client's certificate and returns its identity. If `allow_host` is set, a server-only certificate
-    /// is accepted too.
+    /// Validates the client's certificate and returns its identity.
     fn validate_client_certificate(
         &self,
         client: &ClientInfo<'_>,
-        allow_host: bool,
+        hosts: HostCertificates,
     ) -> Result<ValidatedChain, VomsError> {
-        let validated = if allow_host {
+        let validated = if hosts == HostCertificates::Accept {
             self.validator.validate_host(client.chain)
         } else {
             self.validator.validate_client(client.chain)
@@ -136,7 +142,7 @@ impl AttributeAuthority {
         client: &ClientInfo<'_>,
         params: &AttributeRequest,
     ) -> Result<Vec<u8>, VomsError> {
-        let presented = self.validate_client_certificate(client, false)?;
+        let presented = self.validate_client_certificate(client, HostCertificates::Reject)?;
         let identity = CertificateIdentity::from_der(&presented.certificate).map_err(|error| {
             VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate: {error}"))
         })?;
@@ -315,7 +321,7 @@ impl AttributeAuthority {
         client: &ClientInfo<'_>,
         params: &ListMembersRequest,
     ) -> Result<Vec<u8>, VomsError> {
-        self.validate_client_certificate(client, true)?;
+        self.validate_client_certificate(client, HostCertificates::Accept)?;
         if params.vo != vo.as_str() {
             return Err(VomsError::new(VomsErrorCode::UnknownPath, format!("only the VO {vo} is served here")));
         }

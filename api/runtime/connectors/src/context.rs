@@ -30,6 +30,13 @@ pub(crate) enum WriteMode {
     DryRun,
 }
 
+/// The action to take for a user who has no account yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum IfNoAccount {
+    Create,
+    Skip,
+}
+
 impl<'a> SourceRequestContext<'a> {
     /// Creates the context for an unauthenticated request.
     #[must_use]
@@ -92,14 +99,13 @@ impl<'a> SourceRequestContext<'a> {
         Ok(resolved)
     }
 
-    /// Updates a user's account with the attributes read at `read_ms`. If `can_create` is set, creates the account if
-    /// there is none.
+    /// Updates a user's account with the attributes read at `read_ms`.
     pub(crate) async fn upsert_user(
         &self,
         source: &SourceConfig,
         user: &MappedUser,
         account: Option<&LinkedIdentity>,
-        can_create: bool,
+        if_no_account: IfNoAccount,
         read_ms: u64,
     ) -> Result<UpsertOutcome, ConnectorError> {
         let paths = user.groups.as_deref().filter(|_| user.active);
@@ -111,7 +117,7 @@ impl<'a> SourceRequestContext<'a> {
                 Err(reason) => notes.push(reason),
             }
         }
-        let fresh_id = can_create.then_some(UserId::from_random(self.services.random()?));
+        let fresh_id = (if_no_account == IfNoAccount::Create).then_some(UserId::from_random(self.services.random()?));
         let update = UpsertRequest {
             user,
             groups: paths.map(|_| resolved.as_slice()),

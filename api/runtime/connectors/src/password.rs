@@ -11,7 +11,7 @@ use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, record_sign_in
 use zeroize::Zeroizing;
 
 use crate::connector::SourceConnector;
-use crate::context::{SourceRequestContext, WriteMode};
+use crate::context::{IfNoAccount, SourceRequestContext, WriteMode};
 use crate::error::ConnectorError;
 use crate::ldap::{self, LookupKey, LookupOutcome};
 
@@ -137,7 +137,7 @@ async fn upsert_verified_user(
     attempt: &mut SignInAttempt,
 ) -> Result<bool, ConnectorError> {
     let source = connector.source();
-    let upserted = source_context.upsert_user(source, user_id, None, true, read_ms).await?;
+    let upserted = source_context.upsert_user(source, user_id, None, IfNoAccount::Create, read_ms).await?;
     let Some(user) = upserted.user.filter(|_| user_id.active) else {
         let source_id = &source.id;
         let detail = format!("{:?}", upserted.change);

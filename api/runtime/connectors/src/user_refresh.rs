@@ -18,7 +18,7 @@ use woad_identity_sources::missing_user::set_missing;
 use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, source_setting, sync_runs};
 
 use crate::connector::SourceConnector;
-use crate::context::{SourceRequestContext, WriteMode};
+use crate::context::{IfNoAccount, SourceRequestContext, WriteMode};
 use crate::error::ConnectorError;
 use crate::ldap::{self, LookupKey, LookupOutcome};
 
@@ -152,7 +152,8 @@ async fn query_source(
         return Ok(false);
     }
     // A user who was moved to this source by name may turn out to be a different user.
-    Ok(source_context.upsert_user(source, &user, None, false, target.now_ms).await?.user == Some(target.user))
+    Ok(source_context.upsert_user(source, &user, None, IfNoAccount::Skip, target.now_ms).await?.user
+        == Some(target.user))
 }
 
 async fn mark_missing(source_context: &SourceRequestContext<'_>, target: &RefreshTarget) -> Result<(), ConnectorError> {

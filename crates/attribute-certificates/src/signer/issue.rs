@@ -115,7 +115,7 @@ fn encode_generic_attributes(authority: &[u8], attributes: &[GenericAttribute]) 
         sequence_of([&item.name, &item.value, &item.qualifier].map(|text| octet_string(text.as_bytes())))
     };
     let authority_entry = sequence(&[&sequence(&[authority]), &sequence_of(attributes.iter().map(encode_attribute))]);
-    encode_extension(id::GENERIC_ATTRIBUTES, false, &sequence(&[&sequence(&[&authority_entry])]))
+    encode_extension(id::GENERIC_ATTRIBUTES, &sequence(&[&sequence(&[&authority_entry])]))
 }
 
 /// Encodes the targets extension, or nothing if there are no targets. VOMS uses one more SEQUENCE than RFC 5755, and
@@ -125,7 +125,7 @@ fn encode_targets(hosts: &[String]) -> Vec<u8> {
         return Vec::new();
     }
     let encode_target = |host: &String| sequence(&[&element(CONTEXT_0, &[&element(URI, &[host.as_bytes()])])]);
-    encode_extension(id::TARGETS, true, &sequence(&[&sequence_of(hosts.iter().map(encode_target))]))
+    encode_critical_extension(id::TARGETS, &sequence(&[&sequence_of(hosts.iter().map(encode_target))]))
 }
 
 /// Encodes the extensions that are identical in all certificates of a signer.
@@ -134,14 +134,17 @@ fn encode_targets(hosts: &[String]) -> Vec<u8> {
 /// as the `.lsc` file has pairs of names, and C++ software allows no more than that.
 pub(super) fn encode_common_extensions(certificate: &[u8], key_id: &[u8]) -> Vec<u8> {
     [
-        encode_extension(id::SIGNERS, false, &sequence(&[&sequence(&[certificate])])),
-        encode_extension(id::NO_REVOCATION_AVAILABLE, false, b"\x05\x00"),
-        encode_extension(id::AUTHORITY_KEY, false, &sequence(&[&element(KEY_ID, &[key_id])])),
+        encode_extension(id::SIGNERS, &sequence(&[&sequence(&[certificate])])),
+        encode_extension(id::NO_REVOCATION_AVAILABLE, b"\x05\x00"),
+        encode_extension(id::AUTHORITY_KEY, &sequence(&[&element(KEY_ID, &[key_id])])),
     ]
     .concat()
 }
 
-fn encode_extension(oid: &[u8], critical: bool, value: &[u8]) -> Vec<u8> {
-    let critical = if critical { element(BOOLEAN, &[&[0xff]]) } else { Vec::new() };
-    sequence(&[&object_id(oid), &critical, &octet_string(value)])
+fn encode_extension(oid: &[u8], value: &[u8]) -> Vec<u8> {
+    sequence(&[&object_id(oid), &octet_string(value)])
+}
+
+fn encode_critical_extension(oid: &[u8], value: &[u8]) -> Vec<u8> {
+    sequence(&[&object_id(oid), &element(BOOLEAN, &[&[0xff]]), &octet_string(value)])
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write as _};
 
-use super::canonical::escape;
+use super::canonical::{EscapeContext, escape};
 
 /// An XML element under construction.
 #[derive(Clone, Debug)]
@@ -27,14 +27,14 @@ impl ElementBuilder {
     pub(crate) fn attribute(mut self, name: &'static str, value: &str) -> Self {
         if !value.is_empty() {
             let _ = write!(self.attributes, " {name}=\"");
-            escape(&strip_invalid_chars(value), true, &mut |chunk| self.attributes.push_str(chunk));
+            escape(&strip_invalid_chars(value), EscapeContext::Attribute, &mut |chunk| self.attributes.push_str(chunk));
             self.attributes.push('"');
         }
         self
     }
 
     pub(crate) fn text(mut self, text: &str) -> Self {
-        escape(&strip_invalid_chars(text), false, &mut |chunk| self.content.push_str(chunk));
+        escape(&strip_invalid_chars(text), EscapeContext::Content, &mut |chunk| self.content.push_str(chunk));
         self
     }
 

@@ -46,18 +46,25 @@ pub(crate) struct Canonicalizer<'a, F> {
     open: Vec<OpenElement>,
 }
 
+/// The place in a document where text is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum EscapeContext {
+    Attribute,
+    Content,
+}
+
 /// Writes text, escaping the characters that must be escaped in an attribute value or in element content.
-pub(super) fn escape(text: &str, in_attribute: bool, out: &mut impl FnMut(&str)) {
+pub(super) fn escape(text: &str, context: EscapeContext, out: &mut impl FnMut(&str)) {
     let mut written = 0;
     for (index, byte) in text.bytes().enumerate() {
-        let reference = match (byte, in_attribute) {
+        let reference = match (byte, context) {
             (b'&', _) => "&amp;",
             (b'<', _) => "&lt;",
             (b'\r', _) => "&#xD;",
-            (b'>', false) => "&gt;",
-            (b'"', true) => "&quot;",
-            (b'\t', true) => "&#x9;",
-            (b'\n', true) => "&#xA;",
+            (b'>', EscapeContext::Content) => "&gt;",
+            (b'"', EscapeContext::Attribute) => "&quot;",
+            (b'\t', EscapeContext::Attribute) => "&#x9;",
+            (b'\n', EscapeContext::Attribute) => "&#xA;",
             _ => continue,
         };
         out(&text[written..index]);
@@ -79,7 +86,7 @@ impl<'a, F: FnMut(&str)> Canonicalizer<'a, F> {
 
     fn write_value(&mut self, value: &str) {
         (self.out)("=\"");
-        escape(value, true, &mut self.out);
+        escape(value, EscapeContext::Attribute, &mut self.out);
         (self.out)("\"");
     }
 
@@ -131,7 +138,7 @@ impl<'a, F: FnMut(&str)> Canonicalizer<'a, F> {
     pub(crate) fn write_token(&mut self, token: &XmlToken) {
         match token {
             XmlToken::Start(element) => self.write_start(element),
-            XmlToken::Text(text) => escape(text, false, &mut self.out),
+            XmlToken::Text(text) => escape(text, EscapeContext::Content, &mut self.out),
             XmlToken::Instruction(text) => (self.out)(text),
             XmlToken::End => self.write_end(),
         }
@@ -149,7 +156,7 @@ impl<'a, F: FnMut(&str)> Canonicalizer<'a, F> {
             match node {
                 Node::Element(child) if excluded.is_some_and(|excluded| std::ptr::eq(child, excluded)) => {}
                 Node::Element(child) => self.write_tree(child, None),
-                Node::Text(text) => escape(text, false, &mut self.out),
+                Node::Text(text) => escape(text, EscapeContext::Content, &mut self.out),
                 Node::Instruction(text) => (self.out)(text),
             }
         }

@@ -59,16 +59,24 @@ fn decode_text(bytes: &[u8]) -> Result<Cow<'_, str>, SamlError> {
     Ok(if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text.into() })
 }
 
-/// Resolves a qualified name. `default` says whether a name without a prefix is in the default namespace, which is not
-/// the case for attributes.
-fn resolve_name(scope: &NamespaceScope, raw_name: &str, default: bool) -> Result<QualifiedName, SamlError> {
+/// The kind of node that a name belongs to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum NameKind {
+    Element,
+    Attribute,
+}
+
+/// Resolves a qualified name. A name without a prefix is in the default namespace, unless it is an attribute's.
+fn resolve_name(scope: &NamespaceScope, raw_name: &str, kind: NameKind) -> Result<QualifiedName, SamlError> {
     let (prefix, local) = raw_name.split_once(':').unwrap_or(("", raw_name));
     let is_name_char = |c: char| c.is_alphanumeric() || "-._".contains(c);
     if local.is_empty() || raw_name.starts_with(':') || !local.chars().chain(prefix.chars()).all(is_name_char) {
         return Err(malformed(format_args!("{raw_name} is not a valid name")));
     }
     let (prefix, namespace) = match scope.get(prefix) {
-        Some((declared, namespace)) if default || !prefix.is_empty() => (Arc::clone(declared), Arc::clone(namespace)),
+        Some((declared, namespace)) if kind == NameKind::Element || !prefix.is_empty() => {
+            (Arc::clone(declared), Arc::clone(namespace))
+        }
         _ if prefix.is_empty() => (Arc::default(), Arc::default()),
         _ if prefix == "xml" => (prefix.into(), XML.into()),
         _ => return Err(malformed(format_args!("the prefix {prefix} is not declared"))),
@@ -108,14 +116,15 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Elem
     }
     let own_declarations = declared.len();
     let scope = outer.with_bindings(declared);
-    let resolved = raw_attributes.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, false)?, value)));
+    let resolved =
+        raw_attributes.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, NameKind::Attribute)?, value)));
     let mut attributes = resolved.collect::<Result<Vec<_>, SamlError>>()?;
     attributes.sort();
     let is_duplicate = |pair: &[(QualifiedName, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);
     if attributes.windows(2).any(is_duplicate) {
         return Err(malformed("an attribute is duplicated"));
     }
-    let name = resolve_name(&scope, &decode_text(start.name().0)?, true)?;
+    let name = resolve_name(&scope, &decode_text(start.name().0)?, NameKind::Element)?;
     Ok(Element { name, scope, own_declarations, attributes, nodes: Vec::new() })
 }
 

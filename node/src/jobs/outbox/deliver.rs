@@ -35,9 +35,12 @@ pub(super) struct DeliveryAttempt<'a> {
 
 /// How far a delivery attempt got.
 pub(super) enum AttemptProgress {
-    /// The attempt has an outcome that is not recorded yet. The flag is `true` if the message was marked as in
-    /// progress.
-    Finished(DeliveryOutcome, bool),
+    /// The attempt has an outcome that is not recorded yet.
+    Finished {
+        outcome: DeliveryOutcome,
+        /// Whether the message was marked as in progress.
+        claimed: bool,
+    },
     /// The message must not be sent now.
     Skipped,
 }
@@ -60,13 +63,13 @@ impl DeliveryAttempt<'_> {
             Some(Some(MessageContent::Email(email))) => self.send_email(&email, permit).await,
             Some(Some(MessageContent::Webhook(webhook))) => self.send_webhook(&webhook).await,
             Some(Some(MessageContent::Logout(logout))) => self.send_logout(&logout).await,
-            Some(None) => AttemptProgress::Finished(
-                DeliveryOutcome::Rejected("the message's content has been deleted".to_owned()),
-                false,
-            ),
+            Some(None) => AttemptProgress::Finished {
+                outcome: DeliveryOutcome::Rejected("the message's content has been deleted".to_owned()),
+                claimed: false,
+            },
             None => AttemptProgress::Skipped,
         };
-        let AttemptProgress::Finished(outcome, claimed) = progress else { return DeliveryOutcome::NotAttempted };
+        let AttemptProgress::Finished { outcome, claimed } = progress else { return DeliveryOutcome::NotAttempted };
         self.record_outcome(&outcome, claimed).await;
         if matches!(outcome, DeliveryOutcome::Rejected(_) | DeliveryOutcome::Unknown(_)) {
             // The response is not logged, because it often contains the recipient's address.
@@ -80,7 +83,7 @@ impl DeliveryAttempt<'_> {
     async fn send_email(&self, email: &EmailContent, permit: SendPermit<'_>) -> AttemptProgress {
         let Some(server) = permit.into_smtp_server() else {
             let reason = format!("node {} has no mail server: set mail.host on every node", self.ctx.node);
-            return AttemptProgress::Finished(DeliveryOutcome::Unreachable(reason), false);
+            return AttemptProgress::Finished { outcome: DeliveryOutcome::Unreachable(reason), claimed: false };
         };
         let id = self.key.1.to_string();
         let message =
@@ -90,10 +93,13 @@ impl DeliveryAttempt<'_> {
             () = self.dispatcher.stop.cancelled() => return AttemptProgress::Skipped,
         };
         match offered {
-            Err(error) => AttemptProgress::Finished(email_outcome(error), false),
+            Err(error) => AttemptProgress::Finished { outcome: email_outcome(error), claimed: false },
             Ok(offered) if self.claim().await.is_some() => {
                 let delivered = offered.deliver().await;
-                AttemptProgress::Finished(delivered.map_or_else(email_outcome, DeliveryOutcome::Sent), true)
+                AttemptProgress::Finished {
+                    outcome: delivered.map_or_else(email_outcome, DeliveryOutcome::Sent),
+                    claimed: true,
+                }
             }
             Ok(_) => AttemptProgress::Skipped,
         }
@@ -101,10 +107,10 @@ impl DeliveryAttempt<'_> {
 
     async fn send_webhook(&self, webhook: &WebhookContent) -> AttemptProgress {
         let Some(headers) = webhook_headers(&self.key.1.to_string(), webhook) else {
-            return AttemptProgress::Finished(
-                DeliveryOutcome::Rejected("the webhook cannot be signed".to_owned()),
-                false,
-            );
+            return AttemptProgress::Finished {
+                outcome: DeliveryOutcome::Rejected("the webhook cannot be signed".to_owned()),
+                claimed: false,
+            };
         };
         self.post(&webhook.url, headers, webhook.body.clone()).await
     }
@@ -112,7 +118,7 @@ impl DeliveryAttempt<'_> {
     pub(super) async fn post(&self, url: &str, headers: HeaderMap, body: String) -> AttemptProgress {
         let Some(permit) = self.claim().await else { return AttemptProgress::Skipped };
         let result = permit.post(&self.key.0, url, headers, Bytes::from(body)).await;
-        AttemptProgress::Finished(webhook_outcome(result), true)
+        AttemptProgress::Finished { outcome: webhook_outcome(result), claimed: true }
     }
 
     /// Marks the message as in progress. Returns `None` if it must not be sent.

@@ -32,7 +32,7 @@ impl DeliveryAttempt<'_> {
             Ok(None) => {
                 let reason =
                     "the client was deleted, has a different logout URI now, or has no key that signs its tokens";
-                AttemptProgress::Finished(DeliveryOutcome::Rejected(reason.to_owned()), false)
+                AttemptProgress::Finished { outcome: DeliveryOutcome::Rejected(reason.to_owned()), claimed: false }
             }
             Err(_) => {
                 self.back_off().await;

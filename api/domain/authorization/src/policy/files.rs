@@ -207,14 +207,13 @@ impl PolicyChange {
                 after.file_versions.remove(name);
             }
         }
-        let size_kib = |new_only: bool| {
-            let counted = after.files.iter().filter(|(name, _)| !new_only || !after.file_versions.contains_key(*name));
-            counted.map(|(_, text)| text.len()).sum::<usize>().div_ceil(1024)
-        };
+        let changed_files = after.files.iter().filter(|(name, _)| !after.file_versions.contains_key(*name));
+        let changed_bytes: usize = changed_files.map(|(_, text)| text.len()).sum();
+        let total_bytes: usize = after.files.values().map(String::len).sum();
         let limits = [
             (after.files.len(), MAX_FILES, "files in a policy set"),
-            (size_kib(false), MAX_KIB, "KiB in a policy set"),
-            (size_kib(true), MAX_CHANGE_KIB, "KiB of changed files in one request"),
+            (total_bytes.div_ceil(1024), MAX_KIB, "KiB in a policy set"),
+            (changed_bytes.div_ceil(1024), MAX_CHANGE_KIB, "KiB of changed files in one request"),
         ];
         if let Some((_, limit, unit)) = limits.into_iter().find(|(count, limit, _)| count > limit) {
             return Err(AuthorizationError::LimitExceeded(limit, unit));

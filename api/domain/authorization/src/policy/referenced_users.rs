@@ -79,29 +79,38 @@ impl PolicySubject {
     }
 }
 
+/// The position of a value in a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ValuePosition {
+    /// A policy can access the attributes of a user here.
+    Direct,
+    /// A policy can only compare a user here.
+    InSet,
+}
+
 /// The user IDs in a request. The flag is set if a policy may access that user's attributes or groups. Cedar cannot
 /// access the attributes of a set's members, so their attributes are not loaded.
 #[derive(Default)]
 struct UserMentions<'a>(BTreeMap<&'a str, bool>);
 
 impl<'a> UserMentions<'a> {
-    fn add_record(&mut self, shape: &RecordShape, record: &'a Map<String, Value>, needs_attributes: bool) {
+    fn add_record(&mut self, shape: &RecordShape, record: &'a Map<String, Value>, position: ValuePosition) {
         for (kind, value) in shape.iter().filter_map(|(name, kind)| Some((kind, record.get(name)?))) {
-            self.add_value(kind, value, needs_attributes);
+            self.add_value(kind, value, position);
         }
     }
 
-    fn add_value(&mut self, kind: &SchemaType, value: &'a Value, needs_attributes: bool) {
+    fn add_value(&mut self, kind: &SchemaType, value: &'a Value, position: ValuePosition) {
         match (kind, value) {
             (SchemaType::Entity(kind), Value::String(id)) if kind.basename() == "User" => {
-                *self.0.entry(id).or_default() |= needs_attributes;
+                *self.0.entry(id).or_default() |= position == ValuePosition::Direct;
             }
             (SchemaType::Set(kind), Value::Array(items)) => {
                 for item in items {
-                    self.add_value(kind, item, false);
+                    self.add_value(kind, item, ValuePosition::InSet);
                 }
             }
-            (SchemaType::Record(shape), Value::Object(record)) => self.add_record(shape, record, needs_attributes),
+            (SchemaType::Record(shape), Value::Object(record)) => self.add_record(shape, record, position),
             _ => {}
         }
     }
@@ -130,8 +139,8 @@ impl ReferencedUsers {
         if let (Some(action), Some((_, shape))) =
             (engine.schema.actions.get(action), engine.schema.entities.get(&resource.kind))
         {
-            mentions.add_record(shape, &resource.properties, true);
-            mentions.add_record(&action.context, context, true);
+            mentions.add_record(shape, &resource.properties, ValuePosition::Direct);
+            mentions.add_record(&action.context, context, ValuePosition::Direct);
         }
         mentions.0.extend((resource.kind == "User").then_some((resource.id.as_str(), true)));
         let parents =

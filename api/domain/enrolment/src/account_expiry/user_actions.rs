@@ -131,7 +131,7 @@ pub(super) fn apply(
         None => None,
     };
     if matches!(action, LifecycleAction::Suspend(_)) {
-        match user::set_status(tx, &realm.key, id, false, caller)?.into_inner() {
+        match user::suspend(tx, &realm.key, id, caller)?.into_inner() {
             Ok(_) => {}
             Err(UserStatusError::LastAdministrator) => return Ok(Err(LifecycleActionError::LastAdministrator)),
             Err(UserStatusError::NotFound | UserStatusError::ManagedBySource(_)) => return Ok(Ok(false)),

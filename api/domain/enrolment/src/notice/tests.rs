@@ -83,7 +83,7 @@ fn changes_by_jobs_cause_no_notice() {
     let fixture = new_fixture();
     set_email_language(&fixture, "en");
     run_job(&fixture);
-    fixture.run_operation(|tx| user::set_status(tx, &vo(), ANNA, false, &Caller::job("lifecycle")));
+    fixture.run_operation(|tx| user::suspend(tx, &vo(), ANNA, &Caller::job("lifecycle")));
     assert!(run_job(&fixture).is_empty());
 }
 

@@ -85,8 +85,8 @@ pub use rank::can_manage_client;
 pub(crate) use rank::{PrivilegeHolder, authorize_client_management, authorize_group_rename, require_rank};
 pub use read_access::ReadAccess;
 pub(crate) use references::{can_delete_referenced_group, can_rename_policy_group, can_resolve_references};
+pub use step_up::{FormStage, can_add_credential, has_recent_login, needs_step_up};
 pub(crate) use step_up::{authorize_new_credential, require_strength};
-pub use step_up::{can_add_credential, has_recent_login, needs_step_up};
 
 use crate::events::event;
 use crate::ids::RealmId;

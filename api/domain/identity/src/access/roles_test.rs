@@ -211,9 +211,7 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
         ),
         (
             "a suspension",
-            Box::new(move |tx, provenance| {
-                user::set_status(tx, &vo(), user, false, provenance).into_result().map(drop)
-            }),
+            Box::new(move |tx, provenance| user::suspend(tx, &vo(), user, provenance).into_result().map(drop)),
         ),
         ("a deletion", Box::new(move |tx, provenance| user::delete(tx, &vo(), user, provenance).into_result())),
     ]
@@ -424,7 +422,7 @@ fn losing_a_role_conflicts_with_using_it() {
     let pia = session_caller(&fixture, PIA);
     let greta = session_caller(&fixture, GRETA);
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(STAFF), None);
-    let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &caller);
+    let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::suspend(tx, &vo(), BEN, &caller);
     let revoke_role =
         |holder| move |tx: &mut Tx<'_>| admin_role::revoke(tx, &vo(), Role::UserAdministrator, holder, &root());
     assert!(

@@ -63,12 +63,24 @@ pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Calle
     }
 }
 
+/// Whether the form that adds a credential is being shown or submitted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FormStage {
+    /// The user is about to fill in the form.
+    Showing,
+    /// The user has filled in the form.
+    Submitting,
+}
+
 /// Whether a session is recent enough to add a credential to its account. A form that is being submitted gets twice the
 /// time.
 #[must_use]
-pub fn can_add_credential(session: &LiveSession, now: Timestamp, is_submitting: bool) -> bool {
-    now.0.saturating_sub(session.auth_time_ms())
-        <= if is_submitting { 2 * RECENT_SIGN_IN_MS } else { RECENT_SIGN_IN_MS }
+pub fn can_add_credential(session: &LiveSession, now: Timestamp, stage: FormStage) -> bool {
+    let max_age_ms = match stage {
+        FormStage::Showing => RECENT_SIGN_IN_MS,
+        FormStage::Submitting => 2 * RECENT_SIGN_IN_MS,
+    };
+    now.0.saturating_sub(session.auth_time_ms()) <= max_age_ms
 }
 
 /// Enforces [`can_add_credential`] for a user's own session. Tokens with `iam:self.write` are meant for scripts.
@@ -81,7 +93,7 @@ pub(crate) fn authorize_new_credential(
     let Some(hash) = caller.session_hash().filter(|_| caller.user_id() == Some(user)) else { return Ok(()) };
     match session::validate(read, realm, hash)? {
         Ok(session) if needs_step_up(read, &session)? => Err(AbortError::denied(PermissionDenial::StepUpRequired)),
-        Ok(session) if can_add_credential(&session, read.now(), true) => Ok(()),
+        Ok(session) if can_add_credential(&session, read.now(), FormStage::Submitting) => Ok(()),
         _ => Err(AbortError::denied(PermissionDenial::MissingPermission("a recent sign-in"))),
     }
 }

@@ -384,7 +384,7 @@ fn an_invalidated_credential_grants_no_permission() {
     let ops = client_token_caller(&fixture, "ops", "iam:admin.write");
     fixture.add_user(9, "eve");
     fixture.transact(|tx| user::set_authority(tx, &vo(), uid(9), Authority::Administrator, true, &root())).unwrap();
-    fixture.transact(|tx| user::set_status(tx, &vo(), ADA, false, &root())).unwrap();
+    fixture.transact(|tx| user::suspend(tx, &vo(), ADA, &root())).unwrap();
     fixture.disable_client("ops");
     for caller in [ada, ops] {
         assert_eq!(
@@ -403,7 +403,7 @@ fn losing_a_permission_conflicts_with_using_it() {
     let ada = session_caller(&fixture, ADA);
     let alice = session_caller(&fixture, ALICE);
     let ops = client_token_caller(&fixture, "ops", "scim:write");
-    let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &caller);
+    let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::suspend(tx, &vo(), BEN, &caller);
     let join = |tx: &mut Tx<'_>| {
         let provenance = user::Provenance::Administrator;
         crate::users::group::add_member(tx, &vo(), BEN, gid(2), None, provenance, &alice)

@@ -183,7 +183,7 @@ fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_excluded()
         set_account_end(&last, ANNA, Some(START.0 + 5000), &root());
         last.advance_seconds(seconds);
         set_account_end(&last, ANNA, None, &root());
-        last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();
+        last.transact(|tx| user::suspend(tx, &vo(), ANNA, &sync_operator())).unwrap();
         let mut revocations = find_revocations(&restore_point, &last);
         revocations.without_author("sync").unwrap();
         assert_eq!(revokes_tokens(&restore_point, &last, revocations), has_expired);
@@ -244,7 +244,7 @@ fn an_extension_that_is_lost_because_an_author_is_excluded_is_listed() {
 fn a_revocation_whose_author_is_excluded_is_listed_once() {
     let last = setup_with_anna();
     let restore_point = fork_restore_point(&last);
-    last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();
+    last.transact(|tx| user::suspend(tx, &vo(), ANNA, &sync_operator())).unwrap();
     assert_eq!(listed_restrictions(&restore_point, &last), [""; 0]);
     let mut revocations = find_revocations(&restore_point, &last);
     revocations.without_author("sync").unwrap();

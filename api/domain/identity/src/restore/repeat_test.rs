@@ -34,7 +34,7 @@ fn leaving_out_the_sync_lets_all_users_sign_in_and_keeps_the_token_revoked() {
     let token = last.issue_token("robot");
     let restore_point = fork_restore_point(&last);
     for number in 1..=USERS {
-        last.transact(|tx| user::set_status(tx, &vo(), user_id(number), false, &sync_operator())).unwrap();
+        last.transact(|tx| user::suspend(tx, &vo(), user_id(number), &sync_operator())).unwrap();
     }
     last.revoke("robot", &token);
 
@@ -224,7 +224,7 @@ fn undone_revocation_is_repeated_only_if_the_undo_is_excluded() {
     create_user(&last, ANNA, "anna", None);
     let restore_point = fork_restore_point(&last);
     set_active(&last, ANNA, false);
-    last.transact(|tx| user::set_status(tx, &vo(), ANNA, true, &sync_operator())).unwrap();
+    last.transact(|tx| user::resume(tx, &vo(), ANNA, &sync_operator())).unwrap();
     let mut revocations = find_revocations(&restore_point, &last);
     assert_eq!(
         count_by_kind(&revocations),
@@ -349,7 +349,7 @@ fn author_names_are_matched_leniently() {
     let restore_point = fork_restore_point(&last);
     for (name, user) in [("Ops", ANNA), ("ops", BEN)] {
         let caller = Caller::operator(name, None, "r");
-        last.transact(|tx| user::set_status(tx, &vo(), user, false, &caller)).unwrap();
+        last.transact(|tx| user::suspend(tx, &vo(), user, &caller)).unwrap();
     }
     last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("new"), &sync_operator())).unwrap();
     let mut revocations = find_revocations(&restore_point, &last);
@@ -378,7 +378,7 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
     let restore_point = fork_restore_point(&last);
     let count_events = || last.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
     let first = count_events() + 1;
-    last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();
+    last.transact(|tx| user::suspend(tx, &vo(), ANNA, &sync_operator())).unwrap();
     last.revoke("robot", &token);
     last.transact(|tx| password::set(tx, &vo(), BEN, &hash_password("new"), &sync_operator())).unwrap();
     assert_eq!(find_revocations(&restore_point, &last).len(), 3);

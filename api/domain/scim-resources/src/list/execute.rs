@@ -362,7 +362,7 @@ impl ListExecutor<'_> {
                 }
                 Err(TooManyMembersError::BudgetExhausted) if !resources.is_empty() => {
                     if matches!(self.query.page, Pagination::Cursor { .. }) {
-                        list_page.next = last.map(|last| last.to_cursor(false));
+                        list_page.next = last.map(ListEntry::cursor_after);
                     }
                     break;
                 }

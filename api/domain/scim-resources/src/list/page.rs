@@ -28,9 +28,14 @@ impl ListEntry {
         if descending { ordering.reverse() } else { ordering }
     }
 
-    /// Returns a cursor for the position after this entry, or before it if `backward` is set.
-    pub(super) fn to_cursor(&self, backward: bool) -> Cursor {
-        Cursor { key: self.sort_key.clone(), kind: self.type_index, id: Uuid::from_bytes(self.id), backward }
+    /// Returns a cursor for the position after this entry.
+    pub(super) fn cursor_after(&self) -> Cursor {
+        Cursor { key: self.sort_key.clone(), kind: self.type_index, id: Uuid::from_bytes(self.id), backward: false }
+    }
+
+    /// Returns a cursor for the position before this entry.
+    pub(super) fn cursor_before(&self) -> Cursor {
+        Cursor { backward: true, ..self.cursor_after() }
     }
 }
 
@@ -52,7 +57,7 @@ pub(super) struct ListPage {
 impl ListPage {
     /// Creates a page for which only the end is known: it has no total and no previous cursor.
     pub(super) fn ending_at(entries: Vec<ListEntry>, end: Option<ListEntry>) -> Self {
-        Self { entries, total: None, next: end.map(|end| end.to_cursor(false)), previous: None }
+        Self { entries, total: None, next: end.map(|end| end.cursor_after()), previous: None }
     }
 
     /// Creates the page that begins at `start` in a list of `total` entries.
@@ -60,8 +65,8 @@ impl ListPage {
         let by_cursor = matches!(page, Pagination::Cursor { .. });
         let end = start + entries.len();
         // An empty page has no entry to anchor a cursor to, so it gets none.
-        let next = entries.last().filter(|_| by_cursor && end < total).map(|last| last.to_cursor(false));
-        let previous = entries.first().filter(|_| by_cursor && start > 0).map(|first| first.to_cursor(true));
+        let next = entries.last().filter(|_| by_cursor && end < total).map(ListEntry::cursor_after);
+        let previous = entries.first().filter(|_| by_cursor && start > 0).map(ListEntry::cursor_before);
         Self { entries, total: Some(total), next, previous }
     }
 

@@ -24,12 +24,12 @@ proptest! {
             let shown = &entries[range.clone()];
             seen.extend_from_slice(shown);
             if let Some(first) = shown.first() {
-                let before = Pagination::Cursor { from: Some(first.to_cursor(true)), count };
+                let before = Pagination::Cursor { from: Some(first.cursor_before()), count };
                 prop_assert_eq!(page_range_in(&entries, &before, descending), last);
             }
             last = range.clone();
             match shown.last() {
-                Some(end) if range.end < entries.len() => from = Some(end.to_cursor(false)),
+                Some(end) if range.end < entries.len() => from = Some(end.cursor_after()),
                 _ => break,
             }
         }

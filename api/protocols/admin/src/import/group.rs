@@ -29,7 +29,7 @@ impl Importer<'_, '_, '_> {
             return Ok(ImportedRecord { already_existed: true, id: existing.id().0, ..ImportedRecord::default() });
         }
         let new = NewGroup {
-            id: id.unwrap_or_else(|| GroupId::from_random(self.random_id_bytes(false))),
+            id: id.unwrap_or_else(|| GroupId::from_random(self.first_id_bytes())),
             name: imported.name.clone(),
             parent,
             description: woad_identity::text::to_single_line(&imported.description, 1024),

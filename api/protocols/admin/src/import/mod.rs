@@ -130,10 +130,14 @@ struct Importer<'a, 't, 'v> {
 }
 
 impl Importer<'_, '_, '_> {
-    /// Returns random bytes for the first or the second ID that a record needs.
-    fn random_id_bytes(&self, second: bool) -> [u8; 16] {
-        let half = if second { self.random.last_chunk() } else { self.random.first_chunk() };
-        half.copied().unwrap_or_default()
+    /// Returns random bytes for the first ID that a record needs.
+    fn first_id_bytes(&self) -> [u8; 16] {
+        self.random.first_chunk().copied().unwrap_or_default()
+    }
+
+    /// Returns random bytes for the second ID that a record needs.
+    fn second_id_bytes(&self) -> [u8; 16] {
+        self.random.last_chunk().copied().unwrap_or_default()
     }
 
     /// Returns the ledger entry that an import recorded under this key. This ensures that nothing is attached to an

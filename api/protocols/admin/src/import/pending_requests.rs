@@ -16,7 +16,7 @@ impl Importer<'_, '_, '_> {
         imported: &ImportedRegistration,
     ) -> Result<ImportedRecord, ImportError> {
         let account = imported.account.as_deref().map(UserId::parse).transpose().map_err(reject)?;
-        let account = account.unwrap_or_else(|| UserId::from_random(self.random_id_bytes(true)));
+        let account = account.unwrap_or_else(|| UserId::from_random(self.second_id_bytes()));
         if self.call.authorize_read(self.tx, &self.realm.key)?.user(account)?.is_some() {
             return Err(reject("an existing user already has the ID of the requested account"));
         }
@@ -42,7 +42,7 @@ impl Importer<'_, '_, '_> {
             created_ms: imported.created_ms,
             ..RegistrationRequest::default()
         };
-        let id = RequestId::from_random(self.random_id_bytes(false));
+        let id = RequestId::from_random(self.first_id_bytes());
         ImportedRecord::from_create_result(
             registration::import_request(self.tx, &self.realm, id, &row, self.caller).into_result(),
         )
@@ -56,7 +56,7 @@ impl Importer<'_, '_, '_> {
     ) -> Result<ImportedRecord, ImportError> {
         let user_id = self.resolve_user(user)?;
         let group_id = self.resolve_group(group)?;
-        let id = RequestId::from_random(self.random_id_bytes(false));
+        let id = RequestId::from_random(self.first_id_bytes());
         ImportedRecord::from_create_result(
             group_request::import_request(self.tx, &self.realm, user_id, group_id, notes, id, self.caller)
                 .into_result(),

@@ -147,7 +147,7 @@ impl Importer<'_, '_, '_> {
         let id = match &imported.fields.id {
             // Any other spelling of the ID would change the user's `sub`.
             Some(text) => UserId::parse(text).ok().filter(|id| id.to_string() == *text),
-            None => Some(UserId::from_random(self.random_id_bytes(false))),
+            None => Some(UserId::from_random(self.first_id_bytes())),
         };
         Ok(import::ImportedUser {
             id: id.ok_or_else(|| reject("the ID is not a lower-case UUID, and is not replaced"))?,
@@ -227,7 +227,7 @@ impl Importer<'_, '_, '_> {
         let realm = self.realm.key.clone();
         let suspended = imported.fields.active == Some(false);
         if suspended && !entry.suspended {
-            user::set_status(self.tx, &realm, UserId(entry.id), false, self.caller).into_result()?;
+            user::suspend(self.tx, &realm, UserId(entry.id), self.caller).into_result()?;
         }
         if suspended != entry.suspended {
             self.ledger.record(self.tx, key, LedgerEntry { suspended, ..entry })?;

@@ -17,13 +17,20 @@ pub(super) async fn show(services: Services, call: PublicCall) -> Result<Json<Au
     Ok(Json(AupView::new(&realm.row, response.value.ok_or_else(aup_not_defined)?)))
 }
 
-/// Updates the existing AUP or, if `new` is true, creates it.
-async fn save<B>(call: &IamCall<B>, patch: &AupPatch, new: bool) -> Result<AcceptableUsePolicy, IamError> {
+/// Whether a request creates the AUP or updates the existing one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum SaveMode {
+    Create,
+    Update,
+}
+
+/// Creates or updates the AUP.
+async fn save<B>(call: &IamCall<B>, patch: &AupPatch, mode: SaveMode) -> Result<AcceptableUsePolicy, IamError> {
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        match (aup::get(tx, call.realm_id())?, new) {
-            (Some(_), true) => return Err(IamError::conflict("AUP already exists").into()),
-            (None, false) => return Err(aup_not_defined().into()),
+        match (aup::get(tx, call.realm_id())?, mode) {
+            (Some(_), SaveMode::Create) => return Err(IamError::conflict("AUP already exists").into()),
+            (None, SaveMode::Update) => return Err(aup_not_defined().into()),
             _ => {}
         }
         Ok(aup::set(tx, call.realm_id(), patch, &call.caller)?.into_inner().map_err(map_aup_error)?)
@@ -40,19 +47,19 @@ pub(super) async fn create(call: IamCall<SetAupRequest>) -> Result<EmptyResponse
     })
     .await?;
     new.validate_required()?;
-    save(&call, &new.to_patch(&call.realm.row)?, true).await.map(|_| EmptyResponse)
+    save(&call, &new.to_patch(&call.realm.row)?, SaveMode::Create).await.map(|_| EmptyResponse)
 }
 
 pub(super) async fn update(call: IamCall<SetAupRequest>) -> Result<Json<AupView>, IamError> {
     let change = call.body(Permission::Administer).await?;
     call.read(|view| Ok(call.authorize(view, Permission::Administer).map(drop)?)).await?;
     let patch = AupPatch { renewal: SignatureRenewal::Keep, ..change.to_patch(&call.realm.row)? };
-    Ok(Json(AupView::new(&call.realm.row, save(&call, &patch, false).await?)))
+    Ok(Json(AupView::new(&call.realm.row, save(&call, &patch, SaveMode::Update).await?)))
 }
 
 pub(super) async fn touch(call: IamCall) -> Result<Json<AupView>, IamError> {
     let patch = AupPatch { renewal: SignatureRenewal::Immediately, ..AupPatch::default() };
-    Ok(Json(AupView::new(&call.realm.row, save(&call, &patch, false).await?)))
+    Ok(Json(AupView::new(&call.realm.row, save(&call, &patch, SaveMode::Update).await?)))
 }
 
 pub(super) async fn remove(call: IamCall) -> Result<EmptyResponse<204>, IamError> {

@@ -10,7 +10,7 @@ use woad_identity_sources::oidc_upstream::{
 use woad_identity_sources::{AccountChange, Claims, MappingError, SourceAttributes};
 
 use crate::connector::SourceConnector;
-use crate::context::{SourceRequestContext, WriteMode};
+use crate::context::{IfNoAccount, SourceRequestContext, WriteMode};
 use crate::error::ConnectorError;
 
 /// The outcome for a user who has authenticated at the provider.
@@ -87,7 +87,7 @@ pub(crate) async fn process_identity(
             return Err(UpstreamLoginError::NotListed);
         }
         if let AccountChange::Skipped(error) =
-            source_context.upsert_user(source, &user, Some(account), true, read_ms).await?.change
+            source_context.upsert_user(source, &user, Some(account), IfNoAccount::Create, read_ms).await?.change
         {
             tracing::info!(realm = %source.realm, manager = %source.id, reason = %error, "no account was created at a first sign-in");
             decision = LoginDecision::NoAccount;

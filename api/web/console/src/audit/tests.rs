@@ -27,7 +27,7 @@ fn fixture_with_events() -> ConsoleFixture {
     let hash = session.hash();
     fixture.run_operation(|tx| {
         let live = woad_identity::authentication::session::validate(tx, &vo(), &hash)?.unwrap();
-        user::set_status(tx, &vo(), BEN, false, &Caller::session(&live, Some([192, 0, 2, 7].into()), "r"))
+        user::suspend(tx, &vo(), BEN, &Caller::session(&live, Some([192, 0, 2, 7].into()), "r"))
     });
     fixture
 }

@@ -185,13 +185,20 @@ fn apply(
     add(tx, Some(MembershipPeriod { starts_ms: membership.starts_ms, ends_ms }))
 }
 
+/// Whether a change is stored or only computed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ApplyMode {
+    DryRun,
+    Commit,
+}
+
 /// Applies an action to one user, or in a dry run only computes the change. Returns the memberships before and after.
 async fn apply_to_user(
     request: &AuthenticatedRequest,
     context: &GroupContext,
     user: UserId,
     action: MemberAction,
-    dry_run: bool,
+    mode: ApplyMode,
 ) -> Result<Result<(MembershipPeriods, MembershipPeriods), SkipReason>, PageError> {
     let realm = request.realm();
     let caller = &request.caller;
@@ -200,7 +207,7 @@ async fn apply_to_user(
         let decision = apply(tx, request, context, user, action)?;
         let after = load_memberships(tx, realm, user, caller)?;
         let decision = decision.map(|result| result.map(|()| (before, after)));
-        Ok(if dry_run { TxDecision::NoWrite(decision.into_inner()) } else { decision })
+        Ok(if mode == ApplyMode::DryRun { TxDecision::NoWrite(decision.into_inner()) } else { decision })
     };
     let result = request.transact(|tx| match try_apply(tx) {
         Err(abort) => match abort.denial() {
@@ -235,7 +242,7 @@ pub(super) async fn apply_to_all(
     for (user_id, name) in users.iter().zip(names) {
         // A user who has been deleted in the meantime has no name to report.
         let Some(name) = name else { continue };
-        match apply_to_user(request, context, *user_id, action, false).await? {
+        match apply_to_user(request, context, *user_id, action, ApplyMode::Commit).await? {
             Ok((before, after)) if before == after => summary.unchanged.push(name),
             Ok((before, after)) => {
                 summary.before.record(*user_id, &before, &after);
@@ -261,7 +268,9 @@ async fn removal_prompt(
 ) -> Result<Option<ConfirmationPrompt>, PageError> {
     let mut before = MembershipUndo::default();
     for user in users {
-        if let Ok((previous, current)) = apply_to_user(request, context, *user, MemberAction::Remove, true).await? {
+        if let Ok((previous, current)) =
+            apply_to_user(request, context, *user, MemberAction::Remove, ApplyMode::DryRun).await?
+        {
             before.record(*user, &previous, &current);
         }
     }

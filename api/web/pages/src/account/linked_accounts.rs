@@ -29,7 +29,7 @@ async fn load_unlinked_identity(request: &AuthenticatedRequest) -> Result<Unlink
     let (identity, now) =
         request.read(|view| Ok((login::provider::read_unlinked_identity(page_request, view)?, view.now()))).await?;
     let identity = identity.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
-    if !access::can_add_credential(&request.session, now, false) {
+    if !access::can_add_credential(&request.session, now, access::FormStage::Showing) {
         let continuation = login_redirect::create_continuation(page_request, LINK_PATH).await?;
         return Err(PageError::from_response(page::see_other(&format!("/login?continue={continuation}&done=again"))));
     }

@@ -2,7 +2,7 @@
 //! the owner must have signed in recently.
 
 use raft_store_core::Read as _;
-use woad_identity::access;
+use woad_identity::access::{self, FormStage};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::error::PageError;
@@ -12,7 +12,8 @@ use crate::login_redirect;
 /// amount of time again.
 pub(super) async fn require(request: &AuthenticatedRequest) -> Result<(), PageError> {
     let now = request.read(|view| Ok(view.now())).await?;
-    if access::can_add_credential(&request.session, now, !request.form().parameters().is_empty()) {
+    let stage = if request.form().parameters().is_empty() { FormStage::Showing } else { FormStage::Submitting };
+    if access::can_add_credential(&request.session, now, stage) {
         return Ok(());
     }
     Err(PageError::from_response(login_redirect::reauthenticate(&request.page).await?))

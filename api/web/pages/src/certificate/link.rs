@@ -69,7 +69,9 @@ async fn require_recent_session(
     let session =
         page_request.view(Freshness::Linearizable, |view| Ok((page_request.session(view)?, view.now()))).await?;
     Ok(match session {
-        (Some(session), now) if access::can_add_credential(&session, now, false) => Ok((origin, session)),
+        (Some(session), now) if access::can_add_credential(&session, now, access::FormStage::Showing) => {
+            Ok((origin, session))
+        }
         (Some(_), _) => Err(page::see_other(&origin.url_for(REAUTHENTICATION_URL))),
         (None, _) => Err(page::see_other(&origin.url_for("/login"))),
     })

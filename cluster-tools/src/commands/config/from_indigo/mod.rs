@@ -51,8 +51,15 @@ enum ScriptLine {
     Command(String),
 }
 
-fn render_script(steps: &[ScriptLine], is_comment: bool) -> String {
-    let prefix = if is_comment { "#   " } else { "" };
+/// Whether a script is printed as comments or as commands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ScriptStyle {
+    Commented,
+    Runnable,
+}
+
+fn render_script(steps: &[ScriptLine], style: ScriptStyle) -> String {
+    let prefix = if style == ScriptStyle::Commented { "#   " } else { "" };
     let format_line = |step: &ScriptLine| match step {
         ScriptLine::Comment(text) if text.is_empty() => "#\n".to_owned(),
         ScriptLine::Comment(text) => format!("# {text}\n"),
@@ -80,10 +87,12 @@ fn translate(files: &[PathBuf], realm_id: Option<String>) -> Result<(String, Vec
 
 pub(crate) fn run(args: FromIndigoArgs) -> Result<(), CliError> {
     let (node, steps) = translate(&args.files, args.realm_id)?;
-    let Some(path) = args.out else { return write_stdout(&format!("{node}\n{}", render_script(&steps, true))) };
+    let Some(path) = args.out else {
+        return write_stdout(&format!("{node}\n{}", render_script(&steps, ScriptStyle::Commented)));
+    };
     write_new(&path, &node)?;
     print_note(&format!("wrote the node configuration to {}; validate it with woad check-config {0}", path.display()));
-    write_stdout(&render_script(&steps, false))
+    write_stdout(&render_script(&steps, ScriptStyle::Runnable))
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ fn translate_files(files: &[(&str, &str)]) -> Result<(String, String), String> {
     let files: Vec<PathBuf> = files.iter().map(write).collect();
     let (node, steps) = translate(&files, None).map_err(|failure| failure.to_string())?;
     let dir_prefix = format!("{}/", dir.path().display());
-    let script = render_script(&steps, false).replace(&dir_prefix, "");
+    let script = render_script(&steps, super::ScriptStyle::Runnable).replace(&dir_prefix, "");
     for line in woadctl_lines(&script) {
         let argv = shlex::split(line).unwrap().into_iter().map(Into::into).collect();
         assert!(crate::cli::parse_args(argv, None).is_ok(), "{line}");

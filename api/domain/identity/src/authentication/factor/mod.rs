@@ -54,4 +54,4 @@ pub(crate) use add::{FirstFactorOptions, add_app, add_passkey};
 pub(crate) use pending_totp::{load_pending_secret, store_pending_secret};
 pub(crate) use record::{get, purge};
 pub(crate) use requirement::locks_out_administrators;
-pub(crate) use verify::{verify_code, verify_passkey};
+pub(crate) use verify::{PasskeyUse, verify_code, verify_passkey};

@@ -152,16 +152,24 @@ fn verify_recovery_code(
     Ok(Ok(()))
 }
 
+/// The role of a passkey in a sign-in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PasskeyUse {
+    /// No other credential was verified.
+    Passwordless,
+    /// Another credential was verified first.
+    SecondFactor,
+}
+
 /// Verifies the response of one of the user's passkeys to a challenge of the browser with this token, and returns the
-/// authentication methods that it proves. `passwordless` is `true` if no other credential was verified. Nothing is
-/// written on error.
+/// authentication methods that it proves. Nothing is written on error.
 pub(crate) fn verify_passkey(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     user: UserId,
     browser: &TokenHash,
     assertion: &Assertion,
-    passwordless: bool,
+    usage: PasskeyUse,
     write_access: &WriteAccess<'_>,
 ) -> Result<Result<Vec<Amr>, PasskeyError>, AbortError> {
     let mut factors = get(tx, &realm.key, user)?;
@@ -174,7 +182,7 @@ pub(crate) fn verify_passkey(
         Ok(authenticator_response) => authenticator_response,
         Err(error) => return Ok(Err(error)),
     };
-    if passwordless && !(authenticator_response.user_verified && passkey.signs_in_alone) {
+    if usage == PasskeyUse::Passwordless && !(authenticator_response.user_verified && passkey.signs_in_alone) {
         return Ok(Err(PasskeyError::PasswordlessNotAllowed));
     }
     if !challenge::consume(tx, &realm.key, browser, &authenticator_response.challenge)? {

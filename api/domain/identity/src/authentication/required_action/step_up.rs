@@ -48,7 +48,7 @@ pub fn step_up(
     }
     // A browser that was left open must not be enough to add a factor.
     let adds_factor = purpose == SignInPurpose::NewFactor || factor::get(tx, realm, user)?.is_empty();
-    if adds_factor && !access::can_add_credential(&live, tx.now(), false) {
+    if adds_factor && !access::can_add_credential(&live, tx.now(), access::FormStage::Showing) {
         return fail(StepUpError::ReauthenticationRequired);
     }
     let row = PendingSignIn {

@@ -62,7 +62,7 @@ pub fn verify_factor(
             factor::verify_code(tx, &realm.key, user, input, &write_access)?.map(|()| vec![Amr::OneTimePassword])
         }
         PresentedFactor::Passkey(assertion) => {
-            factor::verify_passkey(tx, realm, user, token, assertion, false, &write_access)?
+            factor::verify_passkey(tx, realm, user, token, assertion, factor::PasskeyUse::SecondFactor, &write_access)?
                 .map_err(VerifyFactorError::from)
         }
     };

@@ -47,7 +47,15 @@ pub fn with_passkey(
     let id = user.id();
     let user_caller = caller.as_user(user.id());
     let write_access = WriteAccess::from_verified_secret(&realm.key, &user_caller);
-    let amr = match factor::verify_passkey(tx, realm, id, browser, assertion, true, &write_access)? {
+    let amr = match factor::verify_passkey(
+        tx,
+        realm,
+        id,
+        browser,
+        assertion,
+        factor::PasskeyUse::Passwordless,
+        &write_access,
+    )? {
         Ok(amr) => amr,
         Err(error) => return fail(error.into()),
     };

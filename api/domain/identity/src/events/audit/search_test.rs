@@ -33,7 +33,7 @@ fn setup() -> TestRealm {
         .transact(|tx| group::add_member(tx, &vo(), ALICE, GROUP, None, Provenance::Administrator, &admin()))
         .unwrap();
     fixture.advance_seconds(1);
-    fixture.transact(|tx| user::set_status(tx, &vo(), BOB, false, &admin())).unwrap();
+    fixture.transact(|tx| user::suspend(tx, &vo(), BOB, &admin())).unwrap();
     fixture
 }
 

@@ -150,7 +150,7 @@ pub(super) fn setup() -> TestRealm {
             .run(|tx| rejection::write_batch(tx, &ProcessRun { node: 1, id: [7; 8] }, &chain, &batch))
             .unwrap();
     }
-    fixture.transact(|tx| user::set_status(tx, &vo(), MIRA, false, &administrator())).unwrap();
+    fixture.transact(|tx| user::suspend(tx, &vo(), MIRA, &administrator())).unwrap();
     fixture
 }
 

@@ -42,7 +42,7 @@ pub fn create_consent(
                 &ConsentTarget { user, client, redirect_uri, audiences: &[] },
                 scopes,
                 expires_ms,
-                false,
+                consent::ConsentOrigin::User,
             )?;
             is_stored = true;
         }

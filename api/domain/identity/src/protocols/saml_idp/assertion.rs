@@ -64,12 +64,8 @@ fn build_assertion_content(
     grant: &Grant,
     session: &LiveSession,
 ) -> Result<Result<AssertionContent, FailureStatus>, AbortError> {
-    let active = grant::validate_user_grant(
-        tx,
-        &realm.key,
-        grant,
-        AccessMethod::from_grant(GrantType::AuthorizationCode, false),
-    )?;
+    let active =
+        grant::validate_user_grant(tx, &realm.key, grant, AccessMethod::from_grant(GrantType::AuthorizationCode))?;
     let active = active.ok().filter(|active| active.client.row.active);
     let Some((saml, active)) = active.and_then(|active| Some((active.client.row.saml.clone()?, active))) else {
         return Ok(Err(FailureStatus::RequestDenied));

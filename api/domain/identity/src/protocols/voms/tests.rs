@@ -253,9 +253,9 @@ fn unknown_and_blocked_users_are_denied_with_messages_that_clients_know() {
     assert!(matches!(denial, Err(VomsDenial::UnknownUser { .. })), "a subject matches only together with its issuer");
 
     let inactive = Err("User 'CN=Alice,O=Lab, CN=CA' is not active.".to_owned());
-    fixture.transact(|tx| user::set_status(tx, &realm(), uid(1), false, &root())).unwrap();
+    fixture.transact(|tx| user::suspend(tx, &realm(), uid(1), &root())).unwrap();
     assert_eq!(fetch("CN=Alice,O=Lab").map(drop), inactive);
-    fixture.transact(|tx| user::set_status(tx, &realm(), uid(1), true, &root())).unwrap();
+    fixture.transact(|tx| user::resume(tx, &realm(), uid(1), &root())).unwrap();
     fixture.transact(|tx| user::set_end_time(tx, &realm(), uid(1), Some(START.0 + 5_000), &root())).unwrap();
     assert_eq!(fetch("CN=Alice,O=Lab").unwrap().expires_ms, START.0 + 5_000);
     fixture.advance_seconds(5);

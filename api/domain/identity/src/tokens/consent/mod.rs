@@ -22,7 +22,7 @@ pub use record::{Consent, ConsentEntry, Consents, ConsentsByClient, ConsentsOfUs
 pub use revoke::{AccessNotFoundError, revoke};
 
 pub(crate) use exchange::record as record_exchange;
-pub(crate) use remember::{record_preapproved, remember, store_entry};
+pub(crate) use remember::{ConsentOrigin, record_preapproved, remember, store_entry};
 pub(crate) use revoke::purge;
 pub(crate) use user_count::count as count_users;
 pub use user_count::{ClientUserCount, MAX_COUNTED_USERS};

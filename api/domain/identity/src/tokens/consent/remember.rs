@@ -47,8 +47,10 @@ pub(crate) fn remember(
 ) -> Result<(), AbortError> {
     match duration {
         ConsentDuration::Once => Ok(()),
-        ConsentDuration::OneHour => store_entry(tx, realm, target, scopes, tx.now().plus_ms(ONE_HOUR_MS).0, false),
-        ConsentDuration::UntilRevoked => store_entry(tx, realm, target, scopes, 0, false),
+        ConsentDuration::OneHour => {
+            store_entry(tx, realm, target, scopes, tx.now().plus_ms(ONE_HOUR_MS).0, ConsentOrigin::User)
+        }
+        ConsentDuration::UntilRevoked => store_entry(tx, realm, target, scopes, 0, ConsentOrigin::User),
     }
 }
 
@@ -60,7 +62,20 @@ pub(crate) fn record_preapproved(
     target: &ConsentTarget<'_>,
     scopes: &ScopeList,
 ) -> Result<(), AbortError> {
-    if covers(tx, realm, target, scopes)? { Ok(()) } else { store_entry(tx, realm, target, scopes, 0, true) }
+    if covers(tx, realm, target, scopes)? {
+        Ok(())
+    } else {
+        store_entry(tx, realm, target, scopes, 0, ConsentOrigin::Preapproval)
+    }
+}
+
+/// The reason that a consent entry exists.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ConsentOrigin {
+    /// The user gave their consent.
+    User,
+    /// The client is approved for all users.
+    Preapproval,
 }
 
 /// Stores a consent entry. If `expires_ms` is zero, it lasts until revoked.
@@ -70,8 +85,9 @@ pub(crate) fn store_entry(
     target: &ConsentTarget<'_>,
     scopes: &ScopeList,
     expires_ms: u64,
-    preapproved: bool,
+    origin: ConsentOrigin,
 ) -> Result<(), AbortError> {
+    let preapproved = origin == ConsentOrigin::Preapproval;
     let now = tx.now();
     let key = (realm.clone(), target.user, target.client.clone());
     let mut row = tx.get::<Consents>(&key)?.map_or_else(Consent::default, |consent| consent.row);

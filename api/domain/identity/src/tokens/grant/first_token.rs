@@ -58,7 +58,7 @@ pub(crate) fn authorize_first_token(
     record: &Grant,
     request: &FirstTokenRequest<'_>,
 ) -> Result<Result<FirstToken, GrantError>, AbortError> {
-    let method = AccessMethod::from_grant(request.grant_type, false);
+    let method = AccessMethod::from_grant(request.grant_type);
     let ActiveUserGrant { user, .. } = match validate_user_grant(read, &realm.key, record, method)? {
         Ok(active) => active,
         Err(reason) => return Ok(Err(reason.into())),

@@ -51,7 +51,7 @@ fn revocation_conflicts_with_concurrent_issuance() {
     let deny = PolicyFields { rule: PolicyRule::Deny, ..PolicyFields::permit_all() };
 
     let ends: [NamedWrite<'_>; 9] = [
-        ("suspension", &|tx| expect_commit(user::set_status(tx, &vo(), ANNA, false, &root()))),
+        ("suspension", &|tx| expect_commit(user::suspend(tx, &vo(), ANNA, &root()))),
         ("deletion", &|tx| expect_commit(user::delete(tx, &vo(), ANNA, &root()))),
         ("another password", &|tx| expect_commit(password::set(tx, &vo(), ANNA, &password::dummy_hash(), &root()))),
         ("end of the realm's tokens", &|tx| token::revoke_all(tx, &vo(), &root())),

@@ -11,38 +11,46 @@ pub struct SystemScope {
     pub default: bool,
 }
 
-const fn scope(value: &'static str, restricted: bool, default: bool) -> SystemScope {
-    SystemScope { value, restricted, default }
+const fn default_scope(value: &'static str) -> SystemScope {
+    SystemScope { value, restricted: false, default: true }
+}
+
+const fn optional_scope(value: &'static str) -> SystemScope {
+    SystemScope { value, restricted: false, default: false }
+}
+
+const fn restricted_scope(value: &'static str) -> SystemScope {
+    SystemScope { value, restricted: true, default: false }
 }
 
 /// The system scopes, in the order in which discovery lists them.
 pub const SYSTEM_SCOPES: [SystemScope; 23] = [
-    scope("openid", false, true),
-    scope("profile", false, true),
-    scope("email", false, true),
-    scope("address", false, true),
-    scope("phone", false, true),
-    scope("offline_access", false, false),
-    scope("eduperson_scoped_affiliation", false, false),
-    scope("eduperson_entitlement", false, false),
-    scope("entitlements", false, false),
-    scope("eduperson_assurance", false, false),
-    scope("scim", true, false),
-    scope("scim:read", true, false),
-    scope("scim:write", true, false),
-    scope("registration", true, false),
-    scope("registration:read", true, false),
-    scope("registration:write", true, false),
-    scope("proxy:generate", true, false),
-    scope("ssh-keys", true, false),
-    scope("iam:admin.read", true, false),
-    scope("iam:admin.write", true, false),
+    default_scope("openid"),
+    default_scope("profile"),
+    default_scope("email"),
+    default_scope("address"),
+    default_scope("phone"),
+    optional_scope("offline_access"),
+    optional_scope("eduperson_scoped_affiliation"),
+    optional_scope("eduperson_entitlement"),
+    optional_scope("entitlements"),
+    optional_scope("eduperson_assurance"),
+    restricted_scope("scim"),
+    restricted_scope("scim:read"),
+    restricted_scope("scim:write"),
+    restricted_scope("registration"),
+    restricted_scope("registration:read"),
+    restricted_scope("registration:write"),
+    restricted_scope("proxy:generate"),
+    restricted_scope("ssh-keys"),
+    restricted_scope("iam:admin.read"),
+    restricted_scope("iam:admin.write"),
     // Not in INDIGO IAM, where any token of a user may change the user's account, whatever it was issued for.
-    scope("iam:self.write", true, false),
+    restricted_scope("iam:self.write"),
     // Not in INDIGO IAM either. Allows reading the groups and roles that certificates map to.
-    scope("voms:read", true, false),
+    restricted_scope("voms:read"),
     // For client administrators, who must not have `iam:admin.write`. Nodes of 0.2 grant it only to administrators.
-    scope("iam:admin.clients", true, false),
+    restricted_scope("iam:admin.clients"),
 ];
 
 /// The privilege that a scope gives a token in the realm itself, which determines the users who may have the scope.

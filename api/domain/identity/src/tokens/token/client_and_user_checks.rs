@@ -40,12 +40,12 @@ pub(super) fn load_user(
 ) -> Result<(Option<TokenUser>, Option<IssueTokenError>), AbortError> {
     let Some(id) = input.user else { return Ok((None, None)) };
     let Some(user) = user::get(read, &realm.key, id)? else { return Ok((None, Some(IssueTokenError::UserNotFound))) };
-    let blocker = access_blocker::find_in_realm(
-        read,
-        &realm.row,
-        &user,
-        AccessMethod::from_grant(input.grant_type, input.exchanged),
-    )?;
+    let method = if input.exchanged {
+        AccessMethod::from_grant_with_subject_token(input.grant_type)
+    } else {
+        AccessMethod::from_grant(input.grant_type)
+    };
+    let blocker = access_blocker::find_in_realm(read, &realm.row, &user, method)?;
     let error = blocker.map(|blocker| UserBlockedError::new(&user, blocker).into());
     Ok((Some(TokenUser::load(read, realm, user)?.limit_groups(input.group_limit)), error))
 }

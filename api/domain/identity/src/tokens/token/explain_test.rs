@@ -86,7 +86,7 @@ fn random_fixture(rng: &mut TestRng) -> TokenFixture {
     let authority = user::Authority::Administrator;
     fixture.transact(|tx| user::set_authority(tx, &vo(), uid(2), authority, true, &root())).unwrap();
     if rng.below(4) == 0 {
-        fixture.transact(|tx| user::set_status(tx, &vo(), uid(3), false, &root())).unwrap();
+        fixture.transact(|tx| user::suspend(tx, &vo(), uid(3), &root())).unwrap();
     }
     if rng.below(2) == 0 {
         fixture.delete_policy(1);

@@ -45,8 +45,7 @@ pub(crate) fn list_blocked_owners(read: &impl Read, client: &StoredRecord<Client
     let mut blocked = Vec::new();
     if client.row.can_act_for_itself() && !client.row.owner_scope.is_empty() {
         for id in registration::list_accountable_owners(read, realm, id)? {
-            let owner =
-                load_active_user(read, realm, id, AccessMethod::from_grant(GrantType::ClientCredentials, false))?;
+            let owner = load_active_user(read, realm, id, AccessMethod::from_grant(GrantType::ClientCredentials))?;
             blocked.extend(owner.is_none().then_some(id));
         }
     }

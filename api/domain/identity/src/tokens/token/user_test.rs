@@ -121,11 +121,11 @@ fn group_that_the_user_left_disappears_from_issued_tokens() {
 fn blocking_a_user_invalidates_their_tokens_immediately() {
     type Action = fn(&TokenFixture);
     let suspend: Action = |fixture| {
-        fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), false, &root())).unwrap();
+        fixture.transact(|tx| user::suspend(tx, &vo(), uid(1), &root())).unwrap();
     };
     let suspend_and_resume: Action = |fixture| {
-        fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), false, &root())).unwrap();
-        fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), true, &root())).unwrap();
+        fixture.transact(|tx| user::suspend(tx, &vo(), uid(1), &root())).unwrap();
+        fixture.transact(|tx| user::resume(tx, &vo(), uid(1), &root())).unwrap();
     };
     let expire_user: Action = |fixture| {
         fixture.transact(|tx| user::set_end_time(tx, &vo(), uid(1), Some(START.0), &root())).unwrap();
@@ -170,7 +170,7 @@ fn unrelated_changes_do_not_invalidate_a_token() {
     fixture.add_user(2, "bob");
     fixture.add_interactive_client("other", "openid");
     let token = fixture.issue_access_token("openid profile");
-    fixture.transact(|tx| user::set_status(tx, &vo(), uid(2), false, &root())).unwrap();
+    fixture.transact(|tx| user::suspend(tx, &vo(), uid(2), &root())).unwrap();
     fixture.disable_client("other");
     fixture.commit(|tx| {
         tx.touch::<ConsentNotBefore>(&(vo(), uid(1), id("other")));
@@ -200,7 +200,7 @@ fn account_expiry_invalidates_tokens() {
 fn inactive_user_gets_no_token() {
     let fixture = TokenFixture::with_default_realm(ALL);
     assert_eq!(issue_error(&fixture, 77, GrantType::AuthorizationCode), IssueTokenError::UserNotFound);
-    fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), false, &root())).unwrap();
+    fixture.transact(|tx| user::suspend(tx, &vo(), uid(1), &root())).unwrap();
     for grant_type in [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::RefreshToken] {
         let reason = issue_error(&fixture, 1, grant_type);
         assert_eq!(reason.to_string(), "User alice is not active.");

@@ -48,17 +48,21 @@ named_enum! {
 }
 
 impl AccessMethod {
-    /// Returns the method by which a client gets a token for a user with this grant type. `exchanged` means that it
-    /// presents another token for the user.
-    pub(crate) const fn from_grant(grant: GrantType, exchanged: bool) -> Self {
+    /// Returns the method by which a client gets a token for a user with this grant type, without presenting
+    /// another token for the user.
+    pub(crate) const fn from_grant(grant: GrantType) -> Self {
         match grant {
             GrantType::Password => Self::PasswordGrant,
             GrantType::DeviceCode => Self::DeviceCode,
             GrantType::RefreshToken => Self::RefreshToken,
-            GrantType::TokenExchange if exchanged => Self::TokenExchange,
             GrantType::TokenExchange => Self::CertificateGrant,
             _ => Self::AuthorizationCode,
         }
+    }
+
+    /// Like [`Self::from_grant`], for a client that presents another token for the user.
+    pub(crate) const fn from_grant_with_subject_token(grant: GrantType) -> Self {
+        if matches!(grant, GrantType::TokenExchange) { Self::TokenExchange } else { Self::from_grant(grant) }
     }
 
     /// Returns the method of a sign-in that started with this authentication method.

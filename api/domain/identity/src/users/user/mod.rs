@@ -80,7 +80,7 @@ pub use similar_names::UsersByFullName;
 pub use source_link::SourceLink;
 pub use ssh_key::{NewSshKey, add_ssh_key, remove_ssh_key};
 pub use ssh_public_key::{SshKeyError, SshPublicKey};
-pub use status::{UserStatusError, set_status};
+pub use status::{UserStatusError, resume, set_status, suspend};
 pub use update::{UpdateUserError, update};
 pub use validation::{InvalidUserError, is_email, is_web_url, limits};
 pub(crate) use validation::{is_assigned, validate_attributes, validate_labels};

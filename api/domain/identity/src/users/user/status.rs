@@ -37,6 +37,32 @@ impl ClassifiedError for UserStatusError {
     }
 }
 
+/// Suspends a user.
+///
+/// # Errors
+/// Same as [`set_status`].
+pub fn suspend(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: UserId,
+    caller: &Caller,
+) -> TxResult<StoredRecord<Users>, UserStatusError> {
+    set_status(tx, realm, id, false, caller)
+}
+
+/// Resumes a suspended user.
+///
+/// # Errors
+/// Same as [`set_status`].
+pub fn resume(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: UserId,
+    caller: &Caller,
+) -> TxResult<StoredRecord<Users>, UserStatusError> {
+    set_status(tx, realm, id, true, caller)
+}
+
 /// Suspends or resumes a user. Suspension revokes all their sessions, refresh token families and tokens, on every
 /// replica once this commits. Resuming does not revive any of them.
 ///

@@ -19,7 +19,7 @@ fn grant(fixture: &TestRealm, n: u8, granted: bool) -> Result<User, UserStatusEr
 }
 
 fn suspend(fixture: &TestRealm, n: u8) -> Result<User, UserStatusError> {
-    fixture.transact(|tx| set_status(tx, &vo(), uid(n), false, &root())).map(|stored| stored.row)
+    fixture.transact(|tx| super::suspend(tx, &vo(), uid(n), &root())).map(|stored| stored.row)
 }
 
 fn set_end(fixture: &TestRealm, n: u8, end_ms: Option<u64>) -> Result<User, UserStatusError> {
@@ -49,7 +49,7 @@ fn suspension_revokes_access_and_resuming_revives_nothing() {
     suspend(&fixture, 1).unwrap();
     assert_eq!(fixture.revision(), before, "suspending a suspended user writes nothing");
 
-    let restored = fixture.transact(|tx| set_status(tx, &vo(), uid(1), true, &root())).unwrap();
+    let restored = fixture.transact(|tx| resume(tx, &vo(), uid(1), &root())).unwrap();
     assert!(is_active(&restored.row, START));
     assert_eq!(last_revocation(&fixture, 1), revocation_revision);
     let events: Vec<String> = fixture.events().iter().map(|event| event["what"].to_string()).collect();
@@ -173,7 +173,7 @@ fn expiring_or_suspended_administrator_does_not_replace_the_last_one() {
     create_administrator(&fixture, 3, None);
     suspend(&fixture, 3).unwrap();
     assert_eq!(suspend(&fixture, 1), Err(UserStatusError::LastAdministrator));
-    fixture.transact(|tx| set_status(tx, &vo(), uid(3), true, &root())).unwrap();
+    fixture.transact(|tx| resume(tx, &vo(), uid(3), &root())).unwrap();
     suspend(&fixture, 1).unwrap();
     // An administrator with an end time may be removed as long as another is left, and the end time may be changed.
     set_end(&fixture, 2, Some(START.0 + 2_000_000)).unwrap();
@@ -188,9 +188,9 @@ fn of_two_administrators_who_remove_each_other_one_stays() {
     create_administrator(&fixture, 2, None);
     for case_index in [0, 1, 2, 3] {
         let conflicts = fixture.has_conflict(
-            |tx| set_status(tx, &vo(), uid(1), false, &root()).map(discard_value),
+            |tx| super::suspend(tx, &vo(), uid(1), &root()).map(discard_value),
             |tx| match case_index {
-                0 => set_status(tx, &vo(), uid(2), false, &root()).map(discard_value),
+                0 => super::suspend(tx, &vo(), uid(2), &root()).map(discard_value),
                 1 => delete(tx, &vo(), uid(2), &root()).map(discard_value),
                 2 => set_end_time(tx, &vo(), uid(2), Some(START.0 + 9), &root()).map(discard_value),
                 _ => set_authority(tx, &vo(), uid(2), Authority::Administrator, false, &root()).map(discard_value),

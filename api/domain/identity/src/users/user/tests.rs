@@ -401,7 +401,7 @@ fn reading_a_user_conflicts_with_a_concurrent_change() {
     let fixture = TestRealm::new();
     create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
     let conflicts = fixture.has_conflict(
-        |tx| set_status(tx, &vo(), uid(1), false, &root()),
+        |tx| suspend(tx, &vo(), uid(1), &root()),
         |tx| {
             assert!(is_active(&get(tx, &vo(), uid(1))?.unwrap().row, tx.now()));
             tx.touch::<UserNotBefore>(&(vo(), uid(9)));

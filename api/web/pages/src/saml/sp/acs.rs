@@ -15,7 +15,7 @@ use woad_identity_sources::saml_sp::{ACS_PATH, ReceivedMessage, SamlError, idps}
 use woad_identity_sources::{SourceKind, source_setting};
 use woad_ui::urls;
 
-use super::{SamlMessageError, discovery, reject};
+use super::{SamlMessageError, discovery, reject_sign_in};
 use crate::error::PageError;
 use crate::login::provider::callback::{self, clear_login_state, complete_sign_in, load_login_state};
 use crate::login::provider::failure::ProviderFailureReason;
@@ -68,11 +68,11 @@ pub(crate) async fn acs_post(services: Services, call: UploadCall) -> Result<Res
         Err(SamlMessageError::Invalid(SamlError::FailureStatus(status))) => {
             return Ok(page::see_other(&urls::build(ACS_PATH, &[(DECLINED_PARAM, &status)])));
         }
-        Err(error) => return reject(&page_request, &error, true).await,
+        Err(error) => return reject_sign_in(&page_request, &error).await,
     };
     let token = OpaqueToken::from_random(&page_request.random()?);
     if !page_request.transact(|tx| response::store(tx, &page_request.call.realm.key, &verified, token.hash())).await? {
-        return reject(&page_request, &SamlMessageError::Replayed, true).await;
+        return reject_sign_in(&page_request, &SamlMessageError::Replayed).await;
     }
     Ok(page::see_other(&urls::build(ACS_PATH, &[(RESPONSE_PARAM, token.reveal())])))
 }
@@ -108,7 +108,7 @@ async fn consume_response(
     )
     .await;
     if matches!(outcome, Err(UpstreamLoginError::InvalidCallback(CallbackError::StateMismatch))) {
-        return reject(page_request, &SamlMessageError::WrongBrowser, true).await;
+        return reject_sign_in(page_request, &SamlMessageError::WrongBrowser).await;
     }
     let should_remember = matches!(outcome, Ok(UpstreamLoginOutcome::Linked(_) | UpstreamLoginOutcome::Unlinked(_)))
         && source.is_on(source_setting::FEDERATION);
@@ -124,7 +124,7 @@ async fn consume_response(
 pub(crate) async fn acs_get(services: Services, call: PageCall) -> Result<Response, PageError> {
     let page_request = PageRequest::new(services, call);
     if page_request.call.cookie(cookie::UPSTREAM_LOGIN).is_none() {
-        return reject(&page_request, &SamlMessageError::WrongBrowser, true).await;
+        return reject_sign_in(&page_request, &SamlMessageError::WrongBrowser).await;
     }
     let (login_state, connector) = load_login_state(&page_request, |kind| kind == SourceKind::Saml).await?;
     Ok(clear_login_state(Box::pin(consume_response(&page_request, &connector, &login_state)).await?))

@@ -12,7 +12,7 @@ use woad_identity::authentication::session::LiveSession;
 use woad_identity_sources::saml_sp::{self, IdpSummary, LOGOUT_PATH, ReceivedMessage, idps};
 use woad_identity_sources::{SourceConfig, source_setting};
 
-use super::{SamlMessageError, reject};
+use super::{SamlMessageError, reject_logout};
 use crate::error::PageError;
 use crate::login::provider::callback::clear_login_state;
 use crate::page;
@@ -117,7 +117,7 @@ async fn handle_logout_request(
     };
     match result {
         Ok(url) => Ok(page::see_other(&url)),
-        Err(rejection) => reject(page_request, &rejection, false).await,
+        Err(rejection) => reject_logout(page_request, &rejection).await,
     }
 }
 

@@ -58,25 +58,25 @@ enum SamlMessageError {
     WrongBrowser,
 }
 
-/// Logs the rejection and shows the error page.
-async fn reject(
+/// Logs and counts a rejected sign-in response, and shows the error page.
+async fn reject_sign_in(page_request: &PageRequest, reason: &SamlMessageError) -> Result<Response, PageError> {
+    tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", reason = %reason, "SAML response rejected");
+    page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
+    record_rejection(page_request, RejectionKind::SignIn, None);
+    render_error_page(page_request, "saml-rejected", reason).await
+}
+
+/// Logs a rejected logout request, and shows the error page.
+async fn reject_logout(page_request: &PageRequest, reason: &SamlMessageError) -> Result<Response, PageError> {
+    tracing::info!(reason = %reason, "SAML logout request rejected");
+    render_error_page(page_request, "saml-logout-rejected", reason).await
+}
+
+async fn render_error_page(
     page_request: &PageRequest,
+    text_key: &'static str,
     reason: &SamlMessageError,
-    is_sign_in: bool,
 ) -> Result<Response, PageError> {
-    if is_sign_in {
-        tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", reason = %reason, "SAML response rejected");
-        page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
-        record_rejection(page_request, RejectionKind::SignIn, None);
-    } else {
-        tracing::info!(reason = %reason, "SAML logout request rejected");
-    }
     let is_malformed = matches!(reason, SamlMessageError::Invalid(error) if error.is_malformed());
-    crate::saml::page::render_rejection(
-        page_request,
-        if is_sign_in { "saml-rejected" } else { "saml-logout-rejected" },
-        &reason.to_string(),
-        is_malformed,
-    )
-    .await
+    crate::saml::page::render_rejection(page_request, text_key, &reason.to_string(), is_malformed).await
 }

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::manage::{ManagementRequest, load_authorized};
-use super::owner::{self, MAX_OWNERS, is_at_client_limit, list_owners, put};
+use super::owner::{self, MAX_OWNERS, OwnershipOrigin, is_at_client_limit, list_owners, put};
 use super::record::{are_tables_available, load_registration};
 use super::register::RegistrationError;
 use crate::access::{self, Caller, Permission};
@@ -29,7 +29,7 @@ pub(crate) fn claim(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, user: UserI
         && list_owners(tx, realm, id)?.is_empty()
         && !is_at_client_limit(tx, realm, user)?
     {
-        put(tx, realm, id, user, true)?;
+        put(tx, realm, id, user, OwnershipOrigin::Consent)?;
     }
     Ok(())
 }

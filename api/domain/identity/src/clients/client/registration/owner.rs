@@ -53,7 +53,16 @@ pub(super) fn is_at_client_limit(read: &impl Read, realm: &RealmId, user: UserId
 }
 
 pub(super) fn add(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), AbortError> {
-    put(tx, realm, client, user, false)
+    put(tx, realm, client, user, OwnershipOrigin::Assignment)
+}
+
+/// The way in which a user became an owner of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum OwnershipOrigin {
+    /// The user claimed the client by giving consent.
+    Consent,
+    /// The user was added as an owner.
+    Assignment,
 }
 
 pub(super) fn put(
@@ -61,9 +70,12 @@ pub(super) fn put(
     realm: &RealmId,
     client: &ClientId,
     user: UserId,
-    by_consent: bool,
+    origin: OwnershipOrigin,
 ) -> Result<(), AbortError> {
-    let row = ClientOwner { since_ms: tx.now().0, by_consent: by_consent && tx.level() >= ClusterLevel::RELEASE_0_4 };
+    let row = ClientOwner {
+        since_ms: tx.now().0,
+        by_consent: origin == OwnershipOrigin::Consent && tx.level() >= ClusterLevel::RELEASE_0_4,
+    };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ClientOwners>((realm.clone(), client.clone(), user), row)?;
     Ok(())

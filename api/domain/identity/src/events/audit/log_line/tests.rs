@@ -108,7 +108,7 @@ fn names_are_read_without_guards() {
     let kv = fixture.store.kv().snapshot();
     let collect_guards = |builds_lines: bool| {
         let mut tx = Tx::new(View::open(&kv, &PlainSealer, START).unwrap());
-        user::set_status(&mut tx, &vo(), ALICE, false, &root()).unwrap().into_inner().unwrap();
+        user::suspend(&mut tx, &vo(), ALICE, &root()).unwrap().into_inner().unwrap();
         assert!(!builds_lines || build_log_lines(EvaluatedTx::new(&tx)).len() == 1);
         tx.finish(AttemptId([0; 16]), START.plus_ms(1)).unwrap().guards
     };

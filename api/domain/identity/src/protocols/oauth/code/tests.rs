@@ -239,7 +239,7 @@ fn concurrent_redemptions_conflict() {
         refresh_secret: &[9; 32],
     };
     let redeem_code = |tx: &mut Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
-    let suspend = |tx: &mut Tx<'_>| user::set_status(tx, &vo(), ANNA, false, &root());
+    let suspend = |tx: &mut Tx<'_>| user::suspend(tx, &vo(), ANNA, &root());
     let revoke_consent = |tx: &mut Tx<'_>| {
         tx.touch::<ConsentNotBefore>(&(vo(), ANNA, id("web")));
         Ok(TxDecision::Commit(()))

@@ -226,7 +226,7 @@ fn refresh_token_outlives_the_subject_token_but_not_the_user() {
     let second = fixture.refresh(first.reveal()).unwrap();
     let claims = fixture.claims(&second.permit);
     assert_eq!((&claims["sub"], &claims["act"]), (&json!(uid(1).to_string()), &json!({"sub": "fts"})));
-    fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), false, &root())).unwrap();
+    fixture.transact(|tx| user::suspend(tx, &vo(), uid(1), &root())).unwrap();
     assert!(matches!(fixture.refresh(second.token.reveal()), Err(RefreshGrantError::Grant(GrantError::Inactive(_)))));
 }
 

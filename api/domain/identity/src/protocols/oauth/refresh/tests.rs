@@ -374,7 +374,7 @@ fn concurrent_refreshes_conflict() {
         PresentedRefresh { token: &token, scopes: None, audience: &audience, expires_in: None, seed: &[5; 32] };
     let redeem_token = |tx: &mut raft_store_core::Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
     assert!(flow.fixture.has_conflict(redeem_token, redeem_token));
-    let suspend = |tx: &mut raft_store_core::Tx<'_>| user::set_status(tx, &vo(), ANNA, false, &root());
+    let suspend = |tx: &mut raft_store_core::Tx<'_>| user::suspend(tx, &vo(), ANNA, &root());
     assert!(flow.fixture.has_conflict(suspend, redeem_token), "a suspension conflicts with a refresh");
 }
 

@@ -25,11 +25,11 @@ impl BulkAction {
                 |before| Self::SetExpiry(before.end_time_ms)
             }
             Self::Resume => {
-                user::set_status(tx, realm, id, true, caller).into_result()?;
+                user::resume(tx, realm, id, caller).into_result()?;
                 |_| Self::Suspend
             }
             _ => {
-                user::set_status(tx, realm, id, false, caller).into_result()?;
+                user::suspend(tx, realm, id, caller).into_result()?;
                 |_| Self::Resume
             }
         };

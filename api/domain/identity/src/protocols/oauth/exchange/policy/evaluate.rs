@@ -67,12 +67,13 @@ impl ScopeRules {
     /// Returns whether a canonical scope may be exchanged. A rule that can no longer be parsed fails closed.
     pub(crate) fn permits(&self, scope: &Scope) -> bool {
         let scope = &governing_scope(scope);
-        let any_matches = |rule: PolicyRule, if_unreadable: bool| {
+        let any_matches = |rule: PolicyRule| {
+            let if_unreadable = rule == PolicyRule::Deny;
             let mut rules = self.0.iter().filter(|candidate| candidate.rule == rule);
             rules.any(|candidate| {
                 scope_matches(candidate.matching, rule, &candidate.scope, scope).unwrap_or(if_unreadable)
             })
         };
-        self.0.is_empty() || (!any_matches(PolicyRule::Deny, true) && any_matches(PolicyRule::Permit, false))
+        self.0.is_empty() || (!any_matches(PolicyRule::Deny) && any_matches(PolicyRule::Permit))
     }
 }
