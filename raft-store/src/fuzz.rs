@@ -25,7 +25,7 @@ fn try_decode<M: Message + Default>(bytes: &[u8]) -> Option<M> {
 /// Decodes a message as its receiver does and re-encodes it. Returns `None` if it is rejected. `kind` must be below
 /// [`PEER_MESSAGES`].
 #[must_use]
-pub fn peer_message(kind: u8, bytes: &[u8]) -> Option<Vec<u8>> {
+pub fn reencode_peer_message(kind: u8, bytes: &[u8]) -> Option<Vec<u8>> {
     match kind {
         0 => reencode_append(try_decode(bytes)?),
         1 => {
@@ -82,7 +82,7 @@ fn reencode_append(message: proto::AppendRequest) -> Option<Vec<u8>> {
 
 /// Decodes a log record as read from disk and re-encodes it. Returns `None` if it is rejected.
 #[must_use]
-pub fn log_record(bytes: &[u8]) -> Option<Vec<u8>> {
+pub fn reencode_log_record(bytes: &[u8]) -> Option<Vec<u8>> {
     let entry = convert::entry_from_proto(try_decode(bytes)?).ok()?;
     Some(convert::entry_to_proto(&entry).encode_to_vec())
 }
@@ -105,7 +105,7 @@ pub fn run_checksum(run: &SnapshotRun) -> u32 {
 ///
 /// # Errors
 /// When the snapshot is rejected.
-pub fn snapshot(dir: &Path, parts: impl IntoIterator<Item = SnapshotChunk>) -> io::Result<()> {
+pub fn receive_snapshot(dir: &Path, parts: impl IntoIterator<Item = SnapshotChunk>) -> io::Result<()> {
     let ended_early = || io::Error::other("ended early");
     let mut parts = parts.into_iter();
     let Some(Part::Header(header)) = parts.next().and_then(|chunk| chunk.part) else { return Err(ended_early()) };
@@ -126,6 +126,6 @@ pub fn snapshot(dir: &Path, parts: impl IntoIterator<Item = SnapshotChunk>) -> i
 
 /// Returns whether a certificate signing request proves possession of its key.
 #[must_use]
-pub fn csr(der: &[u8]) -> bool {
+pub fn is_valid_csr(der: &[u8]) -> bool {
     trust::csr::VerifiedCsrKey::from_csr(der).is_some()
 }

@@ -41,7 +41,7 @@ const SCHEMA: SourceSchema = SourceSchema {
         ("groups", &["gid", "dn"]),
         ("m", &["userid", "gid", "rid"]),
     ],
-    filter_row: |table, _| IMPORTED_TABLES.split(' ').any(|name| name == table.name()),
+    should_keep_row: |table, _| IMPORTED_TABLES.split(' ').any(|name| name == table.name()),
     has_timestamps: |_| false,
 };
 

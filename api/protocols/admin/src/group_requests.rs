@@ -6,8 +6,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::group_request::{ApproveGroupRequest, RejectGroupRequest};
 use woad_enrolment::group_request::{
-    GroupRequestDecision, GroupRequestFilter, GroupRequestNotFoundError, ResolvedGroupRequest, build_view, decide,
-    list as list_requests,
+    GroupRequestDecision, GroupRequestFilter, GroupRequestNotFoundError, ResolvedGroupRequest, decide,
+    list as list_requests, resolve,
 };
 use woad_http::Problem;
 use woad_identity::lifecycle::group_request::{GroupRequestState, GroupRequests};
@@ -130,7 +130,7 @@ async fn apply_decision(
         .await?;
     let request_view = call.read_at(Freshness::AtLeast(result.revision), |view| {
         let realm = call.load_realm(view)?.key;
-        Ok(build_view(view, &realm, result.value.clone())?)
+        Ok(resolve(view, &realm, result.value.clone())?)
     });
     Ok(Json(request_view.await?.ok_or_else(request_not_found)?.into()))
 }

@@ -93,7 +93,7 @@ fn build_view(
     view: &View<'_>,
     request: StoredRecord<RegistrationRequests>,
 ) -> Result<RegistrationRequestView, HandlerError<Problem>> {
-    let details = registration::build_view(view, request)?;
+    let details = registration::resolve(view, request)?;
     let id = details.request.id();
     let row = details.request.row;
     let message = details.last_email.as_ref().map(OutboxMessage::state).transpose()?;

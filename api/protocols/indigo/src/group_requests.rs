@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_enrolment::group_request::{
     CreateGroupRequestError, DecideGroupRequestError, GroupRequestDecision, GroupRequestFilter,
-    GroupRequestNotFoundError, ResolvedGroupRequest, build_view, create_request, decide, find_request, list, withdraw,
+    GroupRequestNotFoundError, ResolvedGroupRequest, create_request, decide, find_request, list, resolve, withdraw,
 };
 use woad_http::IamError;
 use woad_identity::access::Permission;
@@ -188,7 +188,7 @@ async fn load_written_request(
     result: StoreResponse<StoredRecord<GroupRequests>>,
 ) -> Result<Json<GroupRequestResponse>, IamError> {
     call.read_at(result.revision, |view| {
-        let request = build_view(view, call.realm_id(), result.value.clone())?;
+        let request = resolve(view, call.realm_id(), result.value.clone())?;
         Ok(Json(request.ok_or_else(|| request_not_found(requested_id))?.into()))
     })
     .await

@@ -54,7 +54,7 @@ pub(super) struct SourceSchema {
     /// The tables that every dump must have, each with its required columns. The first table identifies the database.
     pub(super) required_tables: &'static [(&'static str, &'static [&'static str])],
     /// Decides whether to keep a row. May also modify its cells.
-    pub(super) filter_row: fn(&DumpTable, &mut RowCells) -> bool,
+    pub(super) should_keep_row: fn(&DumpTable, &mut RowCells) -> bool,
     /// The value for [`DatabaseDump::has_timestamps`].
     pub(super) has_timestamps: fn(&str) -> bool,
 }
@@ -143,7 +143,7 @@ impl DumpParser<'_> {
     }
 
     fn parse_insert(&mut self, tokens: &mut TokenStream<'_>) -> Result<(), String> {
-        let filter_row = self.schema.filter_row;
+        let should_keep_row = self.schema.should_keep_row;
         let is_latin1 = self.is_latin1;
         skip_keywords(tokens, &["low_priority", "delayed", "high_priority", "ignore", "into"]);
         let table = self.parse_table_name(tokens).ok_or("an INSERT has no table name")?;
@@ -179,7 +179,7 @@ impl DumpParser<'_> {
                 *cell = value;
             }
             table.total_rows += 1;
-            if filter_row(table, &mut cells) {
+            if should_keep_row(table, &mut cells) {
                 table.rows.push(cells);
             }
             consume_punctuation(tokens, b',');
@@ -312,7 +312,7 @@ mod tests {
     const SCHEMA: SourceSchema = SourceSchema {
         product: "X",
         required_tables: &[("t", &["a"])],
-        filter_row: |_, _| true,
+        should_keep_row: |_, _| true,
         has_timestamps: |_| false,
     };
     const TABLE: &str =

@@ -76,7 +76,7 @@ fn is_listed(names: &str, name: &str) -> bool {
 }
 
 /// Keeps only what is needed of the large tables, because an installation has millions of access tokens.
-fn filter_row(table: &DumpTable, cells: &mut RowCells) -> bool {
+fn should_keep_row(table: &DumpTable, cells: &mut RowCells) -> bool {
     let cell_text =
         |column: &str| table.column_index(column).and_then(|index| cells.get(index)?.as_deref()).unwrap_or_default();
     match table.name() {
@@ -106,7 +106,7 @@ const SCHEMA: SourceSchema = SourceSchema {
         ("client_details", &["id", "client_id", "client_secret", "token_endpoint_auth_method"]),
         ("iam_scope_policy", &["id", "rule"]),
     ],
-    filter_row,
+    should_keep_row,
     has_timestamps: |table| !table.starts_with("iam_") || table.ends_with("_request"),
 };
 

@@ -1,6 +1,6 @@
 //! Fuzzes node certificates and certificate signing requests.
 
-use raft_store::fuzz::csr;
+use raft_store::fuzz::is_valid_csr;
 use raft_store::trust::ca::{CaPin, ClusterCa};
 use raft_store::trust::peer_identity::PeerIdentity;
 use rustls_pki_types::CertificateDer;
@@ -32,7 +32,7 @@ pub fn target(data: &[u8]) {
         ClusterCa::from_parts(certificate.into_owned(), KEY).is_err(),
         "a CA certificate must be rejected with the wrong key"
     );
-    if csr(data) {
+    if is_valid_csr(data) {
         let signed = &REQUEST[3..5 + usize::from(REQUEST[4])];
         let contains_signed_part = data.windows(signed.len()).any(|part| part == signed);
         assert!(contains_signed_part, "an accepted signing request must contain the signed bytes");

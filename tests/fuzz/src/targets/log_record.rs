@@ -1,7 +1,7 @@
 //! Fuzzes the decoding of log records read from disk.
 
 use prost::Message;
-use raft_store::fuzz::log_record;
+use raft_store::fuzz::reencode_log_record;
 
 use crate::Target;
 
@@ -14,7 +14,7 @@ fn seeds() -> Vec<Vec<u8>> {
 
 /// Checks that a decoded record is unchanged after it is encoded and decoded again.
 pub fn target(data: &[u8]) {
-    if let Some(encoded) = log_record(data) {
-        assert_eq!(log_record(&encoded).as_ref(), Some(&encoded), "a record must survive a round trip");
+    if let Some(encoded) = reencode_log_record(data) {
+        assert_eq!(reencode_log_record(&encoded).as_ref(), Some(&encoded), "a record must survive a round trip");
     }
 }

@@ -1,6 +1,6 @@
 //! Fuzzes the decoding and conversion of every kind of peer message.
 
-use raft_store::fuzz::{PEER_MESSAGES, peer_message};
+use raft_store::fuzz::{PEER_MESSAGES, reencode_peer_message};
 use raft_store::proto::{self, append_response, log_record::Payload};
 
 use crate::Target;
@@ -68,7 +68,7 @@ fn seeds() -> Vec<Vec<u8>> {
 pub fn target(data: &[u8]) {
     let Some((kind, bytes)) = data.split_first() else { return };
     let kind = kind % PEER_MESSAGES;
-    if let Some(encoded) = peer_message(kind, bytes) {
-        assert_eq!(peer_message(kind, &encoded).as_ref(), Some(&encoded), "a message must survive a round trip");
+    if let Some(encoded) = reencode_peer_message(kind, bytes) {
+        assert_eq!(reencode_peer_message(kind, &encoded).as_ref(), Some(&encoded), "a message must survive a round trip");
     }
 }

@@ -1,7 +1,7 @@
 //! Fuzzes a snapshot stream: its header, runs and trailer.
 
 use prost::Message;
-use raft_store::fuzz::{run_checksum, snapshot};
+use raft_store::fuzz::{run_checksum, receive_snapshot};
 use raft_store::proto::snapshot_chunk::Part;
 use raft_store::proto::{self, Pair, SnapshotChunk, SnapshotHeader, SnapshotRun, SnapshotTrailer};
 use raft_store_core::layout;
@@ -114,7 +114,7 @@ pub fn target(data: &[u8]) {
         static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("cannot create a temporary directory");
     }
     let chunks = parts.iter().cloned().map(|part| SnapshotChunk { part: Some(part) });
-    let result = TEMP_DIR.with(|dir| snapshot(dir.path(), chunks));
+    let result = TEMP_DIR.with(|dir| receive_snapshot(dir.path(), chunks));
     if result.is_ok() {
         let end = parts.iter().position(|part| matches!(part, Part::Trailer(_))).map_or(0, |at| at + 1);
         assert!(is_complete(&parts[..end]), "only a complete snapshot may be accepted");

@@ -69,7 +69,7 @@ impl ClassifiedError for TooManyGroupRequestsError {
 ///
 /// # Errors
 /// When storage fails.
-pub fn build_view(
+pub fn resolve(
     read: &impl Read,
     realm: &RealmId,
     stored: StoredRecord<GroupRequests>,
@@ -153,7 +153,7 @@ fn build_views(
     realm: &RealmId,
     requests: Vec<StoredRecord<GroupRequests>>,
 ) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
-    requests.into_iter().filter_map(|request| build_view(read, realm, request).transpose()).collect()
+    requests.into_iter().filter_map(|request| resolve(read, realm, request).transpose()).collect()
 }
 
 /// Returns one request to its requester, to a manager of the group, or to a caller who may read all requests. Returns
@@ -168,7 +168,7 @@ pub fn find_request(
     caller: &Caller,
 ) -> Result<Option<ResolvedGroupRequest>, AbortError> {
     let resolved =
-        group_request::get(read, realm, id)?.map(|request| build_view(read, realm, request)).transpose()?.flatten();
+        group_request::get(read, realm, id)?.map(|request| resolve(read, realm, request)).transpose()?.flatten();
     let mut sufficient = vec![Permission::ReadRegistrations];
     if let Some(resolved) = &resolved {
         sufficient.push(Permission::ReadGroup(resolved.group));

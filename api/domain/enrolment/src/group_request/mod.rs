@@ -23,8 +23,8 @@ pub use create::{CreateGroupRequestError, MAX_NOTES, MAX_PENDING, create_request
 pub use decide::{DecideGroupRequestError, GroupRequestDecision, decide};
 pub use leave::{LeaveGroupError, leave};
 pub use list::{
-    GroupRequestFilter, MAX_LISTED, ResolvedGroupRequest, TooManyGroupRequestsError, build_view, find_request, list,
-    list_own, list_pending,
+    GroupRequestFilter, MAX_LISTED, ResolvedGroupRequest, TooManyGroupRequestsError, find_request, list, list_own,
+    list_pending, resolve,
 };
 pub use remind::{REMINDER_AGE, list_due, send_reminders};
 pub use withdraw::withdraw;

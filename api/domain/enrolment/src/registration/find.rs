@@ -5,7 +5,7 @@ use woad_identity::access::Caller;
 use woad_identity::lifecycle::registration;
 use woad_identity::{RealmId, RequestId};
 
-use super::list::{ResolvedRegistration, build_view};
+use super::list::{ResolvedRegistration, resolve};
 use super::permissions::can_decide;
 
 /// Finds a registration request, pending or decided. Returns `None` if it does not exist or the caller may not decide
@@ -20,7 +20,7 @@ pub fn find_request(
     caller: &Caller,
 ) -> Result<Option<ResolvedRegistration>, AbortError> {
     match registration::get(read, realm, id)? {
-        Some(stored) if can_decide(read, realm, &stored.row, caller)? => build_view(read, stored).map(Some),
+        Some(stored) if can_decide(read, realm, &stored.row, caller)? => resolve(read, stored).map(Some),
         _ => Ok(None),
     }
 }

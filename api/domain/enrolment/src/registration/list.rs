@@ -81,7 +81,7 @@ pub struct ResolvedRegistration {
 ///
 /// # Errors
 /// When storage fails.
-pub fn build_view(
+pub fn resolve(
     read: &impl Read,
     request: StoredRecord<RegistrationRequests>,
 ) -> Result<ResolvedRegistration, AbortError> {

@@ -41,7 +41,7 @@ pub use duplicates::{DuplicateMatch, find_duplicates};
 pub use find::find_request;
 pub use form::{MAX_NOTES, NewRegistration, SubmitRegistrationError};
 pub use import::import_request;
-pub use list::{ResolvedRegistration, build_view, list, list_pending};
+pub use list::{ResolvedRegistration, list, list_pending, resolve};
 pub use merge::{MergeRegistrationError, merge, offer_merge};
 pub use notifications::LINK_LIFETIME;
 pub use resend::{ResendError, resend};

@@ -230,7 +230,7 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     let realm = fixture.realm_row();
     let ada = fixture.session_caller(ADA);
     let request_view =
-        fixture.memory_store.with_view(|view| build_view(view, list_pending(view, &realm, &ada)?.remove(0)));
+        fixture.memory_store.with_view(|view| resolve(view, list_pending(view, &realm, &ada)?.remove(0)));
     assert_eq!(request_view.unwrap().last_email.unwrap().last_response, "550 no such domain");
 
     let second = fixture.new_link();

@@ -75,8 +75,8 @@ impl<I> FrameLimiter<I> {
         Self { io, metrics, credit, bytes_to_skip: PREFACE_LEN, header: [0; FRAME_HEADER_LEN], header_filled: 0 }
     }
 
-    /// Inspects received bytes, and returns false if they are a flood.
-    fn inspect(&mut self, mut bytes: &[u8]) -> bool {
+    /// Counts the frames in received bytes, and returns false if they are a flood.
+    fn accept_bytes(&mut self, mut bytes: &[u8]) -> bool {
         while !bytes.is_empty() {
             let skipped = self.bytes_to_skip.min(bytes.len());
             bytes = bytes.split_at(skipped).1;
@@ -113,7 +113,7 @@ impl<I: AsyncRead + AsyncWrite + Unpin> AsyncRead for FrameLimiter<I> {
             return polled;
         }
         let arrived = buffer.filled().get(before..).unwrap_or_default();
-        if self.inspect(arrived) {
+        if self.accept_bytes(arrived) {
             return polled;
         }
         self.metrics.record_frame_flood();
@@ -166,7 +166,7 @@ mod tests {
         let stream_bytes = [&[b'P'; PREFACE_LEN], bytes].concat();
         stream_bytes
             .chunks(chunk_size)
-            .take_while(|chunk| frames.inspect(chunk))
+            .take_while(|chunk| frames.accept_bytes(chunk))
             .map(<[u8]>::len)
             .sum::<usize>()
             .saturating_sub(PREFACE_LEN)

@@ -70,11 +70,11 @@ struct GroupPage {
 }
 
 impl GroupPage {
-    fn some_begin(&self) -> bool {
+    fn has_start_times(&self) -> bool {
         self.members.iter().any(|member| member.from.is_some())
     }
 
-    fn some_end(&self) -> bool {
+    fn has_end_times(&self) -> bool {
         self.members.iter().any(|member| member.until.is_some())
     }
 }

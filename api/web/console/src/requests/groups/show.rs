@@ -7,7 +7,7 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, PermissionDenial, Read as _, View};
-use woad_enrolment::group_request::{ResolvedGroupRequest, build_view, find_request, list_pending};
+use woad_enrolment::group_request::{ResolvedGroupRequest, find_request, list_pending, resolve};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RequestId;
@@ -147,7 +147,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
     let mut rows = Vec::new();
     for stored in list_pending(view, realm, caller)? {
         rows.extend(
-            build_view(view, &realm.key, stored)?
+            resolve(view, &realm.key, stored)?
                 .map(|group_request| GroupRequestRow::new(page_request, now_ms, group_request)),
         );
     }

@@ -84,7 +84,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
     });
     let visible = pending.into_iter().skip(offset).take(PAGE_SIZE);
     let rows =
-        visible.map(|stored| RegistrationRow::new(page_request, view, registration::build_view(view, stored)?, caller));
+        visible.map(|stored| RegistrationRow::new(page_request, view, registration::resolve(view, stored)?, caller));
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(RegistrationListPage {
         rows: rows.collect::<Result<_, _>>()?,
