@@ -80,6 +80,14 @@ impl BrowserPage {
         Ok(form)
     }
 
+    /// Returns the consent form as it is submitted to approve the request: without `abort`, the button that denies it.
+    ///
+    /// # Errors
+    /// When the page has no consent form.
+    pub fn consent_form(&self) -> Result<HtmlForm> {
+        Ok(self.form("abort")?.without("abort"))
+    }
+
     /// Returns whether this is a rendered page whose form has the given input.
     #[must_use]
     pub fn has_input(&self, input: &str) -> bool {
@@ -240,6 +248,6 @@ impl<T: BrowserTransport> Browser<T> {
         if !page.has_input("abort") {
             return Ok(page);
         }
-        self.submit(&page.form("abort")?.without("abort")).await
+        self.submit(&page.consent_form()?).await
     }
 }

@@ -32,8 +32,8 @@ pub(crate) enum CredentialKind {
 /// The outcome of presenting a credential.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum RedemptionOutcome {
-    /// Tokens were issued, including this refresh token.
-    Granted(String),
+    /// The credential was accepted.
+    Granted { refresh_token: Option<String> },
     /// The request was rejected.
     Rejected,
     /// There was no conclusive response.
@@ -55,18 +55,22 @@ impl CredentialHistory {
 
     /// Returns whether the credential was accepted at least once.
     pub(crate) fn was_accepted(&self) -> bool {
-        self.attempts.iter().any(|(_, outcome)| matches!(outcome, RedemptionOutcome::Granted(_)))
+        self.attempts.iter().any(|(_, outcome)| matches!(outcome, RedemptionOutcome::Granted { .. }))
     }
 
     /// Returns a violation if the credential was accepted too often.
     pub(crate) fn check(&self) -> Option<Violation> {
-        let granted: Vec<&str> =
-            self.attempts
-                .iter()
-                .filter_map(|(_, outcome)| {
-                    if let RedemptionOutcome::Granted(refresh) = outcome { Some(refresh.as_str()) } else { None }
-                })
-                .collect();
+        let granted: Vec<Option<&str>> = self
+            .attempts
+            .iter()
+            .filter_map(|(_, outcome)| {
+                if let RedemptionOutcome::Granted { refresh_token } = outcome {
+                    Some(refresh_token.as_deref())
+                } else {
+                    None
+                }
+            })
+            .collect();
         let times = self.attempts.len();
         match self.kind {
             CredentialKind::AuthorizationCode if granted.len() > 1 => Some(Violation::new(
@@ -127,8 +131,8 @@ mod tests {
 
     #[test]
     fn second_success_is_a_violation_unless_it_repeats_the_successor_within_the_grace_period() {
-        let first_grant = RedemptionOutcome::Granted("1".to_owned());
-        let second_grant = RedemptionOutcome::Granted("2".to_owned());
+        let first_grant = RedemptionOutcome::Granted { refresh_token: Some("1".to_owned()) };
+        let second_grant = RedemptionOutcome::Granted { refresh_token: Some("2".to_owned()) };
         assert_eq!(
             check(
                 CredentialKind::AuthorizationCode,

@@ -29,7 +29,7 @@ impl Worker {
             // Until an upgrade is finalised, proofs are ignored.
             let is_bound = response.as_ref().is_ok_and(|response| response.body.contains(r#""token_type":"DPoP""#));
             let outcome = match WriteOutcome::from_response(&response) {
-                WriteOutcome::Succeeded if is_bound => RedemptionOutcome::Granted(String::new()),
+                WriteOutcome::Succeeded if is_bound => RedemptionOutcome::Granted { refresh_token: None },
                 WriteOutcome::Rejected => RedemptionOutcome::Rejected,
                 WriteOutcome::Succeeded | WriteOutcome::Unknown => RedemptionOutcome::Unknown,
             };
@@ -47,7 +47,7 @@ impl Worker {
     ) -> Result<()> {
         let url =
             application.push_authorization_request(&self.node(node)?.https, SCOPE, &[("prompt", "consent")]).await?;
-        let form = browser.open(&url).await?.form("abort").context("no consent page")?.without("abort");
+        let form = browser.open(&url).await?.consent_form().context("no consent page")?;
         let form = &form;
         let url = &url;
         let browser = &*browser;
@@ -57,7 +57,7 @@ impl Worker {
             let (interval, response) = timed(tab.fetch(Method::POST, &form.action, Some(&form.fields))).await;
             let outcome = match &response {
                 Ok(response) if response.header("location").contains("?code=") => {
-                    RedemptionOutcome::Granted(String::new())
+                    RedemptionOutcome::Granted { refresh_token: None }
                 }
                 Ok(response) if response.status == 400 => RedemptionOutcome::Rejected,
                 _ => RedemptionOutcome::Unknown,

@@ -49,13 +49,15 @@ impl Worker {
         let fields = form.clone().with("code", code).fields;
         let (interval, response) = timed(browser.fetch(Method::POST, &form.action, Some(&fields))).await;
         let outcome = match &response {
-            Ok(response) if response.header("location") == "/home" => RedemptionOutcome::Granted(String::new()),
+            Ok(response) if response.header("location") == "/home" => {
+                RedemptionOutcome::Granted { refresh_token: None }
+            }
             Ok(response) if [403, 429].contains(&response.status) => RedemptionOutcome::Rejected,
             _ => RedemptionOutcome::Unknown,
         };
         self.record_presentation(CredentialKind::MfaCode, code, interval, &outcome);
         match outcome {
-            RedemptionOutcome::Granted(_) => return Some(browser),
+            RedemptionOutcome::Granted { .. } => return Some(browser),
             RedemptionOutcome::Rejected => *pending_login = Some((browser, form)),
             RedemptionOutcome::Unknown => {}
         }

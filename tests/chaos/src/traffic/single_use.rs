@@ -21,7 +21,7 @@ const CONTENDED_EVERY: usize = 4;
 fn classify_response(response: &Result<HttpResponse>) -> RedemptionOutcome {
     match (WriteOutcome::from_response(response), response) {
         (WriteOutcome::Succeeded, Ok(response)) => match TokenSet::from_response(response.clone()) {
-            Ok(tokens) => RedemptionOutcome::Granted(tokens.refresh_token),
+            Ok(tokens) => RedemptionOutcome::Granted { refresh_token: Some(tokens.refresh_token) },
             Err(_) => RedemptionOutcome::Unknown,
         },
         (WriteOutcome::Rejected, _) => RedemptionOutcome::Rejected,
@@ -65,12 +65,12 @@ impl Worker {
             let response = if number % CONTENDED_EVERY == 0 {
                 let (first_refresh, second_refresh) =
                     tokio::join!(first_refresh, self.refresh(&application, kind, &current, number + 1));
-                if matches!(first_refresh, RedemptionOutcome::Granted(_)) { first_refresh } else { second_refresh }
+                if matches!(first_refresh, RedemptionOutcome::Granted { .. }) { first_refresh } else { second_refresh }
             } else {
                 first_refresh.await
             };
-            if let RedemptionOutcome::Granted(next) = response {
-                token = Some(next);
+            if let RedemptionOutcome::Granted { refresh_token } = response {
+                token = refresh_token;
             }
         }
     }
@@ -116,7 +116,7 @@ impl Worker {
             let Ok(target) = self.node(node) else { return };
             let (interval, response) = timed(service.request_token(&target.https, assertion)).await;
             let outcome = match self.recorder.record_write(target.index, interval, &response) {
-                WriteOutcome::Succeeded => RedemptionOutcome::Granted(String::new()),
+                WriteOutcome::Succeeded => RedemptionOutcome::Granted { refresh_token: None },
                 WriteOutcome::Rejected => RedemptionOutcome::Rejected,
                 WriteOutcome::Unknown => RedemptionOutcome::Unknown,
             };

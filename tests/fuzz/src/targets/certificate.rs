@@ -33,6 +33,7 @@ pub fn target(data: &[u8]) {
         "a CA certificate must be rejected with the wrong key"
     );
     if is_valid_csr(data) {
+        // The `certificationRequestInfo` element, after the outer three-byte header.
         let signed = &REQUEST[3..5 + usize::from(REQUEST[4])];
         let contains_signed_part = data.windows(signed.len()).any(|part| part == signed);
         assert!(contains_signed_part, "an accepted signing request must contain the signed bytes");
