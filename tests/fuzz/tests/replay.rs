@@ -108,20 +108,21 @@ fn run_mutations(target: &'static Target) {
     });
 }
 
+fn find_target(name: &str) -> &'static Target {
+    woad_fuzz::targets::by_name(name).expect("each target must have the name of its module")
+}
+
 macro_rules! tests {
     ($($name:ident),*) => {
         $(mod $name {
-            use woad_fuzz::targets::$name::TARGET;
-
             #[test]
             fn holds_for_known_inputs() {
-                assert_eq!(TARGET.name, stringify!($name));
-                super::replay(&TARGET);
+                super::replay(super::find_target(stringify!($name)));
             }
 
             #[test]
             fn holds_for_mutated_inputs() {
-                super::run_mutations(&TARGET);
+                super::run_mutations(super::find_target(stringify!($name)));
             }
         })*
     };

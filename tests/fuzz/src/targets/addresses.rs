@@ -6,8 +6,7 @@ use raft_store::trust::peer_identity::PeerIdentity;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "addresses",
     run: target,
     seeds: || {

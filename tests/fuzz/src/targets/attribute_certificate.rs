@@ -4,8 +4,7 @@ use woad_attribute_certificates::{AttributeCertificate, SiteContext, VomsLibrary
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "attribute_certificate",
     run: target,
     seeds: || vec![SAMPLE.to_vec()],

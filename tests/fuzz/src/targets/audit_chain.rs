@@ -7,8 +7,7 @@ use raft_store_core::{Revision, Timestamp};
 use crate::Target;
 use crate::script::InputScript;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "audit_chain", run: target, seeds, dictionary: &[], rounds: 4000 };
+pub(super) const TARGET: Target = Target { name: "audit_chain", run: target, seeds, dictionary: &[], rounds: 4000 };
 
 // `woadctl` is a binary, not a library, so its verifier is included as a source file.
 #[path = "../../../../cluster-tools/src/audit_chain.rs"]

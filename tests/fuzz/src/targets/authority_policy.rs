@@ -8,8 +8,7 @@ use crate::Target;
 const ALICE: &[u8] =
     b"\x30\x2b1\x0b0\x09\x06\x03U\x04\x06\x13\x02IT1\x0c0\x0a\x06\x03U\x04\x0a\x13\x03Lab1\x0e0\x0c\x06\x03U\x04\x03\x13\x05Alice";
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "authority_policy",
     run: target,
     seeds: || {

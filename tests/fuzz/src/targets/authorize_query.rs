@@ -5,8 +5,7 @@ use woad_identity::protocols::oauth::authorize::AuthorizationRequest;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "authorize_query",
     run: target,
     seeds: || {

@@ -7,8 +7,7 @@ use woad_backup::{BackupKey, BackupKeyRing, BackupManifest, BackupMetadata, Back
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "backup_manifest",
     run: target,
     seeds,

@@ -6,8 +6,7 @@ use woad_backup::{LogSegment, SegmentMetadata, open_segment, pack_segment};
 use super::backup_manifest::test_key_ring;
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "backup_segment",
     run: target,
     seeds,

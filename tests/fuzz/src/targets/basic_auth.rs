@@ -8,8 +8,7 @@ use woad_http::{Credentials, Form};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "basic_auth",
     run: target,
     seeds: || {

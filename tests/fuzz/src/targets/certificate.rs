@@ -11,8 +11,7 @@ const CERTIFICATE: &[u8] = include_bytes!("../../fixtures/node.der");
 const REQUEST: &[u8] = include_bytes!("../../fixtures/node.csr");
 const KEY: &[u8] = include_bytes!("../../fixtures/es256.p8");
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "certificate",
     run: target,
     seeds: || vec![CERTIFICATE.to_vec(), REQUEST.to_vec()],

@@ -33,8 +33,7 @@ static TRUSTED_CAS: LazyLock<TrustedCas> = LazyLock::new(|| {
     TrustedCas::load(dir.path(), ExpiredCrlPolicy::Reject, NOW).unwrap()
 });
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "certificate_chain",
     run: target,
     seeds: || PROXIES.into_iter().chain(ISSUED_CERTIFICATES).map(|pem| parse_pem_certificates(pem).concat()).collect(),

@@ -7,8 +7,7 @@ use woad_identity::clients::client::{Assertion, KeySet};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "client_assertion",
     run: target,
     seeds,

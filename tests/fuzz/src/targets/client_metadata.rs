@@ -11,8 +11,7 @@ use woad_identity::{Caller, ClientId};
 use crate::Target;
 use crate::fixture::{root_caller, shared_fixture};
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "client_metadata",
     run: target,
     seeds,

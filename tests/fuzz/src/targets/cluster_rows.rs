@@ -13,8 +13,7 @@ use raft_store_core::{Key, Keyspace, Revision, SealedValue, Sealer, Table, Times
 use crate::Target;
 use crate::script::InputScript;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "cluster_rows", run: target, seeds, dictionary: &[], rounds: 5000 };
+pub(super) const TARGET: Target = Target { name: "cluster_rows", run: target, seeds, dictionary: &[], rounds: 5000 };
 
 fn cluster_key() -> ClusterKey {
     ClusterKey::from_bytes(&[7; 32]).unwrap()

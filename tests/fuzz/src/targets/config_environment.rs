@@ -5,8 +5,7 @@ use std::os::unix::ffi::OsStringExt;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "config_environment",
     run: target,
     seeds: || {

@@ -2,8 +2,7 @@
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "config_file",
     run: target,
     seeds: || {

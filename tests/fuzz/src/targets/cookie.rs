@@ -6,8 +6,7 @@ use woad_http::cookie::{DEVICE, PRE_LOGIN, SESSION};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "cookie",
     run: target,
     seeds: || {

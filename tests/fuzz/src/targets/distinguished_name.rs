@@ -4,8 +4,7 @@ use woad_identity::users::user::DistinguishedName;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "distinguished_name",
     run: target,
     seeds: || {

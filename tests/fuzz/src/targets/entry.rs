@@ -10,8 +10,7 @@ use raft_store_core::{IndexId, MarkerId, SetId, TableId, layout};
 use crate::Target;
 use crate::replica::Replica;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "entry", run: target, seeds, dictionary: &[], rounds: 3000 };
+pub(super) const TARGET: Target = Target { name: "entry", run: target, seeds, dictionary: &[], rounds: 3000 };
 
 fn test_row_key(key: &[u8]) -> Vec<u8> {
     layout::row_key(TableId(7), key)

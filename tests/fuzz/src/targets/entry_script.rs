@@ -17,8 +17,7 @@ use crate::Target;
 use crate::replica::Replica;
 use crate::script::InputScript;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "entry_script", run: target, seeds, dictionary: &[], rounds: 1500 };
+pub(super) const TARGET: Target = Target { name: "entry_script", run: target, seeds, dictionary: &[], rounds: 1500 };
 
 const TABLE: TableId = TableId(7);
 /// The maximum number of entries in one input.

@@ -4,8 +4,7 @@ use woad_http::form::{Form, parse_pairs};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "form",
     run: target,
     seeds: || {

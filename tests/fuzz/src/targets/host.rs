@@ -4,8 +4,7 @@ use woad_identity::realms::realm::{HostName, Issuer};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "host",
     run: target,
     seeds: || {

@@ -6,8 +6,7 @@ use woad_text_file::Utf8Reader;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "import_lines",
     run: target,
     seeds: || crate::text_seeds(&[

@@ -4,8 +4,7 @@ use raft_store::trust::join_token::{JoinToken, MAX_ADDRESSES, TokenId};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "join_token",
     run: target,
     seeds: || {

@@ -8,8 +8,7 @@ use woad_identity::tokens::token::{verify, verify_id_token};
 use crate::Target;
 use crate::fixture::{REJECTED_TOKENS, VALID_TOKENS, shared_fixture};
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "jwt",
     run: target,
     seeds,

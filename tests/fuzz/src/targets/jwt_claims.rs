@@ -7,8 +7,7 @@ use woad_identity::tokens::token::verify;
 use crate::Target;
 use crate::fixture::{VALID_TOKENS, shared_fixture, signer};
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "jwt_claims",
     run: target,
     seeds,

@@ -5,8 +5,7 @@ use raft_store_core::{Key, KeyReader};
 use crate::Target;
 use crate::script::InputScript;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target =
+pub(super) const TARGET: Target =
     Target { name: "keys", run: target, seeds, dictionary: &["\0", "\u{1}", "\0\u{1}"], rounds: 20_000 };
 
 type CompositeKey = (String, u32, [u8; 4]);

@@ -5,8 +5,7 @@ use raft_store::fuzz::reencode_log_record;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "log_record", run: target, seeds, dictionary: &[], rounds: 20_000 };
+pub(super) const TARGET: Target = Target { name: "log_record", run: target, seeds, dictionary: &[], rounds: 20_000 };
 
 fn seeds() -> Vec<Vec<u8>> {
     super::peer_message::sample_log_records().iter().map(Message::encode_to_vec).collect()

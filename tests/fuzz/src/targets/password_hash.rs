@@ -6,8 +6,7 @@ use woad_identity::authentication::password::PasswordHash;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "password_hash",
     run: target,
     seeds: || {

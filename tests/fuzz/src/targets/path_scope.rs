@@ -4,8 +4,7 @@ use woad_identity::tokens::scope::{HeldScopes, Scope, ScopeList};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "path_scope",
     run: target,
     seeds: || crate::text_seeds(&["/a\n/a/b", "/a/b\n/a", "/\n/x", "/a%20b\n/a%20b/c", "/a\n/a/../b", "/%41\n/A/b"]),

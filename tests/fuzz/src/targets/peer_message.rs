@@ -5,8 +5,7 @@ use raft_store::proto::{self, append_response, log_record::Payload};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "peer_message", run: target, seeds, dictionary: &[], rounds: 20_000 };
+pub(super) const TARGET: Target = Target { name: "peer_message", run: target, seeds, dictionary: &[], rounds: 20_000 };
 
 pub(super) fn log_id(index: u64) -> proto::LogId {
     proto::LogId { leader: Some(proto::LeaderId { term: 3, node: 2 }), index }

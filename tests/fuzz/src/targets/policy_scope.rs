@@ -6,8 +6,7 @@ use woad_identity::tokens::scope::{HeldScopes, Scope, ScopeList, canonicalise};
 use super::path_scope::percent_decode;
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "policy_scope",
     run: target,
     seeds: || {

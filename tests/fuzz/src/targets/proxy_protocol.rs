@@ -4,8 +4,7 @@ use woad_http::server::parse_proxy_header;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "proxy_protocol",
     run: target,
     seeds: || {

@@ -10,8 +10,7 @@ use rustls_pki_types::CertificateDer;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "recovery_bundle",
     run: target,
     seeds,

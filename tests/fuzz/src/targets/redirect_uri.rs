@@ -6,8 +6,7 @@ use woad_identity::fuzz::match_redirect_uri;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "redirect_uri",
     run: target,
     seeds: || {

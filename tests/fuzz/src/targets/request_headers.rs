@@ -7,8 +7,7 @@ use woad_http::media_type::MediaType;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "request_headers",
     run: target,
     seeds: || {

@@ -9,8 +9,7 @@ use crate::Target;
 const CA_CERTIFICATE: &[u8] = include_bytes!("../../../voms/pki/ca.cert.pem");
 const CRL_PEM: &[u8] = include_bytes!("../../../voms/pki/crl-revokes-user2.pem");
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "revocation_list",
     run: target,
     seeds: || vec![crl_der()],

@@ -17,8 +17,7 @@ protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol"/></m:EntityDes
 const AUTHN_REQUEST: &str = r#"<AuthnRequest xmlns="urn:oasis:names:tc:SAML:2.0:protocol" ID="_1" IssueInstant="2027-01-01T00:00:00Z">
 <Issuer xmlns="urn:oasis:names:tc:SAML:2.0:assertion">urn:<![CDATA[a]]></Issuer></AuthnRequest>"#;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "saml",
     run: target,
     seeds: || crate::text_seeds(&[SP_METADATA, IDP_METADATA, AUTHN_REQUEST]),

@@ -6,8 +6,7 @@ use woad_scim::fuzz::check_preconditions;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "scim_conditions",
     run: target,
     seeds: || crate::text_seeds(&["W/\"42\"\n", "\n\"42\", W/\"7\"", "*\n*", ", ,\"42\"\nW/\"\""]),

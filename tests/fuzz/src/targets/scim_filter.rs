@@ -7,8 +7,7 @@ use woad_scim::fuzz::{FuzzResourceType, MAX_FILTER_BYTES, filter_matches, reform
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "scim_filter",
     run: target,
     seeds: || {

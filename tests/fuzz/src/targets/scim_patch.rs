@@ -6,8 +6,7 @@ use woad_scim::fuzz::{FuzzResourceType, apply_patch, is_attribute_path, parse_re
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "scim_patch",
     run: target,
     seeds,

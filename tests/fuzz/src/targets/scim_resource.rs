@@ -5,8 +5,7 @@ use woad_scim::fuzz::{FuzzResourceType, parse_resource, read_only_attributes};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "scim_resource",
     run: target,
     seeds,

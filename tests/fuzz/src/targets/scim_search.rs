@@ -5,8 +5,7 @@ use woad_scim::fuzz::is_valid_search;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "scim_search",
     run: target,
     seeds,

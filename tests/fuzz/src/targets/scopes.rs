@@ -4,8 +4,7 @@ use woad_identity::tokens::scope::{HeldScopes, MAX_SCOPE_LEN, MAX_SCOPES, ScopeL
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "scopes",
     run: target,
     seeds: || {

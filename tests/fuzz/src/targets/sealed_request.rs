@@ -13,8 +13,7 @@ use woad_identity::protocols::oauth::refresh;
 use crate::Target;
 use crate::fixture::shared_fixture;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target =
+pub(super) const TARGET: Target =
     Target { name: "sealed_request", run: target, seeds, dictionary: &["wr1.", "=", "-", "_"], rounds: 8000 };
 
 fn seeds() -> Vec<Vec<u8>> {

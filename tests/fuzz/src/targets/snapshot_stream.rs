@@ -9,8 +9,7 @@ use raft_store_core::layout;
 use super::peer_message::{log_id, sample_log_records};
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "snapshot_stream", run: target, seeds, dictionary: &[], rounds: 400 };
+pub(super) const TARGET: Target = Target { name: "snapshot_stream", run: target, seeds, dictionary: &[], rounds: 400 };
 
 /// The maximum number of parts in one input.
 const MAX_PARTS: usize = 32;

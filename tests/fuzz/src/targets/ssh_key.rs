@@ -4,8 +4,7 @@ use woad_identity::users::user::SshPublicKey;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "ssh_key",
     run: target,
     seeds: || {

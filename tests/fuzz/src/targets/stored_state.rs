@@ -11,8 +11,7 @@ use raft_store_core::{AttemptId, Keyspace, Timestamp, audit};
 use crate::Target;
 use crate::script::InputScript;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "stored_state", run: target, seeds, dictionary: &["position", "log_id", "membership"], rounds: 8000 };
+pub(super) const TARGET: Target = Target { name: "stored_state", run: target, seeds, dictionary: &["position", "log_id", "membership"], rounds: 8000 };
 
 fn seeds() -> Vec<Vec<u8>> {
     let mut replica = crate::replica::Replica::new();

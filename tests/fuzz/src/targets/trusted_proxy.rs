@@ -6,8 +6,7 @@ use woad::config::TrustedProxy;
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "trusted_proxy",
     run: target,
     seeds: || crate::text_seeds(&["10.0.0.0/24\n10.0.0.200", "10.0.0.7\n::ffff:10.0.0.7", "2001:db8::/32\n2001:db8:1::1", "0.0.0.0/0\n203.0.113.9", "::/0\n::1"]),

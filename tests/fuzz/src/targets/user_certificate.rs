@@ -5,8 +5,7 @@ use woad_identity::users::user::{CertificateIdentity, DistinguishedName};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "user_certificate",
     run: target,
     seeds: || {

@@ -4,8 +4,7 @@ use woad_voms::{RequestParseError, RequestParser, VomsRequest};
 
 use crate::Target;
 
-/// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
+pub(super) const TARGET: Target = Target {
     name: "voms_request",
     run: target,
     seeds: || {
