@@ -117,7 +117,7 @@ async fn make_leader(members: &[TestMember], expected: usize) {
         }
         tokio::time::sleep(std::time::Duration::from_millis(200)).await;
     }
-    wait_until("it leads", || control(&members[expected]).status().state == "leader").await;
+    wait_until("the expected member is the leader", || control(&members[expected]).status().state == "leader").await;
 }
 
 async fn stop_all(mut members: Vec<TestMember>) {
@@ -159,7 +159,7 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
         let expected = if participant.node == node { ReplicaVerdict::Differs } else { ReplicaVerdict::Agrees };
         assert_eq!(evaluate_replica(participant, &round.participants), expected, "{:?}", participant.node);
     }
-    wait_until("it leaves", || is_quarantined(&members[altered])).await;
+    wait_until("the altered member is quarantined", || is_quarantined(&members[altered])).await;
     assert!(
         get(&members[altered].store(), Freshness::Local, 2).await.is_err(),
         "a quarantined node must not serve reads"
@@ -190,7 +190,7 @@ async fn altered_leader_transfers_leadership_before_quarantine() {
     make_leader(&members, altered).await;
     let round_revision = start_verification(&members).await;
     wait_until_all_report(&members, round_revision, AgreementOutcome::Minority).await;
-    wait_until("it leaves", || is_quarantined(&members[altered])).await;
+    wait_until("the altered member is quarantined", || is_quarantined(&members[altered])).await;
     assert_ne!(control(&members[altered]).status().state, "leader", "another member is the leader by then");
     wait_until("another leads", || members.iter().any(|member| control(member).status().state == "leader")).await;
     assert_ne!(wait_for_leader(&members).await, altered);
@@ -206,7 +206,8 @@ async fn when_all_replicas_differ_all_alarm_and_none_is_quarantined() {
         members[altered].stop().await;
         alter_record(&members[altered], 3, mask);
         members[altered].start().await;
-        wait_until("it is back", || control(&members[altered]).status().leader.is_some()).await;
+        wait_until("the altered member knows the leader", || control(&members[altered]).status().leader.is_some())
+            .await;
     }
     let round_revision = start_verification(&members).await;
     wait_until_all_report(&members, round_revision, AgreementOutcome::NoMajority).await;
@@ -275,7 +276,7 @@ async fn corrupt_block_is_detected_and_its_node_leaves_service() {
     let round = control(&members[wait_for_leader(&members).await]).agreement().round.unwrap();
     let participant = round.participants.iter().find(|participant| participant.node == node).unwrap();
     assert_eq!(evaluate_replica(participant, &round.participants), ReplicaVerdict::Damaged, "{participant:?}");
-    wait_until("it leaves", || is_quarantined(&members[corrupted_index])).await;
+    wait_until("the corrupted member is quarantined", || is_quarantined(&members[corrupted_index])).await;
     assert!(members.iter().enumerate().all(|(other, member)| other == corrupted_index || !is_quarantined(member)));
     stop_all(members).await;
 }

@@ -137,7 +137,7 @@ async fn cluster_is_restored_to_a_log_index_and_others_join_it() {
     std::fs::write(rest.join("placing"), replaced_dir.file_name().unwrap().as_encoded_bytes()).unwrap();
     members[0].start().await;
     assert!(!rest.exists());
-    wait_until("it leads", || members[0].node().control().status().state == "leader").await;
+    wait_until("the restored member is the leader", || members[0].node().control().status().state == "leader").await;
     let mut five = [join_member(&members[0], |_| {}).await, join_member(&members[0], |_| {}).await];
     let store = five[0].store();
     for id in 1..60 {
@@ -185,7 +185,7 @@ async fn new_bundle_opens_earlier_backups_and_old_bundle_opens_no_later_ones() {
     let earlier: Vec<_> = restored.bundle.earlier_keys.iter().map(raft_store::trust::ClusterKey::id).collect();
     assert!([&new, &old].iter().all(|bundle| earlier.contains(&bundle.cluster_key.id())));
     member.start().await;
-    wait_until("it is unsealed", || !member.node().health().sealed).await;
+    wait_until("the restored member is unsealed", || !member.node().health().sealed).await;
     let secrets = member.node().backup().secrets().unwrap();
     assert_eq!(secrets.len(), 3);
     assert_eq!(secrets[0], backup_secret(&restored.bundle));

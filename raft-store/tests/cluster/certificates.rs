@@ -108,8 +108,11 @@ async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_res
 
     fs::rename(&moved_key, &key).unwrap();
     let store = members[out].store();
-    wait_until("it has renewed", || members[out].node().control().status().trust.certificate_expires_at > now()).await;
-    wait_until("it hears the leader", || members[out].node().control().status().leader.is_some()).await;
+    wait_until("the member has renewed its certificate", || {
+        members[out].node().control().status().trust.certificate_expires_at > now()
+    })
+    .await;
+    wait_until("the member knows the leader", || members[out].node().control().status().leader.is_some()).await;
     assert!(insert(&store, 2, new_item(2)).await.unwrap());
     assert_eq!(get(&store, Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
     assert_eq!(members[leader].node().control().status().term, term, "the node must not cause an election");

@@ -31,7 +31,7 @@ async fn recover_member(member: &TestMember, report: &SurvivorReport) {
 }
 
 async fn wait_until_sole_leader(member: &TestMember) {
-    wait_until("it leads alone", || {
+    wait_until("the member is the only voter and the leader", || {
         let status = member.node().control().status();
         status.state == "leader" && status.members.len() == 1
     })
@@ -116,7 +116,7 @@ async fn recovery_is_rejected_while_a_quorum_is_reachable() {
     let busy = survey(members[1].options.clone()).await;
     assert!(matches!(busy, Err(RecoveryError::Start(_))), "a running node locks its directory");
     members[2].start().await;
-    wait_until("it is back", || members[2].node().control().status().leader.is_some()).await;
+    wait_until("the restarted member knows the leader", || members[2].node().control().status().leader.is_some()).await;
     assert_eq!(get(&members[2].store(), Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
     stop_all(&mut members).await;
 }
@@ -166,7 +166,10 @@ async fn an_interrupted_recovery_is_finished_or_undone_by_the_next_start() {
     fs::create_dir(dir.join("recovery")).unwrap();
     fs::write(dir.join("recovery/member"), "1 0123").unwrap();
     members[0].start().await;
-    wait_until("it is of the old cluster", || members[0].node().control().status().leader.is_some()).await;
+    wait_until("the member knows the leader of the old cluster", || {
+        members[0].node().control().status().leader.is_some()
+    })
+    .await;
     assert!(!dir.join("recovery").exists());
     stop_all(&mut members).await;
 

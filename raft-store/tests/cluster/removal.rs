@@ -85,7 +85,7 @@ async fn either_of_two_voters_can_be_removed_while_both_respond() {
     node1.stop().await;
     node2.stop().await;
     node2.start().await;
-    wait_until("it leads alone", || node2.node().control().status().state == "leader").await;
+    wait_until("node 2 is the leader", || node2.node().control().status().state == "leader").await;
     assert_eq!(get(&node2.store(), Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
     node2.stop().await;
 }
@@ -125,14 +125,14 @@ async fn admitted_node_that_never_started_is_harmless_and_can_be_removed() {
     let busy_port = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let ghost = test_options(dir.path(), busy_port.local_addr().unwrap().port());
     assert!(raft_store::join(ghost.clone(), &token.token).await.is_err());
-    wait_until("it is a learner", || control.status().members.len() == 2).await;
+    wait_until("node 2 is a learner", || control.status().members.len() == 2).await;
     assert!(insert(&node1.store(), 1, new_item(1)).await.unwrap());
     assert_eq!(voter_count(&node1), 1);
 
     // The token is used up, but the directory already belongs to a member, so the node only needs to be started.
     drop(busy_port);
     let node = raft_store::start(ghost.clone()).await.unwrap();
-    wait_until("it votes", || voter_count(&node1) == 2).await;
+    wait_until("node 2 is a voter", || voter_count(&node1) == 2).await;
     let mut node2 = TestMember::new(dir, node, ghost);
     remove(&node1, node_id(&node2)).await.unwrap();
     node2.stop().await;
@@ -145,7 +145,7 @@ async fn admitted_node_that_never_started_is_harmless_and_can_be_removed() {
     let busy_port = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let ghost = test_options(dir.path(), busy_port.local_addr().unwrap().port());
     assert!(raft_store::join(ghost, &token.token).await.is_err());
-    wait_until("it is a learner", || control.status().members.len() == 2).await;
+    wait_until("node 3 is a learner", || control.status().members.len() == 2).await;
     remove(&node1, NodeId(3)).await.unwrap();
     assert_eq!(control.status().members.len(), 1);
     assert!(insert(&node1.store(), 2, new_item(2)).await.unwrap());

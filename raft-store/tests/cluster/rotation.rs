@@ -157,7 +157,7 @@ async fn node_that_was_down_during_both_rotations_can_return() {
     let id = control(&members[stopped_index]).status().node;
     members[stopped_index].stop().await;
     rotate_key(&members[running_index]).await;
-    wait_until("it waits for the one that is down", || pending_nodes(&members[leader]) == [vec![id]]).await;
+    wait_until("the rotation waits for the stopped member", || pending_nodes(&members[leader]) == [vec![id]]).await;
     let last = rotate_ca(&members[running_index]).await;
     wait_until("both wait for the one that is down", || pending_nodes(&members[leader]) == [vec![id], vec![id]]).await;
     assert!(insert(&members[leader].store(), 1, new_item(1)).await.unwrap());
@@ -196,11 +196,12 @@ async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
     wait_until_finished(&members).await;
     members[stopped_index].stop().await;
     rotate_ca(&members[running_index]).await;
-    wait_until("it waits for the one that is down", || pending_nodes(&members[running_index]) == [vec![id]]).await;
+    wait_until("the rotation waits for the stopped member", || pending_nodes(&members[running_index]) == [vec![id]])
+        .await;
     tokio::time::sleep(Duration::from_millis(3_500)).await;
     let control = control(&members[running_index]);
     assert_eq!(control.finish_rotation(&StoreRequest::new("test")).await.unwrap(), [id]);
-    wait_until("it has ended", || {
+    wait_until("the rotation has finished", || {
         pending_nodes(&members[running_index]).is_empty() && pending_nodes(&members[leader]).is_empty()
     })
     .await;

@@ -33,7 +33,7 @@ async fn stopped_member_restarts_with_all_its_data() {
         assert!(insert(&node1.store(), round, new_item(round)).await.unwrap());
         node1.stop().await;
         node1.start().await;
-        wait_until("it leads", || node1.node().control().status().leader.is_some()).await;
+        wait_until("node 1 is the leader", || node1.node().control().status().leader.is_some()).await;
         for id in 0..=round {
             assert_eq!(get(&node1.store(), Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
         }

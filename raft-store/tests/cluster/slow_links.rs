@@ -102,9 +102,9 @@ async fn a_slow_snapshot_arrives_while_the_leader_has_no_quorum() {
     let status = || leader.node().control().status();
     write_until_purged(&leader, &mut 10_000).await;
     let (mut learner, _relay) = join_over_slow_link(&leader, JOIN_LINK_RATE / 2).await;
-    wait_until("it is a member", || status().members.len() == 4).await;
+    wait_until("the learner is a member", || status().members.len() == 4).await;
     stop_all(members).await;
-    wait_until("it has acknowledged the snapshot", || status().members[3].matched_index > Some(30)).await;
+    wait_until("the learner has acknowledged the snapshot", || status().members[3].matched_index > Some(30)).await;
     learner.stop().await;
     leader.stop().await;
 }
@@ -123,7 +123,7 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
     });
     wait_until("the log is purged", || node1.node().control().status().purged_index > 30).await;
     let (mut node2, _relay) = join_over_slow_link(&node1, JOIN_LINK_RATE).await;
-    wait_until("it votes", || {
+    wait_until("node 2 is a voter", || {
         node1.node().control().status().members.iter().filter(|member| member.voter).count() == 2
     })
     .await;
@@ -190,7 +190,7 @@ async fn unreachable_leader_transfers_leadership() {
     // They keep receiving the leader's calls, and report that it does not respond to theirs.
     for member in &others {
         let status = || member.node().control().status();
-        wait_until("its silence is told", || {
+        wait_until("the member reports missed calls to the old leader", || {
             status().members.iter().any(|entry| entry.id == old && entry.missed_calls >= 3)
         })
         .await;
@@ -243,7 +243,7 @@ async fn isolated_member_does_not_increase_its_term() {
     let term = || members[isolated].node().control().status().term;
     let before = term();
     let vote_failures = count_rpc_failures(&members[isolated], "vote");
-    wait_until("it has asked for votes again and again", || {
+    wait_until("the isolated member has requested votes repeatedly", || {
         count_rpc_failures(&members[isolated], "vote") > vote_failures + 4.0
     })
     .await;

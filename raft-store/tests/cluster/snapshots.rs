@@ -42,7 +42,7 @@ async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follow
     node1.stop().await;
     copy_directory(&snapshots, &old_snapshots);
     node1.start().await;
-    wait_until("it leads", || node1.node().control().status().state == "leader").await;
+    wait_until("node 1 is the leader", || node1.node().control().status().state == "leader").await;
     write_until_purged(&node1, &mut written).await;
     node1.stop().await;
     std::fs::remove_dir_all(&snapshots).unwrap();
@@ -51,7 +51,7 @@ async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follow
     // With the default settings, no snapshot is due during the test.
     node1.options.compaction = CompactionPolicy::default();
     node1.start().await;
-    wait_until("it leads", || node1.node().control().status().state == "leader").await;
+    wait_until("node 1 is the leader", || node1.node().control().status().state == "leader").await;
     let mut node2 = join_member(&node1, |_| {}).await;
     let last = node1.node().control().status().applied_index;
     wait_until("the follower has caught up", || node2.node().control().status().applied_index >= last).await;

@@ -23,7 +23,7 @@ async fn start_from_first_release() -> TestMember {
 #[tokio::test(flavor = "multi_thread")]
 async fn cluster_level_is_not_raised_while_a_just_stopped_member_is_down() {
     let mut node1 = start_from_first_release().await;
-    wait_until("it is known where it is now", || {
+    wait_until("the membership has node 1's current address", || {
         node1.node().control().status().members.iter().any(|member| member.peer_address == node1.options.peer_advertise)
     })
     .await;
@@ -40,7 +40,8 @@ async fn cluster_level_is_not_raised_while_a_just_stopped_member_is_down() {
         "{error:?}"
     );
     node3.start().await;
-    wait_until("it is back", || control.upgrade_plan().reachable_level > control.status().level).await;
+    wait_until("the cluster level can be raised", || control.upgrade_plan().reachable_level > control.status().level)
+        .await;
     let raised = control.raise_level(&StoreRequest::new("test")).await;
     assert_eq!(raised, Ok(control.upgrade_plan().supported_level));
     for member in [&mut node1, &mut node2, &mut node3] {

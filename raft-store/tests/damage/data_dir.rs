@@ -55,7 +55,7 @@ async fn populate(dir: &Path) {
 }
 
 async fn wait_until_leader(node: &Node) {
-    crate::fixture::wait_until("it leads", || node.control().status().state == "leader").await;
+    crate::fixture::wait_until("the node is the leader", || node.control().status().state == "leader").await;
 }
 
 fn copy_dir(from: &Path, to: &Path) {

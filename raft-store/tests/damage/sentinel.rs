@@ -15,7 +15,8 @@ fn replace_database(copy: &DataDirCopy, older: &DataDirCopy) {
 fn run_and_write(copy: &DataDirCopy) {
     let running = copy.start().unwrap();
     running.runtime.block_on(async {
-        crate::fixture::wait_until("it leads", || running.node.control().status().state == "leader").await;
+        crate::fixture::wait_until("the node is the leader", || running.node.control().status().state == "leader")
+            .await;
         assert!(crate::fixture::insert(&running.node.store(), 1_000_000, new_item(1_000_000)).await.unwrap());
         running.node.shutdown().await;
     });

@@ -238,7 +238,7 @@ async fn client_applies_only_permitted_config_and_can_retry_after_a_kill() -> Re
             .ok()
             .filter(|response| response.status == 200)
     };
-    eventually("it has begun", quick_or_full(1, 4) * TIMEOUT, has_begun).await?;
+    eventually("the first apply has begun", quick_or_full(1, 4) * TIMEOUT, has_begun).await?;
     drop(first);
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     fixture.cluster.nodes[leader].kill().await?;

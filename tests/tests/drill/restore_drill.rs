@@ -174,7 +174,7 @@ async fn drill_started_by_the_cluster_ignores_termination_signals() -> Result<()
         let first_to_end = fs::read_to_string(format!("/proc/{id}/oom_score_adj")).ok()?;
         (first_to_end.trim() == "1000").then_some(())
     };
-    eventually("it waits for its order", RESTORE_TIMEOUT, has_started).await?;
+    eventually("the drill process has started", RESTORE_TIMEOUT, has_started).await?;
     kill_process(Pid::from_raw(i32::try_from(id)?).context("no process")?, Signal::TERM)?;
     let order = json!({
         "to": dir.path(), "credentials_file": "", "mark": "", "cluster": "none",

@@ -165,7 +165,7 @@ async fn node_whose_flush_hangs_during_a_restart_comes_back() -> Result<()> {
     let flush_fault = FlushFault::inject(node, "delay_enter=600000000").await?;
     retry_create_client("the others write", fixture.node(leader), &fixture.realm, "meanwhile").await?;
     let is_unready = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 503);
-    eventually("its flush hangs", TIMEOUT, is_unready).await?;
+    eventually("the follower with the hanging flush is unready", TIMEOUT, is_unready).await?;
     // The response may be lost during the shutdown.
     drop(node.admin.post_empty(&format!("/v1/cluster/members/{id}/restart")).await);
     let has_stop_timed_out = async || node.log().contains("the store did not stop in time").then_some(());

@@ -71,7 +71,7 @@ async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_unti
     }
     let is_unready =
         async || fixture.node(READ_REPLICA).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
-    let cut_off = eventually("it is unready without a quorum", TIMEOUT, is_unready).await;
+    let cut_off = eventually("the read replica is unready without a quorum", TIMEOUT, is_unready).await;
     for index in [1, 2] {
         fixture.node(index).resume()?;
     }
@@ -95,7 +95,7 @@ async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_unti
     let promote = format!("/v1/cluster/members/{id}/promote");
     fixture.node(follower1).admin.post_empty(&promote).await?.expect_status(200)?;
     let is_voter = async || fixture.find_member(follower1, id).await.filter(|member| member["voter"] == true);
-    let member = eventually("it votes", TIMEOUT, is_voter).await?.0;
+    let member = eventually("the promoted replica is a voter", TIMEOUT, is_voter).await?.0;
     ensure!(member["reader"] == false, "{member}");
     let removed_id = fixture.node(follower1).status_number("node").await?;
     let removed = format!("/v1/cluster/members/{removed_id}?destroyed=true");

@@ -38,7 +38,7 @@ async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()>
             matches!(outcome, CallOutcome::GrpcStatus(peer::PERMISSION_DENIED) | CallOutcome::Disconnected)
                 .then_some(())
         };
-        eventually("its calls are rejected", TIMEOUT, is_call_rejected).await?;
+        eventually("the removed node's calls are rejected", TIMEOUT, is_call_rejected).await?;
         let status = fixture.node(index).status().await?;
         let members = status.get("members").and_then(Value::as_array).map_or(0, Vec::len);
         ensure!(members == 2, "{members} members at node {}", index + 1);

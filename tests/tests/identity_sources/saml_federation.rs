@@ -136,7 +136,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     let count_loads =
         async || federation.sum_metric(0, &["woad_identity_manager_requests_total", "\"metadata\"", "done"]).await;
     let wait_for_loads = async |count: u64| {
-        eventually("it is loaded", TIMEOUT, async || (count_loads().await.ok()? >= count).then_some(())).await
+        eventually("the metadata is loaded", TIMEOUT, async || (count_loads().await.ok()? >= count).then_some(())).await
     };
     wait_for_loads(5).await?;
     let sync_state =

@@ -45,10 +45,11 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     let pid_command = "systemctl show --property MainPID --value woad";
     let before = host.run(pid_command)?;
     host.run("systemctl kill --signal STOP woad")?;
-    let restarted = woad_tests::eventually("it is started again", std::time::Duration::from_secs(30), async || {
-        let now = host.run(pid_command).ok()?;
-        (now != before && now != "0\n" && host.admin().get_json("/v1/cluster").await.is_ok()).then_some(())
-    });
+    let restarted =
+        woad_tests::eventually("systemd has restarted the node", std::time::Duration::from_secs(30), async || {
+            let now = host.run(pid_command).ok()?;
+            (now != before && now != "0\n" && host.admin().get_json("/v1/cluster").await.is_ok()).then_some(())
+        });
     restarted.await.map(drop).context("the watchdog did not restart the node")
 }
 

@@ -38,9 +38,10 @@ async fn transfer_leadership(cluster: &Cluster, index: usize) -> Result<()> {
         // Older releases may report the transfer as rejected although it succeeded.
         drop(cluster.node(leader)?.admin.post("/v1/cluster/transfer", &json!({ "to": to })).await?);
     }
-    let leadership_wait = woad_tests::eventually("it leads", std::time::Duration::from_secs(20), async || {
-        (cluster.wait_for_leader(&all_nodes).await.ok()? == index).then_some(())
-    });
+    let leadership_wait =
+        woad_tests::eventually("the chosen node is the leader", std::time::Duration::from_secs(20), async || {
+            (cluster.wait_for_leader(&all_nodes).await.ok()? == index).then_some(())
+        });
     leadership_wait.await.map(drop)
 }
 

@@ -93,7 +93,7 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
     fs::rename(&unmounted, &target)?;
     for node in nodes {
         let is_healthy = async || (node.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
-        eventually("it is over", TIMEOUT, is_healthy).await?;
+        eventually("the node is healthy again", TIMEOUT, is_healthy).await?;
     }
     cluster.finish().await
 }
