@@ -68,6 +68,7 @@ pub fn target(data: &[u8]) {
     let Some((kind, bytes)) = data.split_first() else { return };
     let kind = kind % PEER_MESSAGES;
     if let Some(encoded) = reencode_peer_message(kind, bytes) {
-        assert_eq!(reencode_peer_message(kind, &encoded).as_ref(), Some(&encoded), "a message must survive a round trip");
+        let second_pass = reencode_peer_message(kind, &encoded);
+        assert_eq!(second_pass.as_ref(), Some(&encoded), "a message must survive a round trip");
     }
 }

@@ -8,7 +8,8 @@ use raft_store_core::{AttemptId, Key, Keyspace, Read, Revision, Table, TableId, 
 
 use crate::Target;
 
-pub(super) const TARGET: Target = Target { name: "rewritten_row", run: target, seeds, dictionary: &[], rounds: 15_000 };
+pub(super) const TARGET: Target =
+    Target { name: "rewritten_row", run: target, seeds, dictionary: &[], rounds: 15_000 };
 
 #[derive(Clone, PartialEq, Message)]
 struct NestedMessage {

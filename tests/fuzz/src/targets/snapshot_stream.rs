@@ -1,7 +1,7 @@
 //! Fuzzes a snapshot stream: its header, runs and trailer.
 
 use prost::Message;
-use raft_store::fuzz::{run_checksum, receive_snapshot};
+use raft_store::fuzz::{receive_snapshot, run_checksum};
 use raft_store::proto::snapshot_chunk::Part;
 use raft_store::proto::{self, Pair, SnapshotChunk, SnapshotHeader, SnapshotRun, SnapshotTrailer};
 use raft_store_core::layout;
