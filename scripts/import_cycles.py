@@ -196,6 +196,13 @@ class Crate:
                 return self.home(target + rest[1:], steps - 1)
         return module
 
+    def calls_namesake(self, name: Name, code: str) -> bool:
+        """Whether `code` uses a function that has the name of its module, as in `pub use accept::accept`."""
+        last = name[-1]
+        paths = [name, *(path for paths in self.reexported.values() for path in paths)]
+        is_function = any(path[-2:] == (last, last) for path in paths)
+        return is_function and bool(re.search(rf"(?<![\w.]){last}\b(?!::\w)", code))
+
     def needs(self, module: Name) -> set[Name]:
         """The modules whose definitions a module uses. A re-export is not a use."""
         names = {path for path in (self.from_root(module, path) for path in self.used[module]) if path}
@@ -208,6 +215,8 @@ class Crate:
             if home and home[-1] == name[-1]:
                 # A module is imported: follow the items that are used from it.
                 found |= {self.home((*home, item)) for item in re.findall(rf"\b{name[-1]}::(\w+)", code)}
+                if self.calls_namesake(name, code):
+                    found.add(self.home((*home, name[-1])))
             else:
                 found.add(home)
         return found - {module}
@@ -302,6 +311,21 @@ class CycleTests(unittest.TestCase):
         errors = self.errors(set())
         self.assertEqual(len(errors), 3, errors)
         self.assertIn("b.rs -> a/one.rs -> b.rs", errors[2])
+
+    def test_function_named_like_its_module_is_followed(self) -> None:
+        """`accept` names both a module and a function, which `b` calls by each possible path."""
+        files = {
+            "lib_rs": "mod accept;\nmod b;\npub use accept::accept;\n",
+            "accept_rs": "use crate::b::B;\npub fn accept(b: B) {}\n",
+        }
+        for caller in (
+            "use crate::accept;\nfn f() { accept(B) }\n",
+            "use crate::accept::accept;\nfn f() { run(accept) }\n",
+            "fn f() { crate::accept(B) }\n",
+            "fn f() { crate::accept::accept(B) }\n",
+        ):
+            with self.subTest(caller):
+                self.assertEqual(self.errors({"accept.rs", "b.rs"}, b_rs=caller, **files), [])
 
     def test_known_cycles_pass_and_can_only_shrink(self) -> None:
         """A file that left a cycle must leave the list."""
