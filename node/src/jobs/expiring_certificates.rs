@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use raft_store_core::{AbortError, Freshness, Read as _, View};
+use raft_store_core::{AbortError, DAY, DAY_SECS, Freshness, Read as _, View};
 use woad_identity::access::{self, Permission};
 use woad_identity::realms::realm;
 use woad_identity::{Caller, RealmId, RecordKey, UserId};
@@ -12,9 +12,9 @@ use super::{Job, JobContext};
 /// The number of users that one step examines.
 const PAGE_SIZE: usize = 1000;
 /// The interval from the start of one count to the start of the next.
-const COUNT_INTERVAL: Duration = Duration::from_secs(24 * 3600);
+const COUNT_INTERVAL: Duration = DAY;
 /// A certificate is counted from this many seconds before its expiry.
-const EXPIRY_WINDOW_SECONDS: u64 = 30 * 24 * 3600;
+const EXPIRY_WINDOW_SECONDS: u64 = 30 * DAY_SECS;
 
 /// The job that counts expiring certificates, with its progress on this leader.
 #[derive(Debug, Default)]

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, SystemTime};
 
-use raft_store_core::{AbortError, Freshness, StoreError, Tx, View};
+use raft_store_core::{AbortError, DAY, Freshness, StoreError, Tx, View};
 use tokio::time::sleep;
 use woad_enrolment::membership_expiry;
 use woad_identity::events::outbox::{self, Priority};
@@ -16,7 +16,7 @@ use super::{Job, JobContext};
 const LOG_TARGET: &str = "woad::jobs::ending_memberships";
 
 /// The interval between scans of all groups, by the wall clock.
-const SCAN_INTERVAL: Duration = Duration::from_secs(24 * 3600);
+const SCAN_INTERVAL: Duration = DAY;
 /// The number of groups that are fetched at a time.
 const PAGE_SIZE: usize = 500;
 /// The pause after each page, and after each step in a large group, to keep request latency low.

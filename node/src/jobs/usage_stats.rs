@@ -95,8 +95,8 @@ async fn flush_counts(services: &Services, node: u64, day: u32) -> Result<(), St
 mod tests {
     use std::sync::Arc;
 
-    use raft_store_core::Store;
     use raft_store_core::memory::MemoryStore;
+    use raft_store_core::{DAY_MS, Store};
     use woad_identity::RealmId;
     use woad_identity::events::stats::DailyStats;
 
@@ -104,7 +104,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn token_counts_are_flushed_every_few_minutes_to_their_own_day() {
-        const MIDNIGHT: Timestamp = Timestamp(20_000 * 86_400_000);
+        const MIDNIGHT: Timestamp = Timestamp(20_000 * DAY_MS);
         let memory = MemoryStore::new(Timestamp(MIDNIGHT.0 - 60_000), woad_identity::tables());
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(Arc::<MemoryStore>::clone(&memory)), metrics);

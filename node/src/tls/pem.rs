@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use raft_store_core::DAY_SECS;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 use zeroize::Zeroizing;
 
-const SECONDS_PER_DAY: i64 = 86_400;
 /// No public CA has longer chains. More certificates indicate a bundle of roots instead of a chain.
 const MAX_CHAIN_LEN: usize = 16;
 /// The marker of a key that is encrypted with a password.
@@ -29,7 +29,7 @@ impl LoadedCertificate {
     #[must_use]
     pub fn days_left(&self, now: SystemTime) -> i64 {
         let now = now.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
-        (self.not_after - i64::try_from(now).unwrap_or(i64::MAX)).div_euclid(SECONDS_PER_DAY)
+        (self.not_after - i64::try_from(now).unwrap_or(i64::MAX)).div_euclid(DAY_SECS.cast_signed())
     }
 }
 

@@ -5,6 +5,8 @@ use std::time::Duration;
 
 /// The length of a day in milliseconds, the unit of [`Timestamp`].
 pub const DAY_MS: u64 = 86_400_000;
+/// The length of a day in seconds.
+pub const DAY_SECS: u64 = DAY_MS / 1000;
 /// The length of a day.
 pub const DAY: Duration = Duration::from_millis(DAY_MS);
 

@@ -38,7 +38,9 @@ pub mod wire;
 
 pub use audit::{AuditChain, EncodedEvent};
 pub use descriptor::TableDescriptor;
-pub use ids::{AttemptId, ClusterLevel, DAY, DAY_MS, IndexId, MarkerId, NodeId, Revision, SetId, TableId, Timestamp};
+pub use ids::{
+    AttemptId, ClusterLevel, DAY, DAY_MS, DAY_SECS, IndexId, MarkerId, NodeId, Revision, SetId, TableId, Timestamp,
+};
 pub use key::{Key, KeyReader, KeyWriter};
 pub use kv::{Batch, Keyspace, Kv, KvError, ReadKv};
 pub use mutant::Mutant;

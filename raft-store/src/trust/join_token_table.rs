@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use prost::Message;
 use raft_store_core::cluster::JoinOptions;
-use raft_store_core::{AbortError, NodeId, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, DAY_SECS, NodeId, Read, Table, TableId, Timestamp, Tx};
 
 use super::address::PeerAddress;
 use super::events;
@@ -15,7 +15,7 @@ use super::rotation::JoinTokensNotBefore;
 /// The default lifetime of a token: long enough to start a machine.
 pub const DEFAULT_LIFETIME: Duration = Duration::from_secs(3600);
 /// The maximum lifetime of a token. A token lets a machine read all data, so it must not stay valid for long.
-pub const MAX_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3600);
+pub const MAX_LIFETIME: Duration = Duration::from_secs(7 * DAY_SECS);
 /// The minimum lifetime of a token. Any shorter, and it could not be copied to another machine in time.
 pub const MIN_LIFETIME: Duration = Duration::from_secs(10);
 

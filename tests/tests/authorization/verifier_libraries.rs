@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
+use raft_store_core::DAY_SECS;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::{Child, ChildStdout};
@@ -17,7 +18,6 @@ use woad_verify::{Request, Settings, Verifier};
 use crate::fixture::{Fixture, TIMEOUT};
 
 const AUDIENCE: &str = "https://storage.example.org";
-const DAY_SECONDS: u64 = 86_400;
 
 fn repository_path(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
@@ -48,8 +48,7 @@ impl VerifierPair {
         let http = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
         let default_settings = Settings::new(issuer, AUDIENCE, id, secret);
         let mut long_cache_settings = default_settings.clone();
-        [long_cache_settings.max_list_age, long_cache_settings.max_keys_age] =
-            [Duration::from_secs(2 * DAY_SECONDS); 2];
+        [long_cache_settings.max_list_age, long_cache_settings.max_keys_age] = [Duration::from_secs(2 * DAY_SECS); 2];
         let mut python = with_verifier_wheel(fixture, ExternalProgram::python(python, "token_checker.py"))?
             .args([issuer, AUDIENCE, id, secret])
             .spawn_piped()?;
@@ -221,7 +220,7 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
         .admin_request("POST", "/keys/import", &json!({ "keystore": keystore, "signs": "known" }))
         .await?
         .expect_status(200)?;
-    let lifetimes = json!({ "settings": { "default_profile": "wlcg", "access_token_seconds": 2 * DAY_SECONDS, "max_access_token_seconds": 2 * DAY_SECONDS } });
+    let lifetimes = json!({ "settings": { "default_profile": "wlcg", "access_token_seconds": 2 * DAY_SECS, "max_access_token_seconds": 2 * DAY_SECS } });
     fixture.admin_request("PATCH", "", &lifetimes).await?.expect_status(200)?;
     let valid_token = obtain_client_token(&fixture, &fixture.todo_client).await?;
     let mut verifiers = VerifierPair::new(&fixture, &python)?;
@@ -263,9 +262,9 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
     }
     verifiers.refresh(false).await?;
     for token in [&valid_token, &next_key_token] {
-        verifiers.assert_result(token, "passed", json!({ "later": DAY_SECONDS, "patient": true })).await?;
-        verifiers.assert_result(token, "stale", json!({ "later": DAY_SECONDS })).await?;
-        verifiers.assert_result(token, "stale", json!({ "later": 3 * DAY_SECONDS, "patient": true })).await?;
+        verifiers.assert_result(token, "passed", json!({ "later": DAY_SECS, "patient": true })).await?;
+        verifiers.assert_result(token, "stale", json!({ "later": DAY_SECS })).await?;
+        verifiers.assert_result(token, "stale", json!({ "later": 3 * DAY_SECS, "patient": true })).await?;
     }
     fixture.cluster.stop().await
 }

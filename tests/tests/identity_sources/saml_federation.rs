@@ -13,7 +13,7 @@ use crate::mock_saml_idp::{
 };
 
 const SIRTFI: &str = "https://refeds.org/sirtfi";
-const DAY: i64 = 86_400;
+const DAY: i64 = raft_store_core::DAY_SECS.cast_signed();
 
 /// A cluster and a federation whose IdPs all share one key.
 struct FederationFixture {

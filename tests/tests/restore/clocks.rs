@@ -5,7 +5,7 @@ use woad_tests::{Cluster, ClusterSetup, FakeClock, skip_test};
 
 use crate::operator::{self, wait_for_new_backup, woadctl_ok};
 
-const YEAR: i64 = 365 * 24 * 3600;
+const YEAR: i64 = 365 * raft_store_core::DAY_SECS.cast_signed();
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn clock_that_was_a_year_ahead_neither_stops_backups_nor_ages_them() -> Result<()> {

@@ -5,6 +5,7 @@ use std::slice;
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result};
+use raft_store_core::DAY_SECS;
 use serde_json::{Value, json};
 use woad_tests::{
     Browser, CHALLENGE, Cluster, ClusterSetup, ExternalProgram, Realm, SmtpSink, TestUser, create_artifacts_dir,
@@ -48,7 +49,7 @@ async fn populate_account(cluster: &Cluster, realm: &Realm, account: &TestUser) 
     let admin = &cluster.nodes[0].admin;
     let user = format!("/v1/realms/{}/users/{}", realm.id, account.id);
     let groups = format!("/v1/realms/{}/groups", realm.id);
-    let next_month = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)? + Duration::from_secs(30 * 86_400);
+    let next_month = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)? + Duration::from_secs(30 * DAY_SECS);
     for (name, membership) in [
         ("array", json!({})),
         ("array/production", json!({"ends_ms": u64::try_from(next_month.as_millis())?})),

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
+use raft_store_core::{DAY_MS, DAY_SECS};
 use serde_json::{Value, json};
 use woad_tests::{
     ClientType, Cluster, ClusterSetup, ExternalProgram, FakeClock, LoadBalancer, Realm, ReceivedEmail, SmtpSink,
@@ -19,7 +20,6 @@ const TIMEOUT: Duration = Duration::from_secs(110);
 const EMAIL_TIMEOUT: Duration = Duration::from_secs(90);
 const PASSWORD: &str = "first light over the river 9";
 const EMAIL: &str = "mira@example.org";
-const DAY: i64 = 86_400;
 
 struct Fixture {
     cluster: Cluster,
@@ -78,7 +78,7 @@ impl Fixture {
     /// Stops all nodes and restarts them with their clocks `days` days ahead. Returns false if libfaketime is missing.
     async fn advance_days(&mut self, days: i64) -> Result<bool> {
         for node in &mut self.cluster.nodes {
-            if !node.spec.use_fake_clock(&FakeClock::OffsetSeconds(days * DAY)) {
+            if !node.spec.use_fake_clock(&FakeClock::OffsetSeconds(days * DAY_SECS.cast_signed())) {
                 return Ok(false);
             }
             node.terminate().await?;
@@ -169,7 +169,7 @@ async fn check_expiry(
     mira: &str,
 ) -> Result<()> {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH)?;
-    let end = u64::try_from(now.as_millis())? + 2 * 86_400_000;
+    let end = u64::try_from(now.as_millis())? + 2 * DAY_MS;
     fixture.call_admin(1, "PUT", &format!("/users/{mira}/end-time"), &json!({ "end_time_ms": end })).await?;
     if !fixture.advance_days(3).await? {
         return skip_test("no libfaketime");

@@ -6,6 +6,7 @@ use std::process::Command;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
+use raft_store_core::{DAY_MS, DAY_SECS};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::raw_connection::RawConnection;
@@ -38,10 +39,9 @@ pub(crate) const TRIGGERED_ALERTS: [&str; 18] = [
     "WoadReviewHeld",
     "WoadSignInsRefused",
 ];
-const DAY: i64 = 24 * 3600;
 /// How far all clocks are set back at first. As soon as they are corrected, the backups and any certificate that was
 /// not renewed are old.
-const CLOCK_SETBACK: i64 = 70 * DAY;
+const CLOCK_SETBACK: i64 = 70 * DAY_SECS.cast_signed();
 /// The number of requests that a node handles concurrently.
 const MAX_REQUESTS: usize = 32;
 /// A member has to be unresponsive for a minute, and 10,000 writes take as long.
@@ -115,7 +115,7 @@ impl Fixture {
         }
         // This access review of their role stays unanswered, and has expired once the clocks are corrected.
         let now_ms = self.cluster.node(0)?.status_number("clock_ms").await?;
-        let review = json!({ "name": "leavers", "ends_ms": now_ms + 86_400_000, "withdraw_unanswered": true });
+        let review = json!({ "name": "leavers", "ends_ms": now_ms + DAY_MS, "withdraw_unanswered": true });
         admin.post(&format!("/v1/realms/{realm}/reviews"), &review).await?.expect_status(201)?;
         let are_all_warned = async || {
             let response = admin.get(&format!("/v1/realms/{realm}/lifecycle")).await.ok()?.json().ok()?;
@@ -213,7 +213,7 @@ impl Fixture {
         self.cluster.node(0)?.admin.post("/v1/cluster/messages", &email).await?.expect_status(201)?;
         let dir = self.cluster.node(0)?.config_path();
         let dir = dir.parent().context("no directory")?;
-        self.cluster.ca.issue_for(&[HOST, "localhost"], dir, Duration::from_secs(13 * 86_400))?;
+        self.cluster.ca.issue_for(&[HOST, "localhost"], dir, Duration::from_secs(13 * DAY_SECS))?;
         let old = ["WoadBackupOld", "WoadCertificateEnds", "WoadClockWrong", "WoadPeerCertificateEnds"];
         self.prometheus.wait_for_alerts(&old, TIMEOUT).await?;
         self.flood().await?;

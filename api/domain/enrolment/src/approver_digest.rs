@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, Revision, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{AbortError, DAY_SECS, Read as _, Revision, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 use woad_identity::access;
 use woad_identity::events::outbox::OutboxError;
@@ -27,7 +27,7 @@ use crate::recipients::approver_recipients;
 /// The minimum interval between two digests to the same address.
 pub const MIN_INTERVAL: Duration = Duration::from_secs(3600);
 /// After this time, requests that are still pending are reported again.
-const REPEAT_AFTER: Duration = Duration::from_secs(30 * 86_400);
+const REPEAT_AFTER: Duration = Duration::from_secs(30 * DAY_SECS);
 /// The maximum number of users that one email lists.
 const MAX_LISTED_USERS: usize = 10;
 
@@ -179,6 +179,7 @@ pub fn send_digest(
 
 #[cfg(test)]
 mod tests {
+    use raft_store_core::DAY;
     use woad_identity::events::outbox::{self, MessageKind, MessageState, OutboxMessage};
     use woad_identity::lifecycle::registration::RegistrationRequests;
     use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
@@ -285,7 +286,7 @@ mod tests {
         for day in 1..=3 {
             add_confirmed_registration(&fixture, day);
             run_job(&fixture);
-            fixture.advance_time(Duration::from_secs(86_400));
+            fixture.advance_time(DAY);
         }
         let due_messages = fixture.memory_store.with_view(outbox::list_due).unwrap().due;
         assert_eq!(due_messages.len(), 2, "one email per administrator");

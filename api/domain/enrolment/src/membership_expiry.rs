@@ -8,7 +8,7 @@ mod extend;
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, DAY_MS, DAY_SECS, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 use woad_identity::events::outbox;
 use woad_identity::lifecycle::membership_expiry_cursor::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
@@ -26,9 +26,9 @@ use crate::recipients::approver_recipients;
 pub use extend::{ExpiringMemberships, ExtendMembershipError, extend, list_expiring};
 
 /// The minimum time between the notice and the expiry.
-pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * 86_400);
+pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * DAY_SECS);
 /// Expiries are processed one week at a time, so that a group's managers get at most one email per week.
-const WEEK_MS: u64 = 7 * 86_400_000;
+const WEEK_MS: u64 = 7 * DAY_MS;
 /// The number of records that are read at a time.
 const PAGE_SIZE: usize = 500;
 /// The maximum number of members that one batch scans.

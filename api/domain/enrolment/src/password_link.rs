@@ -1,6 +1,6 @@
 //! Links with which users choose their password, emailed to them by an administrator of their account.
 
-use raft_store_core::{StoredRecord, Tx, TxDecision};
+use raft_store_core::{DAY_SECS, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
 use woad_identity::authentication::password_reset_link::{self, CreateLinkError, LinkKind};
@@ -73,7 +73,7 @@ pub fn send_link(
     let name = &user.row.user_name;
     let url = absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal()));
     let (email_kind, values) = if is_first {
-        (EmailKind::AccountCreated, json!({ "user": name, "link": url, "days": lifetime.as_secs() / 86_400 }))
+        (EmailKind::AccountCreated, json!({ "user": name, "link": url, "days": lifetime.as_secs() / DAY_SECS }))
     } else {
         (EmailKind::ForgottenPassword, json!({ "user": name, "link": url, "minutes": lifetime.as_secs() / 60 }))
     };

@@ -1,6 +1,8 @@
 //! Determines which subscriptions are due, and records the result of each delivery attempt.
 
-use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{
+    AbortError, ClusterLevel, DAY_MS, Read, Revision, StoredRecord, Timestamp, Tx, TxDecision, View,
+};
 use serde_json::json;
 use woad_enrolment::email::{self, EmailKind, EmailRequest};
 use woad_identity::events::subscription::{DeliveryCursor, DeliveryCursors, Subscriptions, SubscriptionsOfRealm};
@@ -11,7 +13,7 @@ use zeroize::Zeroizing;
 use super::subscription::{SubscriptionKind, unseal_secret};
 
 /// A subscription is disabled after failing for this long, which is more than a long weekend.
-const DISABLE_AFTER_MS: u64 = 4 * 86_400_000;
+const DISABLE_AFTER_MS: u64 = 4 * DAY_MS;
 /// The maximum delay between two attempts. The first delay is one second, and each later one doubles.
 const MAX_BACKOFF_MS: u64 = 3_600_000;
 /// Maximum number of characters to store from an endpoint's response.

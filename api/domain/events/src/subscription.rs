@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use raft_store_core::{AbortError, EvaluatedTx, Read, SealedValue, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, DAY_MS, EvaluatedTx, Read, SealedValue, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -24,7 +24,7 @@ const MAX_LISTED: usize = 100;
 const MAX_URL: usize = 2_048;
 const MAX_TOKEN: usize = 4_096;
 /// How long a webhook's previous key keeps signing alongside the new one.
-const KEY_OVERLAP_MS: u64 = 86_400_000;
+const KEY_OVERLAP_MS: u64 = DAY_MS;
 /// The prefix of a webhook key (Standard Webhooks).
 const KEY_PREFIX: &str = "whsec_";
 

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use raft_store_core::DAY_MS;
 use serde_json::{Value, json};
 use woad_identity::UserId;
 use woad_identity::authentication::password;
@@ -115,7 +116,7 @@ fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events(
         attempts += 1;
         waited += pause;
     }
-    assert!((100..120).contains(&attempts) && waited >= 4 * 86_400_000, "{attempts} in {waited} ms");
+    assert!((100..120).contains(&attempts) && waited >= 4 * DAY_MS, "{attempts} in {waited} ms");
     assert_eq!(
         (fixture.subscription_view().state, fixture.subscription_view().last_error.unwrap().as_str()),
         ("off", "503: down")

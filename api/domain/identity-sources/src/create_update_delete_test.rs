@@ -1,7 +1,6 @@
 //! Tests for the validation and normalisation of identity source settings.
 
-use std::time::Duration;
-
+use raft_store_core::DAY;
 use serde_json::json;
 use woad_identity::Caller;
 use woad_identity::realms::realm;
@@ -132,7 +131,7 @@ fn secret_is_never_shown_and_its_expiry_raises_a_warning() {
     let source = fixture.source("op");
     let load_warnings = || fixture.memory_store.with_view(|view| list_warnings(view, &source)).unwrap();
     assert_eq!(load_warnings(), []);
-    fixture.advance_time(Duration::from_secs(20 * 86_400));
+    fixture.advance_time(DAY * 20);
     assert!(matches!(load_warnings()[..], [SourceWarning::SecretEnds { .. }]));
 }
 

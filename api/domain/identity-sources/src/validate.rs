@@ -1,6 +1,6 @@
 //! Validates an identity source's settings, individually and in combination.
 
-use raft_store_core::{AbortError, Read};
+use raft_store_core::{AbortError, DAY_SECS, Read};
 use time::Date;
 use time::macros::format_description;
 use url::Url;
@@ -25,7 +25,7 @@ const MAX_LINE_CHARS: usize = 2048;
 /// The maximum number of default groups. It is low because one transaction creates many accounts.
 const MAX_DEFAULT_GROUPS: usize = 10;
 /// The longest duration, in seconds: ten years.
-const MAX_DURATION_SECONDS: u64 = 3650 * 86_400;
+const MAX_DURATION_SECONDS: u64 = 3650 * DAY_SECS;
 
 /// A setting has an invalid value.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -1,6 +1,6 @@
 //! Warnings about an identity source that an administrator must resolve before users are locked out.
 
-use raft_store_core::{AbortError, Read};
+use raft_store_core::{AbortError, DAY_MS, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::users::identity_source::MetadataFeed;
@@ -12,7 +12,7 @@ use crate::validate::{latest_certificate_expiry, parse_end_of_day};
 use crate::{scim_keys, sync_runs};
 
 /// How long before an expiry the warning appears.
-const EXPIRY_WARNING_MS: u64 = 30 * 86_400_000;
+const EXPIRY_WARNING_MS: u64 = 30 * DAY_MS;
 
 /// A condition of an identity source that needs an administrator's attention.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]

@@ -1,6 +1,6 @@
 //! HTTP tests for the acceptable use policy.
 
-use raft_store_core::Timestamp;
+use raft_store_core::{DAY_MS, Timestamp};
 use serde_json::{Value, json};
 
 use crate::testing::TestNode;
@@ -47,7 +47,7 @@ async fn operators_set_the_aup_and_preview_which_users_it_blocks() {
     assert_eq!(node.get(AUP_PATH).await.status, 404, "a preview does not create the AUP");
     let rules = set_aup(&node, new).await;
     assert_eq!((&rules["text"], &rules["reminder_days"]), (&json!("Be kind."), &json!([30, 15, 1])));
-    assert_eq!(rules["sign_by_ms"], rules["since_ms"].as_u64().unwrap() + 14 * 86_400_000);
+    assert_eq!(rules["sign_by_ms"], rules["since_ms"].as_u64().unwrap() + 14 * DAY_MS);
     assert_eq!(node.get(AUP_PATH).await.json(), rules);
 
     let signature_path = |name: &str| format!("/v1/realms/vo/users/name:{name}/rules-signature");

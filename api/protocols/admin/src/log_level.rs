@@ -1,6 +1,7 @@
 //! Handlers that show and change the nodes' log levels at runtime.
 
 use axum::Json;
+use raft_store_core::DAY_SECS;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_admin_api::cluster::SetLogLevelRequest;
@@ -12,7 +13,7 @@ use crate::node_query::NodeQuery;
 
 /// Default duration of a log level change: long enough to reproduce a problem, too short to fill a disk.
 const DEFAULT_SECONDS: u64 = 900;
-const MAX_SECONDS: u64 = 7 * 24 * 3600;
+const MAX_SECONDS: u64 = 7 * DAY_SECS;
 
 /// A node's reply to a log level query.
 #[derive(Deserialize)]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{ClusterLevel, Keyspace, Table as _, TableId, layout};
+use raft_store_core::{ClusterLevel, DAY_MS, Keyspace, Table as _, TableId, layout};
 use woad_identity::clients::cedar_policies;
 use woad_identity::protocols::voms;
 use woad_identity::references::{TargetKind, migrate_step, on_delete};
@@ -182,8 +182,7 @@ async fn check_references(target: &TargetRequests, table: &str) {
     let before = base.rows();
     let id = base.target_id(target).await;
     let binary_id = GroupId::parse(&id).map_or_else(|_| id.clone().into_bytes(), |id| id.0.to_vec());
-    let near_future_ms =
-        base.store.with_view(|view| Ok(view.position().clock.0 + 10 * 86_400_000)).unwrap().to_string();
+    let near_future_ms = base.store.with_view(|view| Ok(view.position().clock.0 + 10 * DAY_MS)).unwrap().to_string();
     for [requests, probe, effect] in parse_cases(table) {
         let node = base.fork(None).await;
         node.run(&requests.replace(" && ", "\n").replace("$ID", &id).replace("$SOON", &near_future_ms)).await;

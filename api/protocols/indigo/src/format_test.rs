@@ -1,8 +1,6 @@
 //! Tests of response formats, and of the errors for invalid requests.
 
-use std::time::Duration;
-
-use raft_store_core::Timestamp;
+use raft_store_core::{DAY, Timestamp};
 use serde_json::{Value, json};
 use woad_identity::users::user;
 use woad_identity::{Caller, UserId};
@@ -133,9 +131,8 @@ async fn an_end_time_is_set_and_cleared() {
 #[tokio::test]
 async fn restored_user_is_not_suspended_again() {
     let fixture = Fixture::new();
-    let day = Duration::from_secs(86_400);
     let is_active_after = |days: u32| {
-        let now = Timestamp(NOW_MS + u64::try_from((day * days).as_millis()).unwrap());
+        let now = Timestamp(NOW_MS + u64::try_from((DAY * days).as_millis()).unwrap());
         fixture.read_as_system(|item| Ok(user::is_active(&item.user(MIRA)?.unwrap().row, now)))
     };
     let account = format!("/iam/account/{MIRA}");
@@ -145,7 +142,7 @@ async fn restored_user_is_not_suspended_again() {
     }
     let end_time = json!({ "endTime": NOW_MS + 1_000 });
     assert_eq!(fixture.send_change("PUT", &format!("{account}/endTime"), end_time).await.0, 200);
-    fixture.advance_time(day);
+    fixture.advance_time(DAY);
     assert!(!is_active_after(1));
     for name in ["lifecycle.timestamp", "lifecycle.status"] {
         let form = [("content-type", "application/x-www-form-urlencoded")];
@@ -155,7 +152,7 @@ async fn restored_user_is_not_suspended_again() {
         assert_eq!(response.status, 204, "{}", response.text);
     }
     assert_eq!(fixture.send_change("PUT", &format!("{account}/endTime"), json!({ "endTime": "" })).await.0, 200);
-    fixture.advance_time(day * 2);
+    fixture.advance_time(DAY * 2);
     assert!(is_active_after(3));
     assert_eq!(fixture.get(&format!("{account}/labels")).await, json!([]));
 }

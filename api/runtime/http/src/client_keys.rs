@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use http::HeaderMap;
 use http::header::CACHE_CONTROL;
 use parking_lot::Mutex;
+use raft_store_core::DAY;
 use woad_identity::clients::client::{FetchedKeys, KeySet, KeySetError};
 use woad_identity::{ClientId, RealmId};
 use woad_outgoing::{FetchError, OutgoingClient, RequestPurpose};
@@ -20,7 +21,7 @@ const DEFAULT_TTL: Duration = Duration::from_secs(300);
 /// Minimum cache time, whatever the response says: a client may request a token every second.
 const MIN_TTL: Duration = Duration::from_secs(60);
 /// Maximum cache time: a key that a client has revoked must eventually be forgotten.
-const MAX_TTL: Duration = Duration::from_secs(86_400);
+const MAX_TTL: Duration = DAY;
 /// Minimum interval between fetches for one client that are triggered because no key matched. Anyone can send
 /// assertions that match no key.
 pub const REFETCH_INTERVAL: Duration = Duration::from_secs(60);

@@ -6,11 +6,11 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use http::HeaderMap;
-use raft_store_core::{AbortError, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, DAY_MS, Read, Table, TableId, Timestamp, Tx};
 use woad_identity::transaction_step::HandlerError;
 
 /// How long a key is retained: longer than any client retries.
-const RETENTION_MS: u64 = 24 * 3600 * 1000;
+const RETENTION_MS: u64 = DAY_MS;
 /// Maximum key length. A UUID has 36 characters.
 const MAX_KEY_LEN: usize = 255;
 const HEADER: &str = "idempotency-key";

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use raft_store_core::DAY_MS;
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::tokens::scope_policy::{self, MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
@@ -29,9 +30,8 @@ fn create_and_join_group(fixture: &Fixture, id: u8, name: &str, parent: Option<G
 #[tokio::test]
 async fn user_sees_own_groups_with_expiry_dates() {
     let fixture = Fixture::new();
-    let day = 24 * 3600 * 1000;
     let top = create_and_join_group(&fixture, 1, "river", None, 0);
-    create_and_join_group(&fixture, 2, "<b>production", Some(top), NOW_MS + 30 * day);
+    create_and_join_group(&fixture, 2, "<b>production", Some(top), NOW_MS + 30 * DAY_MS);
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), top, ALICE, &Caller::system()));
     fixture.run_operation(|tx| user::set_authority(tx, &vo(), ALICE, Authority::Reader, true, &Caller::system()));
     let browser = fixture.signed_in("alice").await;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::DAY;
+use raft_store_core::{DAY, DAY_MS};
 use woad_identity::lifecycle::aup::{self, AupPatch, SignatureRenewal};
 use woad_identity::{Caller, UserId};
 
@@ -90,7 +90,7 @@ async fn member_can_sign_again_before_signature_expires() {
     fixture.advance_time(300 * DAY);
     let browser = fixture.signed_in("alice").await;
     browser.open_and_submit("/iam/aup/sign", &[]).await;
-    assert_eq!(blocked_from_ms(), before + 300 * 86_400_000);
+    assert_eq!(blocked_from_ms(), before + 300 * DAY_MS);
 }
 
 #[tokio::test]

@@ -1,5 +1,6 @@
 //! Tests of group requests: a member requests to join a group, and a manager decides.
 
+use raft_store_core::DAY_MS;
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::users::user::{self, Authority};
 use woad_identity::{Caller, GroupId, UserId};
@@ -118,7 +119,7 @@ async fn administrator_requests_membership_like_any_user() {
 async fn manager_extends_expiring_memberships() {
     let fixture = fixture_with_groups();
     let alice = UserId([1; 16]);
-    let near_future_ms = woad_test_realm::NOW_MS + 20 * 86_400_000;
+    let near_future_ms = woad_test_realm::NOW_MS + 20 * DAY_MS;
     let period = Some(group::MembershipPeriod { ends_ms: near_future_ms, ..group::MembershipPeriod::PERMANENT });
     let provenance = woad_identity::users::user::Provenance::Administrator;
     fixture.run_operation(|tx| group::add_member(tx, &vo(), alice, ATLAS, period, provenance, &Caller::system()));
@@ -145,7 +146,7 @@ async fn manager_extends_expiring_memberships() {
 async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     let fixture = fixture_with_groups();
     let period = Some(group::MembershipPeriod {
-        ends_ms: woad_test_realm::NOW_MS + 86_400_000,
+        ends_ms: woad_test_realm::NOW_MS + DAY_MS,
         ..group::MembershipPeriod::PERMANENT
     });
     let provenance = woad_identity::users::user::Provenance::Administrator;

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use raft_store_core::DAY;
 use woad_identity::lifecycle::registration::RequestStatus;
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::users::user::{self, Authority};
@@ -96,7 +97,7 @@ async fn opening_emailed_link_changes_nothing_and_another_browser_can_confirm_a_
     for _ in 0..3 {
         assert!(other.get(&path).await.contains_text("Is this you?"));
     }
-    fixture.advance_time(Duration::from_secs(86_400));
+    fixture.advance_time(DAY);
     assert_eq!(other.post(&path, &[]).await.status, 403, "only the page's own button confirms");
     assert_eq!(count_requests(&fixture, RequestStatus::New), 1);
     let page = other.get(&path).await;

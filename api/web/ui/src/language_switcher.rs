@@ -6,6 +6,7 @@ use std::time::Duration;
 use axum::response::Response;
 use http::header::SET_COOKIE;
 use http::{Method, Uri};
+use raft_store_core::DAY_SECS;
 use url::form_urlencoded::Serializer;
 use woad_http::cookie;
 use woad_http::page::PageCall;
@@ -16,7 +17,7 @@ use crate::{locale, page};
 /// The query parameter that a language link adds to the URL.
 const LANGUAGE_PARAMETER: &str = "lang";
 /// How long the chosen language is remembered.
-const COOKIE_LIFETIME: Duration = Duration::from_secs(365 * 24 * 3600);
+const COOKIE_LIFETIME: Duration = Duration::from_secs(365 * DAY_SECS);
 
 /// A language link in the footer.
 #[derive(Clone, Debug, PartialEq, Eq)]

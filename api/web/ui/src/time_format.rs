@@ -2,6 +2,7 @@
 //! time zone.
 
 use fluent_bundle::FluentArgs;
+use raft_store_core::DAY_SECS;
 use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
 
@@ -46,12 +47,11 @@ fn format_timestamp(lang: Lang, key: &str, ms: u64) -> FormattedTime {
 pub fn format_duration(lang: Lang, seconds: u64) -> String {
     const MINUTE: u64 = 60;
     const HOUR: u64 = 60 * MINUTE;
-    const DAY: u64 = 24 * HOUR;
     let (key, unit) = match seconds {
         0..=90 => ("duration-seconds", 1),
         91..=5400 => ("duration-minutes", MINUTE),
         5401..=129_600 => ("duration-hours", HOUR),
-        _ => ("duration-days", DAY),
+        _ => ("duration-days", DAY_SECS),
     };
     lang.with(key, "count", seconds.div_ceil(unit))
 }

@@ -2,14 +2,16 @@
 
 use std::time::Duration;
 
+use raft_store_core::DAY_SECS;
+
 /// Formats a duration in the largest unit of which it is a whole number, such as `90 s`, `1 min` or `180 days`.
 pub(super) fn format_duration(duration: Duration) -> String {
     if duration.subsec_nanos() != 0 {
         return format!("{} s", duration.as_secs_f64());
     }
     match duration.as_secs() {
-        86_400 => "1 day".to_owned(),
-        seconds => format_in_largest_unit(seconds, &[(86_400, "days"), (3600, "h"), (60, "min")], "s"),
+        DAY_SECS => "1 day".to_owned(),
+        seconds => format_in_largest_unit(seconds, &[(DAY_SECS, "days"), (3600, "h"), (60, "min")], "s"),
     }
 }
 

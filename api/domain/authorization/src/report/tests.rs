@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use proptest::prelude::*;
+use raft_store_core::DAY;
 use woad_identity::events::stats;
 use woad_identity::realms::realm;
 use woad_identity::tokens::scope_policy::{self, PolicyFields, PolicyRule};
@@ -115,7 +116,7 @@ fn reports_sum_tokens_and_list_unused_and_weak_objects() {
     }
     assert_eq!(cells(&fixture.report("tokens", &[]), &["client_id", "tokens"]), ["batch 1", "wiki 5"]);
     assert!(fixture.report("unused-accounts", &[]).rows.is_empty());
-    fixture.advance_time(Duration::from_secs(731 * 86_400));
+    fixture.advance_time(DAY * 731);
     fixture.sign_in_user("mira");
     assert_eq!(cells(&fixture.report("unused-accounts", &[]), &["user_name"]), ["ada", "ben", "helen", "olaf"]);
     assert_eq!(cells(&fixture.report("unused-clients", &[]), &["client_id"]), ["batch", "wiki"]);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Read, Tx};
+use raft_store_core::{DAY_MS, Read, Tx};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::json;
@@ -24,7 +24,7 @@ const MAX_ROLES_PER_GROUP: usize = 100;
 /// Maximum number of applications in which one user has roles. A change to the user reads the roles of each.
 const MAX_APPLICATIONS: usize = 200;
 /// How long a proposal stays open.
-const PROPOSAL_LIFETIME_MS: u64 = 7 * 86_400_000;
+const PROPOSAL_LIFETIME_MS: u64 = 7 * DAY_MS;
 
 /// The outcome of granting a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use raft_store_core::DAY;
 use woad_identity::authentication::password_reset_link::{self, LinkKind};
 use woad_identity::authentication::{factor, password};
 use woad_identity::opaque_token::OpaqueToken;
@@ -165,7 +166,7 @@ fn role_that_needs_approval_always_requires_two_administrators() {
     assert_rejected(fixture.run(|tx| delete(tx, &vo(), &owner, &ada)), "needs-approval");
 
     propose(User(BEN)).unwrap();
-    fixture.advance_time(Duration::from_secs(8 * 86_400));
+    fixture.advance_time(DAY * 8);
     assert_rejected(approve_as(BEN, &root()), "no-such-proposal");
 }
 

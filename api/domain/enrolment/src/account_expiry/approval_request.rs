@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::Caller;
 use woad_identity::access::{self, Permission};
@@ -15,7 +15,7 @@ use crate::email::{EmailKind, EmailRecipient};
 use crate::message_id::derive_randomness;
 
 /// The interval between emails while no decision has been made. A metric reports the state in between.
-const REMINDER_INTERVAL: Duration = Duration::from_secs(7 * 86_400);
+const REMINDER_INTERVAL: Duration = Duration::from_secs(7 * DAY_SECS);
 
 /// Emails the administrators that a run awaits their approval, unless they received such an email within the last week.
 /// `users` and `clients` are the run's counts. If no email can be queued, `woadctl lifecycle show` still reports the

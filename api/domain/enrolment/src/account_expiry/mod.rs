@@ -32,7 +32,7 @@ mod tests;
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{AbortError, DAY_MS, DAY_SECS, Read as _, StoredRecord, Tx, TxDecision, View};
 use woad_identity::access::{self, Permission};
 use woad_identity::clients::client::MAX_PAGE;
 use woad_identity::events::outbox::OutboxError;
@@ -48,11 +48,11 @@ pub use stages::LifecycleAction;
 use stages::LifecycleState;
 
 /// How long before the end time the user is notified.
-pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * 86_400);
+pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * DAY_SECS);
 /// The grace period in days for unused accounts and clients, if the realm's `end_grace_days` is zero.
 pub const IDLE_GRACE_DAYS: u32 = 14;
 /// Actions that fall due within this time count as one run, because a mass expiry takes several passes of the job.
-const RUN_WINDOW_MS: u64 = 86_400_000;
+const RUN_WINDOW_MS: u64 = DAY_MS;
 
 /// A lifecycle action that is due.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::DAY;
 use raft_store_core::Read as _;
+use raft_store_core::{DAY, DAY_MS};
 use woad_identity::events::outbox::{self, MessageKind, MessageState};
 use woad_identity::lifecycle::aup::{self, AupPatch};
 use woad_identity::realms::realm;
@@ -165,7 +165,6 @@ fn batch_is_processed_only_once() {
 fn notices_reflect_a_shorter_validity_and_a_touched_aup() {
     let user_signed_at = |signed| user::User { aup_signed_ms: signed, created_ms: 5, ..user::User::default() };
     let row = aup::AupDocument::default();
-    let day = 86_400_000;
     let due_notice = |terms: aup::AupTerms, signed, from, to| {
         AupNotice::find_due(
             &aup::AcceptableUsePolicy { document: row.clone(), terms },
@@ -174,23 +173,30 @@ fn notices_reflect_a_shorter_validity_and_a_touched_aup() {
             to,
         )
     };
-    let touched = aup::AupTerms { effective_at_ms: day, grace_until_ms: day, invalid_before_ms: 0, validity_days: 0 };
-    assert_eq!(due_notice(touched, 10, day - 1, day + 9), Some(AupNotice::SignatureRequired { deadline_ms: None }));
-    assert_eq!(due_notice(touched, 10, day + 9, 9 * day), None);
-    assert_eq!(due_notice(touched, day, day - 1, 9 * day), None, "the signature does not expire");
-    let new = aup::AupTerms { grace_until_ms: 15 * day, ..touched };
-    assert_eq!(due_notice(new, 10, day - 1, day), Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) }));
+    let touched =
+        aup::AupTerms { effective_at_ms: DAY_MS, grace_until_ms: DAY_MS, invalid_before_ms: 0, validity_days: 0 };
     assert_eq!(
-        due_notice(new, 10, 13 * day, 14 * day),
-        Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) })
+        due_notice(touched, 10, DAY_MS - 1, DAY_MS + 9),
+        Some(AupNotice::SignatureRequired { deadline_ms: None })
+    );
+    assert_eq!(due_notice(touched, 10, DAY_MS + 9, 9 * DAY_MS), None);
+    assert_eq!(due_notice(touched, DAY_MS, DAY_MS - 1, 9 * DAY_MS), None, "the signature does not expire");
+    let new = aup::AupTerms { grace_until_ms: 15 * DAY_MS, ..touched };
+    assert_eq!(
+        due_notice(new, 10, DAY_MS - 1, DAY_MS),
+        Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * DAY_MS) })
+    );
+    assert_eq!(
+        due_notice(new, 10, 13 * DAY_MS, 14 * DAY_MS),
+        Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * DAY_MS) })
     );
     let expiring_terms = aup::AupTerms { validity_days: 10, ..touched };
     assert_eq!(
-        due_notice(expiring_terms, 2 * day, 10 * day, 11 * day),
-        Some(AupNotice::SignatureExpiry { expires_at_ms: Some(12 * day) })
+        due_notice(expiring_terms, 2 * DAY_MS, 10 * DAY_MS, 11 * DAY_MS),
+        Some(AupNotice::SignatureExpiry { expires_at_ms: Some(12 * DAY_MS) })
     );
     assert_eq!(
-        due_notice(expiring_terms, 2 * day, 11 * day, 12 * day),
+        due_notice(expiring_terms, 2 * DAY_MS, 11 * DAY_MS, 12 * DAY_MS),
         Some(AupNotice::SignatureExpiry { expires_at_ms: None })
     );
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read, Revision};
+use raft_store_core::{AbortError, DAY, Read, Revision};
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::lifecycle::email_cursor;
 use woad_identity::restore::incarnation_of;
@@ -12,7 +12,7 @@ use woad_identity::{RealmId, UserId};
 use super::cursor_name;
 
 /// The lifetime of the link.
-pub const LINK_LIFETIME: Duration = Duration::from_secs(86_400);
+pub const LINK_LIFETIME: Duration = DAY;
 
 /// A requested change of email address that has not been confirmed yet.
 #[derive(Clone, Debug, PartialEq, Eq)]

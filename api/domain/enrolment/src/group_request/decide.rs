@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission, WriteAccess};
 use woad_identity::lifecycle::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
@@ -21,7 +21,7 @@ use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, is_email_enabl
 /// The maximum length of a rejection reason, in characters.
 const MAX_REASON: usize = 1_000;
 /// How long a request stays listed after the decision.
-const RETENTION: Duration = Duration::from_secs(365 * 86_400);
+const RETENTION: Duration = Duration::from_secs(365 * DAY_SECS);
 
 /// An approver's decision on a group membership request.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 use woad_identity::RequestId;
 use woad_identity::events::outbox;
@@ -19,7 +19,7 @@ use crate::message_id::derive_randomness;
 use crate::recipients::approver_recipients;
 
 /// How long a request is pending before its approvers are reminded, and the interval between reminders.
-pub const REMINDER_AGE: Duration = Duration::from_secs(3 * 86_400);
+pub const REMINDER_AGE: Duration = Duration::from_secs(3 * DAY_SECS);
 /// The minimum interval between two reminders. It is less than a day because job runs are not exactly one day apart.
 const MIN_INTERVAL: Duration = Duration::from_secs(20 * 3_600);
 /// The maximum number of requests that one batch processes, and of users that it reminds. Each email takes about ten of

@@ -1,6 +1,6 @@
 //! Tests for group membership requests, from creation to decision.
 
-use raft_store_core::{DAY, PermissionDenial, StoreError, StoredRecord};
+use raft_store_core::{DAY, DAY_MS, PermissionDenial, StoreError, StoredRecord};
 use woad_identity::access::Caller;
 use woad_identity::events::outbox::{self, MessageContent, MessageKind, MessageState};
 use woad_identity::lifecycle::group_request::{GroupRequest, GroupRequestState, GroupRequests, list_pending};
@@ -156,7 +156,7 @@ fn approved_membership_can_have_an_expiry() {
         fixture.decide(MAX, id, &expired_approval).unwrap(),
         Err(DecideGroupRequestError::Membership(group::MembershipError::EmptyPeriod))
     );
-    let ends_ms = woad_test_realm::NOW_MS + 86_400_000;
+    let ends_ms = woad_test_realm::NOW_MS + DAY_MS;
     fixture.decide(MAX, id, &GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }).unwrap().unwrap();
     assert_eq!(fixture.read_as_system(|seen| seen.membership(MIRA, CMS)).unwrap().row.ends_ms, ends_ms);
 }

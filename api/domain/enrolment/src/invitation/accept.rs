@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Read as _, StoredRecord, Timestamp, Tx, TxDecision};
+use raft_store_core::{DAY_SECS, Read as _, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::RecordKey as _;
 use woad_identity::TxResult;
@@ -20,7 +20,7 @@ use super::notifications::request_approval;
 use super::{InvitationNotFoundError, not_found};
 
 /// How long an approver has to decide once approval is requested.
-const APPROVAL_WINDOW: Duration = Duration::from_secs(30 * 86_400);
+const APPROVAL_WINDOW: Duration = Duration::from_secs(30 * DAY_SECS);
 
 /// Returns the deadline for an approval that is requested now.
 pub(super) fn approval_deadline(now: Timestamp) -> Timestamp {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx, View};
 use serde_json::json;
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::invitation::{Invitation, Invitations};
@@ -15,7 +15,7 @@ use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, LinkRandomness
 use crate::group_request::{display_name, list_responsible_users};
 
 /// The lifetime of the link: long enough to cover holidays and a mail server outage of several days.
-pub const LINK_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
+pub const LINK_LIFETIME: Duration = Duration::from_secs(7 * DAY_SECS);
 
 /// Emails an invitation with a new link and writes its record. Any earlier link is revoked.
 pub(super) fn send_invitation(
@@ -34,7 +34,7 @@ pub(super) fn send_invitation(
             "inviter": inviter_name(tx, &realm.key, &row)?,
             "groups": load_group_names(tx, &realm.key, &row.groups()?)?,
             "link": email::absolute_url(&realm.row, &format!("/invitation/{}", randomness.token.reveal())),
-            "days": LINK_LIFETIME.as_secs() / 86_400,
+            "days": LINK_LIFETIME.as_secs() / DAY_SECS,
         }),
         topic: &format!("invitation {id}"),
         valid_until: Some(expires_at),

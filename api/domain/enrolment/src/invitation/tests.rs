@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{PermissionDenial, StoreError, StoredRecord};
+use raft_store_core::{DAY_SECS, PermissionDenial, StoreError, StoredRecord};
 use woad_identity::access::Caller;
 use woad_identity::events::outbox::{self, MessageKind, MessageState};
 use woad_identity::lifecycle::invitation::Invitations;
@@ -156,13 +156,13 @@ fn invitation_is_valid_for_seven_days_and_opening_it_changes_nothing() {
         assert!(fixture.open_invitation_link(&link).is_some());
     }
     assert_eq!(fixture.revision(), revision);
-    fixture.advance_time(Duration::from_secs(7 * 86_400 - 1));
+    fixture.advance_time(Duration::from_secs(7 * DAY_SECS - 1));
     let realm = fixture.realm_row();
     let caller = fixture.session_caller(MAX);
     let resend_randomness = fixture.link_randomness();
     fixture.run_operation(|tx| resend(tx, &realm, stored.id(), &resend_randomness, &caller));
     assert!(fixture.open_invitation_link(&link).is_none(), "the earlier link is no longer valid");
-    fixture.advance_time(Duration::from_secs(7 * 86_400 - 1));
+    fixture.advance_time(Duration::from_secs(7 * DAY_SECS - 1));
     assert!(fixture.open_invitation_link(&resend_randomness).is_some());
     fixture.advance_time(Duration::from_secs(1));
     assert!(fixture.open_invitation_link(&resend_randomness).is_none());

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx, TxDecision, View};
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::unchecked::{group as groups, user};
 use woad_identity::users::group::{self, MembershipError, MembershipPeriod};
@@ -12,7 +12,7 @@ use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey as 
 use super::PAGE_SIZE;
 
 /// How far ahead expiring memberships are listed.
-const LOOKAHEAD: Duration = Duration::from_secs(60 * 86_400);
+const LOOKAHEAD: Duration = Duration::from_secs(60 * DAY_SECS);
 /// The maximum number of subgroup memberships that are extended along with a membership. It is limited by the size of a
 /// transaction.
 const MAX_SUBGROUP_MEMBERSHIPS: usize = 100;

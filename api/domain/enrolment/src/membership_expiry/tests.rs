@@ -1,7 +1,7 @@
 //! Tests for who is notified of expiring memberships, and how often.
 
-use raft_store_core::DAY;
 use raft_store_core::Read as _;
+use raft_store_core::{DAY, DAY_MS};
 use woad_identity::Caller;
 use woad_identity::events::outbox::{MessageKind, MessageState};
 use woad_identity::restore::apply_held_end_time;
@@ -42,7 +42,7 @@ fn email_summaries(fixture: &Fixture) -> Vec<String> {
 
 fn join(fixture: &Fixture, user: UserId, group: GroupId, days: u32) {
     let now = fixture.memory_store.with_view(|view| Ok(view.now())).unwrap();
-    let ends_ms = now.0 + u64::from(days) * 86_400_000;
+    let ends_ms = now.0 + u64::from(days) * DAY_MS;
     fixture.join(user, group, Some(MembershipPeriod { ends_ms, ..MembershipPeriod::PERMANENT }));
 }
 
@@ -97,7 +97,7 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     let expiring = list_cms(&max).unwrap().unwrap();
     assert_eq!((expiring.group_name.as_str(), expiring.count, expiring.members[0].1.key.1), ("cms", 1, PAT));
 
-    let days_from_now = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
+    let days_from_now = |days: u64| woad_test_realm::NOW_MS + days * DAY_MS;
     let extend = |user, group, ends_ms, caller: &Caller| {
         fixture.memory_store.run(|tx| extend(tx, &vo(), user, group, ends_ms, caller)).unwrap()
     };
@@ -114,7 +114,7 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
 #[test]
 fn extending_a_membership_leaves_the_date_of_a_subgroup_held() {
     let fixture = Fixture::new();
-    let days_from_now = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
+    let days_from_now = |days: u64| woad_test_realm::NOW_MS + days * DAY_MS;
     join(&fixture, PAT, CMS, 30);
     join(&fixture, PAT, PROD, 30);
     let key = (vo(), PAT, PROD);

@@ -11,7 +11,7 @@ mod notifications;
 mod tests;
 
 use raft_store_core::audit::StoredEvent;
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, Tx, TxDecision, View};
 use woad_identity::RealmId;
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::email_cursor;
@@ -27,7 +27,7 @@ const CURSOR_NAME: &str = "notices";
 /// The number of events that are read at a time.
 const BATCH_SIZE: usize = 250;
 /// Events older than a day are not reported: a user who was locked out has noticed by then.
-const MAX_EVENT_AGE_MS: u64 = 86_400_000;
+const MAX_EVENT_AGE_MS: u64 = DAY_MS;
 
 /// The next unit of notification work for a realm.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use raft_store_core::DAY;
 use woad_identity::Caller;
 use woad_identity::authentication::password;
 use woad_identity::events::outbox::{self, MessageKind, MessageState};
@@ -107,7 +108,7 @@ fn a_notice_that_comes_days_late_is_not_sent() {
     set_email_language(&fixture, "en");
     run_job(&fixture);
     set_active(&fixture, false);
-    fixture.advance_time(Duration::from_secs(2 * 86_400));
+    fixture.advance_time(DAY * 2);
     assert!(run_job(&fixture).is_empty());
     set_active(&fixture, true);
     assert_eq!(run_job(&fixture), ["account-restored"]);

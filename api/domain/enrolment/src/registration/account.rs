@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
+use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx};
 use woad_identity::lifecycle::aup;
 use woad_identity::lifecycle::registration::RegistrationRequest;
 use woad_identity::realms::realm::Realms;
@@ -97,7 +97,7 @@ pub(super) fn create_account(
     }
     let days = u64::from(realm.row.membership_days);
     if days != 0 {
-        let end_time = add_duration(tx.now(), Duration::from_secs(days * 86_400)).0;
+        let end_time = add_duration(tx.now(), Duration::from_secs(days * DAY_SECS)).0;
         let _ = user::set_end_time(tx, &realm.key, id, Some(end_time), &actor)?;
     }
     aup::sign_at_registration(tx, realm, id, row.created_ms)?;

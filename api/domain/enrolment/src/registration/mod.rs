@@ -49,12 +49,12 @@ pub use submit::submit;
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx};
+use raft_store_core::{AbortError, DAY_SECS, Read, StoredRecord, Timestamp, Tx};
 use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
 use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, fail};
 
 /// How long a request stays listed after the decision. For that long, its link shows the applicant the result.
-pub const RETENTION: Duration = Duration::from_secs(30 * 86_400);
+pub const RETENTION: Duration = Duration::from_secs(30 * DAY_SECS);
 
 /// The registration request does not exist, or no longer exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

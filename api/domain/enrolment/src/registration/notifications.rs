@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
+use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx};
 use serde_json::json;
 use woad_identity::authentication::password_reset_link::{self, LinkKind};
 use woad_identity::events::outbox::OutboxError;
@@ -19,7 +19,7 @@ use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, abso
 /// The lifetime of a link that confirms a request or sets the first password: long enough to cover holidays and a mail
 /// server outage of several days.
 pub const LINK_LIFETIME: Duration = LinkKind::NewAccount.max_lifetime();
-const LINK_LIFETIME_DAYS: u64 = LINK_LIFETIME.as_secs() / 86_400;
+const LINK_LIFETIME_DAYS: u64 = LINK_LIFETIME.as_secs() / DAY_SECS;
 
 fn applicant_recipient(row: &RegistrationRequest) -> EmailRecipient {
     EmailRecipient { email: row.email.clone(), name: row.full_name(), language: row.language.clone() }

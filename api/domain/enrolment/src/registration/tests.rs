@@ -1,6 +1,6 @@
 //! Tests for registration, from the request to the account.
 
-use raft_store_core::{DAY, PermissionDenial, StoreError};
+use raft_store_core::{DAY, DAY_MS, PermissionDenial, StoreError};
 use woad_identity::access::Caller;
 use woad_identity::events::outbox::{self, DeliveryOutcome, SenderProcess};
 use woad_identity::lifecycle::erasure::{self, ErasureScan, ScanOutcome, StepOutcome};
@@ -351,7 +351,7 @@ fn new_members_get_the_default_groups_and_an_end_time() {
     let groups = fixture.read_as_system(|item| item.user_groups(approved.row.account().unwrap()));
     let names: Vec<_> = groups.iter().map(|group| group.full_name.as_str()).collect();
     assert_eq!(names, ["cms", "cms/prod", "free"]);
-    assert_eq!(fixture.user_named("lena").unwrap().end_time_ms, approved.row.changed_ms + 30 * 86_400_000);
+    assert_eq!(fixture.user_named("lena").unwrap().end_time_ms, approved.row.changed_ms + 30 * DAY_MS);
 }
 
 #[test]

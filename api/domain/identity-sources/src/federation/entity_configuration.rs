@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, DAY_SECS, Read, StoredRecord};
 use serde_json::{Value, json};
 use url::form_urlencoded;
 use woad_identity::protocols::openid_federation::{EntityKey, REGISTRATION_PATH, trust_mark_type};
@@ -17,7 +17,7 @@ use crate::oidc_upstream::redirect_uri;
 use crate::source::SourceConfig;
 
 /// The lifetime of the realm's entity configuration, in seconds.
-const LIFETIME_SECONDS: u64 = 86_400;
+const LIFETIME_SECONDS: u64 = DAY_SECS;
 
 /// Returns whether the provider authenticates Woad through an OpenID Federation.
 #[must_use]

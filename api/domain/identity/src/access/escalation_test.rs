@@ -1,5 +1,7 @@
 //! Tests of privilege escalation through combinations of individually harmless features.
 
+use raft_store_core::DAY_MS;
+
 use super::roles_test::{
     ADA, BEN, CLEO, MANAGED_GROUP, MANAGED_SUBGROUP, MAX, OTHER_GROUP, PIA, STAFF, TestAction, grant, join_action,
     move_group_action, setup, update_user_action,
@@ -16,7 +18,7 @@ use crate::users::group::{self, GroupPatch, MembershipPeriod};
 use crate::users::user::{self, Authority, Provenance, UserPatch};
 use crate::users::user::{Label, PostalAddress, Users};
 
-const TOMORROW: u64 = START.0 + 86_400_000;
+const TOMORROW: u64 = START.0 + DAY_MS;
 
 /// Whether the action succeeds in this user's session. Nothing is committed.
 fn succeeds(fixture: &TokenFixture, user: UserId, action: &TestAction<'_>) -> bool {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, StoreError, TxDecision};
+use raft_store_core::{AbortError, DAY_MS, StoreError, TxDecision};
 
 use super::tests::{client_token_caller, session_caller, user_token_caller};
 use super::*;
@@ -73,7 +73,7 @@ pub(super) fn setup() -> TokenFixture {
         grant(&fixture, role, holder, None);
     }
     fixture.join(9, 7);
-    let tomorrow = MembershipPeriod { starts_ms: START.0 + 86_400_000, ends_ms: 0 };
+    let tomorrow = MembershipPeriod { starts_ms: START.0 + DAY_MS, ends_ms: 0 };
     let provenance = Provenance::Administrator;
     fixture.transact(|tx| group::add_member(tx, &vo(), NOVA, STAFF, Some(tomorrow), provenance, &root())).unwrap();
     fixture.add_client("sync", "scim:write", ClientPatch::default());

@@ -135,6 +135,8 @@ fn build_redirect(
 
 #[cfg(test)]
 mod tests {
+    use raft_store_core::DAY_SECS;
+
     use super::*;
     use crate::clients::client::ClientPatch;
     use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, query_parameter};
@@ -170,7 +172,7 @@ mod tests {
     fn id_token_hint_identifies_the_user_even_after_it_expires() {
         let flow = setup();
         let (hint, access) = issue_tokens(&flow);
-        flow.fixture.advance_seconds(86_400);
+        flow.fixture.advance_seconds(DAY_SECS);
         let params = LogoutParams {
             id_token_hint: Some(&hint),
             post_logout_redirect_uri: Some(BYE),

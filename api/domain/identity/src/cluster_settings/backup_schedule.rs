@@ -2,6 +2,7 @@
 
 use bech32::Bech32;
 use bech32::primitives::decode::CheckedHrpstring;
+use raft_store_core::DAY_SECS;
 
 use super::backup_target;
 use super::record::BackupSchedule;
@@ -9,7 +10,6 @@ use crate::realms::realm::SettingError;
 
 const MINUTE: u64 = 60;
 const HOUR: u64 = 60 * MINUTE;
-const DAY: u64 = 24 * HOUR;
 const MIB: u64 = 1024 * 1024;
 /// The length in bytes of the X25519 key in an `age1…` string.
 const RECIPIENT_BYTES: usize = 32;
@@ -18,12 +18,12 @@ impl BackupSchedule {
     /// The shortest backup interval, ten seconds: short enough to test a schedule.
     pub const MIN_EVERY_SECONDS: u64 = 10;
     /// The longest backup interval, 31 days: a restore applies the whole log since the last backup.
-    pub const MAX_EVERY_SECONDS: u64 = 31 * DAY;
+    pub const MAX_EVERY_SECONDS: u64 = 31 * DAY_SECS;
     /// The maximum number of backups kept. Each backup lists the target, including all backups stored there.
     pub const MAX_KEEP: u64 = 10_000;
     /// The longest retention, ten years: longer than any regulation requires. Backups that must be kept permanently are
     /// copied elsewhere.
-    pub const MAX_KEEP_FOR_SECONDS: u64 = 3_650 * DAY;
+    pub const MAX_KEEP_FOR_SECONDS: u64 = 3_650 * DAY_SECS;
     /// The longest log shipping interval, one hour: log that was not shipped is lost with the machines.
     pub const MAX_SHIP_LOG_SECONDS: u64 = HOUR;
     /// The smallest log cap. The log must have room for its largest entry.
@@ -31,7 +31,7 @@ impl BackupSchedule {
     /// The largest log cap, 1 TiB: more log than a restore could apply in a day.
     pub const MAX_LOG_CAP_BYTES: u64 = MIB * MIB;
     /// The longest drill interval, 366 days: auditors require at least one drill a year.
-    pub const MAX_DRILL_EVERY_SECONDS: u64 = 366 * DAY;
+    pub const MAX_DRILL_EVERY_SECONDS: u64 = 366 * DAY_SECS;
     /// The maximum number of recipients. Each one enlarges the header of every object that is written.
     pub const MAX_RECIPIENTS: usize = 16;
 
@@ -107,7 +107,7 @@ fn format_with_unit(value: u64, units: &[(u64, &str)]) -> String {
 }
 
 fn format_duration(seconds: u64) -> String {
-    format_with_unit(seconds, &[(DAY, "days"), (HOUR, "hours"), (MINUTE, "minutes"), (1, "seconds")])
+    format_with_unit(seconds, &[(DAY_SECS, "days"), (HOUR, "hours"), (MINUTE, "minutes"), (1, "seconds")])
 }
 
 fn format_size(bytes: u64) -> String {

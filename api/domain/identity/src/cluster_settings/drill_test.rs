@@ -1,10 +1,11 @@
+use raft_store_core::DAY_MS;
+
 use super::tests::SettingsFixture;
 use super::*;
 use crate::access::Caller;
 use crate::testing::START;
 
 const HOUR: u64 = 3_600 * 1000;
-const DAY: u64 = 24 * HOUR;
 const JOB: Caller = Caller::job("restore_drill");
 
 fn is_due(fixture: &SettingsFixture) -> bool {
@@ -27,7 +28,9 @@ fn drill_is_due_after_its_interval_and_sooner_after_a_failure() {
     fixture.edit(|backup| backup.drill_every_seconds = Some(86_400)).unwrap();
     assert!(is_due(&fixture));
     // Each case gives the time of the drill, its failure, and the delay until the next drill.
-    for (finish_offset_ms, failure, pause) in [(HOUR, "", DAY), (2 * DAY, "damaged", HOUR), (3 * DAY, "", DAY)] {
+    for (finish_offset_ms, failure, pause) in
+        [(HOUR, "", DAY_MS), (2 * DAY_MS, "damaged", HOUR), (3 * DAY_MS, "", DAY_MS)]
+    {
         finish_drill(&fixture, finish_offset_ms, failure);
         for (elapsed_ms, expected) in [(pause - 1, false), (pause, true)] {
             fixture.0.set_now(START.plus_ms(finish_offset_ms + elapsed_ms));
@@ -35,12 +38,12 @@ fn drill_is_due_after_its_interval_and_sooner_after_a_failure() {
         }
     }
     // An ordinary settings change keeps the drill result, but a new target needs its own drill.
-    finish_drill(&fixture, 5 * DAY, "");
+    finish_drill(&fixture, 5 * DAY_MS, "");
     fixture.edit(|backup| backup.keep = 8).unwrap();
     assert!(!is_due(&fixture));
     fixture.edit(|backup| "/srv/other".clone_into(&mut backup.to)).unwrap();
     assert!(is_due(&fixture) && drill_status(&fixture).succeeded_ms.is_none());
-    finish_drill(&fixture, 5 * DAY, "");
+    finish_drill(&fixture, 5 * DAY_MS, "");
     assert!(is_due(&fixture), "the last drill was of the previous target");
 }
 
@@ -58,9 +61,9 @@ fn status_reports_failed_and_overdue_drills() {
     assert_eq!((&event["what"], &event["object"]), (&"backup.drill".into(), &"b1".into()));
     assert_eq!(event["actor"], serde_json::json!({ "kind": "system", "job": "restore_drill" }));
     finish_drill(&fixture, 3 * HOUR, "");
-    fixture.0.set_now(START.plus_ms(3 * HOUR + 2 * DAY));
+    fixture.0.set_now(START.plus_ms(3 * HOUR + 2 * DAY_MS));
     assert!(drill_status(&fixture).failure.is_empty());
-    fixture.0.set_now(START.plus_ms(3 * HOUR + 2 * DAY + 1));
+    fixture.0.set_now(START.plus_ms(3 * HOUR + 2 * DAY_MS + 1));
     assert!(drill_status(&fixture).failure.contains("twice the configured interval"));
     fixture.edit(|backup| backup.drill_every_seconds = None).unwrap();
     assert!(drill_status(&fixture).failure.is_empty() && !is_due(&fixture));

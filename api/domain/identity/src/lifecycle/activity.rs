@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use parking_lot::Mutex;
-use raft_store_core::{AbortError, Read, Table, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, DAY_MS, Read, Table, Timestamp, Tx, TxDecision, View};
 
 use crate::clients::client::{self, registration};
 use crate::ids::RealmId;
@@ -18,7 +18,7 @@ use crate::users::user;
 /// The maximum number of users and clients tracked between two writes. Any others are recorded at their next use.
 const MAX_TRACKED: usize = 100_000;
 /// The minimum time between two writes for the same user or client.
-const WRITE_INTERVAL_MS: u64 = 24 * 3600 * 1000;
+const WRITE_INTERVAL_MS: u64 = DAY_MS;
 
 /// An active user or client, with its realm.
 pub type ActiveSubject = (RealmId, LifecycleSubject);

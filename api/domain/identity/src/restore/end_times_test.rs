@@ -1,6 +1,6 @@
 //! Tests that end times from before a restore take effect only when an operator applies them.
 
-use raft_store_core::{Read, TxDecision};
+use raft_store_core::{DAY_MS, DAY_SECS, Read, TxDecision};
 
 use super::testing::{begin_restore, fork_restore_point};
 use super::*;
@@ -17,11 +17,10 @@ const ANNA: UserId = UserId([1; 16]);
 const ATLAS: GroupId = GroupId([7; 16]);
 const MUONS: GroupId = GroupId([8; 16]);
 const TRIGGER: GroupId = GroupId([9; 16]);
-const DAY: u64 = 24 * 3_600;
 const ACCOUNT: GroupId = ROOT;
 
 fn day_ms(days: u64) -> u64 {
-    crate::testing::START.0 + days * DAY * 1000
+    crate::testing::START.0 + days * DAY_MS
 }
 
 fn set_account_end(fixture: &TestRealm, end: Option<u64>) {
@@ -53,7 +52,7 @@ fn held_dates(fixture: &TestRealm) -> Vec<(GroupId, u64)> {
 /// Restores the state `restore_point` after `days` days, and holds its end times.
 fn restore_and_hold(restore_point: &TestRealm, days: u64) -> TestRealm {
     let new = begin_restore(restore_point, 1);
-    new.advance_seconds(days * DAY);
+    new.advance_seconds(days * DAY_SECS);
     let hold_dates =
         |step: Vec<FutureEndTime>| new.store.run(|tx| hold_end_times(tx, &step).map(TxDecision::Commit)).unwrap();
     let moved = restore_point.store.with_view(|past| {
@@ -89,7 +88,7 @@ fn end_time_extended_after_the_restore_point_does_not_take_effect() {
     // The end time passes either before or after the restore.
     for days in [20, 5] {
         let new = restore_and_hold(&restore_point, days);
-        new.advance_seconds(20 * DAY);
+        new.advance_seconds(20 * DAY_SECS);
         assert_eq!(has_access(&new), (true, true));
         assert_eq!(held_dates(&new), [(ACCOUNT, day_ms(10)), (ATLAS, day_ms(10))]);
     }
@@ -106,14 +105,14 @@ fn operator_applies_or_drops_a_held_date() {
     let early_restore = restore_and_hold(&restore_point, 1);
     assert_eq!((apply(&early_restore, ACCOUNT), apply(&early_restore, ATLAS)), (Ok(true), Ok(true)));
     assert_eq!(has_access(&early_restore), (true, true));
-    early_restore.advance_seconds(10 * DAY);
+    early_restore.advance_seconds(10 * DAY_SECS);
     assert_eq!(has_access(&early_restore), (false, false));
 
     let dropped = restore_and_hold(&restore_point, 20);
     for group in [ACCOUNT, ATLAS] {
         dropped.transact(|tx| drop_held_end_time(tx, &(vo(), ANNA, group), &root())).unwrap();
     }
-    dropped.advance_seconds(100 * DAY);
+    dropped.advance_seconds(100 * DAY_SECS);
     assert_eq!((has_access(&dropped), held_dates(&dropped)), ((true, true), vec![]));
 }
 
@@ -144,7 +143,7 @@ fn end_time_set_after_the_restore_is_kept() {
     set_account_end(&new, Some(day_ms(50)));
     join_atlas(&new, day_ms(50));
     assert_eq!((apply(&new, ACCOUNT), apply(&new, ATLAS)), (Ok(false), Ok(false)));
-    new.advance_seconds(20 * DAY);
+    new.advance_seconds(20 * DAY_SECS);
     assert_eq!((has_access(&new), held_dates(&new)), ((true, true), vec![]));
 }
 

@@ -1,6 +1,6 @@
 //! Tests that accounts, roles and memberships that were shortened after the restore point stay shortened.
 
-use raft_store_core::{AuditChain, TxDecision};
+use raft_store_core::{AuditChain, DAY_MS, TxDecision};
 
 use super::testing::{
     begin_restore, count_by_kind, find_revocations, fork_restore_point, load_user, repeat_all, set_account_end, setup,
@@ -17,8 +17,7 @@ use crate::users::user::Provenance;
 
 #[test]
 fn only_an_earlier_account_end_time_is_repeated() {
-    const DAY: u64 = 24 * 3_600_000;
-    let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY;
+    let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY_MS;
     for (at_restore_point, later_end_days, expected) in [
         (Some(30), &[Some(10)][..], Some(10)),
         (Some(30), &[Some(40)], Some(30)),
@@ -55,7 +54,7 @@ enum RoleTerm {
 #[test]
 fn shortened_role_stays_shortened() {
     use RoleTerm::{Permanent, Until};
-    let day_to_ms = |days: u64| crate::testing::START.0 + days * 24 * 3_600_000;
+    let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY_MS;
     let anna = RoleHolder::User(ANNA);
     let set_role_term = |fixture: &TestRealm, term: RoleTerm| {
         let ends_ms = if let Until(days) = term { Some(day_to_ms(days)) } else { None };
@@ -201,8 +200,7 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
 /// An earlier end time applies even if the one from the restore point is held for an operator.
 #[test]
 fn repeated_end_time_applies_whether_dates_are_held_before_or_after() {
-    const DAY: u64 = 24 * 3_600;
-    let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY * 1000;
+    let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY_MS;
     let last = setup();
     create_user(&last, ANNA, "anna", None);
     set_account_end(&last, ANNA, Some(day_to_ms(30)), &root());

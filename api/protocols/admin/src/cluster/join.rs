@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use axum::Json;
-use raft_store_core::NodeId;
 use raft_store_core::cluster::JoinOptions;
+use raft_store_core::{DAY_SECS, NodeId};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::cluster::{CreateJoinTokenRequest, JoinClusterRequest};
@@ -21,7 +21,7 @@ const DEFAULT_TOKEN_SECONDS: u64 = 3600;
 /// Minimum lifetime of a join token: a node needs a few seconds to start and request to join.
 const MIN_TOKEN_SECONDS: u64 = 10;
 /// Maximum lifetime of a join token: anyone who holds the token can read the entire replicated state.
-const MAX_TOKEN_SECONDS: u64 = 7 * 24 * 3600;
+const MAX_TOKEN_SECONDS: u64 = 7 * DAY_SECS;
 
 /// The ID of this node and of the cluster that it has joined.
 #[derive(Serialize, JsonSchema)]

@@ -1,6 +1,6 @@
 //! The admin API's view of a VO, including the configuration lines that clients and sites need.
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::voms::VoSettings;
@@ -9,7 +9,7 @@ use woad_identity::access::ReadAccess;
 use woad_identity::protocols::voms::{self, SignerSlot, Vos};
 
 /// How long before a certificate expires the operator is warned, in milliseconds.
-const EXPIRY_WARNING_MS: u64 = 30 * 24 * 3600 * 1000;
+const EXPIRY_WARNING_MS: u64 = 30 * DAY_MS;
 
 /// A VO's signing certificate.
 #[derive(Serialize, JsonSchema)]
@@ -96,7 +96,7 @@ impl VoView {
                 match names.not_after_ms.checked_sub(now) {
                     None | Some(0) => warnings.push("the signer's certificate has expired: renew it".to_owned()),
                     Some(remaining_ms) if remaining_ms < EXPIRY_WARNING_MS => {
-                        let days = remaining_ms / (24 * 3600 * 1000);
+                        let days = remaining_ms / DAY_MS;
                         warnings.push(format!("the signer's certificate expires in {days} days: renew it"));
                     }
                     Some(_) => {}

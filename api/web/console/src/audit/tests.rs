@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::time::Duration;
 
+use raft_store_core::DAY;
 use woad_identity::events::audit::EventName;
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::users::user::{self, Provenance};
@@ -22,7 +22,7 @@ fn fixture_with_events() -> ConsoleFixture {
     fixture.run_operation(|tx| {
         group::add_member(tx, &vo(), MIRA, ATLAS, None, Provenance::Administrator, &Caller::system())
     });
-    fixture.advance_time(Duration::from_secs(24 * 3600));
+    fixture.advance_time(DAY);
     let session = fixture.sign_in_user("ada");
     let hash = session.hash();
     fixture.run_operation(|tx| {

@@ -1,7 +1,7 @@
 //! The dashboard's pending tasks, each a line with one button. A task is shown only to users who can act on it.
 
 use fluent_bundle::FluentArgs;
-use raft_store_core::{AbortError, Read as _, View};
+use raft_store_core::{AbortError, DAY_MS, Read as _, View};
 use woad_enrolment::PendingCounts;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
@@ -22,7 +22,7 @@ use crate::users::filter;
 /// The maximum number of expiring accounts that are checked for recent use.
 const MAX_ACTIVITY_LOOKUPS: usize = 500;
 /// An account counts as in use if its user signed in within this time.
-const RECENT_LOGIN_MS: u64 = 7 * 86_400_000;
+const RECENT_LOGIN_MS: u64 = 7 * DAY_MS;
 
 /// A pending task on the dashboard.
 pub(super) struct AdminTask {

@@ -2,7 +2,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prometheus::Registry;
-use raft_store_core::{DAY_MS, Read as _, Timestamp};
+use raft_store_core::{DAY, DAY_MS, Read as _, Timestamp};
 use woad_enrolment::{account_expiry, group_request};
 use woad_http::{ClusterHealthProvider, ClusterHealthSummary, Metrics, Services};
 use woad_identity::authentication::session::{self, Amr, SessionParams};
@@ -59,7 +59,7 @@ fn add_pending_tasks(fixture: &ConsoleFixture) {
 async fn each_role_sees_what_it_can_act_on() {
     let fixture = ConsoleFixture::new();
     add_pending_tasks(&fixture);
-    fixture.advance_time(Duration::from_secs(3 * 86_400));
+    fixture.advance_time(DAY * 3);
     fixture.create_user("cleo", CLEO);
     for (role, user) in [(Role::UserAdministrator, MIRA), (Role::ClientAdministrator, CLEO)] {
         fixture.run_operation(|tx| admin_role::grant_permanently(tx, &vo(), role, user, &Caller::system()));

@@ -9,7 +9,7 @@ use std::io;
 use axum::body::Body;
 use axum::response::Response;
 use futures::{StreamExt as _, stream};
-use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, View};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::users::{PageCursor, UserListQuery};
 use woad_identity::listing::{ListField, RealmLists, ResourceId};
@@ -30,7 +30,7 @@ const MAX_SCANNED: usize = 5_000;
 /// The number of memberships read per batch.
 const BATCH_SIZE: usize = 500;
 /// How far ahead an expiry counts as soon: 60 days, as on the expiry page.
-const SOON_MS: u64 = 60 * 86_400_000;
+const SOON_MS: u64 = 60 * DAY_MS;
 
 /// A filter and position in a group's member list.
 #[derive(Clone, Copy, Debug)]

@@ -1,4 +1,5 @@
 use http::header::LOCATION;
+use raft_store_core::DAY_MS;
 use woad_identity::listing::ListCache;
 use woad_identity::restore::apply_held_end_time;
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
@@ -65,7 +66,7 @@ async fn removed_member_keeps_account_and_undo_restores_expiry() {
     create_group(&fixture, id(1), "atlas", None);
     create_group(&fixture, id(2), "pulsars", Some(id(1)));
     join_group(&fixture, MIRA, id(1), END_OF_JANUARY_MS);
-    join_group(&fixture, MIRA, id(2), END_OF_JANUARY_MS - 86_400_000);
+    join_group(&fixture, MIRA, id(2), END_OF_JANUARY_MS - DAY_MS);
     join_group(&fixture, BEN, id(1), 0);
     let before = membership_expiries(&fixture, MIRA);
     let browser = fixture.browser("ada");
@@ -272,7 +273,7 @@ async fn expiry_changes_for_selected_members() {
     let (to, page) =
         follow_redirect(&browser, &browser.submit_form_to(&atlas, &page, &atlas, &both_members_form).await).await;
     assert!(page.contains_text("Mira has a new last day in atlas."), "{}", page.text);
-    let february = END_OF_JANUARY_MS + 28 * 86_400_000;
+    let february = END_OF_JANUARY_MS + 28 * DAY_MS;
     assert_eq!(
         (membership_expiries(&fixture, MIRA)[0].1, membership_expiries(&fixture, BEN)[0].1),
         (february, february)

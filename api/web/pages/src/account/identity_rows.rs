@@ -1,13 +1,13 @@
 //! A user's additional identities: linked accounts at other providers, certificates and SSH keys.
 
-use raft_store_core::Timestamp;
+use raft_store_core::{DAY_SECS, Timestamp};
 use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User};
 
 use crate::i18n::Lang;
 use crate::time_format::{self, FormattedTime};
 
 /// How long before a certificate expires its owner is warned, in seconds.
-const EXPIRY_WARNING_SECONDS: u64 = 30 * 24 * 3600;
+const EXPIRY_WARNING_SECONDS: u64 = 30 * DAY_SECS;
 
 /// One identity, as the account page shows it.
 pub(super) struct IdentityRow {

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError, Timestamp};
+use raft_store_core::{DAY_MS, Freshness, StoreError, Timestamp};
 use tokio::time::Instant;
 use woad_events::scim::{ProvisioningOutcome, ReconcileCursor};
 use woad_events::{DeliveryAttempt, DeliveryTarget, PublishedEvent};
@@ -17,7 +17,7 @@ use crate::jobs::subscriptions::send::TURN_DURATION;
 /// The interval between passes, which detect memberships and roles that start or expire by time.
 const PASS_INTERVAL: Duration = Duration::from_secs(300);
 /// The interval between full passes, which resend every user and so repair changes made at the target.
-const FULL_PASS_INTERVAL_MS: u64 = 86_400_000;
+const FULL_PASS_INTERVAL_MS: u64 = DAY_MS;
 
 /// The state of the passes over all users for one SCIM target. A new leader has no such state, so it starts with a
 /// pass.

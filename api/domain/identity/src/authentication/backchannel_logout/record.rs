@@ -1,6 +1,6 @@
 //! The clients to notify when a user's sessions end.
 
-use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, DAY_MS, Index, IndexId, Read, Table, TableId, Timestamp, Tx};
 use woad_saml::NameId;
 
 use crate::ids::{ClientId, RealmId, UserId};
@@ -8,7 +8,7 @@ use crate::tables;
 
 /// How long after a sign-in its client is notified of a logout, in ms. This is longer than clients keep users signed in
 /// without contacting Woad again.
-const RETENTION_MS: u64 = 14 * 86_400_000;
+const RETENTION_MS: u64 = 14 * DAY_MS;
 /// Maximum number of entries per user; a new entry evicts the oldest. The record is read whenever the user's access is
 /// revoked.
 const MAX_ENTRIES: usize = 200;

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::ClusterLevel;
+use raft_store_core::{ClusterLevel, DAY_SECS};
 use serde_json::{Value, json};
 
 use super::*;
@@ -85,7 +85,7 @@ fn sign_in_in_same_browser(flow: &FlowFixture, user_id: crate::UserId) {
 fn signing_out_everywhere_sends_one_message_per_session_including_timed_out_ones() {
     let flow = setup();
     let idle = sign_in_for_sid(&flow);
-    flow.fixture.advance_seconds(86_400);
+    flow.fixture.advance_seconds(DAY_SECS);
     flow.sign_in(ANNA);
     let live = sign_in_for_sid(&flow);
     assert_eq!(sign_in_for_sid(&flow), live);

@@ -1,6 +1,6 @@
 //! Tests that TOTP codes and recovery codes are accepted only once, and that guessing is limited.
 
-use raft_store_core::{AbortError, Tx, TxDecision};
+use raft_store_core::{AbortError, DAY_SECS, Tx, TxDecision};
 
 use super::testing::{current_code, enrol_app, test_recovery_codes};
 use super::*;
@@ -85,7 +85,7 @@ fn wrong_codes_are_throttled_and_a_hundred_block_the_app_until_another_factor_is
         fixture.advance_seconds(MAX_DELAY_MS / 1000);
         assert_eq!(enter_code(&fixture, "000000"), Err(VerifyFactorError::WrongCode));
     }
-    fixture.advance_seconds(30 * 86_400);
+    fixture.advance_seconds(30 * DAY_SECS);
     assert_eq!(enter_code(&fixture, &current_code(&fixture, &app)), Err(VerifyFactorError::AppBlocked));
     assert_eq!(enter_code(&fixture, &test_recovery_codes().reveal()[0]), Ok(()));
     assert_eq!(enter_code(&fixture, &current_code(&fixture, &app)), Ok(()));

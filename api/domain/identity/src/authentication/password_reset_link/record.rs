@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Table, TableId, Timestamp};
+use raft_store_core::{AbortError, DAY_SECS, Table, TableId, Timestamp};
 
 use super::create::MAX_LIFETIME;
 use crate::ids::{RealmId, UserId};
@@ -41,7 +41,7 @@ impl LinkKind {
     pub const fn max_lifetime(self) -> Duration {
         match self {
             Self::FirstAdministrator | Self::SetPassword | Self::ForgottenPassword => MAX_LIFETIME,
-            Self::NewAccount => Duration::from_secs(7 * 86_400),
+            Self::NewAccount => Duration::from_secs(7 * DAY_SECS),
         }
     }
 

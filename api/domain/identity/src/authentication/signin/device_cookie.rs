@@ -4,13 +4,13 @@
 use std::fmt;
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read};
+use raft_store_core::{AbortError, DAY_SECS, Read};
 
 use crate::authentication::continuation::{self, ContinuationKind};
 use crate::ids::{RealmId, UserId};
 
 /// How long a browser is recognised after its last sign-in.
-pub const DEVICE_COOKIE_LIFETIME: Duration = Duration::from_secs(180 * 24 * 3600);
+pub const DEVICE_COOKIE_LIFETIME: Duration = Duration::from_secs(180 * DAY_SECS);
 
 /// A browser's ID.
 pub(super) type DeviceId = [u8; 16];

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use raft_store_core::{
-    AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId,
-    Timestamp, UniqueIndex,
+    AbortError, ClusterLevel, DAY_SECS, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table,
+    TableId, Timestamp, UniqueIndex,
 };
 
 use super::queue::MessagesByQueue;
@@ -12,9 +12,9 @@ use crate::ids::MessageId;
 use crate::tables;
 
 /// Period during which delivery is retried, so that no email is lost if the SMTP server is down over a long weekend.
-pub const RETRY_PERIOD: Duration = Duration::from_secs(4 * 86_400);
+pub const RETRY_PERIOD: Duration = Duration::from_secs(4 * DAY_SECS);
 /// Period for which a message is still listed after it reaches a final state.
-pub const RETENTION: Duration = Duration::from_secs(7 * 86_400);
+pub const RETENTION: Duration = Duration::from_secs(7 * DAY_SECS);
 
 /// Declares an enumeration whose values are stored as numbers, and named in APIs.
 macro_rules! stored {

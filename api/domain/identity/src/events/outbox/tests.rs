@@ -2,7 +2,7 @@
 
 use prost::Message as _;
 use raft_store_core::apply::ApplyPosition;
-use raft_store_core::{Batch, ClusterLevel, Kv as _, PermissionDenial, StoreError, Timestamp};
+use raft_store_core::{Batch, ClusterLevel, DAY_SECS, Kv as _, PermissionDenial, StoreError, Timestamp};
 
 use super::*;
 use crate::access::Caller;
@@ -125,7 +125,7 @@ fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
         [webhook],
         "the sender has been silent for longer than an attempt may take"
     );
-    fixture.advance_seconds(400 * 86_400);
+    fixture.advance_seconds(400 * DAY_SECS);
     assert_eq!(
         state_and_content(&fixture, &email),
         (MessageState::InDoubt, Some(self::email_to("ann@example.org"))),

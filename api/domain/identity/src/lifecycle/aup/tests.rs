@@ -2,7 +2,7 @@
 
 use prost::Message as _;
 use raft_store_core::apply::ApplyPosition;
-use raft_store_core::{Batch, ClusterLevel, DAY_MS, Kv as _, Timestamp};
+use raft_store_core::{Batch, ClusterLevel, DAY_MS, DAY_SECS, Kv as _, Timestamp};
 
 use super::*;
 use crate::access::Caller;
@@ -19,7 +19,6 @@ use crate::testing::{START, TestRealm, root, vo};
 use crate::users::user::{Provenance, UserPatch};
 use crate::users::{access_blocker, user};
 
-const DAY: u64 = 24 * 3600;
 const URL: &str = "https://vo.example.org/rules";
 
 fn patch(renewal: SignatureRenewal) -> AupPatch {
@@ -55,7 +54,7 @@ fn new_aup_blocks_no_running_job_before_its_deadline() {
     let in_two_days = START.0 + 2 * DAY_MS;
     set_aup(fixture, &patch(SignatureRenewal::Deadline(in_two_days))).unwrap();
     token = flow.refresh("web", &token).unwrap();
-    fixture.advance_seconds(3 * DAY);
+    fixture.advance_seconds(3 * DAY_SECS);
     let error = flow.refresh("web", &token).unwrap_err();
     assert_eq!(error.to_string(), "User anna needs to sign AUP for this organization in order to proceed.");
     sign_as(fixture, ANNA).unwrap();
@@ -64,9 +63,9 @@ fn new_aup_blocks_no_running_job_before_its_deadline() {
     // The next version, with a user who cannot sign.
     fixture.advance_seconds(1);
     set_aup(fixture, &AupPatch { text: Some("Be kind.".into()), ..AupPatch::default() }).unwrap();
-    fixture.advance_seconds(13 * DAY);
+    fixture.advance_seconds(13 * DAY_SECS);
     token = flow.refresh("web", &token).unwrap();
-    fixture.advance_seconds(2 * DAY);
+    fixture.advance_seconds(2 * DAY_SECS);
     assert!(flow.refresh("web", &token).is_err());
     let robot = UserPatch { service_account: Some(true), ..UserPatch::default() };
     let realm = fixture.realm();
@@ -90,7 +89,7 @@ fn immediate_renewal_blocks_all_users_until_they_sign() {
     // A new version's grace period applies only to users who were not already blocked.
     set_aup(fixture, &AupPatch { text: Some("Be kind.".into()), ..AupPatch::default() }).unwrap();
     assert!(!is_blocked(fixture, ANNA) && is_blocked(fixture, BEN));
-    fixture.advance_seconds(15 * DAY);
+    fixture.advance_seconds(15 * DAY_SECS);
     assert!(is_blocked(fixture, ANNA));
     fixture.transact(|tx| remove(tx, &vo(), &root())).unwrap();
     assert!(!is_blocked(fixture, ANNA) && !is_blocked(fixture, BEN));
@@ -107,11 +106,11 @@ fn signatures_expire_and_can_be_renewed_early() {
     sign_as(fixture, ANNA).unwrap();
     let blocked_from = |fixture: &TestRealm| aup.terms.blocked_from_ms(&load_user(fixture, ANNA)).unwrap();
     assert_eq!(blocked_from(fixture), START.0 + 365 * DAY_MS);
-    fixture.advance_seconds(364 * DAY);
+    fixture.advance_seconds(364 * DAY_SECS);
     assert!(!is_blocked(fixture, ANNA));
     sign_as(fixture, ANNA).unwrap();
     assert_eq!(blocked_from(fixture), START.0 + 729 * DAY_MS);
-    fixture.advance_seconds(2 * DAY);
+    fixture.advance_seconds(2 * DAY_SECS);
     assert!(!is_blocked(fixture, ANNA));
 
     // Shortening the validity also grants two weeks of grace, and lengthening it does not unblock users who already had
@@ -120,7 +119,7 @@ fn signatures_expire_and_can_be_renewed_early() {
     let terms = set_aup(fixture, &weekly).unwrap();
     assert_eq!((terms.terms.effective_at_ms, terms.document.reminder_days.len()), (aup.terms.effective_at_ms, 0));
     assert!(!is_blocked(fixture, ANNA) && is_blocked(fixture, BEN));
-    fixture.advance_seconds(14 * DAY);
+    fixture.advance_seconds(14 * DAY_SECS);
     assert!(is_blocked(fixture, ANNA));
 }
 
@@ -128,7 +127,7 @@ fn signatures_expire_and_can_be_renewed_early() {
 fn typo_is_fixed_without_new_signatures() {
     let fixture = TestRealm::new();
     let first = set_aup(&fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
-    fixture.advance_seconds(DAY);
+    fixture.advance_seconds(DAY_SECS);
     let corrected = AupPatch { text: Some("Be kind".into()), renewal: SignatureRenewal::Keep, ..AupPatch::default() };
     let second = set_aup(&fixture, &corrected).unwrap();
     assert_eq!(
@@ -228,7 +227,7 @@ fn new_user_has_signed_the_version_they_registered_with() {
     assert_eq!(register(ANNA, START.0), None, "there was no AUP to sign");
     fixture.advance_seconds(60);
     set_aup(fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
-    fixture.advance_seconds(15 * DAY);
+    fixture.advance_seconds(15 * DAY_SECS);
     let now = START.0 + 60_000 + 15 * DAY_MS;
     assert_eq!((register(ANNA, now - 5), is_blocked(fixture, ANNA)), (Some(now - 5), false));
     assert_eq!(

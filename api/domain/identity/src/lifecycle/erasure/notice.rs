@@ -1,6 +1,6 @@
 //! Keeps an erased user's ID, encrypted, until event subscriptions have been told to delete the user.
 
-use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, DAY_MS, Read, Table, TableId, Timestamp, Tx};
 
 use crate::events::subscription::SubscriptionsOfRealm;
 use crate::ids::{RealmId, UserId};
@@ -8,7 +8,7 @@ use crate::tables;
 use crate::tokens::token::pairwise;
 
 /// A failing subscription is switched off after four days. This leaves ten more to repair it.
-const LIFETIME_MS: u64 = 14 * 86_400_000;
+const LIFETIME_MS: u64 = 14 * DAY_MS;
 /// The pairwise sector under which the ID is encrypted. No client can have it.
 const SECTOR: &str = "\0erasure notice";
 

@@ -1,7 +1,7 @@
 //! Tests of the data that remains after a user is erased.
 
 use prost::Message as _;
-use raft_store_core::{AuditChain, Read as _, Table as _, Timestamp};
+use raft_store_core::{AuditChain, DAY_MS, Read as _, Table as _, Timestamp};
 use serde_json::{Value, json};
 
 use super::*;
@@ -354,7 +354,7 @@ fn redacted_copies_are_removed_with_their_events() {
     fixture.store.run(|tx| audit::set_retention(tx, &chain, Some(1), &root())).unwrap();
     let key = audit::generate_key(&[7; 8]).unwrap();
     fixture.store.run(|tx| audit::store_key(tx, &key)).unwrap();
-    fixture.store.set_now(Timestamp(crate::testing::START.0 + 3 * 86_400_000));
+    fixture.store.set_now(Timestamp(crate::testing::START.0 + 3 * DAY_MS));
     while let Some(task) = fixture.store.with_view(|view| audit::next_task(view, &chain)).unwrap() {
         let jws = fixture.store.with_view(|view| audit::sign_head(view, &task)).unwrap().unwrap().unwrap();
         fixture.store.run(|tx| audit::apply_task(tx, &task, &jws)).unwrap();

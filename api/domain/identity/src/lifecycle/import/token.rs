@@ -1,6 +1,6 @@
 //! Imports a refresh token from another server. It becomes the current token of an ordinary refresh family.
 
-use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Tx, TxDecision};
 
 use super::NotImportedError;
 use crate::access::{self, Caller, Permission};
@@ -16,7 +16,7 @@ use crate::users::user::{self, UserNotBefore, UserStatus};
 use crate::{TxResult, fail};
 
 /// Maximum lifetime of an imported token: 400 days, the longest that the WLCG profile allows.
-const MAX_LIFETIME_MS: u64 = 400 * 86_400_000;
+const MAX_LIFETIME_MS: u64 = 400 * DAY_MS;
 
 /// A refresh token exported from another server.
 #[derive(Clone, Debug)]

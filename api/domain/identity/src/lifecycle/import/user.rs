@@ -1,7 +1,7 @@
 //! Imports a user from another server. Everything that blocks the account is written in the same transaction as its
 //! password.
 
-use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Tx, TxDecision};
 
 use super::LedgerEntry;
 use crate::access::{self, Caller, Permission};
@@ -65,7 +65,7 @@ pub fn create_user(
         new.fields.active = Some(false);
     }
     // Otherwise the realm's grace period would restart for a user who left long ago.
-    let grace_ms = u64::from(realm.row.end_grace_days) * 86_400_000;
+    let grace_ms = u64::from(realm.row.end_grace_days) * DAY_MS;
     let is_past_grace = imported.end_time_ms != 0 && imported.end_time_ms.saturating_add(grace_ms) <= tx.now().0;
     let is_exempt = imported.fields.labels.as_deref().is_some_and(expiry::is_exempt);
     if grace_ms != 0 && is_past_grace && !is_exempt && !imported.is_suspended() {

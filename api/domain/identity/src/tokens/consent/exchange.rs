@@ -1,7 +1,7 @@
 //! Records the services that exchanged a user's token for a refresh token of their own (RFC 8693). There may be
 //! hundreds of such refresh tokens, and they are not listed per user. Instead, each service is recorded once.
 
-use raft_store_core::{AbortError, Read, Tx};
+use raft_store_core::{AbortError, DAY_MS, Read, Tx};
 
 use super::record::{Consent, Consents, ExchangeRecord};
 use super::remember::merge_scopes;
@@ -13,7 +13,7 @@ use crate::users::access_blocker::AccessMethod;
 
 /// How long the record outlives the service's latest refresh token, in ms. A service may get a refresh token every
 /// second, but its record is rewritten only once a day.
-const EXPIRY_MARGIN_MS: u64 = 24 * 3600 * 1000;
+const EXPIRY_MARGIN_MS: u64 = DAY_MS;
 
 impl ExchangeRecord {
     /// Builds a grant that is invalidated by the same events as the service's own grants.

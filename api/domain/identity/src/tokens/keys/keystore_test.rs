@@ -1,5 +1,6 @@
 //! Tests for importing another server's keystore.
 
+use raft_store_core::DAY_SECS;
 use serde_json::{Value, json};
 
 use super::*;
@@ -39,7 +40,7 @@ fn imported_key_becomes_the_active_key() {
     let again = fixture.transact(|tx| import(tx, &vo(), &keys, None, &root()));
     assert_eq!(again, Err(AddKeyError::AlreadyExists(Kid::parse("old").unwrap())));
     // The imported key signs for as long as a generated one, and a key that only verifies is retired on schedule.
-    fixture.advance_seconds(40 * 24 * 3600);
+    fixture.advance_seconds(40 * DAY_SECS);
     fixture.store.run(|tx| apply_due_rotation(tx, &vo(), &[], &root())).unwrap();
     assert_eq!(published_kids(&fixture), ["ec1", "rsa1"]);
     assert!(!fixture.state_contains(&keys[0].private_key));

@@ -10,7 +10,7 @@ use axum::response::{IntoResponse as _, Response};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::{HeaderValue, StatusCode};
-use raft_store_core::{Freshness, View};
+use raft_store_core::{DAY_SECS, Freshness, View};
 use serde_json::{Value, json};
 use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::page::{PageCall, PageErrorKind};
@@ -30,7 +30,7 @@ use crate::{language_switcher, page};
 /// The maximum number of IdPs on the page.
 const MAX_RESULTS: usize = 20;
 /// How long a browser remembers its user's IdP.
-const COOKIE_LIFETIME: Duration = Duration::from_secs(365 * 86_400);
+const COOKIE_LIFETIME: Duration = Duration::from_secs(365 * DAY_SECS);
 
 struct IdpOption {
     href: String,

@@ -1,6 +1,6 @@
 //! Tests of the expiry of registered clients.
 
-use raft_store_core::TxDecision;
+use raft_store_core::{DAY_SECS, TxDecision};
 
 use super::tests::{
     ANNA, BEN, TestClient, anonymous_caller, register_client, session_caller, setup_with_registrants, web_metadata,
@@ -11,8 +11,6 @@ use crate::ids::{RealmId, UserId};
 use crate::realms::realm::ClientRegistrationPolicy;
 use crate::testing::{TestRealm, root, vo};
 use crate::users::user::{self, PurgeProgress};
-
-const DAY: u64 = 24 * 3600;
 
 impl TestRealm {
     fn client_exists(&self, client: &TestClient) -> bool {
@@ -47,7 +45,7 @@ fn an_unused_client_expires_after_a_day_and_a_used_one_is_kept() {
     let clients: Vec<TestClient> =
         (0..50).map(|_| register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap()).collect();
     assert!(fixture.record_client_use(&clients[7]));
-    fixture.advance_seconds(DAY - 1);
+    fixture.advance_seconds(DAY_SECS - 1);
     assert_eq!(fixture.expire_clients(), 0);
     fixture.advance_seconds(1);
     assert_eq!(fixture.expire_clients(), 49);
@@ -67,11 +65,11 @@ fn a_used_client_expires_after_its_last_refresh_token() {
     let client = register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
     assert!(fixture.record_client_use(&client));
     assert!(!fixture.record_client_use(&client), "use is recorded at most once a day");
-    fixture.advance_seconds(20 * DAY);
+    fixture.advance_seconds(20 * DAY_SECS);
     assert!(fixture.record_client_use(&client));
-    fixture.advance_seconds(31 * DAY);
+    fixture.advance_seconds(31 * DAY_SECS);
     assert_eq!(fixture.expire_clients(), 0);
-    fixture.advance_seconds(DAY);
+    fixture.advance_seconds(DAY_SECS);
     assert_eq!(fixture.expire_clients(), 1);
 }
 
@@ -82,11 +80,11 @@ fn a_client_registered_by_a_user_is_kept_once_used() {
     let used = register_client(&fixture, &web_metadata(), &anna).unwrap();
     let unused = register_client(&fixture, &web_metadata(), &anna).unwrap();
     assert!(fixture.record_client_use(&used));
-    fixture.advance_seconds(30 * DAY);
+    fixture.advance_seconds(30 * DAY_SECS);
     assert_eq!(fixture.expire_clients(), 0);
-    fixture.advance_seconds(DAY);
+    fixture.advance_seconds(DAY_SECS);
     assert_eq!((fixture.expire_clients(), fixture.client_exists(&unused)), (1, false));
-    fixture.advance_seconds(1000 * DAY);
+    fixture.advance_seconds(1000 * DAY_SECS);
     assert_eq!((fixture.expire_clients(), fixture.client_exists(&used)), (0, true));
 }
 
@@ -106,7 +104,7 @@ fn clients_of_a_deleted_user_expire_when_unused() {
     while fixture.store.run(|tx| user::purge_step(tx, &vo(), ANNA)).unwrap() == PurgeProgress::More {}
     let owned_clients = |user: UserId| fixture.store.with_view(|view| list_owned_clients(view, &vo(), user)).unwrap();
     assert_eq!((owned_clients(ANNA).len(), owned_clients(BEN)), (0, vec![clients[3].id.clone()]));
-    fixture.advance_seconds(31 * DAY);
+    fixture.advance_seconds(31 * DAY_SECS);
     assert_eq!(fixture.expire_clients(), 59);
 }
 
@@ -139,10 +137,10 @@ fn a_client_with_an_owner_is_kept_and_one_without_expires() {
         "adding the same owner again records no event"
     );
     assert!(fixture.record_client_use(&client));
-    fixture.advance_seconds(400 * DAY);
+    fixture.advance_seconds(400 * DAY_SECS);
     assert_eq!(fixture.expire_clients(), 0);
     assert_eq!(remove(ANNA), Ok(()));
-    fixture.advance_seconds(400 * DAY);
+    fixture.advance_seconds(400 * DAY_SECS);
     assert_eq!((fixture.expire_clients(), remove(BEN), remove(BEN)), (0, Ok(()), Ok(())));
     fixture.advance_seconds(IDLE_LIFETIME_MS / 1000);
     assert_eq!(fixture.expire_clients(), 1);
