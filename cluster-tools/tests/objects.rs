@@ -211,7 +211,7 @@ fn list_prints_only_that_part_of_a_user_or_source() {
         ("user label", "labels", "hr status ok"),
         ("user certificate", "certificates", "CN=a CN=b laptop"),
         ("user ssh-key", "ssh_keys", "abc desk"),
-        ("user link-identity", "linked", "oidc https://idp 42"),
+        ("user linked-account", "linked", "oidc https://idp 42"),
         ("source key", "keys", "1a2b - - -"),
     ] {
         let node = FakeNode::with_responses(&[(200, OBJECT)]);

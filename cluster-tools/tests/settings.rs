@@ -41,8 +41,10 @@ fn settings_response(version: u64, keep: Option<u64>) -> Value {
 #[test]
 fn several_values_are_one_change() {
     let node = FakeNode::with_response(200, &settings_response(1, Some(7)).to_string());
-    let printed =
-        stdout_of(&run(&node, &["set", "backup.to=s3://bucket/woad", "backup.every=24h", "backup.keep_for=30 days"]));
+    let printed = stdout_of(&run(
+        &node,
+        &["update", "backup.to=s3://bucket/woad", "backup.every=24h", "backup.keep_for=30 days"],
+    ));
     assert_eq!(node.requests(), ["PATCH /v1/cluster/settings"]);
     let sent: Value = serde_json::from_str(&node.bodies()[0]).unwrap();
     let backup = json!({ "to": "s3://bucket/woad", "every_seconds": 86_400, "keep_for_seconds": 2_592_000 });
@@ -61,7 +63,7 @@ fn several_values_are_one_change() {
 
 #[test]
 fn change_without_response_has_unknown_outcome() {
-    let (code, text) = exit_code_and_stderr(&run(&FakeNode::without_response(), &["set", "backup.keep=7"]));
+    let (code, text) = exit_code_and_stderr(&run(&FakeNode::without_response(), &["update", "backup.keep=7"]));
     assert!(code == 4 && text.contains("outcome of the request is unknown"), "{text}");
 }
 
@@ -117,8 +119,8 @@ fn empty_settings_show_how_to_set_the_first_one() {
     let empty =
         json!({ "version": 0, "changed_ms": null, "changed_by": "", "settings": { "backup": null }, "revision": 0 });
     let node = FakeNode::with_response(200, &empty.to_string());
-    assert!(stdout_of(&run(&node, &["show"])).contains("woadctl settings set backup.to="));
-    assert!(stdout_of(&run(&node, &["unset", "backup.keep"])).contains("woadctl settings set backup.to="));
+    assert!(stdout_of(&run(&node, &["show"])).contains("woadctl settings update backup.to="));
+    assert!(stdout_of(&run(&node, &["unset", "backup.keep"])).contains("woadctl settings update backup.to="));
     assert_eq!(node.requests().len(), 2, "unsetting an absent setting sends no update");
     assert_eq!(serde_json::from_str::<Value>(&stdout_of(&run(&node, &["show", "-o", "json"]))).unwrap(), empty);
 }

@@ -146,7 +146,7 @@ fn request_bodies_match_the_options() {
         ),
         ("user certificate remove vo alice --subject CN=a --issuer CN=b", json!({"subject": "CN=a", "issuer": "CN=b"})),
         (
-            "user link-identity add vo alice --kind oidc --issuer https://idp --subject 1",
+            "user linked-account add vo alice --kind oidc --issuer https://idp --subject 1",
             json!({"kind": "oidc", "issuer": "https://idp", "subject": "1"}),
         ),
         ("group update vo a --leaf b --no-labels", json!({"leaf": "b", "labels": []})),

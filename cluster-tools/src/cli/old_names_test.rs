@@ -66,6 +66,11 @@ const ALIASES: &[(&str, &str)] = &[
     ("key rotate vo --alg RS256 --at-once", "key rotate vo --alg RS256 --immediately"),
     ("token create join --reader", "token create join --read-replica"),
     ("upgrade run --patience 1m", "upgrade run --timeout 1m"),
+    ("settings set backup.keep=3", "settings update backup.keep=3"),
+    (
+        "user link-identity add vo alice --kind oidc --issuer https://a.example --subject 1",
+        "user linked-account add vo alice --kind oidc --issuer https://a.example --subject 1",
+    ),
     ("application list vo", "client list vo"),
 ];
 

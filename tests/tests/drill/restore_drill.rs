@@ -22,7 +22,7 @@ async fn drill_verifies_two_backups_and_the_log_and_leaves_no_files() -> Result<
     fixture.create_backup().await?;
     let target = fixture.backup_dir.display().to_string();
     let to = format!("backup.to={target}");
-    fixture.woadctl_json(&["settings", "set", &to, "backup.every=10s", "backup.ship_log=1s"]).await?;
+    fixture.woadctl_json(&["settings", "update", &to, "backup.every=10s", "backup.ship_log=1s"]).await?;
     // Writes continue throughout, so that the log has to span a backup.
     let written = std::cell::Cell::new(0);
     let log_spans_backups = async || {
@@ -73,7 +73,7 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
     let other_target = fixture.dir.path().join("elsewhere");
     fs::create_dir(&other_target)?;
     let to = format!("backup.to={}", other_target.display());
-    fixture.woadctl_json(&["settings", "set", &to, "backup.every=30d"]).await?;
+    fixture.woadctl_json(&["settings", "update", &to, "backup.every=30d"]).await?;
     fixture.create_backup().await?;
 
     let copy = fixture.dir.path().join("copy");

@@ -106,7 +106,7 @@ async fn saml_linked_accounts_and_local_passwords_query_the_endpoint() -> Result
     set_listed(true);
     provider.sign_in(&fixture, "op", &mira_claims()).await?;
     fixture.call("PUT", "/users/name:mira/password", &json!({ "password": PASSWORD })).await?.expect_status(204)?;
-    fixture.woadctl(&format!("user link-identity add mira --kind oidc --issuer {} --subject 1001", other.origin))?;
+    fixture.woadctl(&format!("user linked-account add mira --kind oidc --issuer {} --subject 1001", other.origin))?;
 
     fixture.sign_in("mira").await?;
     set_listed(false);

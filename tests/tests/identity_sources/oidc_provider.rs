@@ -152,7 +152,7 @@ async fn previously_linked_identities_sign_in_at_the_indigo_callback_url() -> Re
         start_with_provider(&json!({ "callback": "indigo-without-iss", "newcomers": "refuse" })).await?;
     let alice = TestUser::create(fixture.admin(), &fixture.realm, "alice").await?;
     fixture
-        .woadctl(&format!("user link-identity add alice --kind oidc --issuer {} --subject 1001", provider.origin))?;
+        .woadctl(&format!("user linked-account add alice --kind oidc --issuer {} --subject 1001", provider.origin))?;
     ensure!(fixture.endpoint().get("/iam/config/oidc/providers").await?.json()?[0]["issuer"] == provider.origin);
     let mut browser = fixture.browser();
     let redirect = browser.open(&format!("/openid_connect_login?iss={}", provider.origin)).await?;

@@ -92,7 +92,7 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
     // Link the identity as an import from INDIGO IAM, or an administrator of release 0.1, would have.
     let mira = TestUser::create(fixture.admin(), &fixture.realm, "mira").await?;
     fixture.woadctl(&format!(
-        "user link-identity add main mira --kind saml --issuer {} --subject {EPPN}:{}",
+        "user linked-account add main mira --kind saml --issuer {} --subject {EPPN}:{}",
         entity_id(0),
         MIRA.1
     ))?;

@@ -24,7 +24,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
         // A backup that an operator requests is written to the requested directory.
         host.run(&format!("woadctl backup create --to {dir}/now --new && ls {dir}/now/*"))?;
         // So is a scheduled backup, which the node writes itself; otherwise the error explains the remedy.
-        let output = host.output(&format!("woadctl settings set backup.to={dir}/schedule"))?;
+        let output = host.output(&format!("woadctl settings update backup.to={dir}/schedule"))?;
         let message = String::from_utf8_lossy(&output.stderr).into_owned();
         if dir.starts_with("/srv") {
             ensure!(output.status.success(), "{dir}: {message}");
@@ -37,7 +37,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     host.run("mkdir -p /etc/systemd/system/woad.service.d")?;
     host.run("printf '[Service]\\nReadWritePaths=/mnt/backup\\n' >/etc/systemd/system/woad.service.d/backup.conf")?;
     host.run("systemctl daemon-reload && systemctl restart woad")?;
-    host.run("woadctl settings set backup.to=/mnt/backup/schedule && ls -d /mnt/backup/schedule/*")?;
+    host.run("woadctl settings update backup.to=/mnt/backup/schedule && ls -d /mnt/backup/schedule/*")?;
 
     // A node that hangs is restarted.
     host.run("sed -i s/WatchdogSec=30/WatchdogSec=2/ /usr/lib/systemd/system/woad.service")?;

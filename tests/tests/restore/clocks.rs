@@ -16,7 +16,7 @@ async fn clock_that_was_a_year_ahead_neither_stops_backups_nor_ages_them() -> Re
     cluster.hide_info_logs();
     // 10 s is the shortest allowed interval.
     let schedule = [&format!("backup.to={}", target[0]), "backup.every=10s", "backup.keep=1", "backup.keep_for=30d"];
-    woadctl_ok(cluster.node(0)?, &[&["settings", "set"], schedule.as_slice()].concat()).await?;
+    woadctl_ok(cluster.node(0)?, &[&["settings", "update"], schedule.as_slice()].concat()).await?;
     let mut before = wait_for_new_backup(cluster.node(0)?, &target, 0).await?;
 
     for ahead in [true, false] {

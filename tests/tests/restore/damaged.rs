@@ -168,7 +168,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     let poll = async || node.status().await.ok()?.get("rotations")?.as_array()?.is_empty().then_some(());
     eventually("the cluster key is rotated", ROTATION_TIMEOUT, poll).await?;
     let from = operator::create_target(&target)?;
-    woadctl_ok(node, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
+    woadctl_ok(node, &["settings", "update", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
     let name = wait_for_new_backup(node, &[from], 0).await?.remove(0);
     let count_segments =
         || read_dir_contents(&target).ok().map(|files| files.keys().filter(|path| is_segment(path)).count());

@@ -15,7 +15,7 @@ async fn leader_that_loses_its_quorum_saves_the_last_acknowledged_writes() -> Re
     let target = [operator::create_target(&path)?];
     let mut cluster = Cluster::start(ClusterSetup::default()).await?;
     cluster.hide_info_logs();
-    woadctl_ok(cluster.node(0)?, &["settings", "set", &format!("backup.to={}", target[0]), "backup.ship_log=1h"])
+    woadctl_ok(cluster.node(0)?, &["settings", "update", &format!("backup.to={}", target[0]), "backup.ship_log=1h"])
         .await?;
     wait_for_new_backup(cluster.node(0)?, &target, 0).await?;
 

@@ -80,7 +80,7 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     // The first upload is cut off, and the node is killed.
     store.set_fault(Some(fail_before_manifest));
     let schedule = [format!("backup.to={TARGET}"), format!("backup.credentials_file={path}")];
-    let settings = ["settings", "set", &schedule[0], &schedule[1], "backup.ship_log=1s", "backup.log_cap=1MiB"];
+    let settings = ["settings", "update", &schedule[0], &schedule[1], "backup.ship_log=1s", "backup.log_cap=1MiB"];
     woadctl_ok(cluster.node(0)?, &settings).await?;
     wait_for_log(cluster.node(0)?, "a scheduled backup failed").await?;
     cluster.node_mut(0)?.kill().await?;

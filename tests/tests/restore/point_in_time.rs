@@ -151,7 +151,7 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     // Writes continue during the first backup and after it.
     let stream = LoadGenerator::start(scim, &cluster.endpoints()[..3], quick_or_full(40, 200));
     let started = Instant::now();
-    woadctl_ok(cluster.node(1)?, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
+    woadctl_ok(cluster.node(1)?, &["settings", "update", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
     wait_for_new_backup(cluster.node(2)?, &[from], 0).await?;
     println!("a backup under load after {:?}", started.elapsed());
     stream.wait_for_progress(40).await?;

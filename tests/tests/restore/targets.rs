@@ -62,7 +62,7 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
     // A schedule that keeps fewer backups frees space before it needs any, so that the log can be saved.
     disk.fill(0)?;
     let to = format!("backup.to={target}");
-    woadctl_ok(node, &["settings", "set", &to, "backup.keep=1", "backup.ship_log=1s"]).await?;
+    woadctl_ok(node, &["settings", "update", &to, "backup.keep=1", "backup.ship_log=1s"]).await?;
     let poll = async || list_backups(node, &[target]).await.filter(|remaining| remaining.len() == 1);
     eventually("the older backup is removed", PRUNE_TIMEOUT, poll).await?;
     wait_until_saved(node, &[target]).await?;

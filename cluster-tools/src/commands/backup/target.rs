@@ -89,7 +89,7 @@ impl TargetLocation {
         let Some(to) = schedule_field("to") else {
             return Err(CliError::Usage(format!(
                 "no backups are scheduled, so there is no default target: pass {option} TARGET, or create a \
-                 schedule with woadctl settings set backup.to=TARGET"
+                 schedule with woadctl settings update backup.to=TARGET"
             )));
         };
         let address = parse_address(to).map_err(|_| CliError::InvalidResponse)?;

@@ -88,7 +88,7 @@ pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<
     // Nodes of earlier versions do not report a backup schedule.
     if status.get("backups") == Some(&Value::Null) {
         out.push(
-            "no backups are scheduled: `woadctl settings set backup.to=TARGET` creates one every day and saves \
+            "no backups are scheduled: `woadctl settings update backup.to=TARGET` creates one every day and saves \
              the log every minute"
                 .to_owned(),
         );

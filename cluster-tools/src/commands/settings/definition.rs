@@ -169,7 +169,7 @@ impl ClusterSetting {
         })
     }
 
-    /// Formats a value in the syntax that `set` accepts; `-` if there is none.
+    /// Formats a value in the syntax that `update` accepts; `-` if there is none.
     pub(super) fn format_value(&self, value: Option<&Value>) -> String {
         let value = value.unwrap_or(&Value::Null);
         match (self.kind, value) {

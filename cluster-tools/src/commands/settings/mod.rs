@@ -18,8 +18,8 @@ pub(crate) enum SettingsCommand {
     /// Show the settings.
     Show,
     /// Change settings. Either all changes are applied, or none.
-    #[command(after_help = definition::render_help())]
-    Set(SetSettingsArgs),
+    #[command(alias = "set", after_help = definition::render_help())]
+    Update(UpdateSettingsArgs),
     /// Reset settings to their defaults. `unset backup` removes the backup schedule.
     Unset(UnsetSettingsArgs),
     /// Show the last hundred versions, with their time, author and changes.
@@ -30,7 +30,7 @@ pub(crate) enum SettingsCommand {
 }
 
 #[derive(Args)]
-pub(crate) struct SetSettingsArgs {
+pub(crate) struct UpdateSettingsArgs {
     /// Settings with their new values.
     // Parsed by `name`, because clap's own errors would echo a secret that was passed here by mistake.
     #[arg(required = true, value_name = "NAME=VALUE")]
@@ -54,13 +54,13 @@ pub(crate) struct RollbackSettingsArgs {
     confirmation: ConfirmationArgs,
 }
 
-const NO_SCHEDULE_NOTE: &str = "backups are created only on request; woadctl settings set backup.to=… creates a schedule \
-    (--help lists all settings)\n";
+const NO_SCHEDULE_NOTE: &str = "backups are created only on request; woadctl settings update backup.to=… creates a \
+    schedule (--help lists all settings)\n";
 
 pub(crate) async fn run(operator: &OperatorContext, command: SettingsCommand) -> Result<(), CliError> {
     match command {
         SettingsCommand::Show => operator.call_and_show(ApiCall::new(&SHOW, &[]), render_settings).await,
-        SettingsCommand::Set(args) => {
+        SettingsCommand::Update(args) => {
             let changes = definition::parse_changes(&args.changes)?;
             operator.call_and_show(ApiCall::with_fields(&UPDATE, &[], changes), render_settings).await
         }

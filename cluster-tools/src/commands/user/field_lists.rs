@@ -1,4 +1,4 @@
-//! The `list` subcommands of `woadctl user attribute`, `label`, `certificate`, `ssh-key` and `link-identity`.
+//! The `list` subcommands of `woadctl user attribute`, `label`, `certificate`, `ssh-key` and `linked-account`.
 
 use serde_json::{Value, json};
 use woad_admin_api::user::SHOW;

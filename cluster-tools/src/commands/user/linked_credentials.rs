@@ -1,4 +1,4 @@
-//! `woadctl user certificate|ssh-key|link-identity add|list|remove REALM USER`: links and unlinks credentials.
+//! `woadctl user certificate|ssh-key|linked-account add|list|remove REALM USER`: links and unlinks credentials.
 
 use std::path::PathBuf;
 

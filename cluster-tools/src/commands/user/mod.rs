@@ -91,8 +91,8 @@ pub(crate) enum UserCommand {
     #[command(subcommand)]
     SshKey(SshKeyCommand),
     /// Manage a user's linked accounts at other identity providers.
-    #[command(subcommand)]
-    LinkIdentity(LinkedAccountCommand),
+    #[command(subcommand, alias = "link-identity")]
+    LinkedAccount(LinkedAccountCommand),
     /// Set a user's password from a file or a prompt. This revokes the user's sessions and tokens.
     SetPassword(password_setup::SetPasswordArgs),
     /// Print a single-use link at which the user can set a password.
@@ -258,7 +258,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::SshKey(SshKeyCommand::List(user)) => {
             return field_lists::list(operator, &user, &field_lists::SSH_KEYS).await;
         }
-        UserCommand::LinkIdentity(LinkedAccountCommand::List(user)) => {
+        UserCommand::LinkedAccount(LinkedAccountCommand::List(user)) => {
             return field_lists::list(operator, &user, &field_lists::LINKED_ACCOUNTS).await;
         }
         UserCommand::Show(user) => user.request(&SHOW, &[]),
@@ -287,8 +287,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::Certificate(CertificateCommand::Remove(certificate)) => certificate.into_remove_request()?,
         UserCommand::SshKey(SshKeyCommand::Add(key)) => key.into_request()?,
         UserCommand::SshKey(SshKeyCommand::Remove(key)) => key.into_request(),
-        UserCommand::LinkIdentity(LinkedAccountCommand::Add(account)) => account.into_request(&LINK_ACCOUNT),
-        UserCommand::LinkIdentity(LinkedAccountCommand::Remove(account)) => account.into_request(&UNLINK_ACCOUNT),
+        UserCommand::LinkedAccount(LinkedAccountCommand::Add(account)) => account.into_request(&LINK_ACCOUNT),
+        UserCommand::LinkedAccount(LinkedAccountCommand::Remove(account)) => account.into_request(&UNLINK_ACCOUNT),
     };
     operator.call_and_show(call, view::render_user).await
 }

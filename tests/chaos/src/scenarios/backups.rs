@@ -85,7 +85,7 @@ impl ScenarioRun {
         // The marker file tells the nodes that the right disk is mounted.
         fs::write(dir.join("woad-backups.json"), "{\"id\":\"made-by-the-lab\"}")?;
         let to = format!("backup.to={}", dir.display());
-        self.run_woadctl(node_index, &["settings", "set", &to, "backup.ship_log=1s"]).map(drop)
+        self.run_woadctl(node_index, &["settings", "update", &to, "backup.ship_log=1s"]).map(drop)
     }
 
     /// Waits until the directory holds a backup, and returns the listing of its backups.
