@@ -42,7 +42,12 @@ pub(super) const SETTINGS: [ClusterSetting; 9] = [
     define("backup.to", "to", ValueKind::Text, "a directory that all nodes have, or s3://bucket/prefix"),
     define("backup.every", "every_seconds", ValueKind::Duration, "time between full backups; default 1d"),
     define("backup.keep", "keep", ValueKind::Number, "number of backups to keep; default 7"),
-    define("backup.keep_for", "keep_for_seconds", ValueKind::Duration, "how long to keep backups; default: no limit"),
+    define(
+        "backup.keep_for",
+        "keep_for_seconds",
+        ValueKind::Duration,
+        "how long to keep backups; default: only backup.keep applies",
+    ),
     define(
         "backup.ship_log",
         "ship_log_seconds",

@@ -38,8 +38,8 @@ impl OutboxMetrics {
             in_doubt: IntGaugeVec::new(in_doubt, &["kind"])?,
             email_stuck: IntGauge::new(
                 "woad_mail_stuck",
-                "1 if emails have been waiting for over five minutes and are not being delivered; determined \
-                 by the leader, 0 elsewhere.",
+                "1 if emails have been waiting for over five minutes (an hour if deferred) and are not being \
+                 delivered; determined by the leader, 0 elsewhere.",
             )?,
             attempts: IntCounterVec::new(attempts, &["kind", "outcome"])?,
         };

@@ -12,7 +12,7 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::group::{Membership, Memberships, ROOT};
 use crate::users::user::{self, UserStatus, Users};
 
-/// Maximum number of mutations in one [`hold_end_times`] transaction. The store allows 512.
+/// Maximum number of mutations in one [`hold_end_times`] transaction. The store allows 1,024.
 const MAX_MUTATIONS: usize = 400;
 
 /// An end time after the restore point that is to be held.
