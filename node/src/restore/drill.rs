@@ -20,7 +20,7 @@ use woad_identity::cluster_settings::BackupSchedule;
 use woad_identity::restore::{RestorePlan, check_signing, revocations_since};
 use zeroize::{Zeroize as _, Zeroizing};
 
-use super::point_in_time::{self, StateContents};
+use super::rebuild_states::{self, StateContents};
 use super::{RestoreCommandError, key_ring, plan, remove_dir_with_retries, verify_replay};
 use crate::backup::{BackupTargetError, open_target};
 use crate::config::Config;
@@ -213,7 +213,7 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     let options = StoreOptions::from(&config);
     verify_replay::verify_replay(options.clone(), &target, incarnation, plan.to_restore_point.backup, &ring).await?;
     let restoring = RestoreSession::begin(options.into()).map_err(RestoreCommandError::from)?;
-    let states = point_in_time::rebuild_states(&restoring, &target, &plan, &ring, &keys).await?;
+    let states = rebuild_states::rebuild_states(&restoring, &target, &plan, &ring, &keys).await?;
     // The changes that a restore would repeat or list must be readable too.
     let changes = states.compare(|past, last| RestorePlan::new(past, last, revocations_since(past, last)?))?;
     let StateContents { inventory, chains, .. } = states.inspect_contents(&changes)?;

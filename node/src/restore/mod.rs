@@ -8,8 +8,8 @@ mod messages;
 mod parse_restore_point;
 mod parts;
 mod plan;
-mod point_in_time;
 mod preview;
+mod rebuild_states;
 mod report;
 mod scrub;
 mod verify_replay;
@@ -183,14 +183,14 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
         None => RestoreSession::begin(StoreOptions::from(config).into())?,
     };
     restoring.skip_incarnations_of(saved_indexes);
-    let states = point_in_time::rebuild_states(&restoring, &target, &plan, &keys, &cluster_keys).await?;
+    let states = rebuild_states::rebuild_states(&restoring, &target, &plan, &keys, &cluster_keys).await?;
     let mut revocations = states.compare(revocations_since)?;
     for author in &args.leave_out {
         let excluded = revocations.without_author(author)?;
         writeln!(out, "excluded: the changes by {author} after the restore point (revocations: {excluded})")
             .map_err(stdout_error())?;
     }
-    let changes = point_in_time::RestoreChanges {
+    let changes = rebuild_states::RestoreChanges {
         plan: states.compare(|past, last| RestorePlan::new(past, last, revocations))?,
         point: states.at_restore_point.position(),
     };

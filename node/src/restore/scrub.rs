@@ -30,8 +30,8 @@ use woad_identity::restore::{
     set_shared_password, store_realm_secrets,
 };
 
-use super::point_in_time::{RebuiltStates, boxed_step};
 use super::preview::write_names;
+use super::rebuild_states::{RebuiltStates, boxed_step};
 use super::{RestoreCommandError, remove_dir_with_retries};
 use crate::config::Config;
 use crate::store::{ClusterMember, StoreOptions, UNREACHABLE_PEER_ADDRESS, default_opener};

@@ -10,7 +10,7 @@ use woad_backup::{Backup, BackupKeyRing, BackupTarget, IncarnationBackups};
 use super::RestoreCommandError;
 use super::parse_restore_point::RestorePoint;
 use super::plan::ReplayPath;
-use super::point_in_time::load_state;
+use super::rebuild_states::load_state;
 use crate::store::StoreOptions;
 
 /// The evidence that a state is identical when built in two ways.
