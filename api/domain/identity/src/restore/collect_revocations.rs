@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::distrusted_credentials::PasswordReset;
 use super::lost_access::{LostAccess, find_invalidated_invitations, find_losses, is_invitation_invalidated};
-use super::repeat::{is_role_deleted, lost_includes, removals_to_repeat};
+use super::reapply::{is_role_deleted, lost_includes, removals_to_repeat};
 use super::restriction::{AuditedChange, ChangeHistories};
 use super::revocation::{Revocation, RevocationTarget, Revocations};
 use super::revocation_kind::{self, RevocationKind};

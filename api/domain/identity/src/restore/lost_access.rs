@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Key, Read as _, StoredRecord, Table, View};
 
-use super::repeat::{has_lost_identity, is_role_deleted, lost_includes};
+use super::reapply::{has_lost_identity, is_role_deleted, lost_includes};
 use super::revocation::RevocationTarget;
 use super::revocation_kind::RevocationKind;
 use crate::authentication::factor;

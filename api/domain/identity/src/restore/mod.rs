@@ -48,8 +48,8 @@ mod lost_access;
 mod paged_scan;
 mod plan;
 mod pre_restore;
+mod reapply;
 mod refresh_tokens;
-mod repeat;
 pub(crate) mod restriction;
 mod retention;
 mod revocation;
@@ -79,7 +79,7 @@ mod inventory_test;
 #[cfg(test)]
 mod plan_test;
 #[cfg(test)]
-mod repeat_test;
+mod reapply_test;
 #[cfg(test)]
 mod scrub_test;
 #[cfg(test)]
@@ -105,8 +105,8 @@ pub use inventory::{Inventory, build_inventory};
 pub use plan::{HeldDeadlines, RestorePlan};
 pub(crate) use pre_restore::lost_revision_range;
 pub use pre_restore::{PastIncarnation, PastIncarnations, incarnation_of};
+pub use reapply::repeat_revocation;
 pub use refresh_tokens::{UsedFamilyScanner, copy_refresh_families};
-pub use repeat::repeat_revocation;
 pub use restriction::{
     ExtractScope, NamedRestriction, Restriction, RevertedKey, RevertedRestriction, RevertedRestrictions,
     acknowledge_reverted, count_reverted, list_reverted,

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, View};
 
 use super::begin::{RestoreInfo, begin_incarnation, record_in_realm};
-use super::repeat::repeat_revocation_with;
+use super::reapply::repeat_revocation_with;
 use super::restriction::{self, Restriction, StateComparison};
 use super::revocation::Revocations;
 use super::table_lifecycle::{RestoreAction, RestoreStep};

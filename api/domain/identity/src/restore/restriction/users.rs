@@ -8,7 +8,7 @@ use crate::lifecycle::invitation::Invitations;
 use crate::lifecycle::registration::{RegistrationRequests, RequestStatus};
 use crate::restore::diff::RowChange;
 use crate::restore::lost_access::was_suspended;
-use crate::restore::repeat::has_lost_identity;
+use crate::restore::reapply::has_lost_identity;
 use crate::restore::revocation::RevocationTarget;
 use crate::restore::revocation_kind::RevocationKind;
 use crate::tokens::consent::{ConsentEntry, Consents};
