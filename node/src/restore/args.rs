@@ -29,15 +29,15 @@ pub struct RestoreArgs {
     /// The ID of the cluster whose backup to restore. Default: the cluster of the bundle.
     #[arg(long, value_name = "CLUSTER-ID")]
     pub(super) cluster: Option<String>,
-    /// Ignore this backup or log segment, for example because it is damaged, and restore from the remaining data. May
-    /// be repeated.
+    /// Ignore this backup or log segment, for example because it is damaged, and restore from the remaining data. Can
+    /// be given more than once.
     #[arg(long, value_name = "NAME")]
     pub(super) without: Vec<String>,
-    /// Do not repeat this author's revocations from after the restore point, for example those of a synchronisation
-    /// that suspended all users. All other later revocations are repeated. May be repeated.
+    /// Do not reapply this author's revocations from after the restore point, for example those of a synchronisation
+    /// that suspended all users. All other later revocations are reapplied. Can be given more than once.
     #[arg(long = "exclude-author", alias = "leave-out", value_name = "AUTHOR")]
     pub(super) leave_out: Vec<String>,
-    /// Print every later change that narrowed access and is not repeated. Default: the first 20 of each kind.
+    /// Print every later change that restricted access and is not reapplied. Default: the first 20 of each kind.
     #[arg(long)]
     pub(super) list_all: bool,
     /// Revoke all tokens, including those issued before the restore point.

@@ -214,7 +214,7 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     verify_replay::verify_replay(options.clone(), &target, incarnation, plan.to_restore_point.backup, &ring).await?;
     let restoring = RestoreSession::begin(options.into()).map_err(RestoreCommandError::from)?;
     let states = rebuild_states::rebuild_states(&restoring, &target, &plan, &ring, &keys).await?;
-    // The changes that a restore would repeat or list must be readable too.
+    // The changes that a restore would reapply or list must be readable too.
     let changes = states.compare(|past, last| RestorePlan::new(past, last, revocations_since(past, last)?))?;
     let StateContents { inventory, chains, .. } = states.inspect_contents(&changes)?;
     let signing = states.at_restore_point.view(check_signing).map_err(RestoreCommandError::from)?;

@@ -56,8 +56,8 @@ pub(super) fn write_newer_clusters(
             writeln!(
                 out,
                 "\nWarning: cluster {} has newer backups here, up to {}. If it was restored from this cluster, its revocations are \
-                 neither repeated nor listed: restore with its recovery bundle instead, or pass --revoke-tokens and \
-                 repeat them yourself.",
+                 neither reapplied nor listed: restore with its recovery bundle instead, or pass --revoke-tokens and \
+                 reapply them yourself.",
                 other.cluster,
                 format_utc(until)
             )?;
@@ -69,7 +69,7 @@ pub(super) fn write_newer_clusters(
 fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) -> io::Result<()> {
     writeln!(
         out,
-        "\nThese later changes may have narrowed access and are NOT repeated, so that access returns. After the restore, \
+        "\nThese later changes may have restricted access and are NOT reapplied, so that access returns. After the restore, \
          woadctl cluster reverted lists them:"
     )?;
     for table_changes in reverted.chunk_by(|one, other| one.table == other.table) {
@@ -96,10 +96,10 @@ pub(super) fn write_plan(
 ) -> io::Result<()> {
     writeln!(out, "\nThe new cluster starts with the state as of {} (log entry {index}).", format_utc(time.0))?;
     if !plan.revocations.is_empty() {
-        writeln!(out, "Later revocations are repeated (--exclude-author AUTHOR excludes those of one author):")?;
+        writeln!(out, "Later revocations are reapplied (--exclude-author AUTHOR excludes those of one author):")?;
         write!(out, "{}", summarise_revocations(&plan.revocations))?;
     } else if plan.reverted_restrictions.is_empty() {
-        writeln!(out, "No later change is known to have narrowed access.")?;
+        writeln!(out, "No later change is known to have restricted access.")?;
     }
     if !plan.reverted_restrictions.is_empty() {
         write_reverted(&plan.reverted_restrictions, if args.list_all { usize::MAX } else { MAX_LISTED }, out)?;

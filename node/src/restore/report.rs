@@ -30,10 +30,10 @@ pub(super) struct RestoreReport {
     pub(super) index: u64,
     /// The cluster time of that entry, in ms.
     pub(super) time_ms: u64,
-    /// The number of later revocations that were repeated.
+    /// The number of later revocations that were reapplied.
     #[serde(rename = "repeated")]
     pub(super) reapplied_revocations: usize,
-    /// The number of later changes that narrowed access and were not repeated.
+    /// The number of later changes that restricted access and were not reapplied.
     #[serde(rename = "reverted")]
     pub(super) reverted_restrictions: usize,
     /// The kinds of records that `woadctl backup extract` omits, by realm.

@@ -89,7 +89,7 @@ macro_rules! tables {
 }
 
 use OnExtract::{OmittedForGroups, OmittedForUsers, Unrelated, Written};
-use OnRestore::{End, Hold, HoldOnRead, KeepLatest, KeepLatestBy, List, Repeat, RollBack};
+use OnRestore::{End, Hold, HoldOnRead, KeepLatest, KeepLatestBy, List, Reapply, RollBack};
 use OnScrub::{Keep, Omit, Renew, Rewrite};
 use PersonalData::{Cursor, Expiring, ExpiringShared, NoUsers, Purged, Retained, UserRecord};
 
@@ -99,31 +99,31 @@ tables! {
     102 SIGNING_KEYS: keys::SigningKeys => NoUsers, [KeepLatestBy(keep_latest::plan_signing_keys)], Renew, Unrelated;
     // Retains the ID of the user who last changed a client's status, which no longer resolves after the deletion.
     // Contacts and links belong to the client itself.
-    103 CLIENTS: client::Clients => Retained, [Repeat, List(clients::compare_client)], Rewrite(scrub_records::scrub_client), Unrelated;
-    104 REVOKED_TOKENS: token::revoked_token::RevokedTokens => NoUsers, [Repeat], Omit, Unrelated;
+    103 CLIENTS: client::Clients => Retained, [Reapply, List(clients::compare_client)], Rewrite(scrub_records::scrub_client), Unrelated;
+    104 REVOKED_TOKENS: token::revoked_token::RevokedTokens => NoUsers, [Reapply], Omit, Unrelated;
     105 USERS: user::Users => UserRecord,
-        [Repeat, List(users::compare_user), Hold(hold_deadlines::ACCOUNTS)], Rewrite(scrub_records::scrub_user), Written;
+        [Reapply, List(users::compare_user), Hold(hold_deadlines::ACCOUNTS)], Rewrite(scrub_records::scrub_user), Written;
     106 PASSWORDS: password::Passwords => Purged(1, |tx, realm, user, _| password::purge(tx, realm, user)),
-        [Repeat, List(users::compare_password)], Omit, OmittedForUsers;
+        [Reapply, List(users::compare_password)], Omit, OmittedForUsers;
     107 GROUPS: group::Groups => NoUsers, [List(groups::compare_group)], Rewrite(scrub_records::scrub_group), Written;
     108 MEMBERSHIPS: group::Memberships => Purged(1, group::purge_memberships),
-        [Repeat, List(groups::compare_membership), Hold(hold_deadlines::MEMBERSHIPS)], Keep, Written;
-    109 GROUP_MANAGERS: group::GroupManagers => Purged(1, group::purge_manager_roles), [Repeat], Keep, Written;
+        [Reapply, List(groups::compare_membership), Hold(hold_deadlines::MEMBERSHIPS)], Keep, Written;
+    109 GROUP_MANAGERS: group::GroupManagers => Purged(1, group::purge_manager_roles), [Reapply], Keep, Written;
     110 SESSIONS: session::Sessions => Purged(1, session::purge), [End], Omit, OmittedForUsers;
     111 LOGIN_FAILURES: signin::AttemptCounters => ExpiringShared, [KeepLatest], Omit, Unrelated;
-    // Redeeming a link sets a password. A restore repeats that, which invalidates all of the user's links.
-    112 ONE_TIME_LINKS: password_reset_link::OneTimeLinks => Expiring, [Repeat], Omit, Unrelated;
+    // Redeeming a link sets a password. A restore reapplies that, which invalidates all of the user's links.
+    112 ONE_TIME_LINKS: password_reset_link::OneTimeLinks => Expiring, [Reapply], Omit, Unrelated;
     113 CODES: code::Codes => Expiring, [KeepLatest], Omit, Unrelated;
     114 REFRESH_FAMILIES: refresh::RefreshFamilies => Purged(1, refresh::purge),
-        [Repeat, KeepLatestBy(keep_latest::plan_refresh_families)], Omit, OmittedForUsers;
+        [Reapply, KeepLatestBy(keep_latest::plan_refresh_families)], Omit, OmittedForUsers;
     115 CONSENTS: consent::Consents => Purged(1, consent::purge),
-        [Repeat, List(users::compare_consent)], Omit, OmittedForUsers;
+        [Reapply, List(users::compare_consent)], Omit, OmittedForUsers;
     116 SCOPE_POLICIES: scope_policy::ScopePolicies => Purged(1, scope_policy::purge),
         [List(policies::compare_scope_policy)], Rewrite(scrub_records::scrub_scope_policy), OmittedForUsers;
     117 LAST_LOGINS: signin::LastLogins => Purged(1, |tx, realm, user, _| signin::purge(tx, realm, user).map(usize::from)),
         [RollBack], Omit, OmittedForUsers;
     118 REALM_LOGOS: realm::Logos => NoUsers, [RollBack], Keep, Unrelated;
-    119 REVOKED_GRANTS: token::RevokedGrants => NoUsers, [Repeat], Omit, Unrelated;
+    119 REVOKED_GRANTS: token::RevokedGrants => NoUsers, [Reapply], Omit, Unrelated;
     120 REJECTION_BATCHES: rejection::RejectionBatches => NoUsers, [RollBack], Omit, Unrelated;
     121 AUDIT_KEYS: audit::AuditKeys => NoUsers, [RollBack], Omit, Unrelated;
     122 AUDIT_CHECKPOINTS: audit::Checkpoints => NoUsers, [RollBack], Omit, Unrelated;
@@ -141,7 +141,7 @@ tables! {
     131 DEVICE_CODES: device::DeviceCodes => Expiring, [End], Omit, Unrelated;
     // Releasing a client may rewrite its whole record, so only a few fit into one log entry.
     132 CLIENT_OWNERS: client::registration::ClientOwners => Purged(25, client::registration::purge_ownerships),
-        [Repeat], Keep, OmittedForUsers;
+        [Reapply], Keep, OmittedForUsers;
     // Removed or transferred to another owner together with the row in `CLIENT_OWNERS`.
     133 REGISTRATIONS: client::registration::Registrations => Retained, [Hold(hold_deadlines::REGISTRATIONS)], Keep, Unrelated;
     134 REGISTRATION_RATES: client::registration::RegistrationRates => ExpiringShared, [RollBack], Omit, Unrelated;
@@ -157,7 +157,7 @@ tables! {
     147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Purged(1, registration::purge),
         [List(users::compare_registration_request)], Omit, OmittedForUsers;
     // Holds the invited email address until the invitation is accepted or expires.
-    148 INVITATIONS: invitation::Invitations => ExpiringShared, [Repeat, List(users::compare_invitation)], Omit, OmittedForGroups;
+    148 INVITATIONS: invitation::Invitations => ExpiringShared, [Reapply, List(users::compare_invitation)], Omit, OmittedForGroups;
     149 GROUP_REQUESTS: group_request::GroupRequests => Purged(1, group_request::purge),
         [List(groups::compare_request)], Omit, OmittedForUsers;
     // Also refers to some members, until all have been notified that their membership expires.
@@ -170,12 +170,12 @@ tables! {
     152 EMAIL_COUNTS: email_rate_limit::EmailCounts => ExpiringShared, [RollBack], Omit, Unrelated;
     // Holds keyed hashes that recognise an erased user, and the user to search for while the erasure is in progress.
     146 ERASED_USERS: erasure::ErasedUsers => NoUsers, [KeepLatestBy(keep_latest::plan_erasures)], Omit, Unrelated;
-    156 EVENT_REMAINS: audit::RedactedEvents => NoUsers, [Repeat], Omit, Unrelated;
+    156 EVENT_REMAINS: audit::RedactedEvents => NoUsers, [Reapply], Omit, Unrelated;
     157 DAILY_STATS: stats::DailyStats => NoUsers, [RollBack], Omit, Unrelated;
     143 GRANTED_ROLES: admin_role::RoleGrants => Purged(1, |tx, realm, user, _| admin_role::purge(tx, realm, user)),
-        [Repeat, Hold(hold_deadlines::ROLES)], Keep, OmittedForUsers;
+        [Reapply, Hold(hold_deadlines::ROLES)], Keep, OmittedForUsers;
     158 SECOND_FACTORS: factor::SecondFactors => Purged(1, |tx, realm, user, _| factor::purge(tx, realm, user)),
-        [Repeat], Omit, OmittedForUsers;
+        [Reapply], Omit, OmittedForUsers;
     159 PENDING_AUTHENTICATOR_APPS: factor::PendingAuthenticatorApps => Expiring, [End], Omit, Unrelated;
     160 USED_CHALLENGES: factor::UsedChallenges => NoUsers, [KeepLatest], Omit, Unrelated;
     // Kept for two weeks, so that clients are also notified of a deletion.
@@ -196,9 +196,9 @@ tables! {
     171 SAML_KEYS: saml_idp::SamlKeys => NoUsers, [KeepLatest], Omit, Unrelated;
     172 FEDERATION_KEYS: openid_federation::FederationKeys => NoUsers, [KeepLatest], Omit, Unrelated;
     173 ROLE_CATALOGUES: app_role::RoleCatalogues => NoUsers,
-        [Repeat, List(groups::compare_catalogue)], Rewrite(scrub_records::scrub_catalogue), Unrelated;
+        [Reapply, List(groups::compare_catalogue)], Rewrite(scrub_records::scrub_catalogue), Unrelated;
     174 ROLE_ASSIGNMENTS: app_role::RoleAssignments => Purged(1, app_role::purge),
-        [Repeat, List(groups::compare_assignment), Hold(hold_deadlines::APP_ROLES)], Keep, OmittedForUsers;
+        [Reapply, List(groups::compare_assignment), Hold(hold_deadlines::APP_ROLES)], Keep, OmittedForUsers;
     // Kept for a week, with the ID of the proposer.
     175 ROLE_PROPOSALS: app_role::RoleProposals => ExpiringShared, [List(groups::compare_proposal)], Omit, OmittedForUsers;
     176 POLICY_SETS: cedar_policies::PolicySets => NoUsers, [List(policies::compare_policy_set)], Omit, Unrelated;

@@ -47,7 +47,7 @@ pub(crate) struct ExtractBackupArgs {
     #[arg(long, alias = "deleted-people", requires = "group")]
     deleted_users: bool,
     /// Do not reapply this author's later revocations, such as removing the members of a group that has a role. Users
-    /// whom the author deleted are restored as active. Can be repeated.
+    /// whom the author deleted are restored as active. Can be given more than once.
     #[arg(long = "exclude-author", alias = "leave-out", value_name = "AUTHOR")]
     leave_out: Vec<String>,
     /// File to create, with mode 0600 because it contains personal data; - for standard output.

@@ -36,11 +36,11 @@ pub(super) async fn collect_warnings(
     if !omitted.is_empty() {
         warnings.push(format!("records of these kinds are in the realm but not in the file: {}", omitted.join(", ")));
     }
-    for (repeated, heading) in [(true, REAPPLIED_HEADING), (false, NOT_REAPPLIED_HEADING)] {
+    for (reapplied, heading) in [(true, REAPPLIED_HEADING), (false, NOT_REAPPLIED_HEADING)] {
         let mut users: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for entry in array_field(report, "later_restrictions") {
             if format_cell(entry, "realm") == realm
-                && is_repeated(entry) == repeated
+                && is_reapplied(entry) == reapplied
                 && affects_file(entry, selection, file)
                 && let Some(name) = find_user_name(copy, &realm, &format_cell(entry, "user"), file).await?
             {
@@ -64,7 +64,7 @@ fn format_line(change: &str, names: &BTreeSet<String>) -> String {
     format!("{:>8}  {change}; users: {}{rest}", names.len(), listed_names.join(", "))
 }
 
-fn is_repeated(entry: &Value) -> bool {
+fn is_reapplied(entry: &Value) -> bool {
     entry.get("repeated") == Some(&Value::Bool(true))
 }
 
@@ -74,8 +74,8 @@ fn affects_file(entry: &Value, selection: ExtractTarget<'_>, file: &ExtractSumma
     let user = format_cell(entry, "user");
     let is_written = file.user_names.contains_key(&user);
     match (selection, entry.get("group").and_then(Value::as_str)) {
-        (ExtractTarget::Group(_), Some(group)) => file.group_ids.contains(group) && (is_written || is_repeated(entry)),
-        _ => is_written || (is_repeated(entry) && file.omitted_user_ids.contains(&user)),
+        (ExtractTarget::Group(_), Some(group)) => file.group_ids.contains(group) && (is_written || is_reapplied(entry)),
+        _ => is_written || (is_reapplied(entry) && file.omitted_user_ids.contains(&user)),
     }
 }
 

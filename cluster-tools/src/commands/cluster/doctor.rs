@@ -133,7 +133,7 @@ fn format_count(status: &Value, name: &str) -> Option<String> {
 fn check_reverted_restrictions(status: &Value) -> Option<String> {
     let count = format_count(status, "reverted_restrictions")?;
     Some(format!(
-        "{count} changes that may have narrowed access were reverted by a restore: list them with `woadctl \
+        "{count} changes that may have restricted access were reverted by a restore: list them with `woadctl \
          cluster reverted`, reapply those that should stay, then clear the list with --acknowledge"
     ))
 }

@@ -97,7 +97,7 @@ impl ReplayedState {
         let parse_role = || RoleName::parse(string_field("role")?).ok();
         let validity = MembershipPeriod { starts_ms: time_field("starts_ms"), ends_ms: time_field("ends_ms") };
         let parent = string_field("parent").and_then(|id| GroupId::parse(id).ok());
-        // A change that a restore has repeated is identified by its `kind`.
+        // A change that a restore has reapplied is identified by its `kind`.
         let event_name = if body.event_name == "restore.repeat" { string_field("kind")? } else { &body.event_name };
         let parse_holder = || {
             if event_name.starts_with("group") {

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::distrusted_credentials::PasswordReset;
 use super::lost_access::{LostAccess, find_invalidated_invitations, find_losses, is_invitation_invalidated};
-use super::reapply::{is_role_deleted, lost_includes, removals_to_repeat};
+use super::reapply::{is_role_deleted, lost_includes, removals_to_reapply};
 use super::restriction::{AuditedChange, ChangeHistories};
 use super::revocation::{Revocation, RevocationTarget, Revocations};
 use super::revocation_kind::{self, RevocationKind};
@@ -242,7 +242,7 @@ impl<'a> RevocationCollector<'a> {
                 is_role_event_relevant(revocation, ends_ms)
             }
             RevocationTarget::Member(target) => {
-                !removals_to_repeat(restore_point_view, last, realm, target)?.is_empty()
+                !removals_to_reapply(restore_point_view, last, realm, target)?.is_empty()
             }
             RevocationTarget::Manager(target) => {
                 revocation.reinstates

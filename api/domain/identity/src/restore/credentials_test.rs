@@ -4,7 +4,7 @@ use raft_store_core::{Read as _, Tx, TxDecision};
 
 use super::testing::{
     begin_restore, count_by_kind, find_revocations, fork_restore_point, has_password, hash_password, plan_restore,
-    repeat_all, restore, setup, sync_operator,
+    reapply_all, restore, setup, sync_operator,
 };
 use super::*;
 use crate::authentication::password;
@@ -54,7 +54,7 @@ fn new_password_secret_and_key_work_and_old_ones_are_rejected() {
     );
     let new = begin_restore(&restore_point, 1);
     assert!(new.is_active(&old_key_token) && has_password(&new, ANNA, "leaked"));
-    assert_eq!(repeat_all(&new, &last, &revocations), 3);
+    assert_eq!(reapply_all(&new, &last, &revocations), 3);
     assert!(!new.is_active(&old_key_token) && !has_password(&new, ANNA, "leaked") && has_password(&new, ANNA, "fresh"));
     let login = |secret| new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic);
     assert!(login(SECRET).is_err() && login(secret.reveal()).is_ok());
@@ -95,7 +95,7 @@ fn client_authenticates_with_its_latest_credentials() {
     last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
         .unwrap();
     let new = begin_restore(&restore_point, 1);
-    repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+    reapply_all(&new, &last, &find_revocations(&restore_point, &last));
     let login = |secret| new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic);
     assert!(login(SECRET).is_err() && login(secret.reveal()).is_ok() && !new.is_active(&old_client_token));
 }
@@ -112,7 +112,7 @@ fn restore_does_not_make_a_client_public() {
     assert!(find_revocations(&restore_point, &last).is_empty(), "a change of scopes is not a revocation");
     update_client(ClientPatch { token_endpoint_auth_method: Some("none".into()), ..ClientPatch::default() });
     let new = begin_restore(&restore_point, 1);
-    assert_eq!(repeat_all(&new, &last, &find_revocations(&restore_point, &last)), 1);
+    assert_eq!(reapply_all(&new, &last, &find_revocations(&restore_point, &last)), 1);
     assert!(
         new.authenticate_with_secret("robot").is_err()
             && new.authenticate_client("robot", None, AuthMethod::None).is_err()

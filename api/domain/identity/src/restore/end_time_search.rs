@@ -154,7 +154,7 @@ impl<'a> EndTimeScanner<'a> {
 }
 
 /// Moves these end times to the list of held end times and returns how many were moved. Skips an end time that has
-/// changed in the meantime, for example through a repeated revocation.
+/// changed in the meantime, for example through a reapplied revocation.
 ///
 /// # Errors
 /// When storage fails.

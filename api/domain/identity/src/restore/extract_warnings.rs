@@ -1,4 +1,4 @@
-//! The warnings of `woadctl backup extract`: tables that it omits, and access that was narrowed later.
+//! The warnings of `woadctl backup extract`: tables that it omits, and access that was restricted later.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,7 +43,7 @@ pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmis
     Ok(by_realm)
 }
 
-/// A change after the restore point that narrowed one user's access, in records that the extract command exports.
+/// A change after the restore point that restricted one user's access, in records that the extract command exports.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LaterRestriction {
     /// The realm's ID.
@@ -54,8 +54,9 @@ pub struct LaterRestriction {
     pub group: Option<String>,
     /// The change, with its author if that is known.
     pub change: String,
-    /// Whether the restore repeats the change.
-    pub repeated: bool,
+    /// Whether the restore reapplies the change.
+    #[serde(rename = "repeated")]
+    pub reapplied: bool,
 }
 
 /// Lists the later restrictions in all realms. `restore_point` is the state at the restore point.
@@ -84,7 +85,7 @@ pub fn later_restrictions(restore_point: &View<'_>, plan: &RestorePlan) -> Resul
             user: user.to_string(),
             group,
             change: restriction.change.clone(),
-            repeated: restriction.extract_scope == ExtractScope::AppliedToUser,
+            reapplied: restriction.extract_scope == ExtractScope::AppliedToUser,
         }));
     }
     Ok(changes)
@@ -94,12 +95,12 @@ pub fn later_restrictions(restore_point: &View<'_>, plan: &RestorePlan) -> Resul
 fn describe_revocation(
     restore_point: &View<'_>,
     revocation: &Revocation,
-    repeated: bool,
+    reapplied: bool,
 ) -> Result<Vec<LaterRestriction>, AbortError> {
     let Ok(realm) = RealmId::parse(&revocation.realm) else { return Ok(Vec::new()) };
     let change = match revocation.kind {
         RevocationKind::Suspension => "suspended",
-        RevocationKind::Deletion if repeated => "deleted",
+        RevocationKind::Deletion if reapplied => "deleted",
         RevocationKind::Deletion => "deleted, but written as before the deletion",
         RevocationKind::EndTime => "account end date brought forward",
         RevocationKind::Administrator => "administrator role revoked",
@@ -114,7 +115,7 @@ fn describe_revocation(
         user: user.to_string(),
         group: group.map(|group| group.to_string()),
         change: format!("{change} (by {})", revocation.author),
-        repeated,
+        reapplied,
     };
     let (user, groups) = match &revocation.target {
         RevocationTarget::User(user) => return Ok(vec![build_restriction(*user, None, change)]),

@@ -47,11 +47,11 @@ impl HoldPlan {
         description: &str,
     ) -> Result<(), AbortError> {
         let change = format!("{description} expires earlier: its extension is not kept");
-        let narrowing = match holder {
+        let reduction = match holder {
             RoleHolder::User(id) => AccessReduction::for_user(id, change),
             RoleHolder::Group(id) => AccessReduction::new(format!("group {}: {change}", states.group_name(realm, id)?)),
         };
-        self.restrictions.extend(states.build_restriction(Some(realm), "lost extensions", narrowing)?);
+        self.restrictions.extend(states.build_restriction(Some(realm), "lost extensions", reduction)?);
         Ok(())
     }
 }

@@ -105,7 +105,7 @@ pub(crate) fn plan_refresh_families<'a>(restore_point: &View<'_>, last: &'a View
     Ok(steps)
 }
 
-/// Returns the steps that repeat the erasure of users who were erased after the restore point.
+/// Returns the steps that reapply the erasure of users who were erased after the restore point.
 pub(crate) fn plan_erasures<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let mut steps = Vec::<RestoreStep<'a>>::new();
     for realm in realm_ids(restore_point)? {

@@ -105,7 +105,7 @@ pub use inventory::{Inventory, build_inventory};
 pub use plan::{HeldDeadlines, RestorePlan};
 pub(crate) use pre_restore::lost_revision_range;
 pub use pre_restore::{PastIncarnation, PastIncarnations, incarnation_of};
-pub use reapply::repeat_revocation;
+pub use reapply::reapply_revocation;
 pub use refresh_tokens::{UsedFamilyScanner, copy_refresh_families};
 pub use restriction::{
     ExtractScope, NamedRestriction, Restriction, RevertedKey, RevertedRestriction, RevertedRestrictions,

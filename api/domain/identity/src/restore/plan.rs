@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, View};
 
 use super::begin::{RestoreInfo, begin_incarnation, record_in_realm};
-use super::reapply::repeat_revocation_with;
+use super::reapply::reapply_revocation_with;
 use super::restriction::{self, Restriction, StateComparison};
 use super::revocation::Revocations;
 use super::table_lifecycle::{RestoreAction, RestoreStep};
@@ -22,9 +22,9 @@ pub struct HeldDeadlines {
 /// Everything that a restore changes in the state at the restore point, and the restrictions that it reverts. Creating
 /// a plan writes nothing.
 pub struct RestorePlan {
-    /// The revocations that are repeated.
+    /// The revocations that are reapplied.
     pub revocations: Revocations,
-    /// Changes after the restore point that narrowed access and are not repeated, grouped by table.
+    /// Changes after the restore point that restricted access and are not reapplied, grouped by table.
     pub reverted_restrictions: Vec<Restriction>,
     /// The deadlines that are held.
     pub held_deadlines: Vec<HeldDeadlines>,
@@ -115,7 +115,7 @@ impl RestorePlan {
         // Revocations come last, so that they override any record that was copied or held.
         for revocation in self.revocations.iter() {
             let copies_credentials = !self.revocations.distrusted_credentials.contains(revocation);
-            steps.push(Box::new(move |tx| repeat_revocation_with(tx, last, revocation, copies_credentials).map(drop)));
+            steps.push(Box::new(move |tx| reapply_revocation_with(tx, last, revocation, copies_credentials).map(drop)));
         }
         steps.extend(restriction::store_steps(restored.incarnation, &self.reverted_restrictions));
         Ok(steps)

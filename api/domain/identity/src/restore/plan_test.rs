@@ -208,8 +208,9 @@ fn tokens_stay_revoked_whatever_revoked_them() {
         let restore_point = fork_restore_point(&last);
         revoke(&last);
         let revocations = find_revocations(&restore_point, &last);
-        let repeated: Vec<_> = revocations.iter().map(|restriction| (restriction.kind, &*restriction.author)).collect();
-        assert_eq!(repeated, [(RevocationKind::UserTokens, author)]);
+        let reapplied: Vec<_> =
+            revocations.iter().map(|restriction| (restriction.kind, &*restriction.author)).collect();
+        assert_eq!(reapplied, [(RevocationKind::UserTokens, author)]);
     }
 }
 

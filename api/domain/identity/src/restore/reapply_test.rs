@@ -1,4 +1,4 @@
-//! Tests that revocations after the restore point are found, listed and repeated.
+//! Tests that revocations after the restore point are found, listed and reapplied.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use raft_store_core::{AuditChain, Read as _, Tx};
 
 use super::testing::{
     begin_restore, count_by_kind, find_revocations, fork_restore_point, has_password, hash_password, is_active,
-    load_user, repeat_all, set_account_end, setup, sync_operator,
+    load_user, reapply_all, set_account_end, setup, sync_operator,
 };
 use super::*;
 use crate::Caller;
@@ -47,11 +47,11 @@ fn leaving_out_the_sync_lets_all_users_sign_in_and_keeps_the_token_revoked() {
     );
     assert_eq!(revocations.without_author("  operator  SYNC "), Ok(512));
     let new = begin_restore(&restore_point, 1);
-    assert_eq!(repeat_all(&new, &last, &revocations), 1);
+    assert_eq!(reapply_all(&new, &last, &revocations), 1);
     assert!((1..=USERS).all(|number| is_active(&new, user_id(number))) && !new.is_active(&token));
 
     let with_all = begin_restore(&restore_point, 1);
-    assert_eq!(repeat_all(&with_all, &last, &find_revocations(&restore_point, &last)), 513);
+    assert_eq!(reapply_all(&with_all, &last, &find_revocations(&restore_point, &last)), 513);
     assert!(!(1..=USERS).any(|number| is_active(&with_all, user_id(number))));
 }
 
@@ -182,7 +182,7 @@ impl Fixture {
 }
 
 #[test]
-fn each_revocation_is_found_and_repeated() {
+fn each_revocation_is_found_and_reapplied() {
     for (action, kind, is_in_effect) in CASES {
         let last = FlowFixture::new();
         let fixture = &last.fixture;
@@ -205,13 +205,13 @@ fn each_revocation_is_found_and_repeated() {
         assert_eq!(count_by_kind(&revocations), [(*kind, 1)]);
         let mut new = Fixture { flow: FlowFixture::new(), refresh_token: issued_token };
         new.flow.fixture = begin_restore(&restore_point, 1);
-        assert!(!is_in_effect(&new), "{kind:?}: the revocation is not in effect before it is repeated");
-        assert_eq!(repeat_all(&new.flow.fixture, &last.flow.fixture, &revocations), 1, "{kind:?}");
+        assert!(!is_in_effect(&new), "{kind:?}: the revocation is not in effect before it is reapplied");
+        assert_eq!(reapply_all(&new.flow.fixture, &last.flow.fixture, &revocations), 1, "{kind:?}");
         assert!(is_in_effect(&new), "{kind:?}");
         // A restore of the old state, with the new incarnation as the last known state, finds the revocation again.
-        let repeated_revocations = find_revocations(&restore_point, &new.flow.fixture);
+        let reapplied_revocations = find_revocations(&restore_point, &new.flow.fixture);
         assert_eq!(
-            (count_by_kind(&repeated_revocations), &repeated_revocations[0].author),
+            (count_by_kind(&reapplied_revocations), &reapplied_revocations[0].author),
             (count_by_kind(&revocations), &revocations[0].author),
             "{kind:?}"
         );
@@ -219,7 +219,7 @@ fn each_revocation_is_found_and_repeated() {
 }
 
 #[test]
-fn undone_revocation_is_repeated_only_if_the_undo_is_excluded() {
+fn undone_revocation_is_reapplied_only_if_the_undo_is_excluded() {
     let last = setup();
     create_user(&last, ANNA, "anna", None);
     let restore_point = fork_restore_point(&last);
@@ -257,7 +257,7 @@ fn tokens_stay_revoked_when_the_change_that_revoked_them_was_undone() {
         let mut new = Fixture { flow: FlowFixture::new(), refresh_token: issued_token };
         new.flow.fixture = begin_restore(&restore_point, 1);
         assert!(!new.client_lost_access(), "{case_index}");
-        repeat_all(&new.flow.fixture, &flow.fixture, &find_revocations(&restore_point, &flow.fixture));
+        reapply_all(&new.flow.fixture, &flow.fixture, &find_revocations(&restore_point, &flow.fixture));
         assert!(new.client_lost_access() && is_active(&new.flow.fixture, ANNA), "{case_index}");
     }
 }
@@ -272,12 +272,12 @@ fn the_tokens_of_a_client_that_was_suspended_and_resumed_stay_revoked() {
     }
     let new = begin_restore(&restore_point, 1);
     assert!(new.is_active(&token) && !last.is_active(&token));
-    repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+    reapply_all(&new, &last, &find_revocations(&restore_point, &last));
     assert!(!new.is_active(&token) && new.authenticate_with_secret("robot").is_ok());
 }
 
 #[test]
-fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
+fn a_removal_from_a_group_is_reapplied_after_the_groups_role_was_revoked() {
     let last = setup();
     create_user(&last, ANNA, "anna", None);
     let cms = GroupId([7; 16]);
@@ -294,7 +294,7 @@ fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
     last.transact(|tx| group::remove_member(tx, &vo(), ANNA, cms, &root())).unwrap();
     let new = begin_restore(&restore_point, 1);
     assert!(is_member(&new));
-    repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+    reapply_all(&new, &last, &find_revocations(&restore_point, &last));
     assert!(!is_member(&new));
 }
 
@@ -338,7 +338,7 @@ fn users_and_clients_created_after_the_restore_point_are_not_recreated() {
     set_active(&last, ANNA, true);
     set_active(&last, ANNA, false);
     let unknown = find_revocations(&since, &last);
-    assert_eq!(repeat_all(&begin_restore(&restore_point, 1), &last, &unknown), 0);
+    assert_eq!(reapply_all(&begin_restore(&restore_point, 1), &last, &unknown), 0);
 }
 
 #[test]
@@ -399,7 +399,7 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
     );
     assert_eq!(revocations.without_author("sync"), Ok(1), "Ben's password; the author of Anna's suspension is unknown");
     let new = begin_restore(&restore_point, 1);
-    assert_eq!(repeat_all(&new, &last, &revocations), 3);
+    assert_eq!(reapply_all(&new, &last, &revocations), 3);
     assert!(!is_active(&new, ANNA) && is_active(&new, BEN) && !new.is_active(&token));
 }
 

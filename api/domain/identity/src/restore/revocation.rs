@@ -170,7 +170,7 @@ impl Revocation {
     }
 
     /// Returns the token revocation that accompanied this revocation, if any. Resuming an account or granting a role
-    /// again does not revive the tokens, so their revocation must be repeated even then.
+    /// again does not revive the tokens, so their revocation must be reapplied even then.
     pub(super) fn token_revocation(&self) -> Option<Self> {
         let has_ended = self.end_ms <= self.timestamp.0;
         let (kind, object) = match (self.kind, &self.target) {
@@ -273,12 +273,12 @@ impl Revocations {
     pub(super) fn from_events(mut revocations: Vec<Revocation>) -> Self {
         revocations.retain(|revocation| !revocation.implied);
         Self::mark_in_effect(&mut revocations);
-        let is_repeated = |related_revocations: &[Revocation]| {
+        let is_reapplied = |related_revocations: &[Revocation]| {
             related_revocations.iter().any(|revocation| revocation.in_effect && revocation.token_revocation().is_some())
         };
         let undone = revocations
             .chunk_by(|revocation, other| revocation.grouping_key() == other.grouping_key())
-            .filter(|same| !is_repeated(same));
+            .filter(|same| !is_reapplied(same));
         let implied: Vec<Revocation> = undone.flatten().filter_map(Revocation::token_revocation).collect();
         if !implied.is_empty() {
             revocations.extend(implied);
@@ -289,7 +289,7 @@ impl Revocations {
         Self { all: revocations, in_effect_count, ..Self::default() }
     }
 
-    /// Returns the revocations that are not repeated because of [`Self::without_author`].
+    /// Returns the revocations that are not reapplied because of [`Self::without_author`].
     #[must_use]
     pub fn excluded(&self) -> &[Revocation] {
         &self.excluded
@@ -317,8 +317,8 @@ impl Revocations {
         let remaining = Self::from_events(revocations);
         self.all = remaining.all;
         self.in_effect_count = remaining.in_effect_count;
-        let repeated: BTreeSet<_> = self.iter().map(Revocation::grouping_key).collect();
-        excluded.retain(|revocation| !repeated.contains(&revocation.grouping_key()));
+        let reapplied: BTreeSet<_> = self.iter().map(Revocation::grouping_key).collect();
+        excluded.retain(|revocation| !reapplied.contains(&revocation.grouping_key()));
         self.excluded = excluded;
         self.excluded_authors.insert(author);
         Ok(before.saturating_sub(self.in_effect_count))

@@ -127,15 +127,15 @@ pub(super) enum EventEffect {
     Revokes(&'static [RevocationKind]),
     /// Reinstates access that an earlier event revoked.
     Reinstates(&'static [RevocationKind]),
-    /// A revocation that an earlier restore repeated. The event specifies its kind.
-    Repeats,
-    /// May narrow access, but is not repeated: comparing the two states finds the change, and the restore lists it.
+    /// A revocation that an earlier restore reapplied. The event specifies its kind.
+    Reapplies,
+    /// May restrict access, but is not reapplied: comparing the two states finds the change, and the restore lists it.
     Listed,
     /// Revokes no access, or only access that a restore invalidates or copies from the last state anyway.
     Harmless,
 }
 
-use EventEffect::{Harmless, Listed, Reinstates, Repeats, Revokes};
+use EventEffect::{Harmless, Listed, Reapplies, Reinstates, Revokes};
 
 /// The effect of every event of this crate. Groups, policies and settings are treated as data, and so are memberships
 /// in groups without a role: they are rolled back to the restore point, which is the purpose of a restore, and are
@@ -256,7 +256,7 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("registration.refuse", Listed),
     ("registration.send_again", Listed),
     ("restore.acknowledge", Harmless),
-    ("restore.repeat", Repeats),
+    ("restore.repeat", Reapplies),
     ("restore.signing_keys", Harmless),
     ("restore.vo_signer", Harmless),
     ("review.answer", Harmless),
@@ -288,7 +288,7 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("sign_in.delayed", Harmless),
     ("sign_in.incomplete", Harmless),
     ("token.revoke", Revokes(&[RevocationKind::AccessToken])),
-    // Adding a factor narrows access: the password is no longer sufficient.
+    // Adding a factor restricts access: the password is no longer sufficient.
     ("user.add_factor", Revokes(&[RevocationKind::Factors])),
     ("user.create", Harmless),
     ("user.delete", Revokes(&[RevocationKind::Deletion])),
@@ -335,7 +335,7 @@ pub(crate) fn event_names() -> impl Iterator<Item = &'static str> {
     EVENTS.iter().map(|(name, _)| *name)
 }
 
-/// Returns the names of the events that can narrow access. A restore repeats or lists each of them.
+/// Returns the names of the events that can restrict access. A restore reapplies or lists each of them.
 pub fn restricting_events() -> impl Iterator<Item = &'static str> {
     EVENTS.iter().filter(|(_, effect)| matches!(effect, Revokes(_) | Listed)).map(|(name, _)| *name)
 }
@@ -347,14 +347,14 @@ pub(super) fn classify_event<'a>(
 ) -> (impl Iterator<Item = RevocationKind> + use<'a>, bool) {
     let effect =
         EVENTS.iter().find(|(known_name, _)| *known_name == event_name).map_or(Harmless, |(_, effect)| *effect);
-    let repeated_kind = || changes.get("kind").and_then(Value::as_str).and_then(RevocationKind::from_name);
-    let (kinds, repeated, reinstates) = match effect {
+    let reapplied_kind = || changes.get("kind").and_then(Value::as_str).and_then(RevocationKind::from_name);
+    let (kinds, reapplied, reinstates) = match effect {
         Revokes(kinds) => (kinds, None, false),
         Reinstates(kinds) => (kinds, None, true),
-        Repeats => (&[][..], repeated_kind(), false),
+        Reapplies => (&[][..], reapplied_kind(), false),
         Listed | Harmless => (&[][..], None, false),
     };
-    (kinds.iter().copied().filter(|kind| kind.applies(changes)).chain(repeated), reinstates)
+    (kinds.iter().copied().filter(|kind| kind.applies(changes)).chain(reapplied), reinstates)
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use raft_store_core::{AuditChain, DAY_MS, TxDecision};
 
 use super::testing::{
-    begin_restore, count_by_kind, find_revocations, fork_restore_point, load_user, repeat_all, set_account_end, setup,
+    begin_restore, count_by_kind, find_revocations, fork_restore_point, load_user, reapply_all, set_account_end, setup,
 };
 use super::*;
 use crate::authentication::session::testing::create_user;
@@ -16,7 +16,7 @@ use crate::users::group::{self, NewGroup};
 use crate::users::user::Provenance;
 
 #[test]
-fn only_an_earlier_account_end_time_is_repeated() {
+fn only_an_earlier_account_end_time_is_reapplied() {
     let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY_MS;
     for (at_restore_point, later_end_days, expected) in [
         (Some(30), &[Some(10)][..], Some(10)),
@@ -34,7 +34,7 @@ fn only_an_earlier_account_end_time_is_repeated() {
             set_account_end(&last, ANNA, days.map(day_to_ms), &root());
         }
         let new = begin_restore(&restore_point, 1);
-        repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+        reapply_all(&new, &last, &find_revocations(&restore_point, &last));
         assert_eq!(
             load_user(&new, ANNA).end_time_ms,
             expected.map_or(0, day_to_ms),
@@ -91,17 +91,17 @@ fn shortened_role_stays_shortened() {
             Permanent => vec![0],
         };
         let new = begin_restore(&restore_point, 1);
-        repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+        reapply_all(&new, &last, &find_revocations(&restore_point, &last));
         assert_eq!(role_expiries(&new), expected, "{at_restore_point:?} {later_terms:?}");
-        // A later restore of the same state also finds the revocations that this one repeated.
+        // A later restore of the same state also finds the revocations that this one reapplied.
         let second = begin_restore(&restore_point, 2);
-        repeat_all(&second, &new, &find_revocations(&restore_point, &new));
+        reapply_all(&second, &new, &find_revocations(&restore_point, &new));
         assert_eq!(role_expiries(&second), expected, "{at_restore_point:?} {later_terms:?}, restored twice");
         for number in before + 1..=count_events(&last) {
             last.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
         }
         let compared = begin_restore(&restore_point, 1);
-        repeat_all(&compared, &last, &find_revocations(&restore_point, &last));
+        reapply_all(&compared, &last, &find_revocations(&restore_point, &last));
         assert_eq!(role_expiries(&compared), expected, "{at_restore_point:?} {later_terms:?}, by comparison");
     }
 }
@@ -136,7 +136,7 @@ fn revoked_application_role_stays_revoked() {
     assert!(revoked.unwrap());
     let new = begin_restore(&restore_point, 1);
     assert!(has_assignment(&new));
-    repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+    reapply_all(&new, &last, &find_revocations(&restore_point, &last));
     assert!(!has_assignment(&new));
 }
 
@@ -175,7 +175,7 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
         let revocations = find_revocations(&restore_point, &last);
         assert_eq!(count_by_kind(&revocations), expected);
         let new = begin_restore(&restore_point, 1);
-        assert_eq!(repeat_all(&new, &last, &revocations), expected.len());
+        assert_eq!(reapply_all(&new, &last, &revocations), expected.len());
         let access = new.store.with_view(|view| {
             let is_in = !group::list_memberships(view, &vo(), ANNA)?.is_empty();
             Ok((is_in, !group::list_managed_by(view, &vo(), ANNA)?.is_empty()))
@@ -199,7 +199,7 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
 
 /// An earlier end time applies even if the one from the restore point is held for an operator.
 #[test]
-fn repeated_end_time_applies_whether_dates_are_held_before_or_after() {
+fn reapplied_end_time_applies_whether_dates_are_held_before_or_after() {
     let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY_MS;
     let last = setup();
     create_user(&last, ANNA, "anna", None);
@@ -211,7 +211,7 @@ fn repeated_end_time_applies_whether_dates_are_held_before_or_after() {
         let new = begin_restore(&restore_point, 1);
         let hold_dates = || new.store.run(|tx| hold_end_times(tx, &step).map(TxDecision::Commit)).unwrap();
         let held_count = if holds_first { hold_dates() } else { 0 };
-        assert_eq!(repeat_all(&new, &last, &find_revocations(&restore_point, &last)), 1);
+        assert_eq!(reapply_all(&new, &last, &find_revocations(&restore_point, &last)), 1);
         let held_count = if holds_first { held_count } else { hold_dates() };
         assert_eq!((held_count, load_user(&new, ANNA).end_time_ms), (usize::from(holds_first), day_to_ms(10)));
     }

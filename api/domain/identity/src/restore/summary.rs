@@ -1,4 +1,4 @@
-//! Summarises for operators the revocations that a restore will repeat.
+//! Summarises for operators the revocations that a restore will reapply.
 
 use std::collections::BTreeMap;
 use std::fmt;

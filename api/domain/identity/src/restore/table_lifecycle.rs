@@ -18,17 +18,17 @@ pub type RestoreStep<'a> = Box<dyn Fn(&mut Tx<'_>) -> Result<(), AbortError> + '
 /// restore point (first argument).
 pub(crate) type LatestPlanner = for<'a> fn(&View<'_>, &'a View<'a>) -> Result<Vec<RestoreStep<'a>>, AbortError>;
 
-/// A function that describes how a record's change after the restore point narrowed access. It returns `None` if the
-/// change did not narrow access, or if the restore repeats it.
+/// A function that describes how a record's change after the restore point restricted access. It returns `None` if the
+/// change did not restrict access, or if the restore reapplies it.
 pub(crate) type Comparator<T> = fn(&StateComparison<'_>, &RowChange<T>) -> Result<Option<AccessReduction>, AbortError>;
 
 /// An action of a restore on a table. Unless an action says otherwise, records are as they were at the restore point.
 pub(crate) enum OnRestore<T: Table> {
     /// Records are only rolled back. Use this only for tables whose changes never revoke access.
     RollBack,
-    /// Audit events that revoked access are repeated; `revocation_kind.rs` lists them.
-    Repeat,
-    /// Changes that narrowed access and are not repeated are listed for the operator.
+    /// Audit events that revoked access are reapplied; `revocation_kind.rs` lists them.
+    Reapply,
+    /// Changes that restricted access and are not reapplied are listed for the operator.
     List(Comparator<T>),
     /// Records that were written after the restore point are copied from the last state. Keys must begin with the
     /// realm.
@@ -155,7 +155,7 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
 
     fn on_restore(&self) -> Vec<RestoreAction> {
         let to_restore_action = |action: &OnRestore<T>| match action {
-            OnRestore::RollBack | OnRestore::Repeat | OnRestore::List(_) => RestoreAction::RollBack,
+            OnRestore::RollBack | OnRestore::Reapply | OnRestore::List(_) => RestoreAction::RollBack,
             OnRestore::KeepLatest => RestoreAction::KeepLatest(keep_latest::copy_records::<T>),
             OnRestore::KeepLatestBy(planner) => RestoreAction::KeepLatest(*planner),
             OnRestore::Hold(rule) => RestoreAction::Hold(*rule),
@@ -191,9 +191,9 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
         for action in self.restore {
             let OnRestore::List(comparator) = action else { continue };
             diff::for_each_change::<T>(comparison.restore_point, comparison.last_state, |change| {
-                if let Some(narrowing) = comparator(comparison, &change)? {
+                if let Some(reduction) = comparator(comparison, &change)? {
                     let realm = diff::realm_of(&change.key.to_bytes());
-                    restrictions.extend(comparison.build_restriction(realm.as_ref(), T::NAME, narrowing)?);
+                    restrictions.extend(comparison.build_restriction(realm.as_ref(), T::NAME, reduction)?);
                 }
                 Ok(())
             })?;

@@ -4,7 +4,7 @@ use raft_store_core::{AuditChain, Read as _, Revision, TxDecision, View};
 
 use super::{
     IncarnationTag, RawAuditEvent, RestoreInfo, RestorePlan, Revocation, RevocationKind, Revocations,
-    begin_incarnation, collect_revocations, repeat_revocation, summarise_revocations,
+    begin_incarnation, collect_revocations, reapply_revocation, summarise_revocations,
 };
 use crate::Caller;
 use crate::authentication::password::{self, HashParams, PasswordHash};
@@ -99,20 +99,20 @@ pub(crate) fn restore(restore_point: &TestRealm, last: &TestRealm, revocations: 
     new
 }
 
-/// Repeating one revocation must be a small transaction.
+/// Reapplying one revocation must be a small transaction.
 const MAX_MUTATIONS: usize = 16;
 
-/// Repeats revocations in a new incarnation, and returns how many of them changed anything.
-pub(crate) fn repeat_all(new: &TestRealm, last: &TestRealm, revocations: &[Revocation]) -> usize {
-    let repeat_changes_state = |revocation: &&Revocation| {
+/// Reapplies revocations in a new incarnation, and returns how many of them changed anything.
+pub(crate) fn reapply_all(new: &TestRealm, last: &TestRealm, revocations: &[Revocation]) -> usize {
+    let reapply_changes_state = |revocation: &&Revocation| {
         let to_decision = |changed| if changed { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) };
         let result = last.store.with_view(|last| {
-            Ok(new.store.run(|tx| repeat_revocation(tx, last, revocation).map(to_decision)).unwrap())
+            Ok(new.store.run(|tx| reapply_revocation(tx, last, revocation).map(to_decision)).unwrap())
         });
         assert!(new.store.last_entry_size().mutations <= MAX_MUTATIONS, "{revocation:?}");
         result.unwrap()
     };
-    revocations.iter().filter(repeat_changes_state).count()
+    revocations.iter().filter(reapply_changes_state).count()
 }
 
 /// Returns the operator identity of a synchronisation script.

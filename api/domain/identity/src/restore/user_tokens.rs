@@ -1,4 +1,4 @@
-//! Revocations of a user's tokens that are the side effect of a change which a restore does not repeat.
+//! Revocations of a user's tokens that are the side effect of a change which a restore does not reapply.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -105,7 +105,7 @@ impl<'a> SideEffectCollector<'a> {
     }
 }
 
-/// Returns the user whose tokens are revoked when this revocation is repeated.
+/// Returns the user whose tokens are revoked when this revocation is reapplied.
 fn revoked_user(revocation: &Revocation) -> Option<UserId> {
     let object = match revocation.kind {
         RevocationKind::Deletion | RevocationKind::Password | RevocationKind::UserTokens => revocation.target.clone(),

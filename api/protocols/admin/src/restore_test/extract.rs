@@ -25,10 +25,10 @@ fn later_restrictions(
         .unwrap()
 }
 
-/// Returns the restrictions that are not repeated, as `group: change`. Each must concern a membership.
+/// Returns the restrictions that are not reapplied, as `group: change`. Each must concern a membership.
 async fn membership_warnings(restore_point: &TestNode, last: &TestNode, excluded_author: Option<&str>) -> Vec<String> {
     let mut lines = Vec::new();
-    for entry in later_restrictions(restore_point, last, excluded_author).into_iter().filter(|entry| !entry.repeated) {
+    for entry in later_restrictions(restore_point, last, excluded_author).into_iter().filter(|entry| !entry.reapplied) {
         let group = restore_point.request(&format!("GET /groups/{}", entry.group.unwrap())).await.json();
         lines.push(format!("{}: {}", group["full_name"].as_str().unwrap(), entry.change));
     }
@@ -71,6 +71,6 @@ async fn the_identities_that_a_deleted_user_loses_are_listed_only_as_applied() {
             restrictions.iter().any(|entry| entry.change.starts_with("returns without certificates")),
             "{restrictions:?}"
         );
-        assert!(restrictions.iter().all(|entry| entry.repeated), "{restrictions:?}");
+        assert!(restrictions.iter().all(|entry| entry.reapplied), "{restrictions:?}");
     }
 }

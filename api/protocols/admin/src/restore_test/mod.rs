@@ -72,11 +72,11 @@ POST /vos {"name":"staff","host":"voms.example.org","port":15000}
 POST /vos {"name":"desk","host":"voms.example.org","port":15001}
 "#;
 
-/// Each line has one change that narrows access: its audit event | the request | the probe | the text that the restore
-/// lists.
+/// Each line has one change that restricts access: its audit event | the request | the probe | the text that the
+/// restore lists.
 ///
 /// A probe is a path and a text. While the access exists, the response contains the text, or lacks it if the text
-/// begins with `!`. A change with nothing to list must be repeated by the restore.
+/// begins with `!`. A change with nothing to list must be reapplied by the restore.
 const CHANGES: &str = r#"
 app_role.delete | DELETE /application-roles?role=wiki/admin | /reports/access?user=ann wiki/admin |
 app_role.define | PUT /application-roles?role=wiki/reader {} | /reports/access?user=bob wiki/owner |
@@ -199,7 +199,7 @@ impl TestNode {
     }
 
     /// Fails if the access of a change has returned in this restored state without being listed.
-    async fn assert_repeated_or_listed(&self, change: &RestrictionCase, context: &str) {
+    async fn assert_reapplied_or_listed(&self, change: &RestrictionCase, context: &str) {
         let reverted = json!(self.list_reverted().await).to_string();
         let is_listed = !change.expected_reverted_text.is_empty() && reverted.contains(change.expected_reverted_text);
         assert!(is_listed || !self.has_access(change).await, "{context}: {change:?} is not in {reverted}");
@@ -213,7 +213,7 @@ async fn setup_restore_point() -> TestNode {
 }
 
 #[test]
-fn every_event_that_can_narrow_access_is_tested() {
+fn every_event_that_can_restrict_access_is_tested() {
     let tested: BTreeSet<&str> =
         parse_cases().iter().map(|change| change.event).chain(EVENTS_TESTED_IN_DOMAIN.split_whitespace()).collect();
     let missing: Vec<&str> = restore::restricting_events().filter(|event| !tested.contains(event)).collect();
@@ -221,7 +221,7 @@ fn every_event_that_can_narrow_access_is_tested() {
 }
 
 #[tokio::test]
-async fn each_change_that_narrows_access_is_repeated_or_listed() {
+async fn each_change_that_restricts_access_is_reapplied_or_listed() {
     let restore_point = setup_restore_point().await;
     for change in parse_cases() {
         let last = restore_point.fork(None).await;
@@ -232,7 +232,7 @@ async fn each_change_that_narrows_access_is_repeated_or_listed() {
         assert!(events.contains(&format!("\"{}\"", change.event)), "{change:?}: {events}");
 
         let new = restore_point.restore(&last, true).await;
-        new.assert_repeated_or_listed(&change, "alone").await;
+        new.assert_reapplied_or_listed(&change, "alone").await;
         let reverted = new.list_reverted().await;
         assert_eq!(reverted.is_empty(), change.expected_reverted_text.is_empty(), "{change:?}: {reverted:?}");
     }
@@ -256,7 +256,7 @@ async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
         let new = restore_point.restore(&last, has_events).await;
         for change in sequence {
             if !last.has_access(change).await {
-                new.assert_repeated_or_listed(change, &format!("stride {stride}")).await;
+                new.assert_reapplied_or_listed(change, &format!("stride {stride}")).await;
             }
         }
     }
@@ -379,7 +379,7 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
 }
 
 #[tokio::test]
-async fn a_repeated_removal_of_a_deleted_user_is_not_listed_as_reverted() {
+async fn a_reapplied_removal_of_a_deleted_user_is_not_listed_as_reverted() {
     let restore_point = TestNode::with_realm().await;
     restore_point.run(r#"POST /users {"user_name":"ann"}"#).await;
     for group in ["desk", "choir"] {

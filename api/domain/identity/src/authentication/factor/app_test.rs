@@ -8,7 +8,7 @@ use crate::TxResult;
 use crate::access::WriteAccess;
 use crate::authentication::signin::testing::{ANNA, setup};
 use crate::authentication::signin::{FREE_FACTOR_CODE_ATTEMPTS, MAX_DELAY_MS};
-use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point, repeat_all};
+use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point, reapply_all};
 use crate::testing::{TestRealm, root, vo};
 
 fn check_in_tx(tx: &mut Tx<'_>, code: &str) -> TxResult<(), VerifyFactorError> {
@@ -101,7 +101,7 @@ fn after_a_restore_a_new_factor_stays_and_a_used_recovery_code_is_still_used() {
     enter_code(&last, used).unwrap();
     for restore_point in [point_without_app, point_with_app] {
         let new = begin_restore(&restore_point, 1);
-        repeat_all(&new, &last, &find_revocations(&restore_point, &last));
+        reapply_all(&new, &last, &find_revocations(&restore_point, &last));
         new.advance_seconds(3600);
         assert_eq!([enter_code(&new, used), enter_code(&new, unused)], [Err(VerifyFactorError::WrongCode), Ok(())]);
         assert_eq!(enter_code(&new, &current_code(&new, &app)), Ok(()));

@@ -1,4 +1,4 @@
-//! After a restore, repeats the erasures that happened after the restore point.
+//! After a restore, reapplies the erasures that happened after the restore point.
 
 use std::collections::BTreeMap;
 
@@ -17,9 +17,9 @@ use crate::users::user::{self, UserNotBefore, Users};
 /// Number of users read per batch.
 const BATCH_SIZE: usize = 1_000;
 
-/// An erasure that happened after the restore point, and must be repeated.
+/// An erasure that happened after the restore point, and must be reapplied.
 #[derive(Clone, Debug)]
-pub struct RepeatedErasure {
+pub struct ReappliedErasure {
     /// The erasure's record in the latest state.
     erasure_record: StoredRecord<ErasedUsers>,
     /// The user's ID, if they are known at the restore point.
@@ -35,16 +35,16 @@ pub fn list_erased_since(
     restore_point: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
-) -> Result<Vec<RepeatedErasure>, AbortError> {
+) -> Result<Vec<ReappliedErasure>, AbortError> {
     if last.level() < ErasedUsers::SINCE {
         return Ok(Vec::new());
     }
-    let mut pending = BTreeMap::<UserFingerprint, RepeatedErasure>::new();
+    let mut pending = BTreeMap::<UserFingerprint, ReappliedErasure>::new();
     for erasure_record in last.scan::<ErasedUsers>(realm, None, usize::MAX)? {
         if restore_point.get::<ErasedUsers>(&erasure_record.key)?.is_none()
             && let Ok(fingerprint) = erasure_record.row.id_fingerprint.as_slice().try_into()
         {
-            pending.insert(fingerprint, RepeatedErasure { erasure_record, user_id: None });
+            pending.insert(fingerprint, ReappliedErasure { erasure_record, user_id: None });
         }
     }
     if pending.is_empty() {
@@ -53,10 +53,10 @@ pub fn list_erased_since(
     let hasher = FingerprintHasher::load(last, realm)?;
     let mut after = None;
     let mut match_user = |id: UserId| -> Result<(), AbortError> {
-        let Some(repeated) = pending.get_mut(&hasher.hash_id(id)) else { return Ok(()) };
+        let Some(reapplied) = pending.get_mut(&hasher.hash_id(id)) else { return Ok(()) };
         // A user who was readmitted, and returned with their previous ID, is kept.
         if user::get(last, realm, id)?.is_none() {
-            repeated.user_id = Some(id);
+            reapplied.user_id = Some(id);
         }
         Ok(())
     };
@@ -81,13 +81,13 @@ pub fn list_erased_since(
 ///
 /// # Errors
 /// When storage fails.
-pub fn erase_again(tx: &mut Tx<'_>, repeated: &RepeatedErasure) -> Result<(), AbortError> {
-    let (realm, pseudonym) = &repeated.erasure_record.key;
-    let record = &repeated.erasure_record.row;
-    let account = repeated.user_id.map(|id| user::get(tx, realm, id)).transpose()?.flatten();
+pub fn erase_again(tx: &mut Tx<'_>, reapplied: &ReappliedErasure) -> Result<(), AbortError> {
+    let (realm, pseudonym) = &reapplied.erasure_record.key;
+    let record = &reapplied.erasure_record.row;
+    let account = reapplied.user_id.map(|id| user::get(tx, realm, id)).transpose()?.flatten();
     // A state from before the last upgrade cannot record erasures, so the user is only deleted there.
     if tx.level() >= ErasedUsers::SINCE {
-        let traces = match repeated.user_id {
+        let traces = match reapplied.user_id {
             Some(id) => {
                 build_record(tx, realm, id, &account.as_ref().map(|account| account.row.clone()).unwrap_or_default())?
                     .traces
@@ -97,7 +97,7 @@ pub fn erase_again(tx: &mut Tx<'_>, repeated: &RepeatedErasure) -> Result<(), Ab
         let done_ms = if traces.is_some() { 0 } else { record.done_ms.max(record.erased_ms) };
         let row = ErasedUser { traces, done_ms, removed: Vec::new(), ..record.clone() };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        let _ = tx.put::<ErasedUsers>(repeated.erasure_record.key.clone(), row)?;
+        let _ = tx.put::<ErasedUsers>(reapplied.erasure_record.key.clone(), row)?;
     }
     if let Some(account) = account {
         user::write_tombstone(tx, &account)?;

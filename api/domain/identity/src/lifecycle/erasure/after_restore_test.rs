@@ -16,7 +16,7 @@ use crate::restore::{RevocationKind, RevocationTarget};
 use crate::testing::{TestRealm, root, vo};
 use crate::users::user::{self, CreateUserError};
 
-/// Restores `point` as a new incarnation, and repeats the erasures found in `last`.
+/// Restores `point` as a new incarnation, and reapplies the erasures found in `last`.
 fn restore_and_erase_again(point: &TestRealm, last: &TestRealm) -> TestRealm {
     let new = begin_restore(point, 1);
     let erasures = point

@@ -32,7 +32,7 @@ mod recognise_test;
 #[cfg(test)]
 mod tests;
 
-pub use after_restore::{RepeatedErasure, erase_again, list_erased_since};
+pub use after_restore::{ReappliedErasure, erase_again, list_erased_since};
 pub use apply::{StepOutcome, apply_step};
 pub use in_progress::list_in_progress;
 pub(crate) use in_progress::users_being_erased;

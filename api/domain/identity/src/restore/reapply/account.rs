@@ -1,4 +1,4 @@
-//! Repeats the revocations that concern a user.
+//! Reapplies the revocations that concern a user.
 
 use raft_store_core::{AbortError, Read, Tx};
 
@@ -9,9 +9,9 @@ use crate::restore::revocation::Revocation;
 use crate::restore::revocation_kind::RevocationKind;
 use crate::users::user::{self, User, UserNotBefore, UserStatus, Users, is_active};
 
-/// Repeats a revocation for a user. `last` is `None` if the credentials of the last state must not be copied.
+/// Reapplies a revocation for a user. `last` is `None` if the credentials of the last state must not be copied.
 /// Returns whether anything changed.
-pub(super) fn repeat(
+pub(super) fn reapply(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Repeats the deletion of an application role, and the removal of roles that it included.
+//! Reapplies the deletion of an application role, and the removal of roles that it included.
 
 use raft_store_core::{AbortError, Read, Tx};
 

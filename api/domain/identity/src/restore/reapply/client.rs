@@ -1,4 +1,4 @@
-//! Repeats the revocations that concern a client.
+//! Reapplies the revocations that concern a client.
 
 use raft_store_core::{AbortError, Read, Tx};
 
@@ -7,9 +7,9 @@ use crate::ids::{ClientId, RealmId};
 use crate::restore::revocation::Revocation;
 use crate::restore::revocation_kind::RevocationKind;
 
-/// Repeats a revocation for a client. `last` is `None` if the credentials of the last state must not be copied.
+/// Reapplies a revocation for a client. `last` is `None` if the credentials of the last state must not be copied.
 /// Returns whether anything changed.
-pub(super) fn repeat(
+pub(super) fn reapply(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,
     realm: &RealmId,

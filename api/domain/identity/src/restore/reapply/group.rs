@@ -1,4 +1,4 @@
-//! Repeats the removal of users from groups.
+//! Reapplies the removal of users from groups.
 
 use raft_store_core::{AbortError, Read, Tx};
 
@@ -8,7 +8,7 @@ use crate::users::{admin_role, app_role};
 
 /// Returns those of the given groups that the user belongs to in `read` but not in `last`, provided that one of them
 /// has a role. All other memberships are ordinary data and are rolled back.
-pub(in crate::restore) fn removals_to_repeat(
+pub(in crate::restore) fn removals_to_reapply(
     read: &impl Read,
     last: &impl Read,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Repeats, in the state at the restore point, the revocations that were made after it.
+//! Reapplies, in the state at the restore point, the revocations that were made after it.
 
 mod account;
 mod app_role;
@@ -29,24 +29,24 @@ use crate::users::user::UserNotBefore;
 
 pub(super) use account::has_lost_identity;
 pub(super) use app_role::{is_deleted as is_role_deleted, lost_includes};
-pub(super) use group::removals_to_repeat;
+pub(super) use group::removals_to_reapply;
 
-/// Repeats one revocation and returns whether it changed anything. It changes nothing if the user, client or realm does
-/// not exist at the restore point. New passwords and secrets are copied from `last` unchanged and still sealed, so that
-/// the new one works and the old one is rejected.
+/// Reapplies one revocation and returns whether it changed anything. It changes nothing if the user, client or realm
+/// does not exist at the restore point. New passwords and secrets are copied from `last` unchanged and still sealed,
+/// so that the new one works and the old one is rejected.
 ///
 /// A user may lose their role or be suspended even if they are the realm's only administrator at the restore point.
 /// Operators then have to appoint another administrator.
 ///
 /// # Errors
 /// When storage fails.
-pub fn repeat_revocation(tx: &mut Tx<'_>, last: &impl Read, revocation: &Revocation) -> Result<bool, AbortError> {
-    repeat_revocation_with(tx, last, revocation, true)
+pub fn reapply_revocation(tx: &mut Tx<'_>, last: &impl Read, revocation: &Revocation) -> Result<bool, AbortError> {
+    reapply_revocation_with(tx, last, revocation, true)
 }
 
-/// Like [`repeat_revocation`]. If `copies_credentials` is `false`, a replaced password or client credential is removed,
-/// and second factors stay as they are at the restore point.
-pub(super) fn repeat_revocation_with(
+/// Like [`reapply_revocation`]. If `copies_credentials` is `false`, a replaced password or client credential is
+/// removed, and second factors stay as they are at the restore point.
+pub(super) fn reapply_revocation_with(
     tx: &mut Tx<'_>,
     last: &impl Read,
     revocation: &Revocation,
@@ -62,7 +62,7 @@ pub(super) fn repeat_revocation_with(
     } else {
         match RealmId::parse(&revocation.realm) {
             Ok(realm) if realm::get(tx, &realm)?.is_some() => {
-                repeat_in_realm(tx, last, &realm, revocation, copies_credentials)?
+                reapply_in_realm(tx, last, &realm, revocation, copies_credentials)?
             }
             _ => false,
         }
@@ -101,7 +101,7 @@ pub(super) fn repeat_revocation_with(
     Ok(changed)
 }
 
-fn repeat_in_realm(
+fn reapply_in_realm(
     tx: &mut Tx<'_>,
     last: &impl Read,
     realm: &RealmId,
@@ -114,8 +114,8 @@ fn repeat_in_realm(
             tx.touch::<RealmNotBefore>(realm);
             Ok(true)
         }
-        RevocationTarget::User(id) => account::repeat(tx, trusted, realm, *id, revocation),
-        RevocationTarget::Client(id) => client::repeat(tx, trusted, realm, id, revocation),
+        RevocationTarget::User(id) => account::reapply(tx, trusted, realm, *id, revocation),
+        RevocationTarget::Client(id) => client::reapply(tx, trusted, realm, id, revocation),
         RevocationTarget::Grant(id) => {
             grant::revoke(tx, realm, *id)?;
             Ok(true)

@@ -1,4 +1,4 @@
-//! Changes of clients that narrow access.
+//! Changes of clients that restrict access.
 
 use super::{AccessReduction, ComparisonResult, StateComparison, join_applicable};
 use crate::clients::client::{Client, Clients};

@@ -24,7 +24,7 @@ pub(crate) struct StateComparison<'a> {
     pub(in crate::restore) last_state: &'a View<'a>,
     /// Whether an author's changes are excluded, so that the last state may hold grants that the operator distrusts.
     pub(in crate::restore) has_excluded_author: bool,
-    /// Revocations that are repeated, or listed as excluded.
+    /// Revocations that are reapplied, or listed as excluded.
     revoked: BTreeSet<(RevocationKind, &'a str, &'a RevocationTarget)>,
     /// The removed memberships among those revocations.
     removed_memberships: BTreeSet<(&'a str, UserId, GroupId)>,
@@ -60,12 +60,12 @@ impl<'a> StateComparison<'a> {
         })
     }
 
-    /// Returns whether this revocation is repeated, or listed as excluded.
+    /// Returns whether this revocation is reapplied, or listed as excluded.
     pub(super) fn is_revoked(&self, kind: RevocationKind, realm: &RealmId, object: &RevocationTarget) -> bool {
         self.revoked.contains(&(kind, realm.as_str(), object))
     }
 
-    /// Returns whether the removal of a user from a group is repeated, or listed as excluded.
+    /// Returns whether the removal of a user from a group is reapplied, or listed as excluded.
     pub(super) fn has_left(&self, realm: &RealmId, user: UserId, group: GroupId) -> bool {
         self.removed_memberships.contains(&(realm.as_str(), user, group))
     }

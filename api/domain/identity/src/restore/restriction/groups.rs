@@ -1,4 +1,4 @@
-//! Changes of groups, memberships and application roles that narrow access.
+//! Changes of groups, memberships and application roles that restrict access.
 
 use raft_store_core::{AbortError, Read as _};
 
@@ -101,7 +101,7 @@ pub(crate) fn compare_organisation(
     Ok(Some(AccessReduction::new(format!("organisation {}: {verb}", states.group_name(&change.key.0, change.key.1)?))))
 }
 
-/// Finds a later start of a role, and a new role that denies access. Revoked roles and earlier end times are repeated
+/// Finds a later start of a role, and a new role that denies access. Revoked roles and earlier end times are reapplied
 /// instead.
 pub(crate) fn compare_assignment(
     states: &StateComparison<'_>,
@@ -171,7 +171,7 @@ pub(crate) fn compare_request(states: &StateComparison<'_>, change: &RowChange<G
     Ok(Some(AccessReduction::for_user(before.user()?, format!("the request to join {group} was rejected"))))
 }
 
-/// Finds changes of role definitions other than deleted roles and removed includes, which are repeated instead.
+/// Finds changes of role definitions other than deleted roles and removed includes, which are reapplied instead.
 pub(crate) fn compare_catalogue(states: &StateComparison<'_>, change: &RowChange<RoleCatalogues>) -> ComparisonResult {
     let (realm, client_id) = &change.key;
     let Some(before) = &change.before else { return Ok(None) };

@@ -41,7 +41,7 @@ const REALM_TOPICS: [(&str, &str); 11] = [
     ("vo.update", "VO"),
 ];
 
-/// An event that may narrow access or undo a restriction, and whose effect a restore otherwise reads from the last
+/// An event that may restrict access or undo a restriction, and whose effect a restore otherwise reads from the last
 /// state.
 #[derive(Clone, Debug)]
 pub(in crate::restore) struct AuditedChange {
@@ -168,7 +168,7 @@ fn may_be_nested(view: &View<'_>, realm: &RealmId, left: GroupId, right: GroupId
 }
 
 /// Returns the memberships that the restore removes again, so that their removal is not reverted.
-fn repeated_removals(
+fn reapplied_removals(
     last: &View<'_>,
     revocations: &Revocations,
 ) -> Result<BTreeSet<(RealmId, RevocationTarget, GroupId)>, AbortError> {
@@ -210,7 +210,7 @@ impl ChangeHistories {
         revocations: &Revocations,
     ) -> Result<Vec<Restriction>, AbortError> {
         let excluded = &revocations.excluded_authors;
-        let repeated = repeated_removals(states.last_state, revocations)?;
+        let reapplied = reapplied_removals(states.last_state, revocations)?;
         let mut restrictions = Vec::new();
         for ((realm, subject, _), history) in &self.0 {
             let (heading, cause, hidden): (_, _, Vec<_>) = if subject_exists(states.last_state, realm, subject)? {
@@ -220,9 +220,9 @@ impl ChangeHistories {
             } else {
                 (DELETED_HEADING, "before the deletion", history.iter().map(|(_, change)| change).collect())
             };
-            let is_repeated = |group| repeated.contains(&(realm.clone(), subject.clone(), group));
+            let is_reapplied = |group| reapplied.contains(&(realm.clone(), subject.clone(), group));
             let reverted =
-                hidden.into_iter().filter(|change| !(change.is_removal && change.group.is_some_and(is_repeated)));
+                hidden.into_iter().filter(|change| !(change.is_removal && change.group.is_some_and(is_reapplied)));
             for (description, change) in
                 reverted.map(|change| (&change.description, change)).collect::<BTreeMap<_, _>>()
             {

@@ -1,7 +1,7 @@
-//! Changes after the restore point that narrowed access, and that a restore reverts.
+//! Changes after the restore point that restricted access, and that a restore reverts.
 //!
 //! They are found by comparing the state at the restore point with the last known state, so they do not depend on audit
-//! events. A change is also listed if Woad cannot tell whether it narrowed access.
+//! events. A change is also listed if Woad cannot tell whether it restricted access.
 
 pub(crate) mod clients;
 mod comparison;
@@ -35,14 +35,14 @@ const EXCLUDED_HEADING: &str = "left out";
 /// The heading for changes that preceded a deletion.
 const DELETED_HEADING: &str = "deleted users and clients";
 
-/// A change that narrowed access and is reverted.
+/// A change that restricted access and is reverted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Restriction {
     /// The realm's ID; empty for the cluster.
     pub realm: String,
     /// The name of the table that was changed.
     pub table: &'static str,
-    /// The user whose access was narrowed, and their user name. Only the ID is stored.
+    /// The user whose access was restricted, and their user name. Only the ID is stored.
     pub user: Option<(UserId, String)>,
     /// The records for which `woadctl backup extract` warns about this change. This field is not stored.
     pub extract_scope: ExtractScope,
@@ -104,7 +104,7 @@ fn change_verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'
     }
 }
 
-/// Lists the revocations that are not repeated because their author was excluded.
+/// Lists the revocations that are not reapplied because their author was excluded.
 pub(super) fn list_excluded(
     states: &StateComparison<'_>,
     revocations: &Revocations,
@@ -183,7 +183,7 @@ pub(super) fn list_removed_credentials(
     Ok(restrictions)
 }
 
-/// Lists the credential changes that cannot be repeated, because an excluded author may have set the latest
+/// Lists the credential changes that cannot be reapplied, because an excluded author may have set the latest
 /// credentials.
 pub(super) fn list_distrusted_credentials(
     states: &StateComparison<'_>,

@@ -1,4 +1,4 @@
-//! Changes of policies and scopes that may narrow access.
+//! Changes of policies and scopes that may restrict access.
 #![expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 
 use super::{AccessReduction, ComparisonResult, StateComparison, change_verb};
@@ -21,7 +21,7 @@ pub(crate) fn compare_scope_policy(_: &StateComparison<'_>, change: &RowChange<S
     Ok(verb.map(|verb| AccessReduction::new(format!("scope policy {}: {verb}", change.key.1))))
 }
 
-/// Reports every change: the most specific exchange policy decides, so even a new policy that permits can narrow
+/// Reports every change: the most specific exchange policy decides, so even a new policy that permits can restrict
 /// access.
 pub(crate) fn compare_exchange_policy(
     _: &StateComparison<'_>,

@@ -1,4 +1,4 @@
-//! Changes of settings, identity sources, VOs and event subscriptions that may narrow access.
+//! Changes of settings, identity sources, VOs and event subscriptions that may restrict access.
 #![expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 
 use super::{AccessReduction, ComparisonResult, StateComparison, change_verb, join_applicable};

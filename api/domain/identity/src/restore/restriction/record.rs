@@ -17,13 +17,13 @@ use crate::users::user;
 /// The number of records that one acknowledgement removes.
 const BATCH_SIZE: usize = 400;
 
-/// A change that narrowed access, and that a restore has reverted.
+/// A change that restricted access, and that a restore has reverted.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct RevertedRestriction {
     /// The name of the table that was changed.
     #[prost(string, tag = "1")]
     pub table: String,
-    /// The ID of the user whose access was narrowed; empty if the change is not about one user.
+    /// The ID of the user whose access was restricted; empty if the change is not about one user.
     #[prost(bytes = "vec", tag = "2")]
     pub user: Vec<u8>,
     /// The change, as one line.
@@ -32,7 +32,7 @@ pub struct RevertedRestriction {
 }
 
 impl RevertedRestriction {
-    /// Returns the user whose access was narrowed.
+    /// Returns the user whose access was restricted.
     #[must_use]
     pub fn user(&self) -> Option<UserId> {
         self.user.as_slice().try_into().ok().map(UserId)

@@ -1,4 +1,4 @@
-//! Changes of users, their credentials and their requests that narrow access.
+//! Changes of users, their credentials and their requests that restrict access.
 
 use raft_store_core::Read as _;
 
@@ -70,7 +70,7 @@ pub(crate) fn compare_password(states: &StateComparison<'_>, change: &RowChange<
     Ok(is_reverted.then(|| AccessReduction::for_user(*id, "the password was removed")))
 }
 
-/// Finds a narrowed consent. A new consent replaces the earlier one, which may have covered more scopes.
+/// Finds a restricted consent. A new consent replaces the earlier one, which may have covered more scopes.
 #[expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 pub(crate) fn compare_consent(states: &StateComparison<'_>, change: &RowChange<Consents>) -> ComparisonResult {
     let (realm, id, client) = &change.key;
