@@ -19,8 +19,8 @@ struct AccessSubjectArgs {
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
     /// Show all users with a role in this client.
-    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
-    application: Option<String>,
+    #[arg(long, alias = "application", value_name = "CLIENT")]
+    client: Option<String>,
     /// Show all users with this role, such as wiki/editor.
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
@@ -43,8 +43,8 @@ pub(crate) struct AccessReportArgs {
 }
 
 pub(crate) async fn run(operator: &OperatorContext, args: AccessReportArgs) -> Result<(), CliError> {
-    let AccessSubjectArgs { user, group, application, role, scope } = &args.subject;
-    let filters = [("user", user), ("group", group), ("application", application), ("role", role), ("scope", scope)];
+    let AccessSubjectArgs { user, group, client, role, scope } = &args.subject;
+    let filters = [("user", user), ("group", group), ("application", client), ("role", role), ("scope", scope)];
     let build_call = || {
         let call = ApiCall::new(&REPORT, &[&args.realm, "access"])
             .query_opt("at_ms", args.at.map(|EpochMillis(ms)| ms.saturating_sub(1)));

@@ -52,8 +52,8 @@ pub(crate) struct CreateReviewArgs {
     #[arg(long, value_name = "TEXT")]
     name: String,
     /// Review the roles of this client. Default: the roles of the realm.
-    #[arg(long = "client", alias = "application", value_name = "CLIENT", conflicts_with = "group")]
-    application: Option<String>,
+    #[arg(long, alias = "application", value_name = "CLIENT", conflicts_with = "group")]
+    client: Option<String>,
     /// Review the members of this group. Its managers can also decide.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
@@ -160,9 +160,9 @@ async fn record_decision(
 
 pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> Result<(), CliError> {
     match command {
-        ReviewCommand::Create(CreateReviewArgs { realm, name, application, group, ends, revoke_unanswered }) => {
+        ReviewCommand::Create(CreateReviewArgs { realm, name, client, group, ends, revoke_unanswered }) => {
             let body = json!({
-                "name": name, "application": application, "group": group, "ends_ms": ends.0, "withdraw_unanswered": revoke_unanswered,
+                "name": name, "application": client, "group": group, "ends_ms": ends.0, "withdraw_unanswered": revoke_unanswered,
             });
             operator
                 .call_and_show(ApiCall::with_body(&CREATE_REVIEW, &[&realm], &body), |response| {

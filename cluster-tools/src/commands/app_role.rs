@@ -99,8 +99,8 @@ pub(crate) struct ListAppRolesArgs {
     /// Realm ID.
     realm: String,
     /// Only the roles of this client.
-    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
-    application: Option<String>,
+    #[arg(long, alias = "application", value_name = "CLIENT")]
+    client: Option<String>,
 }
 
 #[derive(Args)]
@@ -214,14 +214,12 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
         AppRoleCommand::Show(args) => {
             operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))
         }
-        AppRoleCommand::List(ListAppRolesArgs { realm, application }) => {
+        AppRoleCommand::List(ListAppRolesArgs { realm, client }) => {
             let render_table = |response: &_| {
                 let rows = extract_rows(response, "roles", &["role", "includes", "needs_approval", "description"]);
                 render_columns(&["ROLE", "INCLUDES", "NEEDS APPROVAL", "DESCRIPTION"], &rows)
             };
-            operator
-                .call_and_show(ApiCall::new(&ROLES, &[&realm]).query_opt("application", application), render_table)
-                .await
+            operator.call_and_show(ApiCall::new(&ROLES, &[&realm]).query_opt("application", client), render_table).await
         }
         AppRoleCommand::Delete(DeleteAppRoleArgs { role: AppRoleArgs { realm, role }, confirmation }) => {
             confirmation.confirm(&format!("Delete role {role} of realm {realm}? All its holders will lose it."))?;
@@ -247,8 +245,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
         }
         AppRoleCommand::Assignments(ListAssignmentsArgs { filter, role, report_format }) => {
             let build_call = || {
-                ApiCall::new(&REPORT, &[&filter.realm, "assignments"])
-                    .query_opt("application", filter.application.as_ref())
+                ApiCall::new(&REPORT, &[&filter.realm, "assignments"]).query_opt("application", filter.client.as_ref())
             };
             report::show(operator, report_format, || build_call().query_opt("role", role.as_ref())).await
         }

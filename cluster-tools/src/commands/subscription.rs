@@ -84,8 +84,8 @@ pub(crate) struct CreateSubscriptionArgs {
     events: Vec<String>,
     /// For Shared Signals: the client that they are addressed to. For a SCIM target: send all users with a role in this
     /// client.
-    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
-    application: Option<String>,
+    #[arg(long, alias = "application", value_name = "CLIENT")]
+    client: Option<String>,
     /// For a SCIM target: send the members of this group; can be repeated.
     #[arg(long = "group", value_name = "GROUP")]
     groups: Vec<String>,
@@ -116,8 +116,8 @@ pub(crate) struct UpdateSubscriptionArgs {
     events: Vec<String>,
     /// For Shared Signals: the client that they are addressed to. For a SCIM target: send all users with a role in this
     /// client; an empty value removes it.
-    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
-    application: Option<String>,
+    #[arg(long, alias = "application", value_name = "CLIENT")]
+    client: Option<String>,
     /// For a SCIM target: send the members of this group; can be repeated. Replaces the current list; an empty value
     /// clears it.
     #[arg(long = "group", value_name = "GROUP")]
@@ -206,15 +206,15 @@ async fn create_or_replace(
     args: CreateSubscriptionArgs,
     verb: &str,
 ) -> Result<(), CliError> {
-    let CreateSubscriptionArgs { subscription, kind, to, events, application, groups, secret } = args;
-    let body = json!({ "kind": kind, "url": to, "events": events, "application": application, "groups": groups });
+    let CreateSubscriptionArgs { subscription, kind, to, events, client, groups, secret } = args;
+    let body = json!({ "kind": kind, "url": to, "events": events, "application": client, "groups": groups });
     subscription.save(operator, body, &secret, verb).await
 }
 
 async fn update(operator: &OperatorContext, args: UpdateSubscriptionArgs) -> Result<(), CliError> {
-    let UpdateSubscriptionArgs { subscription, to, events, application, groups, secret } = args;
+    let UpdateSubscriptionArgs { subscription, to, events, client, groups, secret } = args;
     let changes_secret = secret.secret_file.is_some() || secret.new_key;
-    if to.is_none() && events.is_empty() && application.is_none() && groups.is_empty() && !changes_secret {
+    if to.is_none() && events.is_empty() && client.is_none() && groups.is_empty() && !changes_secret {
         return Err(empty_update_error("subscription update"));
     }
     let current = subscription.fetch(operator).await?;
@@ -222,7 +222,7 @@ async fn update(operator: &OperatorContext, args: UpdateSubscriptionArgs) -> Res
         "kind": current.get("kind"),
         "url": to.as_deref().or_else(|| current.get("url")?.as_str()),
         "events": updated_list(&events, &current, "events"),
-        "application": updated_text(application.as_deref(), &current, "application"),
+        "application": updated_text(client.as_deref(), &current, "application"),
         "groups": updated_list(&groups, &current, "groups"),
     });
     subscription.save(operator, body, &secret, "updated").await

@@ -36,13 +36,13 @@ pub struct RestoreArgs {
     /// Do not reapply this author's revocations from after the restore point, for example those of a synchronisation
     /// that suspended all users. All other later revocations are reapplied. Can be given more than once.
     #[arg(long = "exclude-author", alias = "leave-out", value_name = "AUTHOR")]
-    pub(super) leave_out: Vec<String>,
+    pub(super) excluded_authors: Vec<String>,
     /// Print every later change that restricted access and is not reapplied. Default: the first 20 of each kind.
     #[arg(long)]
     pub(super) list_all: bool,
     /// Revoke all tokens, including those issued before the restore point.
-    #[arg(long = "revoke-tokens", alias = "end-tokens")]
-    pub(super) end_tokens: bool,
+    #[arg(long, alias = "end-tokens")]
+    pub(super) revoke_tokens: bool,
     /// Do not ask for confirmation.
     #[arg(long, short)]
     pub(super) yes: bool,
@@ -59,15 +59,15 @@ pub(super) struct CopyArgs {
     pub(super) no_schedule: bool,
     /// Create a test copy: names, addresses, passwords, keys, secrets, sessions, tokens, free text and the audit log
     /// are replaced or removed. Record counts, IDs, group names and memberships are kept.
-    #[arg(long, conflicts_with_all = ["leave_out", "end_tokens"])]
+    #[arg(long, conflicts_with_all = ["excluded_authors", "revoke_tokens"])]
     pub(super) scrub: bool,
     /// File with a password to give to every user in the test copy. Default: users have no password.
     #[arg(long, value_name = "FILE", requires = "scrub")]
     pub(super) test_password: Option<PathBuf>,
     /// First rebuild the backup's state from an older backup and the log between them, if there are any. Nothing is
     /// restored unless both states are identical byte for byte.
-    #[arg(long = "verify-replay", alias = "prove")]
-    pub(super) prove: bool,
+    #[arg(long, alias = "prove")]
+    pub(super) verify_replay: bool,
     /// Count the restored records, check their consistency, and write the result as JSON to this new file.
     #[arg(long, value_name = "FILE")]
     pub(super) report: Option<PathBuf>,
@@ -95,8 +95,8 @@ mod tests {
         {
             let line = format!("restore --from /backups --bundle bundle.json {options}");
             let args = TestCli::try_parse_from(line.split(' ')).unwrap().restore;
-            assert_eq!(args.leave_out, ["ann"], "{options}");
-            assert!(args.end_tokens && args.copy.prove, "{options}");
+            assert_eq!(args.excluded_authors, ["ann"], "{options}");
+            assert!(args.revoke_tokens && args.copy.verify_replay, "{options}");
         }
     }
 }

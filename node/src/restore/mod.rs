@@ -163,7 +163,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     plan.write_summary(&mut out).map_err(stdout_error())?;
     messages::write_config_problems(config, &mut out).map_err(stdout_error())?;
     let report = ReportFile::create(args.copy.report.as_ref())?;
-    let proof = if args.copy.prove {
+    let proof = if args.copy.verify_replay {
         verify_replay::verify_replay(
             StoreOptions::from(config),
             &target,
@@ -185,7 +185,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     restoring.skip_incarnations_of(saved_indexes);
     let states = rebuild_states::rebuild_states(&restoring, &target, &plan, &keys, &cluster_keys).await?;
     let mut revocations = states.compare(revocations_since)?;
-    for author in &args.leave_out {
+    for author in &args.excluded_authors {
         let excluded = revocations.without_author(author)?;
         writeln!(out, "excluded: the changes by {author} after the restore point (revocations: {excluded})")
             .map_err(stdout_error())?;

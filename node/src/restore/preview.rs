@@ -113,7 +113,7 @@ pub(super) fn write_plan(
     writeln!(out)?;
     write_names("Taken from the last known state", &plan.kept_latest_tables, out)?;
     write_names("Invalidated", &plan.invalidated_tables, out)?;
-    let tokens = if args.end_tokens {
+    let tokens = if args.revoke_tokens {
         "All tokens are revoked. Users must sign in again."
     } else {
         "Tokens issued up to the restore point stay valid, later ones are revoked, and users must sign in \

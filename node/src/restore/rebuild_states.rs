@@ -249,7 +249,7 @@ impl RebuiltStates {
             restore_point_time: time,
             backup: plan.to_restore_point.backup.manifest.name.clone(),
             keeps_sessions: false,
-            excluded_authors: args.leave_out.clone(),
+            excluded_authors: args.excluded_authors.clone(),
             operator: Caller::system(),
         };
         let finished = last.view(|latest| {
@@ -279,7 +279,7 @@ fn restore_steps<'a>(
             cluster_settings::update(tx, |settings| settings.backup = None, None, &Caller::system()).map(drop)
         }));
     }
-    if args.end_tokens {
+    if args.revoke_tokens {
         for realm in realm::list(restored_view)? {
             steps.push(boxed_step(move |tx| token::revoke_all(tx, &realm.key, &Caller::system()).map(drop)));
         }

@@ -29,8 +29,8 @@ pub(super) struct SearchAuditArgs {
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
     until: Option<EpochMillis>,
     /// Only events requested from this IP address, or from a network such as 10.0.0.0/8.
-    #[arg(long = "ip", alias = "address", value_name = "ADDRESS")]
-    address: Option<String>,
+    #[arg(long, alias = "address", value_name = "ADDRESS")]
+    ip: Option<String>,
     /// Only events with a lower number. To get the next page, pass the number that the previous page printed.
     #[arg(long, value_name = "NUMBER")]
     before: Option<u64>,
@@ -46,7 +46,7 @@ impl SearchAuditArgs {
             ("event", self.event.clone()),
             ("since_ms", format_millis(self.since)),
             ("until_ms", format_millis(self.until)),
-            ("address", self.address.clone()),
+            ("address", self.ip.clone()),
         ];
         parameters.into_iter().filter_map(|(name, value)| Some((name, value?)))
     }

@@ -49,7 +49,7 @@ pub(crate) struct ExtractBackupArgs {
     /// Do not reapply this author's later revocations, such as removing the members of a group that has a role. Users
     /// whom the author deleted are restored as active. Can be given more than once.
     #[arg(long = "exclude-author", alias = "leave-out", value_name = "AUTHOR")]
-    leave_out: Vec<String>,
+    excluded_authors: Vec<String>,
     /// File to create, with mode 0600 because it contains personal data; - for standard output.
     #[arg(long, alias = "to", value_name = "FILE")]
     out: PathBuf,
@@ -73,7 +73,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
     // Create the file first: a restore can take a long time, and would be wasted if this failed afterwards.
     let file =
         if is_stdout { None } else { Some(private_file::create(&args.out).map_err(|error| to_failure(error.into()))?) };
-    let options = CopyOptions { excluded_authors: &args.leave_out, ..CopyOptions::default() };
+    let options = CopyOptions { excluded_authors: &args.excluded_authors, ..CopyOptions::default() };
     let extracted = with_restored_copy(&args.source, options, operator, async |copy| {
         let realm = resolve_realm(&copy.operator, args.realm.as_deref()).await?;
         let ids =

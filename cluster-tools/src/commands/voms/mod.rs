@@ -29,8 +29,8 @@ pub(crate) enum VomsCommand {
     /// Show a VO, its signing certificate, and anything that is still missing.
     Show(VoArgs),
     /// Update the specified settings of a VO.
-    #[command(name = "update", alias = "set")]
-    Set(UpdateVoArgs),
+    #[command(alias = "set")]
+    Update(UpdateVoArgs),
     /// Delete a VO and its keys. Its groups are kept.
     Delete(DeleteVoArgs),
     /// List the members of a VO, with their certificate subjects in grid-mapfile notation.
@@ -130,7 +130,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: VomsCommand) -> Res
             operator.call_and_show(ApiCall::new(&LIST, &[&args.realm]), view::render_vo_list).await
         }
         VomsCommand::Show(vo) => operator.call_and_show(ApiCall::new(&SHOW, &vo.path_params()), view::render_vo).await,
-        VomsCommand::Set(args) => update(operator, args).await,
+        VomsCommand::Update(args) => update(operator, args).await,
         VomsCommand::Delete(args) => {
             let prompt =
                 format!("Delete VO {} and its keys? No more attribute certificates are issued for it.", args.vo.vo);
