@@ -1,7 +1,7 @@
 //! Reads the audit chains between the restore point and the last state.
 
 use raft_store_core::audit::StoredEvent;
-use raft_store_core::{AbortError, AuditChain, Read as _, View};
+use raft_store_core::{AbortError, AuditChain, View};
 
 use super::collect_revocations::{RawAuditEvent, collect_revocations};
 use super::revocation::Revocations;
@@ -55,11 +55,6 @@ pub fn revocations_since(restore_point: &View<'_>, last: &View<'_>) -> Result<Re
         revision: event.index,
         timestamp: event.timestamp,
     });
-    let pruned = incomplete.iter().map(|chain| RawAuditEvent {
-        chain,
-        body: b"",
-        revision: last.revision(),
-        timestamp: last.now(),
-    });
+    let pruned = incomplete.iter().map(|chain| RawAuditEvent::pruned(chain, last));
     collect_revocations(restore_point, last, pruned.chain(events))
 }

@@ -27,18 +27,27 @@ use crate::users::app_role::RoleAssignments;
 use crate::users::group::GroupManagers;
 use crate::users::user;
 
-/// An audit event. An empty body stands for events that have been pruned. The revocations in a realm with pruned events
-/// are found by comparing the two states, which does not reveal their authors.
+/// An audit event, or a marker for events that have been pruned: see [`Self::pruned`].
 #[derive(Clone, Copy, Debug)]
 pub struct RawAuditEvent<'a> {
     /// The event's chain: a realm's ID, or empty for the cluster's chain.
     pub chain: &'a str,
-    /// The event's body.
+    /// The event's body. Empty if this is a marker for pruned events.
     pub body: &'a [u8],
     /// The index of the event's log entry.
     pub revision: Revision,
     /// The timestamp of that log entry.
     pub timestamp: Timestamp,
+}
+
+impl<'a> RawAuditEvent<'a> {
+    /// Creates a marker for a chain whose events after the restore point have been pruned, wholly or in part. `last` is
+    /// the last known state. The revocations in such a realm are found by comparing the two states, which does not
+    /// reveal their authors.
+    #[must_use]
+    pub fn pruned(chain: &'a str, last: &View<'_>) -> Self {
+        Self { chain, body: &[], revision: last.revision(), timestamp: last.now() }
+    }
 }
 
 /// A collector of the access that was revoked after the restore point.

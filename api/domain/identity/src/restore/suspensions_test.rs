@@ -1,6 +1,6 @@
 //! Tests restoring a user who is suspended both by their identity source and by an administrator.
 
-use raft_store_core::{Read as _, View};
+use raft_store_core::View;
 
 use super::testing::{find_revocations, fork_restore_point, is_active, plan_restore, restore, setup};
 use super::{RawAuditEvent, Revocations, collect_revocations};
@@ -52,8 +52,7 @@ fn build_states(before: &[StatusChange], after: &[StatusChange]) -> (TestRealm, 
 }
 
 fn find_revocations_without_events(restore_point: &TestRealm, last: &TestRealm) -> Revocations {
-    let pruned_event =
-        |view: &View<'_>| RawAuditEvent { chain: "vo", body: &[], revision: view.revision(), timestamp: view.now() };
+    let pruned_event = |view: &View<'_>| RawAuditEvent::pruned("vo", view);
     restore_point
         .store
         .with_view(|past| {

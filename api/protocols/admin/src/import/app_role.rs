@@ -19,6 +19,10 @@ impl Importer<'_, '_, '_> {
         })
     }
 
+    pub(super) fn app_role_exists(&self, role: &str) -> Result<bool, ImportError> {
+        Ok(role::is_assigned(self.tx, &self.realm.key, &role::parse_name(role)?, None, self.caller)?)
+    }
+
     pub(super) fn has_app_role(&self, role: &str, holder_keys: HolderKeys<'_>) -> Result<bool, ImportError> {
         Ok(role::is_assigned(
             self.tx,
@@ -40,7 +44,7 @@ impl Importer<'_, '_, '_> {
             self.resolve_client(name.application())?;
         }
         // The role's holders at the source would gain whatever a role with this name grants in this realm.
-        if self.has_app_role(role, (None, None))? {
+        if self.app_role_exists(role)? {
             return Err(reject("the realm already has a role with this name"));
         }
         let mut imported = ImportedRecord::default();

@@ -234,7 +234,7 @@ impl Importer<'_, '_, '_> {
             ImportRecordKind::RefreshToken(grant) => self.compare_token(grant),
             ImportRecordKind::Group(imported) => self.compare_group(imported, GroupId(entry.id)),
             ImportRecordKind::AppRole { role, .. } => {
-                Ok(note_if_missing(self.has_app_role(role, (None, None))?, "was deleted here"))
+                Ok(note_if_missing(self.app_role_exists(role)?, "was deleted here"))
             }
             ImportRecordKind::AppRoleHolder { role, user, group } => {
                 Ok(note_if_missing(self.has_app_role(role, (user.as_deref(), group.as_deref()))?, "was removed here"))

@@ -168,7 +168,7 @@ impl TestNode {
     async fn restore(&self, last: &Self, has_events: bool) -> Self {
         let new = self.fork(Some(Revision(1 << 44))).await;
         let run = |restore_point_view: &View<'_>, last: &View<'_>| {
-            let pruned = RawAuditEvent { chain: "vo", body: b"", revision: last.revision(), timestamp: last.now() };
+            let pruned = RawAuditEvent::pruned("vo", last);
             let revocations = if has_events {
                 restore::revocations_since(restore_point_view, last)?
             } else {
