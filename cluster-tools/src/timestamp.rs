@@ -99,10 +99,9 @@ mod tests {
 
     #[test]
     fn range_bounds_accept_dates_and_durations_ago() {
-        const DAY: u64 = 86_400_000;
         let day_start = parse_since("2027-01-31").unwrap().0;
         let ends = parse_until("2027-01-31").unwrap().0;
-        assert_eq!(ends - day_start, DAY);
+        assert_eq!(ends - day_start, units::DAY_MS);
         assert_eq!(parse_until("2027-01-30"), Ok(EpochMillis(day_start)));
         assert_eq!(parse_since("1970-01-01T00:00:01Z"), Ok(EpochMillis(1000)));
         let hour_ago = parse_since("1h").unwrap().0;

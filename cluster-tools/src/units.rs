@@ -4,6 +4,11 @@ use jiff::fmt::friendly::{Designator, Direction, Spacing, SpanPrinter};
 use jiff::tz::TimeZone;
 use jiff::{Span, SpanRound, Timestamp, Unit};
 
+/// One day in milliseconds.
+pub(crate) const DAY_MS: u64 = 86_400_000;
+/// One day in seconds.
+pub(crate) const DAY_SECS: u64 = DAY_MS / 1000;
+
 const PRINTER: SpanPrinter = SpanPrinter::new()
     .designator(Designator::Verbose)
     .spacing(Spacing::BetweenUnitsAndDesignators)
@@ -39,7 +44,7 @@ fn format_offset(now_ms: i64, timestamp_ms: i64) -> Option<String> {
         1..60 => Span::new().try_seconds(seconds),
         60..3600 => Span::new().try_minutes(seconds / 60),
         3600..172_800 => Span::new().try_hours(seconds / 3600),
-        _ => Span::new().try_days(seconds / 86_400),
+        _ => Span::new().try_days(seconds / DAY_SECS.cast_signed()),
     };
     let text = PRINTER.span_to_string(&span.ok()?);
     Some(if seconds > 0 { format!("in {text}") } else { text })

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use woad_admin_api::duration::parse_duration;
 
-use crate::units::format_duration;
+use crate::units::{DAY_SECS, format_duration};
 
 pub(super) fn parse_duration_up_to_hour(text: &str) -> Result<Duration, String> {
     parse_duration_up_to(Duration::from_secs(3600), text)
 }
 
 pub(super) fn parse_duration_up_to_week(text: &str) -> Result<Duration, String> {
-    parse_duration_up_to(Duration::from_secs(7 * 24 * 3600), text)
+    parse_duration_up_to(Duration::from_secs(7 * DAY_SECS), text)
 }
 
 /// Parses a duration of whole seconds that is no longer than `max`.

@@ -50,3 +50,6 @@ pub use verify::{VerifyError, verify};
 
 /// Maximum plaintext size of a part or a segment, in bytes.
 pub const MAX_PLAINTEXT_BYTES: u64 = 64 * 1024 * 1024;
+
+/// One day in milliseconds.
+pub const DAY_MS: u64 = 86_400_000;

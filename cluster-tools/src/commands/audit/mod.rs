@@ -23,7 +23,7 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
 use crate::private_file;
-use crate::units::pluralise;
+use crate::units::{DAY_SECS, pluralise};
 use search::SearchAuditArgs;
 use verify::{ChainReader, ExportLine, VerifyAuditArgs};
 
@@ -108,12 +108,11 @@ pub(crate) struct EraseAuditArgs {
 
 /// Parses a duration that must be a whole number of days.
 fn parse_whole_days(text: &str) -> Result<u32, String> {
-    const DAY: u64 = 24 * 3600;
     if let Ok(days) = text.trim().parse() {
         return Ok(days);
     }
     let seconds = parse_duration(text)?.as_secs();
-    let days = u32::try_from(seconds / DAY).ok().filter(|_| seconds.is_multiple_of(DAY));
+    let days = u32::try_from(seconds / DAY_SECS).ok().filter(|_| seconds.is_multiple_of(DAY_SECS));
     days.ok_or_else(|| "expected whole days, such as 365d".to_owned())
 }
 

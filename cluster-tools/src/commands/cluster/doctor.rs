@@ -10,6 +10,7 @@ use super::{OperatorContext, count_voters};
 use crate::admin::ApiCall;
 use crate::error::CliError;
 use crate::table::{array_field, format_cell};
+use crate::units::DAY_MS;
 
 /// A member that lags the leader's log by more entries than this is reported.
 const MAX_LAG_ENTRIES: u64 = 10_000;
@@ -18,7 +19,6 @@ const MAX_LAG_ENTRIES: u64 = 10_000;
 /// from the voters' median becomes unready.
 const MAX_CLOCK_SKEW_SECONDS: u64 = 5;
 
-const DAY_MS: u64 = 24 * 3600 * 1000;
 /// A peer certificate with fewer days left than this should have been renewed. This is a third of its lifetime.
 const RENEWAL_DAYS: u64 = 30;
 

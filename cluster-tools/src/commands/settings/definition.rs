@@ -8,11 +8,12 @@ use serde_json::{Map, Value, json};
 use crate::commands::duration_parsers::parse_duration_up_to;
 use crate::error::CliError;
 use crate::table::format_cell;
+use crate::units::DAY_SECS;
 
 /// The key of the backup schedule, so far the only section of the settings.
 pub(super) const BACKUP: &str = "backup";
 /// A century. The node enforces each setting's own limit.
-const MAX_DURATION: Duration = Duration::from_secs(36_500 * 24 * 3600);
+const MAX_DURATION: Duration = Duration::from_secs(36_500 * DAY_SECS);
 /// The similarity (0 to 1) above which a name is suggested, the same as for command names.
 const MIN_SIMILARITY: f64 = 0.7;
 

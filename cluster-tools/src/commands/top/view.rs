@@ -1,7 +1,7 @@
 //! Rendering of the `woadctl top` view.
 
 use std::collections::BTreeMap;
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
@@ -14,6 +14,7 @@ use unicode_width::UnicodeWidthStr as _;
 use super::sample::{Sample, SampleInterval};
 use crate::commands::cluster::status::format_member_state;
 use crate::table::{array_field, format_cell};
+use crate::units::DAY_SECS;
 
 /// Width of the output when there is no terminal.
 const TEXT_WIDTH: u16 = 120;
@@ -33,7 +34,6 @@ const NODE_COLUMNS: [(&str, u16); 11] = [
     ("CERTIFICATE", 11),
 ];
 const TOKEN_COLUMNS: [(&str, u16); 3] = [("GRANT", 52), ("ISSUED/s", 10), ("REJECTED/s", 10)];
-const SECONDS_PER_DAY: f64 = 86_400.0;
 
 pub(super) struct TopView {
     health: Vec<String>,
@@ -77,10 +77,11 @@ fn format_milliseconds(seconds: f64) -> String {
 
 /// Formats an age or a remaining time in minutes, hours or days.
 fn format_time_span(seconds: f64) -> String {
+    let day = Duration::from_secs(DAY_SECS).as_secs_f64();
     match seconds.abs() {
         magnitude if magnitude < 7200.0 => format!("{:.0} min", seconds / 60.0),
-        magnitude if magnitude < 2.0 * SECONDS_PER_DAY => format!("{:.0} h", seconds / 3600.0),
-        _ => format!("{:.0} days", seconds / SECONDS_PER_DAY),
+        magnitude if magnitude < 2.0 * day => format!("{:.0} h", seconds / 3600.0),
+        _ => format!("{:.0} days", seconds / day),
     }
 }
 
@@ -222,7 +223,7 @@ impl Widget for &TopView {
 
 #[cfg(test)]
 mod tests {
-    use std::time::{Duration, Instant};
+    use std::time::Instant;
 
     use serde_json::json;
 

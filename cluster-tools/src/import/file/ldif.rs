@@ -11,10 +11,10 @@ use woad_admin_api::user::SshKey;
 
 use super::super::ImportPlan;
 use super::super::plan::{RowRef, is_uuid, non_empty_secret};
+use crate::units::DAY_MS;
 
 const USER_CLASSES: [&str; 4] = ["person", "inetorgperson", "posixaccount", "user"];
 const GROUP_CLASSES: [&str; 4] = ["groupofnames", "groupofuniquenames", "posixgroup", "group"];
-const DAY_MS: u64 = 86_400_000;
 /// Milliseconds from 1601, the epoch of Active Directory, to 1970.
 const WINDOWS_EPOCH_MS: u64 = 11_644_473_600_000;
 

@@ -1,10 +1,9 @@
 //! Decides from the catalogue what to delete and what to keep.
 
+use crate::DAY_MS;
 use crate::catalogue::{Backup, IncarnationBackups, LogSegment};
 
 use super::{PruneEntry, RetentionPolicy};
-
-const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
 pub(super) struct PrunePlan<'a> {
     pub(super) deletions: Vec<PlannedDeletion>,

@@ -10,7 +10,7 @@ use axum::response::{IntoResponse as _, Response};
 
 use crate::fake_s3::{FakeS3, InjectedFault, error_response};
 use crate::fixtures::{CLUSTER, create_backup, keys};
-use woad_backup::{BackupTarget, CredentialsFile, RetentionPolicy, TargetErrorKind, prune, verify};
+use woad_backup::{BackupTarget, CredentialsFile, DAY_MS, RetentionPolicy, TargetErrorKind, prune, verify};
 
 /// A write returns 200 with an error in the body.
 fn write_fails_with_200(method: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
@@ -52,8 +52,6 @@ fn newest_manifest_fails_with_500(method: &Method, name: &str, _: &HeaderMap) ->
     let is_newest = name.contains("-0000000000000030-") && name.ends_with("/manifest");
     (method == Method::GET && is_newest).then(|| StatusCode::INTERNAL_SERVER_ERROR.into_response())
 }
-
-const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
 /// Starts moto with TLS and creates its bucket. The script exits when its standard input is closed.
 const MOTO_SERVER_SCRIPT: &str = "
