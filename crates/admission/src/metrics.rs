@@ -31,19 +31,19 @@ impl ConnectionMetrics {
         ))?;
         let help = "Rejected connections, by listener and reason: `source`, the client's IP address reached its limit; \
             `full`, all connection slots are busy; `system`, out of file descriptors or memory.";
-        let error = IntCounterVec::new(opts("woad_connections_refused_total", help), &["reason"])?;
+        let rejected = IntCounterVec::new(opts("woad_connections_refused_total", help), &["reason"])?;
         let help = "Connections closed by this node, by listener and reason: `fresh` or `idle`, evicted for a new \
             connection; `slow`, a request head, request body or response timed out; `handshake`, the TLS handshake \
             timed out; `flood`, too many frames without data; `proxy_protocol`, a trusted proxy sent no valid \
             header.";
         let closed = IntCounterVec::new(opts("woad_connections_closed_total", help), &["reason"])?;
         for reason in REJECTION_REASONS {
-            error.with_label_values(&[reason]);
+            rejected.with_label_values(&[reason]);
         }
         for reason in CLOSE_REASONS {
             closed.with_label_values(&[reason]);
         }
-        Ok(Self { open, accepted, rejected: error, closed })
+        Ok(Self { open, accepted, rejected, closed })
     }
 
     /// Counts a connection that was rejected because the system ran out of file descriptors or memory.

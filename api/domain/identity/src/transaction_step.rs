@@ -77,6 +77,6 @@ pub fn split_abort<T, E>(result: Result<T, HandlerError<E>>) -> Result<Result<T,
 /// # Errors
 /// Inner error: the value of [`HandlerError::Response`]. Outer error: see [`AbortError`].
 pub fn run_all<T, E>(tx: &mut Tx<'_>, steps: impl FnOnce(&mut Tx<'_>) -> Result<T, HandlerError<E>>) -> TxResult<T, E> {
-    let response = split_abort(steps(tx))?;
-    Ok(if response.is_ok() && tx.has_written() { TxDecision::Commit(response) } else { TxDecision::NoWrite(response) })
+    let result = split_abort(steps(tx))?;
+    Ok(if result.is_ok() && tx.has_written() { TxDecision::Commit(result) } else { TxDecision::NoWrite(result) })
 }

@@ -86,8 +86,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: CreateBackupArgs) -> R
     let CreatedBackup { backup, records, elapsed } =
         create_backup(&operator.admin, &target, args.recipients, &Progress::new(print_note)).await?;
     let elapsed = elapsed.as_secs_f64();
-    let response = json!({ "backup": backup, "place": location.address, "records": records, "seconds": elapsed });
-    operator.output.print(&response, |_| render_summary(&backup, &location.address, elapsed))
+    let report = json!({ "backup": backup, "place": location.address, "records": records, "seconds": elapsed });
+    operator.output.print(&report, |_| render_summary(&backup, &location.address, elapsed))
 }
 
 /// Creates a directory. When run as root, gives it to the node's user, who writes the scheduled backups there.

@@ -13,8 +13,8 @@ use crate::units;
 
 pub(crate) async fn run(operator: &OperatorContext, args: BackupTargetArgs) -> Result<(), CliError> {
     let (_, incarnation) = args.open(operator).await?;
-    let response = json!({ "cluster": incarnation, "restorable_until_ms": incarnation.restorable_until() });
-    operator.output.print(&response, |_| render_table(&incarnation, operator.output.is_wide()))
+    let listing = json!({ "cluster": incarnation, "restorable_until_ms": incarnation.restorable_until() });
+    operator.output.print(&listing, |_| render_table(&incarnation, operator.output.is_wide()))
 }
 
 fn render_table(incarnation: &IncarnationBackups, is_wide: bool) -> String {

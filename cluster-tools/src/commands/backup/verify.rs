@@ -64,14 +64,14 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyBackupArgs) -> R
         progress.end();
     }
     let until = chain.segments.last().map_or(verified.metadata.time_ms, |last| last.last_ms);
-    let response = json!({
+    let report = json!({
         "backup": verified.name,
         "digest": verified.sha256,
         "sealed_bytes": backup.sealed_bytes,
         "segments": chain.segments.len(),
         "restorable_until_ms": until,
     });
-    operator.output.print(&response, |_| {
+    operator.output.print(&report, |_| {
         format!(
             "backup {} is intact: {} read, state digest {}\nwith {}, it can be restored up to {}\n",
             verified.name,

@@ -78,10 +78,10 @@ impl RecordImporter<'_> {
     }
 
     async fn import_stage(&self, lines: Vec<RecordLine>, import_totals: &mut ImportTotals) -> Result<(), CliError> {
-        let result = stream::iter(split_into_batches(lines)).map(|lines| self.import_batch(lines));
-        let result = result.buffer_unordered(self.concurrency).flat_map(stream::iter);
-        let mut result = std::pin::pin!(result);
-        while let Some((number, kind, outcome)) = result.next().await {
+        let batches = stream::iter(split_into_batches(lines)).map(|lines| self.import_batch(lines));
+        let outcomes = batches.buffer_unordered(self.concurrency).flat_map(stream::iter);
+        let mut outcomes = std::pin::pin!(outcomes);
+        while let Some((number, kind, outcome)) = outcomes.next().await {
             self.progress.advance(1);
             match outcome {
                 Ok(outcome) => import_totals.record(number, kind, Ok(outcome)),

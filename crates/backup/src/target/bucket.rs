@@ -170,8 +170,8 @@ impl BucketStore {
         work: impl Future<Output = object_store::Result<T>>,
     ) -> Result<T, TargetErrorKind> {
         let limit = self.base_timeout + Duration::from_secs(bytes / MIN_BYTES_PER_SECOND);
-        let response = tokio::time::timeout(limit, work).await;
-        response.map_err(|_| TargetErrorKind::TimedOut(limit.as_secs()))?.map_err(|error| classify_error(&error))
+        let result = tokio::time::timeout(limit, work).await;
+        result.map_err(|_| TargetErrorKind::TimedOut(limit.as_secs()))?.map_err(|error| classify_error(&error))
     }
 }
 

@@ -79,14 +79,14 @@ impl MembershipPolicies {
     /// Loads a user's groups and the policy files, including memberships and roles that start later.
     pub fn load(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Self, AbortError> {
         let groups = unchecked::group::list_memberships(view, realm, user)?.iter().map(RecordKey::group_id).collect();
-        let mut result = Self { groups, files: Vec::new() };
+        let mut denying_groups = Self { groups, files: Vec::new() };
         if view.level() < PolicySets::SINCE {
-            return Ok(result);
+            return Ok(denying_groups);
         }
         let mut catalogues = CatalogueCache::new(view, realm);
         let mut names = Vec::new();
         let mut roles = Vec::new();
-        for group in result.groups.iter().copied() {
+        for group in denying_groups.groups.iter().copied() {
             names.extend(
                 unchecked::group::full_name(view, realm, group)?.map(|name| (("Group".to_owned(), name), group)),
             );
@@ -103,9 +103,9 @@ impl MembershipPolicies {
             let files =
                 PolicySetFiles::load_version(view, realm, &set.key.1, set.row.version)?.unwrap_or_default().files;
             let policies = files.into_iter().filter(|(name, _)| name.ends_with(POLICY_EXTENSION));
-            result.files.extend(policies.map(|(_, text)| (text, entities.clone())));
+            denying_groups.files.extend(policies.map(|(_, text)| (text, entities.clone())));
         }
-        Ok(result)
+        Ok(denying_groups)
     }
 
     /// Returns the groups through which no policy denies anything. This is slow: do not call it on a thread that serves

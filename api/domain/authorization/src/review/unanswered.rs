@@ -74,10 +74,10 @@ mod tests {
             let mut count = UnansweredCount::default();
             for (user, role) in (0..users).flat_map(|user| (0..30).map(move |role| (user, role))) {
                 let key = (vo(), 1, RoleHolder::User(UserId([user; 16])), role.to_string());
-                let response = if role == 0 { "" } else { "confirmed" }.to_owned();
+                let decision = if role == 0 { "" } else { "confirmed" }.to_owned();
                 count.add(&StoredRecord::<ReviewItems>::uncommitted(
                     key,
-                    ReviewItem { decision: response, ..ReviewItem::default() },
+                    ReviewItem { decision, ..ReviewItem::default() },
                 ));
             }
             assert!(!count.items.needs_approval());

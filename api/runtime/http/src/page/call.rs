@@ -93,10 +93,10 @@ impl PageCall {
     #[must_use]
     pub fn caller(&self, session: Option<&LiveSession>) -> Caller {
         let ip = self.context.client_ip();
-        let request = self.context.id.as_ref();
+        let request_id = self.context.id.as_ref();
         match session {
-            Some(session) => Caller::session(session, ip, request),
-            None => Caller::anonymous(ip, request),
+            Some(session) => Caller::session(session, ip, request_id),
+            None => Caller::anonymous(ip, request_id),
         }
     }
 }

@@ -62,7 +62,7 @@ pub fn write_batch(
 /// Returns the batch without the users who were erased while it was being counted. No later erasure would look for them
 /// in this event.
 fn without_erased(read: &impl Read, chain: &AuditChain, batch: &RejectionBatch) -> Result<RejectionBatch, AbortError> {
-    let mut entry = RejectionBatch { by_origin: BTreeMap::new(), ..batch.clone() };
+    let mut anonymised = RejectionBatch { by_origin: BTreeMap::new(), ..batch.clone() };
     for (origin, count) in &batch.by_origin {
         let origin = match (RealmId::parse(chain.name()), UserId::parse(&origin.subject)) {
             (Ok(realm), Ok(id)) if erasure::is_erased(read, &realm, id)? => {
@@ -70,9 +70,9 @@ fn without_erased(read: &impl Read, chain: &AuditChain, batch: &RejectionBatch) 
             }
             _ => origin.clone(),
         };
-        *entry.by_origin.entry(origin).or_default() += count;
+        *anonymised.by_origin.entry(origin).or_default() += count;
     }
-    Ok(entry)
+    Ok(anonymised)
 }
 
 fn to_changes(run: &ProcessRun, batch: &RejectionBatch) -> Value {

@@ -75,13 +75,13 @@ pub fn apply_step(
             let rule = deletion_rule(*table, user_data).unwrap_or(DeletionRule::None);
             let mut cleared = 0;
             for key in keys {
-                let result = (scanner.clear)(tx, key, &identifiers, rule)?;
-                cleared += usize::from(result != ClearOutcome::Unchanged);
+                let outcome = (scanner.clear)(tx, key, &identifiers, rule)?;
+                cleared += usize::from(outcome != ClearOutcome::Unchanged);
                 // A message's content is stored separately, and cannot be found without the message.
-                if result == ClearOutcome::Removed && *table == tables::OUTBOX {
+                if outcome == ClearOutcome::Removed && *table == tables::OUTBOX {
                     tx.delete::<MessageContents>(&MessageKey::from_bytes(key)?)?;
                 }
-                if result == ClearOutcome::Pseudonymised && *table == tables::USERS {
+                if outcome == ClearOutcome::Pseudonymised && *table == tables::USERS {
                     manager_attribute::clear_manager(tx, key, identifiers.pseudonym)?;
                 }
             }

@@ -118,7 +118,7 @@ fn build_page(
     let Some(item) = registration::find_request(view, request.realm(), id, caller)? else { return Ok(None) };
     let row = &item.request.row;
     let status = row.status()?;
-    let response = row.matching_user()?;
+    let matching_user = row.matching_user()?;
     let duplicates =
         if status.is_open() { list_possible_duplicates(page_request, view, row, caller)? } else { Vec::new() };
     let (outcomes, all_succeeded) = outcome::describe_outcomes(page_request, view, caller)?;
@@ -156,7 +156,7 @@ fn build_page(
         notes: row.notes.clone(),
         possible_duplicates: duplicates
             .iter()
-            .map(|item| (describe_duplicate(lang, item), item.id.to_string(), response == Some(item.id)))
+            .map(|item| (describe_duplicate(lang, item), item.id.to_string(), matching_user == Some(item.id)))
             .collect(),
         invitation: if status.is_open() { describe_invitation(page_request, view, row)? } else { None },
         delivery_problem: item
@@ -250,11 +250,11 @@ async fn offer_merge(request: &AuthenticatedRequest, id: RequestId) -> Result<Re
     let member = page_request.call.form.get("member").and_then(|id| UserId::parse(id).ok());
     let member = member.ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))?;
     let randomness = LinkRandomness::new(page_request.random()?, page_request.random()?);
-    let response = request.transact(|tx| {
+    let offered = request.transact(|tx| {
         let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::offer_merge(tx, &realm, id, member, &randomness, caller)?.map(|result| Some(result.map(drop))))
     });
-    let key = match response.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
+    let key = match offered.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=asked"))),
         Err(MergeRegistrationError::Outbox(_)) => "requests-no-email",
         Err(error) => {

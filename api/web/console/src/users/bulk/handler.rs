@@ -245,27 +245,17 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let argument = form.get(ARGUMENT_FIELD).map(str::to_owned);
             let inputs = if argument.is_some() { Vec::new() } else { build_inputs(&request, kind).await? };
             let errors = other.err().unwrap_or_default();
-            let result = Vec::new();
+            let progress = Vec::new();
             return confirm::render(
                 &request,
-                BulkPrompt {
-                    kind,
-                    selection,
-                    return_target,
-                    targets,
-                    after,
-                    argument,
-                    inputs,
-                    errors,
-                    progress: result,
-                },
+                BulkPrompt { kind, selection, return_target, targets, after, argument, inputs, errors, progress },
             )
             .await;
         }
     };
-    let result = apply_to_all(&request, &targets.ids, action).await?;
-    let last = result.last();
-    let outcome = result.into_outcome(&request, action, &return_target).await?;
+    let summary = apply_to_all(&request, &targets.ids, action).await?;
+    let last = summary.last();
+    let outcome = summary.into_outcome(&request, action, &return_target).await?;
     // The time limit may have been reached: offer to continue with the remaining users.
     if last.map(|id| id.0) != targets.ids.last().copied() {
         let targets = find_targets(&request, &selection, kind, last).await?;
@@ -273,18 +263,9 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let argument = Some(action.argument());
             let inputs = Vec::new();
             let errors = FormErrors::empty();
-            let result = outcome.text;
-            let prompt = BulkPrompt {
-                kind,
-                selection,
-                return_target,
-                targets,
-                after: last,
-                argument,
-                inputs,
-                errors,
-                progress: result,
-            };
+            let progress = outcome.text;
+            let prompt =
+                BulkPrompt { kind, selection, return_target, targets, after: last, argument, inputs, errors, progress };
             return confirm::render(&request, prompt).await;
         }
     }
