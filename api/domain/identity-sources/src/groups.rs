@@ -81,7 +81,8 @@ pub(crate) fn list_retained(
 /// Finds a group, or creates it and its ancestors. `seed` is fresh randomness for their IDs.
 ///
 /// # Errors
-/// Inner error: a message that explains why the group is unavailable. Outer error: when storage fails.
+/// Inner error: a message that explains why the group is unavailable. Outer error: when the source lacks the
+/// permission, or storage fails.
 pub fn find_or_create(
     tx: &mut Tx<'_>,
     source: &SourceConfig,

@@ -80,7 +80,7 @@ impl UpsertOutcome {
 /// current](SourceConfig::is_current), and commits if anything was written.
 ///
 /// # Errors
-/// When storage fails.
+/// When the source lacks the permission, or storage fails.
 pub fn upsert_user(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -337,7 +337,7 @@ fn sync_user(
 /// them.
 ///
 /// # Errors
-/// When storage fails.
+/// When the source lacks the permission, or storage fails.
 pub fn suspend_user(
     tx: &mut Tx<'_>,
     source: &SourceConfig,

@@ -47,8 +47,8 @@ pub use ids::{ClientId, GroupId, InvalidIdError, InvitationId, Kid, RealmId, Req
 pub use record_key::{KeyPart, PairKey, RecordKey};
 pub use tables::{late_indexes, tables};
 
-/// The result of a function that writes. The inner result is the domain outcome or error; the outer error is a store
-/// failure.
+/// The result of a function that writes. The inner result is the domain outcome or error; the outer error aborts the
+/// transaction, for example because the caller lacks the permission or storage fails.
 pub type TxResult<T, E> = Result<TxDecision<Result<T, E>>, AbortError>;
 
 /// Returns a domain error without writing anything.

@@ -182,7 +182,7 @@ impl AuthenticatedRequest {
     /// be one over a specific user.
     ///
     /// # Errors
-    /// When storage fails.
+    /// When the session is no longer valid, or storage fails.
     pub fn has_permission(&self, read: &impl Read, permission: Permission) -> Result<bool, AbortError> {
         Ok(access::check_permissions(read, self.realm(), &self.caller, &[permission])? == [true])
     }

@@ -12,7 +12,7 @@ use super::permissions::can_decide;
 /// it.
 ///
 /// # Errors
-/// When storage fails.
+/// When the caller is denied for a reason other than permission or rank (such as an expired session), or storage fails.
 pub fn find_request(
     read: &impl Read,
     realm: &RealmId,

@@ -16,7 +16,7 @@ use super::permissions::can_decide;
 /// confirmation, but can also be decided.
 ///
 /// # Errors
-/// When storage fails.
+/// When the caller is denied for a reason other than permission or rank (such as an expired session), or storage fails.
 pub fn list_pending(
     view: &View<'_>,
     realm: &StoredRecord<Realms>,

@@ -96,7 +96,7 @@ pub(crate) fn terminate_for_client(
 /// that were valid.
 ///
 /// # Errors
-/// Only when storage fails.
+/// When the caller lacks the permission, or storage fails.
 pub fn revoke_all_access(
     tx: &mut Tx<'_>,
     realm: &RealmId,

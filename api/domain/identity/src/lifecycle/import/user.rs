@@ -110,7 +110,7 @@ pub fn create_user(
 /// deleted.
 ///
 /// # Errors
-/// When storage fails.
+/// When the caller lacks the permission, or storage fails.
 pub fn diff_user(
     read: &impl Read,
     realm: &RealmId,

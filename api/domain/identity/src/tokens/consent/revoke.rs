@@ -30,7 +30,7 @@ impl ClassifiedError for AccessNotFoundError {
 ///
 /// # Errors
 /// Inner error: the client has no known access. Commit anyway, because it may have exchanged a token for one that is
-/// not recorded. Outer error: when storage fails.
+/// not recorded. Outer error: when the caller lacks the permission, or storage fails.
 pub fn revoke(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -16,7 +16,8 @@ use crate::{TxResult, fail};
 /// client that chooses it fetches the key set afterwards. Does nothing if EdDSA is already allowed.
 ///
 /// # Errors
-/// Inner error: see [`AddKeyError`]; nothing is written then. Outer error: when storage fails, or this node is sealed.
+/// Inner error: see [`AddKeyError`]; nothing is written then. Outer error: when the caller lacks the permission,
+/// storage fails, or this node is sealed.
 pub fn allow_eddsa(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -39,7 +39,8 @@ impl ClassifiedError for AddKeyError {
 /// becomes active immediately, since services that cache the previous server's key set already know it.
 ///
 /// # Errors
-/// Inner error: see [`AddKeyError`]; nothing is written then. Outer error: when storage fails, or this node is sealed.
+/// Inner error: see [`AddKeyError`]; nothing is written then. Outer error: when the caller lacks the permission,
+/// storage fails, or this node is sealed.
 pub fn import(
     tx: &mut Tx<'_>,
     realm: &RealmId,

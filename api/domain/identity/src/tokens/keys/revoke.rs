@@ -35,7 +35,7 @@ impl ClassifiedError for RevokeKeyError {
 /// removed even if it is active, and clients can then no longer choose EdDSA, since a realm does not need it.
 ///
 /// # Errors
-/// Inner error: see [`RevokeKeyError`]. Outer error: when storage fails.
+/// Inner error: see [`RevokeKeyError`]. Outer error: when the caller lacks the permission, or storage fails.
 pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, kid: &Kid, caller: &Caller) -> TxResult<(), RevokeKeyError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(mut key) = super::get(tx, realm, kid)? else { return fail(RevokeKeyError::NotFound) };

@@ -165,7 +165,8 @@ impl ClassifiedError for RotateError {
 /// again. The previous key continues to verify.
 ///
 /// # Errors
-/// Inner error: see [`RotateError`]. Outer error: when storage fails, or this node is sealed.
+/// Inner error: see [`RotateError`]. Outer error: when the caller lacks the permission, storage fails, or this node is
+/// sealed.
 pub fn rotate(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -124,7 +124,7 @@ pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller)
 /// Revokes all tokens that the realm has issued so far, in one write.
 ///
 /// # Errors
-/// When storage fails.
+/// When the caller lacks the permission, or storage fails.
 pub fn revoke_all(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     tx.touch::<RealmNotBefore>(realm);

@@ -21,7 +21,7 @@ use crate::tokens::scope::ScopeList;
 /// random bytes.
 ///
 /// # Errors
-/// Inner error: see [`UserCodeError`]. Outer error: when storage fails.
+/// Inner error: see [`UserCodeError`]. Outer error: when the caller lacks the permission, or storage fails.
 pub fn approve(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -93,7 +93,7 @@ fn approve_pending(
 /// this.
 ///
 /// # Errors
-/// Inner error: see [`UserCodeError`]. Outer error: when storage fails.
+/// Inner error: see [`UserCodeError`]. Outer error: when the caller lacks the permission, or storage fails.
 pub fn deny(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
