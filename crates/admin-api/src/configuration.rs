@@ -135,8 +135,8 @@ pub struct ConfigItemsRequest {
     pub items: Vec<DesiredItem>,
     /// The audit log position at which the files were exported. A later change that was never applied from files is
     /// treated as a manual change.
-    #[serde(default)]
-    pub exported_at: Option<u64>,
+    #[serde(rename = "exported_at", default)]
+    pub export_position: Option<u64>,
 }
 
 /// The action of a plan step.
@@ -151,7 +151,8 @@ pub enum PlanAction {
     /// Deletes the item.
     Delete,
     /// Changes nothing: the fields that differ can be changed only by operators.
-    Compare,
+    #[serde(rename = "compare")]
+    OperatorOnly,
 }
 
 /// A field that differs, or a list entry that is added or removed.

@@ -17,14 +17,21 @@ const MAX_EVENTS: u64 = 100_000;
 const EVENTS_PER_STEP: usize = 500;
 pub(super) const MAX_SEARCH_DURATION: Duration = Duration::from_secs(10);
 
+/// The audit event that last changed an item.
+pub(super) struct LastChange {
+    pub(super) event_number: u64,
+    pub(super) actor: String,
+    pub(super) at_ms: u64,
+}
+
 /// An item whose last change is being searched for.
 pub(super) struct AuthorLookup {
     pub(super) section: ConfigSection,
     pub(super) audit_object: String,
     /// The differences between the stored item and the files.
     pub(super) changes: Vec<FieldDifference>,
-    /// The event number, actor and timestamp of the last change, once found.
-    pub(super) last_change: Option<(u64, String, u64)>,
+    /// The last change, once found.
+    pub(super) last_change: Option<LastChange>,
 }
 
 impl AuthorLookup {
@@ -96,7 +103,11 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
                 if lookup.is_changed_by(&body)
                     || renamed.as_ref().map_or(Ok(false), |name| lookup.is_changed_by_rename(access, name))?
                 {
-                    lookup.last_change = Some((event.number, format_author(access, &body)?, event.timestamp.0));
+                    lookup.last_change = Some(LastChange {
+                        event_number: event.number,
+                        actor: format_author(access, &body)?,
+                        at_ms: event.timestamp.0,
+                    });
                 }
             }
         }

@@ -61,7 +61,7 @@ pub(super) struct StoredItem {
     /// The item's identifier in audit events.
     pub(super) audit_object: String,
     /// The time at which the item's secrets were set.
-    pub(super) secrets_ms: u64,
+    pub(super) secrets_set_at_ms: u64,
 }
 
 /// The results of writing an item that reading it back does not show.
@@ -114,14 +114,14 @@ pub(super) fn parse_fields<T: DeserializeOwned>(fields: &ItemFields) -> Result<T
 
 impl StoredItem {
     pub(super) fn new(object: &impl ToString, fields: ItemFields) -> Self {
-        Self { fields, audit_object: object.to_string(), secrets_ms: 0 }
+        Self { fields, audit_object: object.to_string(), secrets_set_at_ms: 0 }
     }
 
     pub(super) fn to_applied(&self) -> AppliedItem {
         let fields = self.fields.iter().map(|(name, value)| (name.clone(), compute_digest(value))).collect();
         AppliedItem {
             field_digests: fields,
-            secrets_set_at_ms: self.secrets_ms,
+            secrets_set_at_ms: self.secrets_set_at_ms,
             audit_object: self.audit_object.clone(),
         }
     }

@@ -20,6 +20,14 @@ use super::item::{ConfigContext, ConfigResult, StoredItem, WriteReport, compute_
 use super::section::{self, PreparedInput};
 use crate::call::bad_request;
 
+/// A plan step, with the identifier by which the author of its item's last change is found.
+#[derive(Debug)]
+pub(super) struct SimulatedStep {
+    pub(super) step: PlanStep,
+    /// The item's identifier in audit events.
+    pub(super) audit_object: String,
+}
+
 pub(super) fn validate_item_count(items: &ConfigItemsRequest) -> Result<(), Problem> {
     if items.items.len() > MAX_ITEMS {
         Err(bad_request(format!("A request can have at most {MAX_ITEMS} items")))
@@ -89,17 +97,18 @@ pub(super) fn reverts_manual_change(step: &PlanStep, stored: Option<&StoredItem>
     let has_drifted =
         |field: &String| stored.fields.get(field).map(compute_digest).as_ref() != applied.field_digests.get(field);
     step.changes.iter().any(|difference| has_drifted(&difference.field))
-        || (!step.secrets.is_empty() && stored.secrets_ms != applied.secrets_set_at_ms)
+        || (!step.secrets.is_empty() && stored.secrets_set_at_ms != applied.secrets_set_at_ms)
 }
 
-/// Computes the plan step for an item, and the item's identifier in audit events. Returns `None` if nothing differs.
-/// Only a sandbox may commit the transaction.
+/// Computes the plan step for an item. Returns `None` if nothing differs.
+///
+/// This writes to `tx`, so the caller must discard the transaction unless it runs in a `Sandbox`.
 pub(super) fn simulate_step(
     tx: &mut Tx<'_>,
     context: &ConfigContext,
     desired: &DesiredItem,
     prepared: Result<&PreparedInput, &Problem>,
-) -> ConfigResult<Option<(PlanStep, String)>> {
+) -> ConfigResult<Option<SimulatedStep>> {
     let DesiredItem { section, name, .. } = desired;
     let applied = applied_config::get(tx, &context.realm, section.name(), name, &context.caller)?;
     let mut old = None;
@@ -122,8 +131,9 @@ pub(super) fn simulate_step(
     };
     let mut changes = diff_fields(*section, old.as_ref().map(|old| &old.fields), new.as_ref());
     if let Some(rejection) = &rejection {
-        // A permanently rejected value may be a secret in the wrong field, so it is not shown. Settings that the files
-        // omit stay unchanged.
+        // A permanently rejected value may be a secret in the wrong field, so it is not shown. Every rejection of an
+        // identity source counts as retryable, even one for an invalid value, so its values are not shown either.
+        // Settings that the files omit stay unchanged.
         let is_kept = |difference: &FieldDifference| {
             matches!(section, ConfigSection::Realm | ConfigSection::Settings) && difference.to.is_null()
         };
@@ -131,6 +141,8 @@ pub(super) fn simulate_step(
             rejection.retryable && *section != ConfigSection::IdentitySources && !is_kept(difference)
         });
     }
+    // A group's name is the item's name, not one of its fields. Only the old state of a renamed group has it as a
+    // field, so the difference would otherwise show the name as removed.
     for change in
         changes.iter_mut().filter(|change| *section == ConfigSection::Groups && change.field == section::GROUP_NAME)
     {
@@ -141,7 +153,7 @@ pub(super) fn simulate_step(
         (Some(_), None) => PlanAction::Delete,
         _ if !changes.is_empty() || !written.changed_secrets.is_empty() || rejection.is_some() => PlanAction::Update,
         _ if written.operator_only_changes.is_empty() => return Ok(None),
-        _ => PlanAction::Compare,
+        _ => PlanAction::OperatorOnly,
     };
     let removed_entries =
         changes.iter().filter(|difference| section.format() == SectionFormat::List && difference.to.is_null()).count();
@@ -165,44 +177,48 @@ pub(super) fn simulate_step(
     }
     step.reverts_manual_change =
         applied.as_ref().is_some_and(|applied| reverts_manual_change(&step, old.as_ref(), applied));
-    Ok(Some((
-        step,
-        old.map(|old| old.audit_object).or(applied.map(|applied| applied.audit_object)).unwrap_or_else(|| name.clone()),
-    )))
+    let audit_object =
+        old.map(|old| old.audit_object).or(applied.map(|applied| applied.audit_object)).unwrap_or_else(|| name.clone());
+    Ok(Some(SimulatedStep { step, audit_object }))
 }
 
 /// Adds the authors of manual changes to the steps. For an item that was never applied, the audit chain determines
 /// whether there was a manual change.
 pub(super) async fn attribute_authors(
     context: &ConfigContext,
-    steps: &mut [(PlanStep, String)],
-    exported_at: Option<u64>,
+    steps: &mut [SimulatedStep],
+    export_position: Option<u64>,
 ) -> Result<(), Problem> {
     let needs_author = |step: &PlanStep| {
-        step.reverts_manual_change || (!step.applied && (exported_at.is_some() || step.action == PlanAction::Delete))
+        step.reverts_manual_change
+            || (!step.applied && (export_position.is_some() || step.action == PlanAction::Delete))
     };
-    let mut steps: Vec<_> =
-        steps.iter_mut().filter(|(step, _)| needs_author(step) && step.action != PlanAction::Compare).collect();
+    let steps: Vec<_> = steps
+        .iter_mut()
+        .filter(|SimulatedStep { step, .. }| needs_author(step) && step.action != PlanAction::OperatorOnly)
+        .collect();
     let mut lookups: Vec<_> = steps
         .iter()
-        .map(|(step, object)| AuthorLookup {
+        .map(|SimulatedStep { step, audit_object }| AuthorLookup {
             section: step.section,
-            audit_object: object.clone(),
+            audit_object: audit_object.clone(),
             changes: step.changes.clone(),
             last_change: None,
         })
         .collect();
-    let since = exported_at.filter(|_| steps.iter().all(|(step, _)| !step.reverts_manual_change)).unwrap_or_default();
+    let since = export_position
+        .filter(|_| steps.iter().all(|simulated| !simulated.step.reverts_manual_change))
+        .unwrap_or_default();
     let is_complete = author::find(context, &mut lookups, since).await?;
-    for ((step, _), AuthorLookup { last_change: found, .. }) in
-        steps.iter_mut().map(|difference| &mut **difference).zip(lookups)
-    {
+    for (SimulatedStep { step, .. }, AuthorLookup { last_change, .. }) in steps.into_iter().zip(lookups) {
         let is_unknown = !is_complete && step.action != PlanAction::Create;
         step.reverts_manual_change |= !step.applied
-            && exported_at.is_some_and(|at| found.as_ref().map_or(is_unknown, |(number, ..)| *number > at));
-        step.last_manual_change = found
+            && export_position.is_some_and(|position| {
+                last_change.as_ref().map_or(is_unknown, |change| change.event_number > position)
+            });
+        step.last_manual_change = last_change
             .filter(|_| step.reverts_manual_change || step.action == PlanAction::Delete)
-            .map(|(_, actor, at_ms)| (actor, at_ms));
+            .map(|change| (change.actor, change.at_ms));
     }
     Ok(())
 }
@@ -230,6 +246,6 @@ pub(super) async fn plan(context: &ConfigContext, items: &ConfigItemsRequest) ->
         });
         steps.extend(simulated.await?.value?);
     }
-    attribute_authors(context, &mut steps, items.exported_at).await?;
-    Ok(ConfigPlan { steps: steps.into_iter().map(|(step, _)| step).collect(), warnings })
+    attribute_authors(context, &mut steps, items.export_position).await?;
+    Ok(ConfigPlan { steps: steps.into_iter().map(|simulated| simulated.step).collect(), warnings })
 }

@@ -17,22 +17,22 @@ use woad_identity::realms::applied_config;
 use woad_identity::{GroupId, transaction_step};
 
 use super::item::{ConfigContext, ConfigResult, StoredItem, compute_fingerprint};
-use super::plan::{attribute_authors, find_unchanged, reverts_manual_change, simulate_step};
+use super::plan::{SimulatedStep, attribute_authors, find_unchanged, reverts_manual_change, simulate_step};
 use super::section::{self, PreparedInput};
 
 /// The state of one item during the simulation.
 struct SimulatedItem<'a> {
     desired: &'a DesiredItem,
     prepared: &'a Result<PreparedInput, Problem>,
-    /// The plan step, and the item's identifier in audit events.
-    step: Option<(PlanStep, String)>,
+    /// `None` if nothing differs.
+    planned: Option<SimulatedStep>,
     /// The item immediately after its step.
     item_after_step: Option<StoredItem>,
 }
 
 impl SimulatedItem<'_> {
     fn rejection(&self) -> Option<&PlanRejection> {
-        self.step.as_ref()?.0.rejection.as_ref()
+        self.planned.as_ref()?.step.rejection.as_ref()
     }
 
     fn read(&self, view: &View<'_>, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
@@ -57,27 +57,28 @@ impl SimulatedItem<'_> {
             rejection: None,
             fingerprint: compute_fingerprint(self.item_after_step.as_ref()),
         };
-        self.step.get_or_insert_with(|| (unchanged_step(), name.clone())).0.rejection =
-            Some(PlanRejection { detail, retryable: false });
+        let planned =
+            self.planned.get_or_insert_with(|| SimulatedStep { step: unchanged_step(), audit_object: name.clone() });
+        planned.step.rejection = Some(PlanRejection { detail, retryable: false });
     }
 
     fn apply(&mut self, sandbox: &mut Sandbox<'_>, context: &ConfigContext) -> ConfigResult<()> {
         self.item_after_step = find_unchanged(&sandbox.view()?, context, self.desired)?;
-        self.step = None;
+        self.planned = None;
         if self.item_after_step.is_some() {
             return Ok(());
         }
         let planned = sandbox.transact(|tx| {
             let planned =
                 transaction_step::split_abort(simulate_step(tx, context, self.desired, self.prepared.as_ref()))?;
-            let succeeds = matches!(&planned, Ok(Some((step, _))) if step.rejection.is_none());
+            let succeeds = matches!(&planned, Ok(Some(SimulatedStep { step, .. })) if step.rejection.is_none());
             Ok(if succeeds && tx.has_written() { TxDecision::Commit(planned) } else { TxDecision::NoWrite(planned) })
         });
         match planned {
             Err(abort) if abort.is_too_large() => {
                 self.reject("The change is too large for one transaction: apply it in parts".to_owned());
             }
-            planned => self.step = planned??,
+            planned => self.planned = planned??,
         }
         self.item_after_step = self.read(&sandbox.view()?, context)?;
         Ok(())
@@ -139,12 +140,12 @@ fn run(
     items: &[DesiredItem],
     prepared: &[Result<PreparedInput, Problem>],
     deadline: Instant,
-) -> ConfigResult<Vec<(PlanStep, String)>> {
+) -> ConfigResult<Vec<SimulatedStep>> {
     let mut sandbox = Sandbox::new(view);
     let mut entries: Vec<_> = items
         .iter()
         .zip(prepared)
-        .map(|(desired, prepared)| SimulatedItem { desired, prepared, step: None, item_after_step: None })
+        .map(|(desired, prepared)| SimulatedItem { desired, prepared, planned: None, item_after_step: None })
         .collect();
     for deletes in [false, true] {
         let mut pending: Vec<_> = entries.iter_mut().filter(|item| item.desired.fields.is_none() == deletes).collect();
@@ -176,13 +177,15 @@ fn run(
         let section = item.desired.section.name();
         let name = item.desired.name.as_str();
         let stored = item.read(view, context)?;
-        if let Some((step, _)) = item.step.as_mut().filter(|(step, _)| step.reverts_manual_change) {
+        if let Some(SimulatedStep { step, .. }) =
+            item.planned.as_mut().filter(|planned| planned.step.reverts_manual_change)
+        {
             let applied = applied_config::get(view, &context.realm, section, name, &context.caller)?;
             step.reverts_manual_change =
                 applied.is_some_and(|applied| reverts_manual_change(step, stored.as_ref(), &applied));
         }
     }
-    Ok(entries.into_iter().filter_map(|item| item.step).collect())
+    Ok(entries.into_iter().filter_map(|item| item.planned).collect())
 }
 
 pub(super) async fn simulate(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ConfigPlan, Problem> {
@@ -198,8 +201,8 @@ pub(super) async fn simulate(context: &ConfigContext, items: &ConfigItemsRequest
         run_blocking(|| transaction_step::split_abort(run(view, context, &items.items, &prepared, deadline)))
     };
     let mut steps = store.view(&context.renewed_request(), Freshness::Linearizable, simulate).await?.value?;
-    attribute_authors(context, &mut steps, items.exported_at).await?;
-    Ok(ConfigPlan { steps: steps.into_iter().map(|(step, _)| step).collect(), warnings: Vec::new() })
+    attribute_authors(context, &mut steps, items.export_position).await?;
+    Ok(ConfigPlan { steps: steps.into_iter().map(|simulated| simulated.step).collect(), warnings: Vec::new() })
 }
 
 #[cfg(test)]

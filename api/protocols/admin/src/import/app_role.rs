@@ -43,7 +43,7 @@ impl Importer<'_, '_, '_> {
         if !name.application().is_empty() {
             self.resolve_client(name.application())?;
         }
-        // The role's holders at the source would gain whatever a role with this name grants in this realm.
+        // Do not merge with an existing role: the imported holders would gain whatever it grants here.
         if self.app_role_exists(role)? {
             return Err(reject("the realm already has a role with this name"));
         }

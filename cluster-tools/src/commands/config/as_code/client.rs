@@ -142,10 +142,15 @@ impl ConfigClient<'_> {
     }
 
     /// Compares each item with the stored state.
-    pub(super) async fn plan(&self, items: &[DesiredItem], exported_at: Option<u64>) -> Result<ConfigPlan, CliError> {
+    pub(super) async fn plan(
+        &self,
+        items: &[DesiredItem],
+        export_position: Option<u64>,
+    ) -> Result<ConfigPlan, CliError> {
         let mut plan = ConfigPlan::default();
         for items in split_into_batches(items) {
-            let ConfigPlan { steps, warnings } = self.send(&PLAN, &ConfigItemsRequest { items, exported_at }).await?;
+            let ConfigPlan { steps, warnings } =
+                self.send(&PLAN, &ConfigItemsRequest { items, export_position }).await?;
             plan.steps.extend(steps);
             plan.warnings.extend(warnings);
         }
@@ -157,12 +162,12 @@ impl ConfigClient<'_> {
         &self,
         plan: &mut ConfigPlan,
         items: &[DesiredItem],
-        exported_at: Option<u64>,
+        export_position: Option<u64>,
     ) -> Result<(), CliError> {
-        if plan.steps.iter().all(|step| step.action == PlanAction::Compare) {
+        if plan.steps.iter().all(|step| step.action == PlanAction::OperatorOnly) {
             return Ok(());
         }
-        let request = ConfigItemsRequest { items: affected_items(items, &plan.steps), exported_at };
+        let request = ConfigItemsRequest { items: affected_items(items, &plan.steps), export_position };
         let check_skippable = |cause: String| {
             if depends_on_order(&request.items, &plan.steps) {
                 let remedy = "apply it in parts, or pass --no-simulation";
@@ -211,7 +216,7 @@ impl ConfigClient<'_> {
             while !Vec::is_empty(&remaining) {
                 let mut waiting = Vec::new();
                 for items in split_into_batches(&remaining) {
-                    let items = ConfigItemsRequest { items, exported_at: None };
+                    let items = ConfigItemsRequest { items, export_position: None };
                     let rejections = self.send::<ApplyConfigResponse>(&APPLY, &items).await?.rejections;
                     waiting.extend(
                         items.items.into_iter().zip(rejections).filter_map(|(item, cause)| Some((item, cause?))),

@@ -26,7 +26,7 @@ const EXPORT_HEADER: &str = "\
 #[derive(Default)]
 pub(super) struct ConfigFiles {
     pub(super) sections: BTreeMap<ConfigSection, BTreeMap<String, DesiredItem>>,
-    pub(super) exported_at: Option<u64>,
+    pub(super) export_position: Option<u64>,
 }
 
 /// Formats an export as YAML, with its sections in the order in which they are applied.
@@ -123,7 +123,7 @@ impl ConfigFiles {
             for (key, value) in read_document(path)? {
                 if key == EXPORTED_AT {
                     let position = value.as_u64().ok_or_else(|| invalid(format!("{EXPORTED_AT} must be a number")))?;
-                    files.exported_at = Some(files.exported_at.map_or(position, |other| other.min(position)));
+                    files.export_position = Some(files.export_position.map_or(position, |other| other.min(position)));
                     continue;
                 }
                 let section_names = ConfigSection::ALL.map(|(_, name, _)| name).join(", ");

@@ -77,7 +77,7 @@ fn show_plan(operator: &OperatorContext, steps: &[PlanStep], warnings: &[String]
 
 /// Fails if a step is rejected, unless another step may remove the cause.
 fn ensure_applicable(steps: &[PlanStep]) -> Result<(), CliError> {
-    let has_others = steps.iter().any(|step| step.rejection.is_none() && step.action != PlanAction::Compare);
+    let has_others = steps.iter().any(|step| step.rejection.is_none() && step.action != PlanAction::OperatorOnly);
     let rejected = steps
         .iter()
         .find_map(|step| Some((step, step.rejection.as_ref().filter(|cause| !(cause.retryable && has_others))?)));
@@ -123,9 +123,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: AsCodeCommand) -> R
     let client = ConfigClient { operator, realm: &target.realm };
     let files = ConfigFiles::read(&target.files)?;
     let items = client.list_items_with_deletions(&files).await?;
-    let mut plan = client.plan(&items, files.exported_at).await?;
+    let mut plan = client.plan(&items, files.export_position).await?;
     if simulates {
-        client.simulate(&mut plan, &items, files.exported_at).await?;
+        client.simulate(&mut plan, &items, files.export_position).await?;
     }
     let ConfigPlan { steps, warnings } = plan;
     let id = view::plan_id(&steps);

@@ -44,7 +44,7 @@ pub(super) fn render_step(step: &PlanStep) -> String {
         PlanAction::Create => '+',
         PlanAction::Update => '~',
         PlanAction::Delete => '-',
-        PlanAction::Compare => '=',
+        PlanAction::OperatorOnly => '=',
     };
     let changes = step.changes.iter().filter(|_| step.action != PlanAction::Delete);
     let mut lines: Vec<String> = changes.flat_map(|item| render_difference(step.section.format(), item)).collect();

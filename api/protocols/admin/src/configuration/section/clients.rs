@@ -59,8 +59,8 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
     let mut fields = to_non_empty_fields(&client::to_object(&stored.key.1, &stored.row)?);
     fields.retain(|name, _| SETTABLE_FIELDS.contains_key(name));
     fields.extend((!stored.row.active).then(|| (DISABLED.to_owned(), true.into())));
-    let secrets_ms = stored.row.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or_default();
-    Ok(Some(StoredItem { secrets_ms, ..StoredItem::new(&name, fields) }))
+    let secrets_set_at_ms = stored.row.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or_default();
+    Ok(Some(StoredItem { secrets_set_at_ms, ..StoredItem::new(&name, fields) }))
 }
 
 /// Builds a patch of the fields that differ. An omitted field is unset.

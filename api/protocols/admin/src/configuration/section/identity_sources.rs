@@ -83,7 +83,7 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
         Some((entry.name.to_owned(), value.as_str().into()))
     });
     let fields: ItemFields = overrides.chain([(PRESET.to_owned(), preset.id.into())]).collect();
-    Ok(Some(StoredItem { secrets_ms: status.modified_ms, ..StoredItem::new(&name, fields) }))
+    Ok(Some(StoredItem { secrets_set_at_ms: status.modified_ms, ..StoredItem::new(&name, fields) }))
 }
 
 fn build_values(

@@ -55,8 +55,7 @@ struct RegistrationDetailPage {
     since: FormattedTime,
     groups: Vec<String>,
     notes: String,
-    /// The possible duplicates: a description, the member's ID, and whether the applicant was asked about that account.
-    possible_duplicates: Vec<(Safe<String>, String, bool)>,
+    possible_duplicates: Vec<DuplicateRow>,
     /// The description of the applicant's invitation, if there was one.
     invitation: Option<Safe<String>>,
     /// The delivery problem of the last email, if any.
@@ -68,6 +67,14 @@ struct RegistrationDetailPage {
     can_ask: bool,
     /// The input for the address to resend the email to, and the address to which it was sent.
     resend_form: Option<(FormInput, String)>,
+}
+
+/// A member who may be the applicant.
+struct DuplicateRow {
+    description: Safe<String>,
+    user_id: String,
+    /// Whether the applicant was asked about this account.
+    was_asked: bool,
 }
 
 #[derive(Default)]
@@ -156,7 +163,11 @@ fn build_page(
         notes: row.notes.clone(),
         possible_duplicates: duplicates
             .iter()
-            .map(|item| (describe_duplicate(lang, item), item.id.to_string(), matching_user == Some(item.id)))
+            .map(|item| DuplicateRow {
+                description: describe_duplicate(lang, item),
+                user_id: item.id.to_string(),
+                was_asked: matching_user == Some(item.id),
+            })
             .collect(),
         invitation: if status.is_open() { describe_invitation(page_request, view, row)? } else { None },
         delivery_problem: item
