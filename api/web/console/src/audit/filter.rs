@@ -81,7 +81,7 @@ impl AuditFilterForm {
             let text = request.query_param(name);
             let end = parse_end_of_day(text);
             if end.is_none() && !text.is_empty() {
-                filter.errors.push(name, lang.text("audit-no-day"));
+                filter.errors.push(name, lang.text("audit-invalid-date"));
             }
             end.map(|end| Timestamp(end.saturating_sub(before)))
         };

@@ -155,7 +155,7 @@ pub(super) async fn submit(
         day => {
             let ends_ms = parse_end_of_day(day);
             if ends_ms.is_none() {
-                errors.push(EXPIRY_FIELD, lang.text("group-requests-no-day"));
+                errors.push(EXPIRY_FIELD, lang.text("group-requests-invalid-date"));
             }
             ends_ms
         }

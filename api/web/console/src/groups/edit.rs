@@ -78,10 +78,10 @@ pub(super) fn field_error(error: UpdateGroupError) -> (&'static str, &'static st
         UpdateGroupError::NameTooLong => (NAME, "group-page-name-long"),
         UpdateGroupError::TooManyDescendants => (NAME, "group-page-name-below"),
         UpdateGroupError::Invalid(invalid) if invalid.field == "description" => {
-            (DESCRIPTION, "group-page-no-description")
+            (DESCRIPTION, "group-page-invalid-description")
         }
         UpdateGroupError::Invalid(_) | UpdateGroupError::NotFound | UpdateGroupError::RevisionMismatch => {
-            (NAME, "group-page-no-name")
+            (NAME, "group-page-invalid-name")
         }
     }
 }

@@ -71,7 +71,7 @@ async fn render(
             labels.original_value = Some(concurrent_value.clone());
             FormErrors::single(LABELS, lang.with("field-clash", "theirs", concurrent_value.replace('\n', ", ")))
         }
-        Some(EditLabelsError::Invalid) => FormErrors::single(LABELS, lang.text("group-page-no-label")),
+        Some(EditLabelsError::Invalid) => FormErrors::single(LABELS, lang.text("group-page-invalid-label")),
     };
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-labels-title", "group", context.row.name.as_str()),

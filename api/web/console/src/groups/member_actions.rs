@@ -359,7 +359,7 @@ pub(super) async fn submit(
                     return detail::render(
                         &request,
                         &context,
-                        GroupFormErrors::for_field(EXPIRY_FIELD, lang.text("group-requests-no-day")),
+                        GroupFormErrors::for_field(EXPIRY_FIELD, lang.text("group-requests-invalid-date")),
                     )
                     .await;
                 }

@@ -163,7 +163,7 @@ fn error_page_state(lang: Lang, error: InvitationActionError) -> InvitationsPage
             InvitationsPageState { errors: field_error(GROUPS, lang.with("invite-no-group", "name", name)), ..state }
         }
         InvitationActionError::Domain(InviteError::Outbox(OutboxError::InvalidEmailAddress)) => {
-            InvitationsPageState { errors: field_error(EMAIL, lang.text("register-no-email")), ..state }
+            InvitationsPageState { errors: field_error(EMAIL, lang.text("register-invalid-email")), ..state }
         }
         InvitationActionError::Domain(InviteError::TooManyGroups) => {
             InvitationsPageState { error: Some(lang.with("invite-too-many", "count", invitation::MAX_GROUPS)), ..state }
@@ -172,7 +172,7 @@ fn error_page_state(lang: Lang, error: InvitationActionError) -> InvitationsPage
             InvitationsPageState { error: Some(lang.text("invite-gone")), ..state }
         }
         InvitationActionError::Domain(InviteError::Outbox(_)) => {
-            InvitationsPageState { error: Some(lang.text("invite-no-email")), ..state }
+            InvitationsPageState { error: Some(lang.text("invite-email-unavailable")), ..state }
         }
     }
 }

@@ -102,7 +102,7 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
             _ if new.is_empty() => patch.validity_days = Some(0),
             _ => match new.parse() {
                 Ok(days) => patch.validity_days = Some(days),
-                Err(_) => errors.push(DAYS, lang.text("settings-no-days")),
+                Err(_) => errors.push(DAYS, lang.text("settings-invalid-days")),
             },
         }
     }
@@ -113,7 +113,7 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
             if let Some(end) = parse_end_of_day(trim(form.get(LAST_DAY).unwrap_or_default())) {
                 SignatureRenewal::Deadline(end)
             } else {
-                errors.push(LAST_DAY, lang.text("audit-no-day"));
+                errors.push(LAST_DAY, lang.text("audit-invalid-date"));
                 SignatureRenewal::IfChanged
             }
         }
@@ -130,11 +130,11 @@ pub(super) fn to_form_errors(lang: Lang, error: AupError) -> FormErrors {
         AupError::NotFound | AupError::Invalid(InvalidAupError::MissingContent | InvalidAupError::BadDescription) => {
             (TEXT, "settings-aup-nothing")
         }
-        AupError::Invalid(InvalidAupError::BadUrl) => (URL, "settings-no-page"),
+        AupError::Invalid(InvalidAupError::BadUrl) => (URL, "settings-invalid-url"),
         AupError::Invalid(InvalidAupError::DeadlinePassed) => (LAST_DAY, "settings-aup-past"),
         AupError::Invalid(
             InvalidAupError::ValidityTooLong | InvalidAupError::RemindersWithoutExpiry | InvalidAupError::BadReminders,
-        ) => (DAYS, "settings-no-days"),
+        ) => (DAYS, "settings-invalid-days"),
     };
     FormErrors::single(field, lang.text(key))
 }

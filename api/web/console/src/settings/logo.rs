@@ -60,7 +60,7 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
         }
         Err(UpdateRealmError::InvalidLogo(LogoError::TooLarge)) => "settings-logo-large",
         Err(UpdateRealmError::InvalidLogo(LogoError::InvalidDimensions)) => "settings-logo-side",
-        Err(_) => "settings-logo-no-png",
+        Err(_) => "settings-logo-invalid-png",
     };
     render(&request, section, FormErrors::empty(), Some(lang.text(error_key))).await
 }

@@ -98,7 +98,7 @@ pub(super) fn requirements_patch(realm: &Realm, changes: &[SettingChange]) -> Re
     let entries = entries.join(" ");
     if ProfileFields::parse(&entries).is_err() {
         // Only the new attribute can be invalid: all other values are chosen from a list.
-        return Err(SettingFormError { field: NEW_ATTRIBUTE.to_owned(), message: "settings-no-attribute" });
+        return Err(SettingFormError { field: NEW_ATTRIBUTE.to_owned(), message: "settings-invalid-attribute" });
     }
     let settings = SettingsPatch { profile_fields: Some(entries), ..SettingsPatch::default() };
     Ok(RealmPatch { settings, ..RealmPatch::default() })

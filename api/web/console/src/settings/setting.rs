@@ -64,9 +64,9 @@ impl RealmSetting {
     /// Returns the message key for a value that the domain rejects.
     fn error_key(&self) -> &'static str {
         match self.kind {
-            SettingKind::Line("email") => "settings-no-email",
-            SettingKind::Line("url") => "settings-no-page",
-            SettingKind::Days => "settings-no-days",
+            SettingKind::Line("email") => "settings-invalid-email",
+            SettingKind::Line("url") => "settings-invalid-url",
+            SettingKind::Days => "settings-invalid-days",
             SettingKind::Groups => "settings-no-groups",
             SettingKind::Line(_) | SettingKind::Radio(_) | SettingKind::Language | SettingKind::Checkbox => {
                 "register-wrong"

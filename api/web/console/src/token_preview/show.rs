@@ -143,7 +143,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         "" => (None, FormErrors::empty()),
         text => match ScopeList::parse(text) {
             Ok(scopes) => (Some(scopes), FormErrors::empty()),
-            Err(_) => (None, FormErrors::single(SCOPE, request.lang().text("token-preview-no-scopes"))),
+            Err(_) => (None, FormErrors::single(SCOPE, request.lang().text("token-preview-invalid-scopes"))),
         },
     };
     let query = TokenPreviewQuery { client, scopes };

@@ -106,7 +106,7 @@ fn validate(lang: Lang, fields: &[(&'static str, &str)]) -> FormErrors {
     for (id, value) in fields {
         match *id {
             EMAIL if value.is_empty() => errors.push(*id, lang.text("register-needed")),
-            EMAIL if !is_email(value) => errors.push(*id, lang.text("register-no-email")),
+            EMAIL if !is_email(value) => errors.push(*id, lang.text("register-invalid-email")),
             USER_NAME if !value.is_empty() && UserName::parse(value).is_err() => {
                 errors.push(*id, lang.text("register-wrong"));
             }

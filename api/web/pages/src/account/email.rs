@@ -86,10 +86,10 @@ pub(crate) async fn request_change(services: Services, call: PageCall) -> Result
             return request.redirect_with_outcome("/account", FlashMessage::success(message)).await;
         }
         Err(RequestEmailChangeError::NotAllowed) => return Err(request.page.fail(PageErrorKind::Forbidden)),
-        Err(RequestEmailChangeError::InvalidEmail) => "register-no-email",
+        Err(RequestEmailChangeError::InvalidEmail) => "register-invalid-email",
         Err(RequestEmailChangeError::Unchanged) => "account-email-same",
         Err(RequestEmailChangeError::RateLimited) => "account-email-too-many",
-        Err(RequestEmailChangeError::EmailUnavailable) => "requests-no-email",
+        Err(RequestEmailChangeError::EmailUnavailable) => "requests-email-unavailable",
     };
     render(&request, FormErrors::single(EMAIL, lang.text(key))).await
 }
@@ -164,7 +164,9 @@ pub(crate) async fn confirm(
         Err(ConfirmEmailChangeError::InvalidLink) => return Err(request.page.fail(PageErrorKind::InvalidLink)),
         Err(ConfirmEmailChangeError::EmailTaken) => FlashMessage::failure(lang.text("account-email-taken")),
         Err(ConfirmEmailChangeError::Update(_)) => FlashMessage::failure(lang.text("confirm-not-merged")),
-        Err(ConfirmEmailChangeError::EmailUnavailable) => FlashMessage::failure(lang.text("requests-no-email")),
+        Err(ConfirmEmailChangeError::EmailUnavailable) => {
+            FlashMessage::failure(lang.text("requests-email-unavailable"))
+        }
     };
     request.redirect_with_outcome("/account", outcome).await
 }

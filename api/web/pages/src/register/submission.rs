@@ -92,8 +92,8 @@ pub(crate) fn to_form_errors(
     match scim.and_then(|scim| field_for_scim_attribute(form_spec, scim)) {
         Some(field) => {
             let key = match field.as_str() {
-                EMAIL => "register-no-email",
-                USER_NAME => "register-no-username",
+                EMAIL => "register-invalid-email",
+                USER_NAME => "register-invalid-username",
                 _ => "register-wrong",
             };
             (None, FormErrors::single(field, lang.text(key)))

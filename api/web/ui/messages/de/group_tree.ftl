@@ -144,15 +144,15 @@ group-page-saved = Gespeichert.
 group-page-name-taken = Eine Gruppe mit diesem Namen gibt es schon.
 group-page-name-long = Der ganze Name wäre zu lang, oder zu viele Gruppen stünden übereinander.
 group-page-name-below = Unter dieser Gruppe sind zu viele andere für einen längeren Namen.
-group-page-no-name = Das kann kein Name sein. Er enthält keinen Schrägstrich und beginnt nicht mit einem Punkt.
-group-page-no-description = Die Beschreibung ist zu lang oder enthält Zeichen, die sich nicht zeigen lassen.
+group-page-invalid-name = Das kann kein Name sein. Er enthält keinen Schrägstrich und beginnt nicht mit einem Punkt.
+group-page-invalid-description = Die Beschreibung ist zu lang oder enthält Zeichen, die sich nicht zeigen lassen.
 group-page-new-below = Neue Gruppe darunter
 group-page-labels = Labels
 group-page-labels-change = Labels ändern
 group-page-labels-title = Labels von { $group }
 group-page-labels-text = Diese lesen Programme. Mit wlcg.optional-group erfahren Anwendungen von der Gruppe nur, wenn sie danach fragen.
 group-page-labels-hint = Eines pro Zeile, zum Beispiel example.org/site=Bonn
-group-page-no-label = Eines davon kann kein Label sein oder steht doppelt da.
+group-page-invalid-label = Eines davon kann kein Label sein oder steht doppelt da.
 
 group-page-parent = Gruppe darüber
 group-page-move = Verschieben

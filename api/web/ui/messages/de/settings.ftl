@@ -15,7 +15,7 @@ settings-logo-remove = Logo entfernen
 settings-logo-none = Bitte wählen Sie zuerst ein Bild.
 settings-logo-large = Dieses Bild ist zu groß: Höchstens 64 KiB sind möglich.
 settings-logo-side = Dieses Bild ist zu breit oder zu hoch: Höchstens 2048 Pixel sind möglich.
-settings-logo-no-png = Das ist kein PNG-Bild. Die meisten Programme können eines als PNG speichern.
+settings-logo-invalid-png = Das ist kein PNG-Bild. Die meisten Programme können eines als PNG speichern.
 settings-logo-saved = Ihr Logo steht jetzt auf jeder Seite.
 settings-logo-removed = Das Logo ist entfernt.
 
@@ -55,7 +55,7 @@ settings-notes = Warum jemand beitreten möchte (nur bei neuen Personen)
 settings-certificate = Zertifikat (nur bei neuen Personen)
 settings-attribute = Ein weiteres Feld
 settings-attribute-hint = Ein eigener Name, zum Beispiel orcid. Das Feld darf dann ausgefüllt werden.
-settings-no-attribute = Ein Feld mit diesem Namen gibt es schon, oder der Name ist nicht möglich.
+settings-invalid-attribute = Ein Feld mit diesem Namen gibt es schon, oder der Name ist nicht möglich.
 
 settings-own = Was Personen selbst ändern
 settings-own-now = Im eigenen Profil ändern Personen selbst: { $fields }.
@@ -124,9 +124,9 @@ settings-unused-days-hint = Mindestens 30. Vorher kommt eine Warnung. Leer lasse
 settings-unused-client-days = Nach wie vielen Tagen ohne Nutzung wird eine Anwendung gesperrt?
 settings-removal-days = Nach wie vielen Tagen wird ein abgelaufenes Konto entfernt?
 settings-removal-days-hint = Eine E-Mail kündigt es an. Leer lassen für nie.
-settings-no-days = Bitte schreiben Sie eine ganze Zahl von Tagen, die hier möglich ist, oder nichts.
-settings-no-email = Bitte schreiben Sie eine E-Mail-Adresse.
-settings-no-page = Bitte schreiben Sie die Adresse einer Seite: Sie beginnt mit https://
+settings-invalid-days = Bitte schreiben Sie eine ganze Zahl von Tagen, die hier möglich ist, oder nichts.
+settings-invalid-email = Bitte schreiben Sie eine E-Mail-Adresse.
+settings-invalid-url = Bitte schreiben Sie die Adresse einer Seite: Sie beginnt mit https://
 
 settings-aup = Nutzungsregeln
 settings-aup-none = Niemand muss etwas unterschreiben.

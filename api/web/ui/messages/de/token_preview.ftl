@@ -19,7 +19,7 @@ token-preview-claim = Name
 token-preview-raw = Wie Programme es lesen
 token-preview-scope-label = Wonach fragt sie?
 token-preview-scope-hint = Scopes mit Leerzeichen dazwischen.
-token-preview-no-scopes = Das ist keine Liste von Scopes. Schreiben Sie sie mit Leerzeichen dazwischen, zum Beispiel: openid profile email
+token-preview-invalid-scopes = Das ist keine Liste von Scopes. Schreiben Sie sie mit Leerzeichen dazwischen, zum Beispiel: openid profile email
 token-preview-submit = Ausprobieren
 token-preview-sign-in = Um die Anmeldung selbst auszuprobieren, melden Sie sich ab und öffnen Sie diese Seite wieder.
 

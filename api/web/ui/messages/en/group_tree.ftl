@@ -144,15 +144,15 @@ group-page-saved = Saved.
 group-page-name-taken = There is a group of this name already.
 group-page-name-long = The full name would be too long, or there would be too many groups above each other.
 group-page-name-below = This group has too many others below it for a longer name.
-group-page-no-name = This can't be a name. It has no slash in it and no dot at its beginning.
-group-page-no-description = The description is too long, or has characters that can't be shown.
+group-page-invalid-name = This can't be a name. It has no slash in it and no dot at its beginning.
+group-page-invalid-description = The description is too long, or has characters that can't be shown.
 group-page-new-below = New group below
 group-page-labels = Labels
 group-page-labels-change = Change labels
 group-page-labels-title = Labels of { $group }
 group-page-labels-text = Programs read these. With wlcg.optional-group, applications learn of the group only when they ask for it.
 group-page-labels-hint = One a line, such as example.org/site=Bonn
-group-page-no-label = One of these can't be a label, or stands twice.
+group-page-invalid-label = One of these can't be a label, or stands twice.
 
 group-page-parent = Group above
 group-page-move = Move

@@ -15,7 +15,7 @@ settings-logo-remove = Remove the logo
 settings-logo-none = Please choose a picture first.
 settings-logo-large = This picture is too large: 64 KiB is the most.
 settings-logo-side = This picture is too wide or too high: 2048 pixels is the most.
-settings-logo-no-png = This is no PNG picture. Most programs can save one as PNG.
+settings-logo-invalid-png = This is no PNG picture. Most programs can save one as PNG.
 settings-logo-saved = Your logo is on every page now.
 settings-logo-removed = The logo is removed.
 
@@ -55,7 +55,7 @@ settings-notes = Why they want to join (asked of new people alone)
 settings-certificate = Certificate (asked of new people alone)
 settings-attribute = One more field
 settings-attribute-hint = A name of your own, such as orcid. People may fill it in then.
-settings-no-attribute = There is a field with this name already, or it can't be one.
+settings-invalid-attribute = There is a field with this name already, or it can't be one.
 
 settings-own = What people change themselves
 settings-own-now = In their own profile, people change: { $fields }.
@@ -124,9 +124,9 @@ settings-unused-days-hint = At least 30. A warning comes first. Leave it empty f
 settings-unused-client-days = After how many days without use is an application suspended?
 settings-removal-days = After how many days is an account removed that has ended?
 settings-removal-days-hint = A mail announces it. Leave it empty for never.
-settings-no-days = Please write a whole number of days that is possible here, or nothing.
-settings-no-email = Please write an e-mail address.
-settings-no-page = Please write the address of a page: it begins with https://
+settings-invalid-days = Please write a whole number of days that is possible here, or nothing.
+settings-invalid-email = Please write an e-mail address.
+settings-invalid-url = Please write the address of a page: it begins with https://
 
 settings-aup = Rules of use
 settings-aup-none = Nobody has to sign anything.

@@ -19,7 +19,7 @@ token-preview-claim = Name
 token-preview-raw = As programs read it
 token-preview-scope-label = What does it ask for?
 token-preview-scope-hint = Scopes, with blanks between them.
-token-preview-no-scopes = This is no list of scopes. Write them with blanks between them, such as: openid profile email
+token-preview-invalid-scopes = This is no list of scopes. Write them with blanks between them, such as: openid profile email
 token-preview-submit = Try it
 token-preview-sign-in = To try the sign-in itself, sign out and open this page again.
 

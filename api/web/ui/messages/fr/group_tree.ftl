@@ -144,15 +144,15 @@ group-page-saved = Enregistré.
 group-page-name-taken = Un groupe porte déjà ce nom.
 group-page-name-long = Le nom complet serait trop long, ou il y aurait trop de niveaux de groupes.
 group-page-name-below = Ce groupe a trop de sous-groupes pour un nom plus long.
-group-page-no-name = Ce nom n’est pas possible. Il ne doit ni contenir de barre oblique, ni commencer par un point.
-group-page-no-description = La description est trop longue, ou contient des caractères impossibles à afficher.
+group-page-invalid-name = Ce nom n’est pas possible. Il ne doit ni contenir de barre oblique, ni commencer par un point.
+group-page-invalid-description = La description est trop longue, ou contient des caractères impossibles à afficher.
 group-page-new-below = Nouveau sous-groupe
 group-page-labels = Étiquettes
 group-page-labels-change = Modifier les étiquettes
 group-page-labels-title = Étiquettes : { $group }
 group-page-labels-text = Elles sont lues par des programmes. Avec wlcg.optional-group, les applications ne voient le groupe que si elles le demandent.
 group-page-labels-hint = Une par ligne, par exemple example.org/site=Bonn
-group-page-no-label = L’une d’elles n’est pas une étiquette possible, ou figure deux fois.
+group-page-invalid-label = L’une d’elles n’est pas une étiquette possible, ou figure deux fois.
 
 group-page-parent = Groupe parent
 group-page-move = Déplacer

@@ -15,7 +15,7 @@ settings-logo-remove = Retirer le logo
 settings-logo-none = Choisissez d’abord une image.
 settings-logo-large = Cette image est trop lourde : 64 Kio au maximum.
 settings-logo-side = Cette image est trop large ou trop haute : 2048 pixels au maximum.
-settings-logo-no-png = Ce n’est pas une image PNG. La plupart des programmes savent en enregistrer.
+settings-logo-invalid-png = Ce n’est pas une image PNG. La plupart des programmes savent en enregistrer.
 settings-logo-saved = Votre logo figure maintenant sur toutes les pages.
 settings-logo-removed = Le logo est retiré.
 
@@ -55,7 +55,7 @@ settings-notes = Motif de la demande (nouvelles personnes seulement)
 settings-certificate = Certificat (nouvelles personnes seulement)
 settings-attribute = Un champ de plus
 settings-attribute-hint = Un nom de votre choix, par exemple orcid. Chacun pourra alors le remplir.
-settings-no-attribute = Un champ porte déjà ce nom, ou ce nom n’est pas possible.
+settings-invalid-attribute = Un champ porte déjà ce nom, ou ce nom n’est pas possible.
 
 settings-own = Ce que chacun modifie soi-même
 settings-own-now = Dans son propre profil, chacun modifie : { $fields }.
@@ -124,9 +124,9 @@ settings-unused-days-hint = Au moins 30. Un avertissement est envoyé avant. Lai
 settings-unused-client-days = Après combien de jours sans utilisation une application est-elle suspendue ?
 settings-removal-days = Après combien de jours un compte qui a pris fin est-il supprimé ?
 settings-removal-days-hint = Un message l’annonce. Laissez vide pour jamais.
-settings-no-days = Indiquez un nombre entier de jours possible ici, ou rien.
-settings-no-email = Indiquez une adresse e-mail.
-settings-no-page = Indiquez l’adresse d’une page : elle commence par https://
+settings-invalid-days = Indiquez un nombre entier de jours possible ici, ou rien.
+settings-invalid-email = Indiquez une adresse e-mail.
+settings-invalid-url = Indiquez l’adresse d’une page : elle commence par https://
 
 settings-aup = Charte d’utilisation
 settings-aup-none = Personne n’a rien à signer.

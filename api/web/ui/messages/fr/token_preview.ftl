@@ -19,7 +19,7 @@ token-preview-claim = Nom
 token-preview-raw = Tel que les programmes le lisent
 token-preview-scope-label = Que demande-t-elle ?
 token-preview-scope-hint = Des scopes, séparés par des espaces.
-token-preview-no-scopes = Ce n’est pas une liste de scopes. Séparez-les par des espaces, par exemple : openid profile email
+token-preview-invalid-scopes = Ce n’est pas une liste de scopes. Séparez-les par des espaces, par exemple : openid profile email
 token-preview-submit = Essayer
 token-preview-sign-in = Pour essayer la connexion elle-même, déconnectez-vous et ouvrez de nouveau cette page.
 

@@ -144,15 +144,15 @@ group-page-saved = Salvato.
 group-page-name-taken = Esiste già un gruppo con questo nome.
 group-page-name-long = Il nome completo sarebbe troppo lungo, oppure i livelli di gruppi sarebbero troppi.
 group-page-name-below = Questo gruppo ha troppi sottogruppi per un nome più lungo.
-group-page-no-name = Questo nome non è possibile. Non può contenere una barra né iniziare con un punto.
-group-page-no-description = La descrizione è troppo lunga, o contiene caratteri che non si possono mostrare.
+group-page-invalid-name = Questo nome non è possibile. Non può contenere una barra né iniziare con un punto.
+group-page-invalid-description = La descrizione è troppo lunga, o contiene caratteri che non si possono mostrare.
 group-page-new-below = Nuovo sottogruppo
 group-page-labels = Etichette
 group-page-labels-change = Modifica le etichette
 group-page-labels-title = Etichette di { $group }
 group-page-labels-text = Le leggono i programmi. Con wlcg.optional-group le applicazioni vedono il gruppo solo se lo chiedono.
 group-page-labels-hint = Una per riga, per esempio example.org/site=Bonn
-group-page-no-label = Una di queste non può essere un’etichetta, o compare due volte.
+group-page-invalid-label = Una di queste non può essere un’etichetta, o compare due volte.
 
 group-page-parent = Gruppo superiore
 group-page-move = Sposta

@@ -15,7 +15,7 @@ settings-logo-remove = Rimuovi il logo
 settings-logo-none = Scelga prima un’immagine.
 settings-logo-large = Questa immagine è troppo pesante: il massimo è 64 KiB.
 settings-logo-side = Questa immagine è troppo larga o troppo alta: il massimo è 2048 pixel.
-settings-logo-no-png = Questa non è un’immagine PNG. Quasi tutti i programmi sanno salvarne una.
+settings-logo-invalid-png = Questa non è un’immagine PNG. Quasi tutti i programmi sanno salvarne una.
 settings-logo-saved = Ora il Suo logo compare in ogni pagina.
 settings-logo-removed = Il logo è stato rimosso.
 
@@ -55,7 +55,7 @@ settings-notes = Motivo della richiesta (solo per le nuove persone)
 settings-certificate = Certificato (solo per le nuove persone)
 settings-attribute = Un altro campo
 settings-attribute-hint = Un nome a Sua scelta, per esempio orcid. Le persone potranno allora compilarlo.
-settings-no-attribute = Esiste già un campo con questo nome, oppure il nome non è possibile.
+settings-invalid-attribute = Esiste già un campo con questo nome, oppure il nome non è possibile.
 
 settings-own = Che cosa modificano da sé le persone
 settings-own-now = Nel proprio profilo ciascuno modifica: { $fields }.
@@ -124,9 +124,9 @@ settings-unused-days-hint = Almeno 30. Prima arriva un avviso. Lasci vuoto per m
 settings-unused-client-days = Dopo quanti giorni senza uso viene sospesa un’applicazione?
 settings-removal-days = Dopo quanti giorni viene eliminato un account scaduto?
 settings-removal-days-hint = Un’e-mail lo annuncia. Lasci vuoto per mai.
-settings-no-days = Scriva un numero intero di giorni possibile qui, oppure nulla.
-settings-no-email = Scriva un indirizzo e-mail.
-settings-no-page = Scriva l’indirizzo di una pagina: inizia con https://
+settings-invalid-days = Scriva un numero intero di giorni possibile qui, oppure nulla.
+settings-invalid-email = Scriva un indirizzo e-mail.
+settings-invalid-url = Scriva l’indirizzo di una pagina: inizia con https://
 
 settings-aup = Regole d’uso
 settings-aup-none = Nessuno deve firmare nulla.

@@ -19,7 +19,7 @@ token-preview-claim = Nome
 token-preview-raw = Come lo leggono i programmi
 token-preview-scope-label = Che cosa chiede?
 token-preview-scope-hint = Scope, separati da spazi.
-token-preview-no-scopes = Questo non è un elenco di scope. Li separi con spazi, per esempio: openid profile email
+token-preview-invalid-scopes = Questo non è un elenco di scope. Li separi con spazi, per esempio: openid profile email
 token-preview-submit = Prova
 token-preview-sign-in = Per provare l’accesso vero e proprio, esca e apra di nuovo questa pagina.
 

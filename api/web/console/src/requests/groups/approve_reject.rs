@@ -27,7 +27,7 @@ fn parse_decision(lang: Lang, form: &Form) -> Option<Result<GroupRequestDecision
         "approve" => match (field_value(EXPIRY_FIELD).as_str(), parse_end_of_day(&field_value(EXPIRY_FIELD))) {
             ("", _) => Ok(GroupRequestDecision::Approve { ends_ms: None }),
             (_, Some(ends_ms)) => Ok(GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }),
-            (_, None) => Err(FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"))),
+            (_, None) => Err(FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-invalid-date"))),
         },
         "refuse" => match field_value(REASON) {
             reason if reason.is_empty() => Err(FormErrors::single(REASON, lang.text("group-requests-no-reason"))),

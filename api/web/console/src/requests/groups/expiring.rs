@@ -168,7 +168,7 @@ pub(crate) async fn submit(
         day => parse_end_of_day(day),
     };
     let Some(expiry_ms) = expiry_ms else {
-        let errors = FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"));
+        let errors = FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-invalid-date"));
         return render(&request, group, ExpiringPageState { errors, ..bad_request }).await;
     };
     let realm = request.realm();

@@ -237,18 +237,18 @@ async fn resend_email(request: &AuthenticatedRequest, id: RequestId) -> Result<R
     let state = match sent.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=again"))),
         Err(ResendError::InvalidEmail(_)) => DetailPageState {
-            errors: FormErrors::single(EMAIL, lang.text("register-no-email")),
+            errors: FormErrors::single(EMAIL, lang.text("register-invalid-email")),
             ..DetailPageState::default()
         },
         Err(ResendError::EmailTaken) => DetailPageState {
-            errors: FormErrors::single(EMAIL, lang.text("requests-explain-email")),
+            errors: FormErrors::single(EMAIL, lang.text("requests-email-taken")),
             ..DetailPageState::default()
         },
         Err(ResendError::Outbox(_)) => {
-            DetailPageState { error: Some(lang.text("requests-no-email")), ..DetailPageState::default() }
+            DetailPageState { error: Some(lang.text("requests-email-unavailable")), ..DetailPageState::default() }
         }
         Err(ResendError::NotFound(_) | ResendError::NothingToSend(_) | ResendError::EmailNotChangeable) => {
-            DetailPageState { error: Some(lang.text("requests-final")), ..DetailPageState::default() }
+            DetailPageState { error: Some(lang.text("requests-changed")), ..DetailPageState::default() }
         }
     };
     render(request, id, DetailPageState { status: StatusCode::BAD_REQUEST, ..state }).await
@@ -267,13 +267,13 @@ async fn offer_merge(request: &AuthenticatedRequest, id: RequestId) -> Result<Re
     });
     let key = match offered.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=asked"))),
-        Err(MergeRegistrationError::Outbox(_)) => "requests-no-email",
+        Err(MergeRegistrationError::Outbox(_)) => "requests-email-unavailable",
         Err(error) => {
             tracing::info!(
                 reason = DomainError::from(error).code,
                 "could not ask the applicant about an existing account"
             );
-            "requests-final"
+            "requests-changed"
         }
     };
     let rejection = Some(page_request.lang.text(key));

@@ -88,7 +88,7 @@ pub(super) fn describe_outcomes(
         let Some(item) = registration::find_request(view, &page_request.call.realm.key, id, caller)? else {
             // Without this error code, the URL was made up.
             if code == RegistrationNotFoundError.kind().1 {
-                outcomes.push(plain(&lang.text("requests-final")));
+                outcomes.push(plain(&lang.text("requests-changed")));
                 went_well = false;
             }
             continue;
@@ -107,9 +107,9 @@ pub(super) fn describe_outcomes(
             }
             RequestStatus::New | RequestStatus::Confirmed => {
                 let reason = lang.text(match code {
-                    "name-taken" => "requests-explain-name",
-                    "email-taken" => "requests-explain-email",
-                    "identity-taken" => "requests-explain-certificate",
+                    "name-taken" => "requests-name-taken",
+                    "email-taken" => "requests-email-taken",
+                    "identity-taken" => "requests-certificate-taken",
                     "erased" => "requests-explain-erased",
                     _ => "requests-explain-other",
                 });

@@ -189,7 +189,7 @@ async fn parse_action(
             "" => Ok(BulkAction::SetExpiry(0)),
             day => parse_end_of_day(day)
                 .map(BulkAction::SetExpiry)
-                .ok_or_else(|| FormErrors::single(DAY, lang.text("group-requests-no-day"))),
+                .ok_or_else(|| FormErrors::single(DAY, lang.text("group-requests-invalid-date"))),
         },
     })
 }

@@ -36,7 +36,7 @@ pub(super) async fn grant(request: &AuthenticatedRequest, id: UserId) -> Result<
         "" => None,
         day => match parse_end_of_day(day) {
             Some(ends_ms) => Some(ends_ms),
-            None => return Ok(invalid(DAY, "group-requests-no-day")),
+            None => return Ok(invalid(DAY, "group-requests-invalid-date")),
         },
     };
     let granted = run_in_transaction(request, |tx, realm| {

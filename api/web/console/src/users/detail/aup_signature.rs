@@ -33,7 +33,7 @@ pub(super) async fn record(request: &AuthenticatedRequest, id: UserId) -> Result
             None => {
                 return Ok(UserActionOutcome::InvalidInput(FormErrors::single(
                     DAY,
-                    lang.text("group-requests-no-day"),
+                    lang.text("group-requests-invalid-date"),
                 )));
             }
         },
