@@ -23,10 +23,10 @@ use crate::users::user::{
 
 pub(super) const BEN: UserId = uid(2);
 pub(super) const ADA: UserId = uid(3);
-const ROBIN: UserId = uid(4);
+pub(super) const ROBIN: UserId = uid(4);
 pub(super) const PIA: UserId = uid(5);
 pub(super) const CLEO: UserId = uid(6);
-const AUDREY: UserId = uid(7);
+pub(super) const AUDREY: UserId = uid(7);
 pub(super) const MAX: UserId = uid(8);
 /// An auditor, because she is in [`STAFF`].
 const GRETA: UserId = uid(9);
@@ -257,8 +257,8 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
         session_caller(&fixture, ROBIN),
         session_caller(&fixture, MAX),
         session_caller(&fixture, BEN),
-        user_token_caller(&fixture, 5, SCOPES),
-        user_token_caller(&fixture, 6, SCOPES),
+        user_token_caller(&fixture, PIA, SCOPES),
+        user_token_caller(&fixture, CLEO, SCOPES),
         client_token_caller(&fixture, "provisioning", "scim:write"),
         client_token_caller(&fixture, "console", "iam:admin.clients"),
     ];
@@ -336,7 +336,7 @@ fn a_token_grants_no_more_than_its_scopes() {
     let fixture = setup();
     let other_scopes = "iam:admin.clients iam:self.write registration:write proxy:generate";
     for caller in [
-        user_token_caller(&fixture, 3, "openid iam:admin.clients iam:self.write"),
+        user_token_caller(&fixture, ADA, "openid iam:admin.clients iam:self.write"),
         client_token_caller(&fixture, "console", other_scopes),
     ] {
         for (expected, description, action) in [
@@ -362,7 +362,7 @@ fn a_token_grants_no_more_than_its_scopes() {
 fn a_user_administrator_cannot_take_over_an_administrator() {
     let fixture = setup();
     fixture.transact(|tx| user::set_authority(tx, &vo(), uid(1), Authority::Administrator, true, &root())).unwrap();
-    for caller in [session_caller(&fixture, PIA), user_token_caller(&fixture, 5, "openid scim:write")] {
+    for caller in [session_caller(&fixture, PIA), user_token_caller(&fixture, PIA, "openid scim:write")] {
         for (user, expected) in [(ADA, '-'), (BEN, '+')] {
             for (description, action) in &takeover_actions(user) {
                 assert_eq!(try_action(&fixture, &caller, description, action), expected, "{description} for {user}");
@@ -402,7 +402,7 @@ fn a_role_stops_applying_immediately_however_it_is_lost() {
     let ben = session_caller(&fixture, BEN);
     let alice = session_caller(&fixture, uid(1));
     let pia = session_caller(&fixture, PIA);
-    let tokens = [2, 1, 5].map(|user| user_token_caller(&fixture, user, "openid scim:write"));
+    let tokens = [BEN, uid(1), PIA].map(|user| user_token_caller(&fixture, user, "openid scim:write"));
     let outcomes = || [&ben, &alice, &pia, &tokens[0], &tokens[1], &tokens[2]].map(try_set_password);
     assert_eq!(outcomes(), ['+'; 6]);
     fixture.advance_seconds(6);

@@ -3,12 +3,12 @@
 use raft_store_core::StoreError;
 use serde_json::{Value, json};
 
-use super::roles_test::setup;
+use super::roles_test::{ADA, AUDREY, BEN, CLEO, MAX, PIA, ROBIN, setup};
 use super::tests::{client_token_caller, session_caller, user_token_caller};
 use super::*;
 use crate::realms::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{root, vo};
-use crate::tokens::token::testing::{TokenFixture, uid};
+use crate::tokens::token::testing::TokenFixture;
 
 /// The settings that administrators may change without an operator.
 const ADMINISTRATOR_SETTINGS: [&str; 21] = [
@@ -71,18 +71,18 @@ fn administrators_change_user_and_branding_settings_and_operators_change_all() {
         names
     };
     let expected = sort_names(ADMINISTRATOR_SETTINGS.map(str::to_owned).to_vec());
-    assert_eq!(sort_names(changeable_settings(&fixture, &session_caller(&fixture, uid(3)))), expected);
+    assert_eq!(sort_names(changeable_settings(&fixture, &session_caller(&fixture, ADA))), expected);
     assert_eq!(
         sort_names(changeable_settings(&fixture, &client_token_caller(&fixture, "administers", "iam:admin.write"))),
         expected
     );
     assert_eq!(changeable_settings(&fixture, &root()).len(), patches(&fixture).len());
     // A reader, a user administrator, a client administrator, an auditor, a group manager and an ordinary member.
-    for user in [4, 5, 6, 7, 8, 2] {
-        assert_eq!(changeable_settings(&fixture, &session_caller(&fixture, uid(user))), [""; 0], "{user}");
+    for user in [ROBIN, PIA, CLEO, AUDREY, MAX, BEN] {
+        assert_eq!(changeable_settings(&fixture, &session_caller(&fixture, user)), [""; 0], "{user}");
     }
     assert_eq!(
-        changeable_settings(&fixture, &user_token_caller(&fixture, 3, "openid")),
+        changeable_settings(&fixture, &user_token_caller(&fixture, ADA, "openid")),
         [""; 0],
         "a token grants no more than its scopes"
     );
@@ -94,7 +94,7 @@ fn one_operator_setting_makes_the_whole_update_require_an_operator() {
     let settings =
         SettingsPatch { membership_days: Some(30), session_idle_seconds: Some(60), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    let ada = session_caller(&fixture, uid(3));
+    let ada = session_caller(&fixture, ADA);
     let denied = fixture.store.run(|tx| realm::update(tx, &vo(), &patch, None, &ada));
     assert!(matches!(denied, Err(StoreError::Denied(_))), "{denied:?}");
     assert_eq!(fixture.realm().row.membership_days, 0);

@@ -243,10 +243,12 @@ fn verify_token(fixture: &TestRealm, text: &str) -> Arc<VerifiedToken> {
 }
 
 /// Returns a caller with a user's token for `app`, holding those of `scopes` that the user may have.
-pub(super) fn user_token_caller(fixture: &TokenFixture, user: u8, scopes: &str) -> Caller {
-    let granted = fixture.explain("app", user, scopes).outcome.unwrap();
-    let permit = fixture.redeem("app", user, &granted, GrantType::AuthorizationCode).unwrap();
-    let token = token::issue(&permit, &fixture.signer(), [user; 16], None).unwrap().sign(&fixture.signer()).unwrap();
+pub(super) fn user_token_caller(fixture: &TokenFixture, user: UserId, scopes: &str) -> Caller {
+    // The fixture identifies a user by the byte that the ID repeats.
+    let number = user.0[0];
+    let granted = fixture.explain("app", number, scopes).outcome.unwrap();
+    let permit = fixture.redeem("app", number, &granted, GrantType::AuthorizationCode).unwrap();
+    let token = token::issue(&permit, &fixture.signer(), user.0, None).unwrap().sign(&fixture.signer()).unwrap();
     Caller::token(&vo(), verify_token(fixture, &token), None, "r")
 }
 
@@ -318,7 +320,7 @@ fn a_user_token_is_limited_by_both_scopes_and_roles() {
     assert_matrix(
         &fixture,
         USER_TOKEN_MATRIX,
-        &callers.map(|(name, account, scopes)| (name, user_token_caller(&fixture, account, scopes))),
+        &callers.map(|(name, account, scopes)| (name, user_token_caller(&fixture, uid(account), scopes))),
     );
 }
 
