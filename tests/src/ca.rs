@@ -24,7 +24,7 @@ impl TestCa {
     /// # Errors
     /// When the crypto provider fails.
     pub fn new() -> Result<Self> {
-        Self::with_name("Authority of a test")
+        Self::with_name("Test CA")
     }
 
     /// Creates a CA with its own name, so that it can be trusted alongside another: OpenSSL distinguishes CAs by name.

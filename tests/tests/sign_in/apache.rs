@@ -111,7 +111,7 @@ async fn apache_mod_auth_openidc_signs_a_user_in_and_out() -> Result<()> {
     }
     let Some(python) = find_python() else { return skip_test("WOAD_PYTHON names no Python with Beautiful Soup") };
     // The nodes trust Apache's CA from startup.
-    let ca = TestCa::with_name("Authority of Apache")?;
+    let ca = TestCa::with_name("Apache test CA")?;
     let ca_file = NamedTempFile::new()?;
     fs::write(&ca_file, ca.pem())?;
     let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", ca_file.path().display());

@@ -132,7 +132,7 @@ async fn mod_auth_mellon_and_shibboleth_sign_users_in_and_out_with_chromium() ->
             "this needs Apache with mod_auth_mellon and mod_shib, Chromium and the packages of tests/web",
         );
     };
-    let ca = TestCa::with_name("Authority of Apache")?;
+    let ca = TestCa::with_name("Apache test CA")?;
     let trusted = NamedTempFile::new()?;
     fs::write(&trusted, ca.pem())?;
     let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", trusted.path().display());

@@ -3,6 +3,8 @@
 //! A realm's audit chain contains every change in log order, so nothing is written twice: each *subscription* has a
 //! cursor into the chain. The leader reads from the cursor, sends the events, and then advances the cursor. An event is
 //! therefore delivered at least once, and never before an earlier event has been delivered.
+//!
+//! This crate decides what to send and records the outcome. The job in `node/src/jobs/subscriptions` does the sending.
 
 #![expect(clippy::missing_errors_doc, reason = "functions fail as those of woad-authorization do")]
 

@@ -21,7 +21,8 @@ const MAX_ROLES: usize = 500;
 const MAX_APPLICATIONS: usize = 200;
 /// Maximum total size of one application's roles. Every token for the application reads them.
 const MAX_KIB: usize = 128;
-const MAX_DESCRIPTION: usize = 512;
+/// Maximum length of a role's description.
+pub const MAX_DESCRIPTION: usize = 512;
 
 /// The definition of a role.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

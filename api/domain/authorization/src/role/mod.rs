@@ -16,7 +16,7 @@ mod tests;
 
 pub use approval::{approve, reject};
 pub use assign::{GrantOutcome, grant, revoke};
-pub use define::{RoleSettings, define};
+pub use define::{MAX_DESCRIPTION, RoleSettings, define};
 pub use delete::delete;
 pub use group_assignments::find_with_groups;
 pub use holders::list_direct_holders;

@@ -48,7 +48,8 @@ impl Importer<'_, '_, '_> {
             return Err(reject("the realm already has a role with this name"));
         }
         let mut imported = ImportedRecord::default();
-        let mut fields = RoleSettings { description: to_single_line(description, 512), ..RoleSettings::default() };
+        let mut fields =
+            RoleSettings { description: to_single_line(description, role::MAX_DESCRIPTION), ..RoleSettings::default() };
         for other in includes {
             match self.load_imported(&format!("role:{other}")) {
                 Ok(_) => fields.includes.push(other.clone()),

@@ -31,8 +31,8 @@ impl ClassifiedError for RevokeKeyError {
     }
 }
 
-/// Removes a possibly compromised key from the key set, which invalidates every token that it signed. The EdDSA key is
-/// removed even if it is active, and clients can then no longer choose EdDSA, since a realm does not need it.
+/// Removes a possibly compromised key from the key set, which invalidates every token that it signed. A realm does not
+/// need an EdDSA key, so that key is removed even if it is active. Clients can then no longer choose EdDSA.
 ///
 /// # Errors
 /// Inner error: see [`RevokeKeyError`]. Outer error: when the caller lacks the permission, or storage fails.

@@ -16,23 +16,23 @@ use woad_identity::text::trim;
 use woad_identity::users::user::DistinguishedName;
 use woad_identity::{DomainError, RequestId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::form_fields::ACTION_FIELD;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
+use woad_ui::page_request::PageRequest;
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::{email_status, page, profile_inputs};
 
 use super::approve_reject::{decide_one, parse_decision};
 use super::outcome::{self, outcomes_url};
 use super::row::{describe_duplicate, describe_invitation, list_possible_duplicates};
 use crate::path::IdPath;
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::i18n::Lang;
-use woad_ui::input::{FormInput, InputKind};
-use woad_ui::layout::PageLayout;
-use woad_ui::page_request::PageRequest;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::{email_status, page, profile_inputs};
 
-const EMAIL: &str = "email";
+const EMAIL_FIELD: &str = "email";
 /// The field with the email address that the page was loaded with.
 const ORIGINAL_EMAIL_FIELD: &str = "before";
 
@@ -132,9 +132,9 @@ fn build_page(
     let resend = match status {
         RequestStatus::New => {
             let input = FormInput {
-                value: page_request.call.form.get(EMAIL).unwrap_or(&row.email).to_owned(),
+                value: page_request.call.form.get(EMAIL_FIELD).unwrap_or(&row.email).to_owned(),
                 kind: InputKind::SingleLine("email"),
-                ..FormInput::single_line(EMAIL, lang.text("register-email"), "off")
+                ..FormInput::single_line(EMAIL_FIELD, lang.text("register-email"), "off")
             };
             Some((input, row.email.clone()))
         }
@@ -228,7 +228,7 @@ async fn resend_email(request: &AuthenticatedRequest, id: RequestId) -> Result<R
     let caller = &request.caller;
     let randomness = LinkRandomness::new(page_request.random()?, page_request.random()?);
     let field_value = |name: &str| trim(page_request.call.form.get(name).unwrap_or_default());
-    let corrected = Some(field_value(EMAIL)).filter(|email| *email != field_value(ORIGINAL_EMAIL_FIELD));
+    let corrected = Some(field_value(EMAIL_FIELD)).filter(|email| *email != field_value(ORIGINAL_EMAIL_FIELD));
     let sent = request.transact(|tx| {
         let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::resend(tx, &realm, id, corrected, &randomness, caller)?.map(|result| Some(result.map(drop))))
@@ -237,11 +237,11 @@ async fn resend_email(request: &AuthenticatedRequest, id: RequestId) -> Result<R
     let state = match sent.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=again"))),
         Err(ResendError::InvalidEmail(_)) => DetailPageState {
-            errors: FormErrors::single(EMAIL, lang.text("register-invalid-email")),
+            errors: FormErrors::single(EMAIL_FIELD, lang.text("register-invalid-email")),
             ..DetailPageState::default()
         },
         Err(ResendError::EmailTaken) => DetailPageState {
-            errors: FormErrors::single(EMAIL, lang.text("requests-email-taken")),
+            errors: FormErrors::single(EMAIL_FIELD, lang.text("requests-email-taken")),
             ..DetailPageState::default()
         },
         Err(ResendError::Outbox(_)) => {
