@@ -112,7 +112,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: GroupRequestCommand
             operator.call_and_show(call, render_list).await
         }
         GroupRequestCommand::Approve(ApproveGroupRequestArgs { request: GroupRequestArgs { realm, id }, ends }) => {
-            let body = ApproveGroupRequest { ends_ms: ends.map(|EpochMillis(millis)| millis) };
+            let body = ApproveGroupRequest { expires_ms: ends.map(|EpochMillis(millis)| millis) };
             operator.call_and_show(ApiCall::with_body(&APPROVE, &[&realm, &id], &body), render_request).await
         }
         GroupRequestCommand::Reject(RejectGroupRequestArgs { request: GroupRequestArgs { realm, id }, reason }) => {

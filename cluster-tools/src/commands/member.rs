@@ -79,7 +79,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: MemberCommand) -> R
             let parts = args.pair.path_params();
             let parts = parts.each_ref().map(String::as_str);
             let to_millis = |timestamp: Option<EpochMillis>| timestamp.map_or(0, |EpochMillis(millis)| millis);
-            let period = MembershipPeriod { starts_ms: to_millis(args.starts), ends_ms: to_millis(args.ends) };
+            let period = MembershipPeriod { starts_ms: to_millis(args.starts), expires_ms: to_millis(args.ends) };
             let has_period = args.starts.is_some() || args.ends.is_some();
             let call = if has_period {
                 ApiCall::with_body(&ADD_MEMBER, &parts, &period)

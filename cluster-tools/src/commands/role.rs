@@ -79,8 +79,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: RoleCommand) -> Res
     match command {
         RoleCommand::Grant(GrantRoleArgs { role: RoleAssignmentArgs { realm, role, holder, of }, ends }) => {
             let RoleHolderArgs { user, group } = holder;
-            let ends_ms = ends.map(|EpochMillis(millis)| millis);
-            let body = GrantRoleRequest { role: role.name(), managed_group: of, user, group, ends_ms };
+            let expires_ms = ends.map(|EpochMillis(millis)| millis);
+            let body = GrantRoleRequest { role: role.name(), managed_group: of, user, group, expires_ms };
             operator.call_and_show(ApiCall::with_body(&GRANT, &[&realm], &body), render_assignments).await
         }
         RoleCommand::List(ListRolesArgs { realm, user, group }) => {

@@ -173,8 +173,12 @@ impl ImportPlan {
     }
 
     pub(super) fn add_membership(&mut self, row_ref: RowRef<'_>, user: &str, group: &str) {
-        let data =
-            ImportRecordKind::Membership { user: user.to_owned(), group: group.to_owned(), starts_ms: 0, ends_ms: 0 };
+        let data = ImportRecordKind::Membership {
+            user: user.to_owned(),
+            group: group.to_owned(),
+            starts_ms: 0,
+            expires_ms: 0,
+        };
         self.add_record(row_ref, format!("membership:{user}:{group}"), data);
     }
 

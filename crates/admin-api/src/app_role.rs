@@ -20,7 +20,8 @@ pub struct AssignRoleRequest {
     /// Start time, in ms since the Unix epoch. Default: immediately.
     pub starts_ms: Option<u64>,
     /// End time, in ms since the Unix epoch. Default: no expiry.
-    pub ends_ms: Option<u64>,
+    #[serde(rename = "ends_ms")]
+    pub expires_ms: Option<u64>,
 }
 
 // Bodies declared as `Value` here are domain types, which the OpenAPI document describes.

@@ -69,7 +69,8 @@ pub struct MembershipPeriod {
     /// Start time, in ms since the Unix epoch. Zero: when the membership is created.
     pub starts_ms: u64,
     /// End time, in ms since the Unix epoch. Zero: no expiry.
-    pub ends_ms: u64,
+    #[serde(rename = "ends_ms")]
+    pub expires_ms: u64,
 }
 
 endpoints! {

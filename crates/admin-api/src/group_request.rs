@@ -10,8 +10,8 @@ use crate::endpoint::endpoints;
 #[serde(deny_unknown_fields)]
 pub struct ApproveGroupRequest {
     /// The end time of the membership, in ms since the Unix epoch. Default: no expiry.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub ends_ms: Option<u64>,
+    #[serde(rename = "ends_ms", skip_serializing_if = "Option::is_none")]
+    pub expires_ms: Option<u64>,
 }
 
 /// The rejection of a request to join a group.

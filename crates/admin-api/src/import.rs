@@ -236,7 +236,8 @@ pub enum ImportRecordKind {
         user: String,
         group: String,
         starts_ms: u64,
-        ends_ms: u64,
+        #[serde(rename = "ends_ms")]
+        expires_ms: u64,
     },
     Manager {
         #[serde(rename = "person")]

@@ -57,8 +57,8 @@ pub struct GrantRoleRequest {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
     /// End time, in ms since the Unix epoch. Default: no expiry.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub ends_ms: Option<u64>,
+    #[serde(rename = "ends_ms", skip_serializing_if = "Option::is_none")]
+    pub expires_ms: Option<u64>,
 }
 
 endpoints! {

@@ -69,13 +69,13 @@ mod tests {
         let realm = RealmId::parse("vo").unwrap();
         for number in 0..UNUSED + 2 {
             // Of the last two clients, one never expires and the other expires later.
-            let ends_ms = if number < UNUSED { 1_000 } else { 2_000 * u64::from(number - UNUSED) };
+            let expires_ms = if number < UNUSED { 1_000 } else { 2_000 * u64::from(number - UNUSED) };
             let client_key = (realm.clone(), ClientId::from_random([number; 16]));
             let created = memory.run(|tx| {
                 tx.put::<Clients>(client_key.clone(), Client::default())?.unwrap();
                 tx.put::<Registrations>(
                     client_key.clone(),
-                    ClientRegistration { expires_at_ms: ends_ms, ..ClientRegistration::default() },
+                    ClientRegistration { expires_at_ms: expires_ms, ..ClientRegistration::default() },
                 )?
                 .unwrap();
                 Ok(TxDecision::Commit(()))

@@ -26,7 +26,7 @@ pub(crate) const OLAF: UserId = UserId([0xa2; 16]);
 pub(crate) const HELEN: UserId = UserId([0xa3; 16]);
 pub(crate) const MIRA: UserId = UserId([0xb1; 16]);
 pub(crate) const BEN: UserId = UserId([0xb2; 16]);
-pub(crate) const UNLIMITED: MembershipPeriod = MembershipPeriod { starts_ms: 0, ends_ms: 0 };
+pub(crate) const UNLIMITED: MembershipPeriod = MembershipPeriod { starts_ms: 0, expires_ms: 0 };
 /// The error that [`Fixture::run`] returns when the caller lacks the permission.
 pub(crate) const DENIED: &str = "denied";
 pub(crate) const HOUR_MS: u64 = 3_600_000;

@@ -98,12 +98,12 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
         }
         for member in page {
             let user = member.user_id();
-            let ends_ms = member.row.ends_ms;
+            let expires_ms = member.row.expires_ms;
             after = Some(user);
             scanned += 1;
-            let is_due = ends_ms > previous_notice.notified_until_ms.max(now) && ends_ms <= next_ms;
-            if is_due && !has_same_expiry_as_parent(view, realm, user, parent, ends_ms)? {
-                members.push((user, ends_ms));
+            let is_due = expires_ms > previous_notice.notified_until_ms.max(now) && expires_ms <= next_ms;
+            if is_due && !has_same_expiry_as_parent(view, realm, user, parent, expires_ms)? {
+                members.push((user, expires_ms));
             }
             if members.len() == MAX_NOTIFIED {
                 break;
@@ -121,11 +121,11 @@ fn has_same_expiry_as_parent(
     realm: &RealmId,
     user: UserId,
     parent: Option<GroupId>,
-    ends_ms: u64,
+    expires_ms: u64,
 ) -> Result<bool, AbortError> {
     let Some(parent) = parent else { return Ok(false) };
     let parent = view.get::<Memberships>(&(realm.clone(), user, parent))?;
-    Ok(parent.is_some_and(|parent| parent.row.ends_ms == ends_ms))
+    Ok(parent.is_some_and(|parent| parent.row.expires_ms == expires_ms))
 }
 
 /// Notifies the members in a batch and, after the group's last member, its managers, unless another node has already
@@ -147,9 +147,9 @@ pub fn send_notices(
     let name = group::full_name(tx, &realm.key, batch.group)?;
     let Some(name) = name.filter(|_| now == batch.previous_notice) else { return Ok(TxDecision::NoWrite(true)) };
     let mut notice = ExpiryNotice { notifying_until_ms: batch.covers_until_ms, ..now };
-    for (position, (user, ends_ms)) in batch.members.iter().enumerate() {
+    for (position, (user, expires_ms)) in batch.members.iter().enumerate() {
         let member = tx.get::<Memberships>(&(realm.key.clone(), *user, batch.group))?;
-        if member.is_none_or(|member| member.row.ends_ms != *ends_ms) {
+        if member.is_none_or(|member| member.row.expires_ms != *expires_ms) {
             continue;
         }
         notice.notified_count += 1;
@@ -159,7 +159,7 @@ pub fn send_notices(
         let member = user::get(tx, &realm.key, *user)?.filter(|user| user::is_active(&user.row, tx.now()));
         let Some(recipient) = member.and_then(|user| EmailRecipient::from_user(&user.row)) else { continue };
         let link = email::absolute_url(&realm.row, "/account");
-        let values = json!({ "group": name, "until": format_last_day(*ends_ms), "link": link });
+        let values = json!({ "group": name, "until": format_last_day(*expires_ms), "link": link });
         let email_request = EmailRequest {
             kind: EmailKind::MembershipExpiring,
             recipient: &recipient,

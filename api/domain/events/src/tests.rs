@@ -315,22 +315,22 @@ fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
     let fixture = Fixture::new();
     let lab = fixture.create_group(1, "lab", None);
     let sub = fixture.create_group(2, "sub", Some(1));
-    let ends_ms = woad_test_realm::NOW_MS + 60_000;
-    let join = |user, group, ends_ms| {
-        let period = Some(group::MembershipPeriod { starts_ms: 0, ends_ms });
+    let expires_ms = woad_test_realm::NOW_MS + 60_000;
+    let join = |user, group, expires_ms| {
+        let period = Some(group::MembershipPeriod { starts_ms: 0, expires_ms });
         let provenance = user::Provenance::Administrator;
         fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, provenance, &root()));
     };
-    fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
+    fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(expires_ms), &root()));
     fixture.set_subscription(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
     let cursor = fixture.run_schedule(ScheduleCursor::default());
-    join(MIRA, sub, ends_ms);
+    join(MIRA, sub, expires_ms);
     let joined: Value = serde_json::from_str(&fixture.deliver()[0]).unwrap();
     assert_eq!(joined["data"]["joined"], json!([sub.to_string(), lab.to_string()]));
     // More end times than fit in one transaction. One is extended, and one is removed.
     let members = fixture.create_users(60);
     for user in &members {
-        join(*user, sub, ends_ms);
+        join(*user, sub, expires_ms);
     }
     let cursor = fixture.run_schedule(cursor);
     join(members[0], lab, 0);
@@ -356,7 +356,7 @@ fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
         let fixture = Fixture::new();
         fixture.set_subscription(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
         let lab = fixture.create_group(1, "lab", None);
-        let period = group::MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) };
+        let period = group::MembershipPeriod { starts_ms: hour(1), expires_ms: hour(2) };
         let cursor = fixture.run_schedule(ScheduleCursor::default());
         fixture.run_operation(|tx| {
             group::add_member(tx, &vo(), MIRA, lab, Some(period), user::Provenance::Administrator, &root())
@@ -412,9 +412,9 @@ fn a_role_that_was_made_permanent_has_no_expiry_event() {
     fixture.set_subscription(&json!({ "url": URL, "events": ["user.expire_role"] })).unwrap();
     for role in [Role::Administrator, Role::Reader, Role::Auditor, Role::Manager(fixture.create_group(1, "lab", None))]
     {
-        for (user, ends_ms) in [(MIRA, Some(hour(1))), (BEN, Some(hour(1))), (BEN, None)] {
+        for (user, expires_ms) in [(MIRA, Some(hour(1))), (BEN, Some(hour(1))), (BEN, None)] {
             fixture.run_operation(|tx| {
-                woad_identity::users::admin_role::grant(tx, &vo(), role, User(user), ends_ms, &root())
+                woad_identity::users::admin_role::grant(tx, &vo(), role, User(user), expires_ms, &root())
             });
             fixture.run_schedule(ScheduleCursor::default());
         }

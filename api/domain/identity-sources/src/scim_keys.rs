@@ -89,10 +89,10 @@ pub fn add(
     let now = tx.now();
     let row = ScimKey {
         created_ms: now.0,
-        ends_ms: if lifetime_ms == 0 { 0 } else { now.plus_ms(lifetime_ms).0 },
+        expires_ms: if lifetime_ms == 0 { 0 } else { now.plus_ms(lifetime_ms).0 },
         used_ms: 0,
     };
-    let changes = json!({ "key": format_id(&key.hash()), "ends_ms": row.ends_ms });
+    let changes = json!({ "key": format_id(&key.hash()), "ends_ms": row.expires_ms });
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ScimKeys>((realm.clone(), id.clone(), key.hash()), row)?;
     unchecked::record_event(tx, &write_access, "idm.add_key", id.as_str(), changes)?;

@@ -25,7 +25,8 @@ pub struct ScimKeyView {
     /// When the key was created.
     pub created_ms: u64,
     /// When the key expires.
-    pub ends_ms: u64,
+    #[serde(rename = "ends_ms")]
+    pub expires_ms: u64,
     /// When the key was last used, accurate to one hour.
     pub used_ms: u64,
 }
@@ -76,7 +77,7 @@ fn build_view(
     let keys = scim_keys::list(read, &source)?.into_iter().map(|StoredRecord { key, row, .. }| ScimKeyView {
         id: scim_keys::format_id(&key.2),
         created_ms: row.created_ms,
-        ends_ms: row.ends_ms,
+        expires_ms: row.expires_ms,
         used_ms: row.used_ms,
     });
     let scim_url = || discovery::endpoint_url(&realm.row.issuer, &format!("/scim/v2/idm/{}", source.id));

@@ -193,7 +193,7 @@ pub fn finish(
     plan: &SyncPlan,
     report: &SyncReport,
     server: &str,
-    certificate_ends_ms: u64,
+    certificate_expires_ms: u64,
     caller: &Caller,
 ) -> Result<TxDecision<()>, AbortError> {
     // If the settings have changed, the run is due again.
@@ -213,7 +213,7 @@ pub fn finish(
     }
     if !report.dry_run && !has_failed(&report) {
         new.succeeded_ms = report.began_ms;
-        new.certificate_ends_ms = certificate_ends_ms;
+        new.certificate_expires_ms = certificate_expires_ms;
         server.clone_into(&mut new.server);
         new.pending_suspensions = if report.full {
             report.pending_suspensions

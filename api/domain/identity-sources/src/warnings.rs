@@ -22,17 +22,20 @@ pub enum SourceWarning {
     /// Woad's secret at the source expires soon or has expired.
     SecretEnds {
         /// The expiry time, in ms.
-        ends_ms: u64,
+        #[serde(rename = "ends_ms")]
+        expires_ms: u64,
     },
     /// The server's certificate, or a certificate in the settings, expires soon or has expired.
     CertificateEnds {
         /// The expiry time, in ms.
-        ends_ms: u64,
+        #[serde(rename = "ends_ms")]
+        expires_ms: u64,
     },
     /// The source's last SCIM key expires soon.
     KeyEnds {
         /// The expiry time, in ms.
-        ends_ms: u64,
+        #[serde(rename = "ends_ms")]
+        expires_ms: u64,
     },
     /// SCIM provisioning is enabled, but the source has no key.
     NoKey,
@@ -58,26 +61,26 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
     }
     let state = sync_runs::load_state(read, source)?;
     let keys = scim_keys::list(read, source)?;
-    let expires_soon = |ends_ms: &u64| *ends_ms != 0 && *ends_ms <= read.now().0 + EXPIRY_WARNING_MS;
+    let expires_soon = |expires_ms: &u64| *expires_ms != 0 && *expires_ms <= read.now().0 + EXPIRY_WARNING_MS;
     let pinned = idps::parse_pinned(source).and_then(|idp| woad_saml::certificate::latest_expiry(&idp.certificates));
     let certificates = [
         latest_certificate_expiry(source.text(source_setting::CERTIFICATE)),
         pinned.map(|expiry| expiry * 1000),
-        Some(state.certificate_ends_ms),
+        Some(state.certificate_expires_ms),
     ];
     let certificates = certificates.into_iter().flatten();
     let has_failed =
         |feed: &MetadataFeed| !feed.last_error.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
-    let last_key = keys.iter().map(|key| if key.row.ends_ms == 0 { u64::MAX } else { key.row.ends_ms }).max();
+    let last_key = keys.iter().map(|key| if key.row.expires_ms == 0 { u64::MAX } else { key.row.expires_ms }).max();
     let warnings = [
         parse_end_of_day(source.text(source_setting::SECRET_ENDS))
             .filter(expires_soon)
-            .map(|ends_ms| SourceWarning::SecretEnds { ends_ms }),
-        certificates.filter(expires_soon).min().map(|ends_ms| SourceWarning::CertificateEnds { ends_ms }),
+            .map(|expires_ms| SourceWarning::SecretEnds { expires_ms }),
+        certificates.filter(expires_soon).min().map(|expires_ms| SourceWarning::CertificateEnds { expires_ms }),
         last_key
             .filter(expires_soon)
             .filter(|_| source.is_on(source_setting::SCIM))
-            .map(|ends_ms| SourceWarning::KeyEnds { ends_ms }),
+            .map(|expires_ms| SourceWarning::KeyEnds { expires_ms }),
         (source.is_on(source_setting::SCIM) && keys.is_empty()).then_some(SourceWarning::NoKey),
         (state.pending_suspensions != 0).then_some(SourceWarning::Waiting { user_count: state.pending_suspensions }),
         (source.kind == SourceKind::Ldap

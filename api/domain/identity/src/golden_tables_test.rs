@@ -42,7 +42,9 @@ fn text(text: &str) -> String {
 fn tables_of_login_and_lifecycle() {
     let mut lines = String::new();
     let hash = TokenHash::digest(b"token");
-    record!(lines, admin_role::RoleGrants, (vo(), RoleHolder::Group(GROUP), Role::Auditor), { since_ms: 1, ends_ms: 2 });
+    record!(lines, admin_role::RoleGrants, (vo(), RoleHolder::Group(GROUP), Role::Auditor), {
+        since_ms: 1, expires_ms: 2
+    });
     record!(lines, outbox::MessageContents, (text("vo"), MessageId([3; 16])), { sealed: vec![1], retain_until_ms: 2 });
     record!(lines, invitation::Invitations, (vo(), InvitationId([3; 16])), {
         email: text("e"), name: text("n"), language: text("l"), groups: vec![vec![4]], inviter: vec![5], token_hash: vec![6],
@@ -85,10 +87,10 @@ fn tables_of_authorization() {
         RoleDefinition { created_revision: 1, description: text("d"), includes: single_entry(3), needs_approval: true };
     record!(lines, app_role::RoleCatalogues, (vo(), text("wiki")), { roles: [(text("editor"), definition)].into() });
     record!(lines, app_role::RoleAssignments, (vo(), RoleHolder::User(USER), editor.clone()), {
-        created_revision: 1, since_ms: 2, starts_ms: 3, ends_ms: 4
+        created_revision: 1, since_ms: 2, starts_ms: 3, expires_ms: 4
     });
     record!(lines, app_role::RoleProposals, (vo(), RoleHolder::Group(GROUP), editor), {
-        role_revision: 1, starts_ms: 2, ends_ms: 3, proposed_by: vec![4], expires_ms: 5
+        role_revision: 1, starts_ms: 2, assignment_expires_ms: 3, proposed_by: vec![4], expires_ms: 5
     });
     record!(lines, cedar_policies::PolicySets, (vo(), id("wiki")), { version: 1 });
     record!(lines, cedar_policies::PolicyVersions, (vo(), id("wiki"), 1), { files: single_entry(1), saved_at_ms: 2, policies: 3, tests: 4, ..Default::default() });

@@ -42,8 +42,8 @@ struct RoleAssignmentView {
     #[serde(skip_serializing_if = "Option::is_none")]
     group_name: Option<String>,
     /// The expiry time; absent if the assignment never expires.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ends_ms: Option<u64>,
+    #[serde(rename = "ends_ms", skip_serializing_if = "Option::is_none")]
+    expires_ms: Option<u64>,
 }
 
 impl RoleAssignmentView {
@@ -62,7 +62,7 @@ impl RoleAssignmentView {
             user_name: user.map_or(Ok(None), |id| access.user(id))?.map(|user| user.row.user_name),
             group: assignment.via_group.map(|id| id.to_string()),
             group_name: full_group_name(assignment.via_group)?,
-            ends_ms: Some(assignment.ends_ms).filter(|end| *end != 0),
+            expires_ms: Some(assignment.expires_ms).filter(|end| *end != 0),
         })
     }
 }
@@ -101,7 +101,7 @@ fn list_realm_roles(
     access: ReadAccess<'_, View<'_>>,
     lists: &RealmLists,
 ) -> Result<Option<ListRoleAssignmentsResponse>, AbortError> {
-    let permanent_role = |role| EffectiveRole { role, ends_ms: 0, via_group: None };
+    let permanent_role = |role| EffectiveRole { role, expires_ms: 0, via_group: None };
     let mut realm_roles: Vec<(EffectiveRole, Option<UserId>)> = Vec::new();
     for (authority, role) in [(Authority::Administrator, Role::Administrator), (Authority::Reader, Role::Reader)] {
         let user_ids = lists.users_with_authority(authority, 0..MAX_LISTED + 1).ids;
@@ -113,7 +113,7 @@ fn list_realm_roles(
         let Some(last) = batch.last() else { break };
         after = Some((last.key.1, last.key.2));
         realm_roles.extend(batch.into_iter().map(|stored| {
-            let assignment = EffectiveRole { ends_ms: stored.row.ends_ms, ..permanent_role(stored.key.2) };
+            let assignment = EffectiveRole { expires_ms: stored.row.expires_ms, ..permanent_role(stored.key.2) };
             match stored.key.1 {
                 RoleHolder::User(id) => (assignment, Some(id)),
                 RoleHolder::Group(id) => (EffectiveRole { via_group: Some(id), ..assignment }, None),
@@ -193,13 +193,13 @@ async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Pro
 
 /// Handles `POST /v1/realms/{realm}/roles`.
 pub(crate) async fn grant(call: AdminCall<GrantRoleRequest>) -> Result<Json<ListRoleAssignmentsResponse>, Problem> {
-    let GrantRoleRequest { role, managed_group, user, group, ends_ms } = &call.body;
+    let GrantRoleRequest { role, managed_group, user, group, expires_ms } = &call.body;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let access = call.authorize_read(tx, &realm)?;
         let holder = resolve_holder(access, user.as_deref(), group.as_deref())?;
         let role = resolve_role(access, role, managed_group.as_deref())?;
-        admin_role::grant(tx, &realm, role, holder, *ends_ms, &call.caller).into_result()?;
+        admin_role::grant(tx, &realm, role, holder, *expires_ms, &call.caller).into_result()?;
         Ok(holder)
     });
     let result = result.await?;

@@ -101,7 +101,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsRespon
 pub(crate) async fn approve(
     call: AdminCall<ApproveGroupRequest, GroupRequestPath>,
 ) -> Result<Json<GroupRequestView>, Problem> {
-    apply_decision(&call, &call.path, &GroupRequestDecision::Approve { ends_ms: call.body.ends_ms }).await
+    apply_decision(&call, &call.path, &GroupRequestDecision::Approve { expires_ms: call.body.expires_ms }).await
 }
 
 /// Handles `POST /v1/realms/{realm}/group-requests/{request}/refuse`.

@@ -33,7 +33,8 @@ pub(crate) struct InvitationView {
     inviter: Option<String>,
     created_ms: u64,
     /// The expiry time of the link.
-    ends_ms: u64,
+    #[serde(rename = "ends_ms")]
+    expires_ms: u64,
     /// The delivery state of the email: `waiting`, `under-way`, `in-doubt`, `sent`, `failed`, `dropped` or `replaced`.
     /// Absent if the state is no longer stored.
     #[serde(rename = "mail", skip_serializing_if = "Option::is_none")]
@@ -55,7 +56,7 @@ impl InvitationView {
             groups,
             inviter: inviter.map(|user| user.user_name),
             created_ms: invitation.row.created_ms,
-            ends_ms: invitation.row.link_expires_ms,
+            expires_ms: invitation.row.link_expires_ms,
             email_state: state.map(outbox::MessageState::name),
             smtp_response: message.map(|message| message.last_response).filter(|response| !response.is_empty()),
             claimant: claimant.map(|user| user.user_name),

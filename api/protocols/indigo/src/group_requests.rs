@@ -209,7 +209,7 @@ async fn handle_delete(call: IamCall<(), IdPath>) -> Result<EmptyResponse<204>, 
 }
 
 async fn handle_approve(call: IamCall<(), IdPath>) -> Result<Json<GroupRequestResponse>, IamError> {
-    apply_decision(&call, &call.path, &GroupRequestDecision::Approve { ends_ms: None }).await
+    apply_decision(&call, &call.path, &GroupRequestDecision::Approve { expires_ms: None }).await
 }
 
 async fn handle_reject(call: IamCall<(), IdPath>) -> Result<Json<GroupRequestResponse>, IamError> {

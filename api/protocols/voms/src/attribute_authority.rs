@@ -256,8 +256,8 @@ impl AttributeAuthority {
         let now = to_i64(plan.now.seconds());
         let requested = params.lifetime_seconds.map(to_i64);
         let lifetime = requested.unwrap_or(i64::MAX).min(to_i64(plan.max_lifetime.as_secs()));
-        let VomsAttributes { fqans, generic_attributes: generic, expires_ms: ends_ms, .. } = &plan.attributes;
-        let expires_at = if *ends_ms == 0 { i64::MAX } else { to_i64(Timestamp(*ends_ms).seconds()) };
+        let VomsAttributes { fqans, generic_attributes: generic, expires_ms, .. } = &plan.attributes;
+        let expires_at = if *expires_ms == 0 { i64::MAX } else { to_i64(Timestamp(*expires_ms).seconds()) };
         let generic: Vec<_> = generic
             .iter()
             .map(|(name, value)| GenericAttribute {

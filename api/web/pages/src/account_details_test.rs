@@ -18,9 +18,9 @@ const ALICE: UserId = UserId([1; 16]);
 const PROVENANCE: Provenance = Provenance::Administrator;
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 
-fn create_and_join_group(fixture: &Fixture, id: u8, name: &str, parent: Option<GroupId>, ends_ms: u64) -> GroupId {
+fn create_and_join_group(fixture: &Fixture, id: u8, name: &str, parent: Option<GroupId>, expires_ms: u64) -> GroupId {
     let id = GroupId([id; 16]);
-    let period = MembershipPeriod { starts_ms: 0, ends_ms };
+    let period = MembershipPeriod { starts_ms: 0, expires_ms };
     let new = NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
     fixture.run_operation(|tx| group::add_member(tx, &vo(), ALICE, id, Some(period), PROVENANCE, &Caller::system()));

@@ -81,7 +81,7 @@ async fn member_requests_to_join_and_manager_approves() {
     let after = bob.get(approval.location()).await;
     assert!(after.contains_text("is in the group") && after.contains_text("Nobody waits for a decision of yours."));
     let member = fixture.read_as_system(|access| access.membership(UserId([1; 16]), ATLAS)).unwrap();
-    assert_eq!(member.row.ends_ms, 1_830_297_600_000);
+    assert_eq!(member.row.expires_ms, 1_830_297_600_000);
     // Submitting again changes nothing.
     let again = decide(&bob, &[(request, "true"), ("act", "refuse"), ("reason", "x")]).await;
     assert!(bob.get(again.location()).await.contains_text("is in the group"));
@@ -120,7 +120,7 @@ async fn manager_extends_expiring_memberships() {
     let fixture = fixture_with_groups();
     let alice = UserId([1; 16]);
     let near_future_ms = woad_test_realm::NOW_MS + 20 * DAY_MS;
-    let period = Some(group::MembershipPeriod { ends_ms: near_future_ms, ..group::MembershipPeriod::PERMANENT });
+    let period = Some(group::MembershipPeriod { expires_ms: near_future_ms, ..group::MembershipPeriod::PERMANENT });
     let provenance = woad_identity::users::user::Provenance::Administrator;
     fixture.run_operation(|tx| group::add_member(tx, &vo(), alice, ATLAS, period, provenance, &Caller::system()));
     let page = format!("{PAGE}/{ATLAS}");
@@ -146,7 +146,7 @@ async fn manager_extends_expiring_memberships() {
 async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     let fixture = fixture_with_groups();
     let period = Some(group::MembershipPeriod {
-        ends_ms: woad_test_realm::NOW_MS + DAY_MS,
+        expires_ms: woad_test_realm::NOW_MS + DAY_MS,
         ..group::MembershipPeriod::PERMANENT
     });
     let provenance = woad_identity::users::user::Provenance::Administrator;

@@ -136,7 +136,7 @@ fn add_record(
     let group = take_text(&mut record, "group");
     let label = format!("{user}: {group}");
     let mut take_time = |name| take_timestamp(&mut record, name, order).map_err(|reason| (label.clone(), reason));
-    let (starts_ms, ends_ms) =
+    let (starts_ms, expires_ms) =
         if line.kind == RecordKind::Membership { (take_time("starts")?, take_time("ends")?) } else { (0, 0) };
     if let Some(unknown) = record.keys().next() {
         return Err((label, format!("unknown field `{unknown}`")));
@@ -151,7 +151,7 @@ fn add_record(
             depth,
             (&location, &label),
             format!("membership:{user_key}:{group}"),
-            ImportRecordKind::Membership { user: user_key, group, starts_ms, ends_ms },
+            ImportRecordKind::Membership { user: user_key, group, starts_ms, expires_ms },
         );
     }
     Ok(())

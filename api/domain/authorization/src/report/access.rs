@@ -29,7 +29,7 @@ fn build_rows(
         let groups = unchecked::group::effective_groups(view, &realm.key, id)?
             .into_iter()
             .filter(|group| filter.matches_group(group.id));
-        entries.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.ends_ms)));
+        entries.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.expires_ms)));
     }
     if !matches!(filter, AccessFilter::Group(_) | AccessFilter::Scope(_)) {
         let effective_roles = CatalogueCache::new(view, &realm.key)
@@ -40,7 +40,7 @@ fn build_rows(
             entries.push(AccessEntry {
                 via_group,
                 via_role_or_policy: including_role,
-                ..AccessEntry::direct("role", assignment.role.to_string(), assignment.ends_ms)
+                ..AccessEntry::direct("role", assignment.role.to_string(), assignment.expires_ms)
             });
         }
     }
@@ -51,7 +51,7 @@ fn build_rows(
                     .map_or_else(|| assignment.role.name().to_owned(), |group| format!("manager:{group}"));
                 entries.push(AccessEntry {
                     via_group: group_name(assignment.via_group)?,
-                    ..AccessEntry::direct("woad-role", role, assignment.ends_ms)
+                    ..AccessEntry::direct("woad-role", role, assignment.expires_ms)
                 });
             }
             token::list_scopes_in_use(view, realm)?.into_iter().collect()

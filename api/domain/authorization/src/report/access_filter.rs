@@ -96,17 +96,17 @@ pub(super) struct AccessEntry {
     pub(super) name: String,
     pub(super) via_group: Option<String>,
     pub(super) via_role_or_policy: Option<String>,
-    pub(super) ends_ms: u64,
+    pub(super) expires_ms: u64,
 }
 
 impl AccessEntry {
-    pub(super) const fn direct(kind: &'static str, name: String, ends_ms: u64) -> Self {
-        Self { kind, name, via_group: None, via_role_or_policy: None, ends_ms }
+    pub(super) const fn direct(kind: &'static str, name: String, expires_ms: u64) -> Self {
+        Self { kind, name, via_group: None, via_role_or_policy: None, expires_ms }
     }
 
     pub(super) fn into_row(self, user: UserId, user_name: Option<&str>, active: bool) -> ReportRow {
         let sources = [self.via_group, self.via_role_or_policy].map(Value::from);
         let first = [user.to_string().into(), user_name.into(), active.into(), self.kind.into(), self.name.into()];
-        first.into_iter().chain(sources).chain([format_timestamp(self.ends_ms)]).collect()
+        first.into_iter().chain(sources).chain([format_timestamp(self.expires_ms)]).collect()
     }
 }

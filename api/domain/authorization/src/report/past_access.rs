@@ -37,7 +37,7 @@ struct ReplayedState {
 }
 
 const fn is_active_at(validity: MembershipPeriod, time_ms: u64) -> bool {
-    validity.starts_ms <= time_ms && (validity.ends_ms == 0 || time_ms < validity.ends_ms)
+    validity.starts_ms <= time_ms && (validity.expires_ms == 0 || time_ms < validity.expires_ms)
 }
 
 fn earliest_end(value: u64, other: u64) -> u64 {
@@ -60,13 +60,13 @@ impl ReplayedState {
     /// are limited to this one's duration.
     fn add_member(&mut self, user: UserId, group: GroupId, validity: MembershipPeriod, time_ms: u64) {
         let mut user_memberships = self.memberships.remove(&user).unwrap_or_default();
-        user_memberships.retain(|_, validity| validity.ends_ms == 0 || time_ms < validity.ends_ms);
+        user_memberships.retain(|_, validity| validity.expires_ms == 0 || time_ms < validity.expires_ms);
         for (_, descendant_period) in
             user_memberships.iter_mut().filter(|(id, _)| self.with_ancestors(**id).contains(&group))
         {
             *descendant_period = MembershipPeriod {
                 starts_ms: descendant_period.starts_ms.max(validity.starts_ms),
-                ends_ms: earliest_end(descendant_period.ends_ms, validity.ends_ms),
+                expires_ms: earliest_end(descendant_period.expires_ms, validity.expires_ms),
             };
         }
         for ancestor in self.with_ancestors(group) {
@@ -95,7 +95,7 @@ impl ReplayedState {
         let parse_group = || GroupId::parse(&body.object).ok();
         let parse_member = || UserId::parse(string_field("user")?).ok();
         let parse_role = || RoleName::parse(string_field("role")?).ok();
-        let validity = MembershipPeriod { starts_ms: time_field("starts_ms"), ends_ms: time_field("ends_ms") };
+        let validity = MembershipPeriod { starts_ms: time_field("starts_ms"), expires_ms: time_field("ends_ms") };
         let parent = string_field("parent").and_then(|id| GroupId::parse(id).ok());
         // A change that a restore has reapplied is identified by its `kind`.
         let event_name = if body.event_name == "restore.repeat" { string_field("kind")? } else { &body.event_name };
@@ -145,8 +145,8 @@ impl ReplayedState {
             "user.grant_app_role" | "group.grant_app_role" => {
                 self.assignments.entry(parse_holder()?).or_default().insert(parse_role()?, validity);
             }
-            "app-role" | "group-app-role" if validity.ends_ms != 0 => {
-                self.assignments.get_mut(&parse_holder()?)?.get_mut(&parse_role()?)?.ends_ms = validity.ends_ms;
+            "app-role" | "group-app-role" if validity.expires_ms != 0 => {
+                self.assignments.get_mut(&parse_holder()?)?.get_mut(&parse_role()?)?.expires_ms = validity.expires_ms;
             }
             "user.withdraw_app_role" | "group.withdraw_app_role" | "app-role" | "group-app-role" => {
                 self.assignments.get_mut(&parse_holder()?)?.remove(&parse_role()?);
@@ -176,11 +176,11 @@ impl ReplayedState {
         for (group, validity) in
             user_memberships.iter().filter(|(group, _)| self.with_ancestors(**group).iter().all(is_in))
         {
-            holders.push((RoleHolder::Group(*group), Some(self.full_name(*group)), validity.ends_ms));
+            holders.push((RoleHolder::Group(*group), Some(self.full_name(*group)), validity.expires_ms));
             entries.extend(
                 filter
                     .matches_group(*group)
-                    .then(|| AccessEntry::direct("group", self.full_name(*group), validity.ends_ms)),
+                    .then(|| AccessEntry::direct("group", self.full_name(*group), validity.expires_ms)),
             );
         }
         for (holder, by_group, member_until) in holders {
@@ -197,7 +197,7 @@ impl ReplayedState {
                     entries.push(AccessEntry {
                         via_group,
                         via_role_or_policy: including_role,
-                        ..AccessEntry::direct("role", role.to_string(), earliest_end(validity.ends_ms, member_until))
+                        ..AccessEntry::direct("role", role.to_string(), earliest_end(validity.expires_ms, member_until))
                     });
                 }
             }

@@ -33,7 +33,7 @@ pub(super) fn start(
                 [role.to_string().into(), find::holder_kind(holder).into(), holder.to_string().into(), name.into()];
             holder_cells
                 .into_iter()
-                .chain([assignment.row.starts_ms, assignment.row.ends_ms].map(format_timestamp))
+                .chain([assignment.row.starts_ms, assignment.row.expires_ms].map(format_timestamp))
                 .collect()
         };
         Ok(find::holder_name(view, &realm.key, holder)?.map(build_row).into_iter().collect())

@@ -182,8 +182,8 @@ fn try_change(fixture: &Fixture, now_ms: u64, operation: u8, first_index: u8, ot
     let user = [MIRA, BEN][usize::from(first_index % 2)];
     let group = gid(other + 1);
     let role = role_name(ROLES[usize::from(other)]);
-    let [starts_ms, ends_ms] = hours.map(|hours| if hours < 2 { 0 } else { now_ms + (hours - 1) * HOUR_MS });
-    let validity = MembershipPeriod { starts_ms, ends_ms };
+    let [starts_ms, expires_ms] = hours.map(|hours| if hours < 2 { 0 } else { now_ms + (hours - 1) * HOUR_MS });
+    let validity = MembershipPeriod { starts_ms, expires_ms };
     let holder = if operation.is_multiple_of(2) { User(user) } else { Group(gid(first_index + 1)) };
     let _ = match operation {
         0..=2 => fixture.run(|tx| {

@@ -35,7 +35,7 @@ pub fn approve(
     if !access::can_approve(tx, realm, caller, proposer, holder)? {
         return AuthorizationError::SecondAdministratorRequired.into_result();
     }
-    let validity = MembershipPeriod { starts_ms: proposal.starts_ms, ends_ms: proposal.ends_ms };
+    let validity = MembershipPeriod { starts_ms: proposal.starts_ms, expires_ms: proposal.assignment_expires_ms };
     validate_assignment(tx, &key, validity)?;
     store_assignment(tx, key, proposal.role_revision, validity, proposer, &write_access)
 }

@@ -51,7 +51,7 @@ pub(super) fn validate_assignment(
     validity: MembershipPeriod,
 ) -> AuthorizationResult<()> {
     require_holder(tx, realm, *holder)?;
-    if validity.ends_ms != 0 && validity.ends_ms <= validity.starts_ms.max(tx.now().0) {
+    if validity.expires_ms != 0 && validity.expires_ms <= validity.starts_ms.max(tx.now().0) {
         return AuthorizationError::invalid_field(
             "ends_ms",
             "the role's end time must be in the future and after its start time",
@@ -84,8 +84,8 @@ pub(super) fn store_assignment(
     proposer: Option<UserId>,
     write_access: &WriteAccess<'_>,
 ) -> AuthorizationResult<()> {
-    let MembershipPeriod { starts_ms, ends_ms } = validity;
-    let mut changes = json!({ "role": key.2.to_string(), "starts_ms": starts_ms, "ends_ms": ends_ms });
+    let MembershipPeriod { starts_ms, expires_ms } = validity;
+    let mut changes = json!({ "role": key.2.to_string(), "starts_ms": starts_ms, "ends_ms": expires_ms });
     if let (Some(members), Some(proposer)) = (changes.as_object_mut(), proposer) {
         members.insert("proposed_by".to_owned(), proposer.to_string().into());
     }
@@ -97,7 +97,7 @@ pub(super) fn store_assignment(
     tx.delete::<RoleProposals>(&key)?;
     let since_ms = tx.now().0;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<RoleAssignments>(key, RoleAssignment { created_revision, since_ms, starts_ms, ends_ms })?;
+    let _ = tx.put::<RoleAssignments>(key, RoleAssignment { created_revision, since_ms, starts_ms, expires_ms })?;
     Ok(())
 }
 
@@ -120,7 +120,8 @@ pub fn grant(
     let created_revision = definition.created_revision;
     validate_assignment(tx, &key, validity)?;
     let is_same = |old: &RoleAssignment| {
-        (old.created_revision, old.starts_ms, old.ends_ms) == (created_revision, validity.starts_ms, validity.ends_ms)
+        (old.created_revision, old.starts_ms, old.expires_ms)
+            == (created_revision, validity.starts_ms, validity.expires_ms)
     };
     if tx.get::<RoleAssignments>(&key)?.is_some_and(|old| is_same(&old.row)) {
         return Ok(GrantOutcome::Given);
@@ -129,7 +130,14 @@ pub fn grant(
         return AuthorizationError::ApprovalBypassedByGroup.into_result();
     }
     if !definition.needs_approval || access::can_skip_approval(tx, realm, caller)? {
-        if access::extends_own_role(tx, realm, caller, &AnyRole::Application(role.clone()), holder, validity.ends_ms)? {
+        if access::extends_own_role(
+            tx,
+            realm,
+            caller,
+            &AnyRole::Application(role.clone()),
+            holder,
+            validity.expires_ms,
+        )? {
             return AuthorizationError::ExtendsOwnRole.into_result();
         }
         store_assignment(tx, key, created_revision, validity, None, &write_access)?;
@@ -144,12 +152,12 @@ pub fn grant(
         RoleProposal {
             role_revision: created_revision,
             starts_ms: validity.starts_ms,
-            ends_ms: validity.ends_ms,
+            assignment_expires_ms: validity.expires_ms,
             proposed_by: proposer_id,
             expires_ms,
         },
     )?;
-    let changes = json!({ "role": role.to_string(), "starts_ms": validity.starts_ms, "ends_ms": validity.ends_ms });
+    let changes = json!({ "role": role.to_string(), "starts_ms": validity.starts_ms, "ends_ms": validity.expires_ms });
     unchecked::record_event(tx, &write_access, "app_role.propose", &holder.to_string(), changes)?;
     Ok(GrantOutcome::Proposed)
 }

@@ -27,7 +27,7 @@ pub fn find_with_groups(
     let mut groups = Vec::new();
     for assignment in read.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))? {
         if assignment.key.2 == *role
-            && (assignment.row.created_revision, assignment.row.starts_ms, assignment.row.ends_ms)
+            && (assignment.row.created_revision, assignment.row.starts_ms, assignment.row.expires_ms)
                 == (definition.created_revision, 0, 0)
         {
             groups.extend(find::holder_name(read, realm, assignment.key.1)?.map(|name| (name, assignment.key.1)));

@@ -97,7 +97,8 @@ pub struct RoleProposalView {
     /// The time at which the assignment would start.
     pub starts_ms: Option<u64>,
     /// The time at which the assignment would end.
-    pub ends_ms: Option<u64>,
+    #[serde(rename = "ends_ms")]
+    pub assignment_expires_ms: Option<u64>,
     /// The time at which the proposal expires.
     pub expires_ms: u64,
 }
@@ -124,7 +125,7 @@ pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Auth
             user_name,
             proposed_by: proposer.flatten().unwrap_or_default(),
             starts_ms: Some(row.starts_ms).filter(|at| *at != 0),
-            ends_ms: Some(row.ends_ms).filter(|at| *at != 0),
+            assignment_expires_ms: Some(row.assignment_expires_ms).filter(|at| *at != 0),
             expires_ms: row.expires_ms,
         });
     }

@@ -29,7 +29,7 @@ fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
     fixture.grant_role("staff", Group(testing::gid(1)));
     assert_eq!(fixture.roles_of("mira"), ["batch/submit", "staff", "wiki/editor", "wiki/reader"]);
 
-    let period = MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) };
+    let period = MembershipPeriod { starts_ms: hour(1), expires_ms: hour(2) };
     fixture.run(|tx| grant(tx, &vo(), &parse_name("wiki/reader")?, User(BEN), period, &root())).unwrap();
     for expected in [0, 1, 0] {
         assert_eq!(fixture.roles_of("ben").len(), expected);
@@ -178,7 +178,7 @@ fn an_administrator_cannot_extend_their_own_application_role() {
         let role = testing::role_name("wiki/editor");
         let caller = fixture.caller(caller_name);
         fixture.run(|tx| {
-            grant(tx, &vo(), &role, User(ADA), MembershipPeriod { starts_ms: 0, ends_ms: hour(hours) }, &caller)
+            grant(tx, &vo(), &role, User(ADA), MembershipPeriod { starts_ms: 0, expires_ms: hour(hours) }, &caller)
         })
     };
     grant_until(2, "olaf").unwrap();

@@ -30,7 +30,7 @@ pub enum GroupRequestDecision {
     Approve {
         /// The membership's expiry time (cluster time in ms). With `None` it expires with the membership in the parent
         /// group, or never.
-        ends_ms: Option<u64>,
+        expires_ms: Option<u64>,
     },
     /// The user does not join the group.
     Reject {
@@ -121,14 +121,15 @@ pub fn decide(
     let now = tx.now();
     let kept_until_ms = now.plus_ms(u64::try_from(RETENTION.as_millis()).unwrap_or(u64::MAX)).0;
     let mut row = GroupRequest { state: to.stored(), changed_ms: now.0, kept_until_ms, ..stored_request.row };
-    let mut ends_ms = 0;
+    let mut expires_ms = 0;
     let event = match decision {
-        GroupRequestDecision::Approve { ends_ms: requested_expiry } => {
-            let validity = requested_expiry.map(|ends_ms| MembershipPeriod { ends_ms, ..MembershipPeriod::PERMANENT });
+        GroupRequestDecision::Approve { expires_ms: requested_expiry } => {
+            let validity =
+                requested_expiry.map(|expires_ms| MembershipPeriod { expires_ms, ..MembershipPeriod::PERMANENT });
             let provenance = Provenance::Administrator;
             let joined = group::add_member(tx, &realm.key, user, group, validity, provenance, caller)?;
             match joined.into_inner() {
-                Ok(member) => ends_ms = member.row.ends_ms,
+                Ok(member) => expires_ms = member.row.expires_ms,
                 Err(error) => return fail(error.into()),
             }
             "group_request.approve"
@@ -142,7 +143,7 @@ pub fn decide(
             "group_request.refuse"
         }
     };
-    notify_requester(tx, realm, user, group, &row.reason, ends_ms, random)?;
+    notify_requester(tx, realm, user, group, &row.reason, expires_ms, random)?;
     let key = (realm.key.clone(), id);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupRequests>(key.clone(), row)?;
@@ -168,15 +169,15 @@ pub(super) fn authorize_decision<'a>(
     access::authorize(tx, realm, caller, permission)
 }
 
-/// Notifies the user of the decision. An empty reason means that the request was approved, until `ends_ms` or, if that
-/// is zero, indefinitely.
+/// Notifies the user of the decision. An empty reason means that the request was approved, until `expires_ms` or, if
+/// that is zero, indefinitely.
 fn notify_requester(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     user: UserId,
     group: GroupId,
     reason: &str,
-    ends_ms: u64,
+    expires_ms: u64,
     random: [u8; 10],
 ) -> Result<(), AbortError> {
     let user = user::get(tx, &realm.key, user)?.filter(|_| is_email_enabled(&realm.row));
@@ -184,7 +185,7 @@ fn notify_requester(
     let name = groups::full_name(tx, &realm.key, group)?;
     let link_to = |path| email::absolute_url(&realm.row, path);
     let (email_kind, values) = if reason.is_empty() {
-        let until = (ends_ms != 0).then(|| format_last_day(ends_ms));
+        let until = (expires_ms != 0).then(|| format_last_day(expires_ms));
         (EmailKind::GroupApproved, json!({ "group": name, "until": until, "link": link_to("/account") }))
     } else {
         (EmailKind::GroupRejected, json!({ "group": name, "reason": reason, "link": link_to("/account/groups") }))

@@ -11,7 +11,7 @@ use woad_test_realm::vo;
 use super::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD, UNMANAGED};
 use super::*;
 
-const APPROVE: GroupRequestDecision = GroupRequestDecision::Approve { ends_ms: None };
+const APPROVE: GroupRequestDecision = GroupRequestDecision::Approve { expires_ms: None };
 
 impl Fixture {
     fn request_membership(&self, user: UserId, group: GroupId) -> Result<RequestId, CreateGroupRequestError> {
@@ -151,14 +151,14 @@ fn request_goes_to_the_managers_who_can_add_the_user() {
 fn approved_membership_can_have_an_expiry() {
     let fixture = Fixture::new();
     let id = fixture.request_membership(MIRA, CMS).unwrap();
-    let expired_approval = GroupRequestDecision::Approve { ends_ms: Some(1) };
+    let expired_approval = GroupRequestDecision::Approve { expires_ms: Some(1) };
     assert_eq!(
         fixture.decide(MAX, id, &expired_approval).unwrap(),
         Err(DecideGroupRequestError::Membership(group::MembershipError::EmptyPeriod))
     );
-    let ends_ms = woad_test_realm::NOW_MS + DAY_MS;
-    fixture.decide(MAX, id, &GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }).unwrap().unwrap();
-    assert_eq!(fixture.read_as_system(|seen| seen.membership(MIRA, CMS)).unwrap().row.ends_ms, ends_ms);
+    let expires_ms = woad_test_realm::NOW_MS + DAY_MS;
+    fixture.decide(MAX, id, &GroupRequestDecision::Approve { expires_ms: Some(expires_ms) }).unwrap().unwrap();
+    assert_eq!(fixture.read_as_system(|seen| seen.membership(MIRA, CMS)).unwrap().row.expires_ms, expires_ms);
 }
 
 #[test]

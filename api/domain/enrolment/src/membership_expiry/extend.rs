@@ -79,13 +79,13 @@ pub fn list_expiring(
         after = Some(last.user_id());
         let expiring = page
             .iter()
-            .filter(|membership| membership.row.ends_ms > now && membership.row.ends_ms <= now + lookahead_ms);
-        found.extend(expiring.map(|membership| (membership.row.ends_ms, membership.user_id())));
+            .filter(|membership| membership.row.expires_ms > now && membership.row.expires_ms <= now + lookahead_ms);
+        found.extend(expiring.map(|membership| (membership.row.expires_ms, membership.user_id())));
     }
     found.sort_unstable();
     let mut members = Vec::new();
-    for (ends_ms, user) in found.iter().take(limit) {
-        members.extend(user::get(view, realm, *user)?.map(|user| (*ends_ms, user)));
+    for (expires_ms, user) in found.iter().take(limit) {
+        members.extend(user::get(view, realm, *user)?.map(|user| (*expires_ms, user)));
     }
     Ok(Some(ExpiringMemberships { group_name, members, count: found.len() }))
 }
@@ -100,7 +100,7 @@ pub fn extend(
     realm: &RealmId,
     user: UserId,
     group: GroupId,
-    ends_ms: u64,
+    expires_ms: u64,
     caller: &Caller,
 ) -> TxResult<(), ExtendMembershipError> {
     access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
@@ -112,16 +112,16 @@ pub fn extend(
     let (Some(chain), Some(current)) = (groups::load_ancestry(tx, realm, group)?, membership_in(group)) else {
         return reject(ExtendMembershipError::NotMember);
     };
-    if current.ends_ms == 0 || (ends_ms != 0 && ends_ms <= current.ends_ms) {
+    if current.expires_ms == 0 || (expires_ms != 0 && expires_ms <= current.expires_ms) {
         return reject(ExtendMembershipError::NotLater);
     }
-    let parent = chain.get(1).and_then(|parent| membership_in(parent.id())).map_or(0, |parent| parent.ends_ms);
-    if parent != 0 && (ends_ms == 0 || ends_ms > parent) {
+    let parent = chain.get(1).and_then(|parent| membership_in(parent.id())).map_or(0, |parent| parent.expires_ms);
+    if parent != 0 && (expires_ms == 0 || expires_ms > parent) {
         return reject(ExtendMembershipError::ParentExpiresEarlier);
     }
     // Extend the topmost group first, because a membership cannot outlast the one in the parent group.
     let mut to_extend = Vec::new();
-    for membership in memberships.iter().filter(|membership| membership.row.ends_ms == current.ends_ms) {
+    for membership in memberships.iter().filter(|membership| membership.row.expires_ms == current.expires_ms) {
         let chain = groups::load_ancestry(tx, realm, membership.group_id())?.unwrap_or_default();
         if chain.iter().any(|parent| parent.id() == group) {
             to_extend.push((chain.len(), membership.group_id(), membership.row.starts_ms));
@@ -130,7 +130,7 @@ pub fn extend(
     to_extend.sort_unstable();
     for (_, extended, starts_ms) in to_extend.into_iter().take(MAX_SUBGROUP_MEMBERSHIPS) {
         // Subgroups inherit the expiry. An explicit one would replace an end time that a restore has put on hold.
-        let validity = Some(MembershipPeriod { starts_ms, ends_ms: if extended == group { ends_ms } else { 0 } });
+        let validity = Some(MembershipPeriod { starts_ms, expires_ms: if extended == group { expires_ms } else { 0 } });
         let provenance = Provenance::Administrator;
         let result = group::add_member(tx, realm, user, extended, validity, provenance, caller)?;
         if let Err(error) = result.into_inner() {

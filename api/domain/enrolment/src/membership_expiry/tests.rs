@@ -42,8 +42,8 @@ fn email_summaries(fixture: &Fixture) -> Vec<String> {
 
 fn join(fixture: &Fixture, user: UserId, group: GroupId, days: u32) {
     let now = fixture.memory_store.with_view(|view| Ok(view.now())).unwrap();
-    let ends_ms = now.0 + u64::from(days) * DAY_MS;
-    fixture.join(user, group, Some(MembershipPeriod { ends_ms, ..MembershipPeriod::PERMANENT }));
+    let expires_ms = now.0 + u64::from(days) * DAY_MS;
+    fixture.join(user, group, Some(MembershipPeriod { expires_ms, ..MembershipPeriod::PERMANENT }));
 }
 
 #[test]
@@ -98,10 +98,10 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     assert_eq!((expiring.group_name.as_str(), expiring.count, expiring.members[0].1.key.1), ("cms", 1, PAT));
 
     let days_from_now = |days: u64| woad_test_realm::NOW_MS + days * DAY_MS;
-    let extend = |user, group, ends_ms, caller: &Caller| {
-        fixture.memory_store.run(|tx| extend(tx, &vo(), user, group, ends_ms, caller)).unwrap()
+    let extend = |user, group, expires_ms, caller: &Caller| {
+        fixture.memory_store.run(|tx| extend(tx, &vo(), user, group, expires_ms, caller)).unwrap()
     };
-    let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
+    let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.expires_ms;
     assert_eq!(extend(PAT, PROD, days_from_now(40), &petra), Err(ExtendMembershipError::ParentExpiresEarlier));
     assert_eq!(extend(PAT, CMS, days_from_now(20), &max), Err(ExtendMembershipError::NotLater));
     assert_eq!(extend(PETRA, CMS, days_from_now(40), &max), Err(ExtendMembershipError::NotMember));
@@ -123,6 +123,6 @@ fn extending_a_membership_leaves_the_date_of_a_subgroup_held() {
     let manager = fixture.session_caller(MAX);
     fixture.run_operation(|tx| extend(tx, &vo(), PAT, CMS, days_from_now(40), &manager));
     assert!(fixture.run_operation(|tx| apply_held_end_time(tx, &key, &Caller::system())));
-    let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
+    let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.expires_ms;
     assert_eq!((membership_end(CMS), membership_end(PROD)), (days_from_now(40), days_from_now(5)));
 }

@@ -53,7 +53,7 @@ pub fn confirm(
             let confirmed = RegistrationRequest {
                 status: RequestStatus::Confirmed.stored().into(),
                 changed_ms: tx.now().0,
-                ends_ms: 0,
+                expires_ms: 0,
                 email_verified: true,
                 ..stored.row
             };

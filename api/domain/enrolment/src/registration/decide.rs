@@ -187,7 +187,7 @@ fn mark_decided(
     RegistrationRequest {
         status: status.stored().into(),
         changed_ms: tx.now().0,
-        ends_ms: add_duration(tx.now(), RETENTION).0,
+        expires_ms: add_duration(tx.now(), RETENTION).0,
         message_id: message.map(|message| message.0.to_vec()).unwrap_or_default(),
         ..row
     }

@@ -49,7 +49,7 @@ pub(super) fn send_confirmation(
     };
     row.link_hash = randomness.token.hash().as_bytes().to_vec();
     row.message_id = message.0.to_vec();
-    row.ends_ms = expires_at.0;
+    row.expires_ms = expires_at.0;
     Ok(Ok(row))
 }
 

@@ -129,7 +129,7 @@ pub fn finish(
     plan: &SyncPlan,
     report: &SyncReport,
     outcomes: &[MetadataFeed],
-    certificate_ends_ms: u64,
+    certificate_expires_ms: u64,
     caller: &Caller,
 ) -> Result<(), AbortError> {
     let old = sync_runs::load_state(tx, source)?;
@@ -145,7 +145,8 @@ pub fn finish(
     if !report.dry_run {
         new.feeds = outcomes.iter().map(merge_feed).collect();
         new.settings_revision = source.revision.0;
-        new.certificate_ends_ms = if report.error.is_empty() { certificate_ends_ms } else { old.certificate_ends_ms };
+        new.certificate_expires_ms =
+            if report.error.is_empty() { certificate_expires_ms } else { old.certificate_expires_ms };
     }
     let has_written = !report.dry_run && report.created + report.changed + report.removed > 0;
     if new == old && !has_written {

@@ -26,12 +26,12 @@ fn succeeds(fixture: &TokenFixture, user: UserId, action: &TestAction<'_>) -> bo
     fixture.store.run(|tx| Ok(raft_store_core::TxDecision::NoWrite(action(tx, &caller).is_ok()))).unwrap()
 }
 
-fn grant_action(role: Role, holder: RoleHolder, ends_ms: Option<u64>) -> TestAction<'static> {
-    Box::new(move |tx, caller| admin_role::grant(tx, &vo(), role, holder, ends_ms, caller).into_result())
+fn grant_action(role: Role, holder: RoleHolder, expires_ms: Option<u64>) -> TestAction<'static> {
+    Box::new(move |tx, caller| admin_role::grant(tx, &vo(), role, holder, expires_ms, caller).into_result())
 }
 
-fn join_until_action(user: UserId, group: GroupId, ends_ms: u64) -> TestAction<'static> {
-    let period = Some(MembershipPeriod { starts_ms: 0, ends_ms });
+fn join_until_action(user: UserId, group: GroupId, expires_ms: u64) -> TestAction<'static> {
+    let period = Some(MembershipPeriod { starts_ms: 0, expires_ms });
     let provenance = Provenance::Administrator;
     Box::new(move |tx, caller| {
         group::add_member(tx, &vo(), user, group, period, provenance, caller).into_result().map(drop)

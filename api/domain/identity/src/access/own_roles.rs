@@ -11,8 +11,8 @@ use crate::users::group::Memberships;
 use crate::users::user;
 
 /// Converts a stored end time, in which zero means "never", into a comparable value.
-const fn comparable_end_time(ends_ms: u64) -> u64 {
-    if ends_ms == 0 { u64::MAX } else { ends_ms }
+const fn comparable_end_time(expires_ms: u64) -> u64 {
+    if expires_ms == 0 { u64::MAX } else { expires_ms }
 }
 
 /// The roles that a user has now, with the [`comparable_end_time`] of each assignment.
@@ -24,10 +24,10 @@ impl CurrentRoles {
             user::get(read, realm, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
         let administrative = admin_role::list_for_user(read, realm, &user)?.into_iter();
         let administrative =
-            administrative.map(|held| (AnyRole::Administrative(held.role), comparable_end_time(held.ends_ms)));
+            administrative.map(|held| (AnyRole::Administrative(held.role), comparable_end_time(held.expires_ms)));
         let application_roles = CatalogueCache::new(read, realm).effective_roles(id, &|_| true)?.into_iter();
         let application_roles =
-            application_roles.map(|held| (AnyRole::Application(held.role), comparable_end_time(held.ends_ms)));
+            application_roles.map(|held| (AnyRole::Application(held.role), comparable_end_time(held.expires_ms)));
         Ok(Self(administrative.chain(application_roles).collect()))
     }
 
@@ -53,15 +53,15 @@ impl CurrentRoles {
         for (group, member_until) in memberships {
             let administrative = admin_role::list_for_group(read, realm, group)?.into_iter();
             let mut roles: Vec<_> =
-                administrative.map(|held| (AnyRole::Administrative(held.role), held.ends_ms)).collect();
+                administrative.map(|held| (AnyRole::Administrative(held.role), held.expires_ms)).collect();
             for assignment in app_role::effective::list_assignments(read, realm, RoleHolder::Group(group))? {
                 let (_, _, role) = assignment.key;
                 if catalogues.find_live_role(&role, assignment.row.created_revision)?.is_some() {
-                    roles.push((AnyRole::Application(role), assignment.row.ends_ms));
+                    roles.push((AnyRole::Application(role), assignment.row.expires_ms));
                 }
             }
-            if roles.iter().any(|(role, ends_ms)| {
-                self.is_extended_by(role, comparable_end_time(*ends_ms).min(comparable_end_time(member_until)))
+            if roles.iter().any(|(role, expires_ms)| {
+                self.is_extended_by(role, comparable_end_time(*expires_ms).min(comparable_end_time(member_until)))
             }) {
                 return Err(AbortError::denied(PermissionDenial::Outranked));
             }
@@ -80,7 +80,7 @@ impl CurrentRoles {
     }
 }
 
-/// Whether granting a role until `ends_ms` (zero for no expiry) would extend the caller's own roles.
+/// Whether granting a role until `expires_ms` (zero for no expiry) would extend the caller's own roles.
 ///
 /// # Errors
 /// When storage fails.
@@ -90,18 +90,18 @@ pub fn extends_own_role(
     caller: &Caller,
     role: &AnyRole,
     holder: RoleHolder,
-    ends_ms: u64,
+    expires_ms: u64,
 ) -> Result<bool, AbortError> {
     let Some(id) = caller.user_id() else { return Ok(false) };
-    let holder_ends_ms = match holder {
+    let holder_expires_ms = match holder {
         RoleHolder::User(user) => (user == id).then_some(0),
         RoleHolder::Group(group) => {
-            read.get::<Memberships>(&(realm.clone(), id, group))?.map(|stored| stored.row.ends_ms)
+            read.get::<Memberships>(&(realm.clone(), id, group))?.map(|stored| stored.row.expires_ms)
         }
     };
-    let Some(holder_ends_ms) = holder_ends_ms else { return Ok(false) };
+    let Some(holder_expires_ms) = holder_expires_ms else { return Ok(false) };
     let current = CurrentRoles::load(read, realm, id)?;
-    let new_expiry = comparable_end_time(ends_ms).min(comparable_end_time(holder_ends_ms));
+    let new_expiry = comparable_end_time(expires_ms).min(comparable_end_time(holder_expires_ms));
     // A permanent administrator must be able to manage the roles of a group that they happen to be in.
     let is_permanent = current.role_expiry(&AnyRole::Administrative(Role::Administrator)) == Some(u64::MAX);
     Ok(!(is_permanent && matches!(holder, RoleHolder::Group(_))) && current.is_extended_by(role, new_expiry))

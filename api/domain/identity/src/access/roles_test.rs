@@ -73,7 +73,7 @@ pub(super) fn setup() -> TokenFixture {
         grant(&fixture, role, holder, None);
     }
     fixture.join(9, 7);
-    let tomorrow = MembershipPeriod { starts_ms: START.0 + DAY_MS, ends_ms: 0 };
+    let tomorrow = MembershipPeriod { starts_ms: START.0 + DAY_MS, expires_ms: 0 };
     let provenance = Provenance::Administrator;
     fixture.transact(|tx| group::add_member(tx, &vo(), NOVA, STAFF, Some(tomorrow), provenance, &root())).unwrap();
     fixture.add_client("sync", "scim:write", ClientPatch::default());
@@ -82,8 +82,8 @@ pub(super) fn setup() -> TokenFixture {
     fixture
 }
 
-pub(super) fn grant(fixture: &TokenFixture, role: Role, holder: RoleHolder, ends_ms: Option<u64>) {
-    fixture.transact(|tx| admin_role::grant(tx, &vo(), role, holder, ends_ms, &root())).unwrap();
+pub(super) fn grant(fixture: &TokenFixture, role: Role, holder: RoleHolder, expires_ms: Option<u64>) {
+    fixture.transact(|tx| admin_role::grant(tx, &vo(), role, holder, expires_ms, &root())).unwrap();
 }
 
 fn hash() -> PasswordHash {

@@ -81,12 +81,12 @@ pub fn collect_revocations<'e>(
     collector.finish()
 }
 
-/// Returns whether an event about a role is relevant. `ends_ms` is the role's expiry at the restore point, or `None` if
-/// the role was not held then.
-const fn is_role_event_relevant(revocation: &mut Revocation, ends_ms: Option<u64>) -> bool {
-    let Some(ends_ms) = ends_ms else { return revocation.reinstates };
+/// Returns whether an event about a role is relevant. `expires_ms` is the role's expiry at the restore point, or `None`
+/// if the role was not held then.
+const fn is_role_event_relevant(revocation: &mut Revocation, expires_ms: Option<u64>) -> bool {
+    let Some(expires_ms) = expires_ms else { return revocation.reinstates };
     // A grant counts as a revocation if the role would otherwise have lasted longer.
-    let end = if ends_ms == 0 { u64::MAX } else { ends_ms };
+    let end = if expires_ms == 0 { u64::MAX } else { expires_ms };
     revocation.reinstates = revocation.reinstates && revocation.end_ms >= end;
     true
 }
@@ -239,16 +239,16 @@ impl<'a> RevocationCollector<'a> {
                     && last.get::<RevokedTokens>(&(realm.clone(), jti.clone()))?.is_some()
             }
             RevocationTarget::Role(target) => {
-                let ends_ms = restore_point_view
+                let expires_ms = restore_point_view
                     .get::<RoleGrants>(&(realm.clone(), target.0, target.1))?
-                    .map(|held| held.row.ends_ms);
-                is_role_event_relevant(revocation, ends_ms)
+                    .map(|held| held.row.expires_ms);
+                is_role_event_relevant(revocation, expires_ms)
             }
             RevocationTarget::AppRole(target) => {
-                let ends_ms = restore_point_view
+                let expires_ms = restore_point_view
                     .get::<RoleAssignments>(&(realm.clone(), target.0, target.1.clone()))?
-                    .map(|held| held.row.ends_ms);
-                is_role_event_relevant(revocation, ends_ms)
+                    .map(|held| held.row.expires_ms);
+                is_role_event_relevant(revocation, expires_ms)
             }
             RevocationTarget::Member(target) => {
                 !removals_to_reapply(restore_point_view, last, realm, target)?.is_empty()

@@ -31,10 +31,10 @@ pub struct HeldEndTime {
 }
 
 impl HeldEndTime {
-    /// Returns whether the held end time still applies to a membership that now ends at `ends_ms`, that is, whether
+    /// Returns whether the held end time still applies to a membership that now ends at `expires_ms`, that is, whether
     /// this end time is not a renewal.
-    pub(super) fn applies_to(&self, ends_ms: u64) -> bool {
-        [0, self.extended_ms, self.inherited_ms].contains(&ends_ms)
+    pub(super) fn applies_to(&self, expires_ms: u64) -> bool {
+        [0, self.extended_ms, self.inherited_ms].contains(&expires_ms)
     }
 }
 

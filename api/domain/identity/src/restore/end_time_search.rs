@@ -68,7 +68,7 @@ impl FutureEndTime {
                 // A membership that was granted again for a later period was not extended.
                 let starts_ms = stored.row.starts_ms.max(last.now().0);
                 let newest = last.get::<Memberships>(&stored.key)?.filter(|newest| newest.row.starts_ms <= starts_ms);
-                (stored.row.ends_ms, newest.map(|newest| newest.row.ends_ms))
+                (stored.row.expires_ms, newest.map(|newest| newest.row.expires_ms))
             }
         };
         let extended_ms = newest_ms.filter(|newest| *newest == 0 || *newest > end_ms);
@@ -147,7 +147,7 @@ impl<'a> EndTimeScanner<'a> {
             return Ok(true);
         }
         let Some(memberships) = self.memberships.next_page(self.restore_point)? else { return Ok(false) };
-        let expiring = memberships.into_iter().filter(|stored| stored.row.ends_ms > now);
+        let expiring = memberships.into_iter().filter(|stored| stored.row.expires_ms > now);
         self.pending.extend(expiring.map(|stored| FutureEndTime::new(ExpiringRecord::Membership(stored))));
         Ok(true)
     }
@@ -186,8 +186,8 @@ fn hold_membership(tx: &mut Tx<'_>, stored: &StoredRecord<Memberships>, extended
         return Ok(false);
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<Memberships>(stored.key.clone(), Membership { ends_ms: extended_ms, ..stored.row.clone() })?;
-    store_held_date(tx, stored.key.clone(), stored.row.ends_ms, extended_ms)
+    let _ = tx.put::<Memberships>(stored.key.clone(), Membership { expires_ms: extended_ms, ..stored.row.clone() })?;
+    store_held_date(tx, stored.key.clone(), stored.row.expires_ms, extended_ms)
 }
 
 fn store_held_date(

@@ -94,7 +94,7 @@ pub(crate) fn held_end_time_status(
         let current_end_ms = user::get(read, realm, *user)?.map(|user| user.row.end_time_ms);
         HeldEndTimeStatus { current_end_ms, is_superseded: current_end_ms != Some(held_date.row.extended_ms) }
     } else {
-        let current_end_ms = read.get::<Memberships>(&held_date.key)?.map(|membership| membership.row.ends_ms);
+        let current_end_ms = read.get::<Memberships>(&held_date.key)?.map(|membership| membership.row.expires_ms);
         HeldEndTimeStatus {
             current_end_ms,
             is_superseded: current_end_ms.is_none_or(|end| !held_date.row.applies_to(end)),
@@ -106,17 +106,17 @@ fn end_membership(
     tx: &mut Tx<'_>,
     (realm, user, group): &(RealmId, UserId, GroupId),
     row: &Membership,
-    ends_ms: u64,
+    expires_ms: u64,
     caller: &Caller,
 ) -> Result<Result<(), MembershipError>, AbortError> {
-    if ends_ms <= tx.now().0 {
+    if expires_ms <= tx.now().0 {
         return Ok(group::remove_member(tx, realm, *user, *group, caller)?.into_inner());
     }
     // A held end time never extends a membership that a parent group's end time has limited.
-    if row.ends_ms != 0 && row.ends_ms <= ends_ms {
+    if row.expires_ms != 0 && row.expires_ms <= expires_ms {
         return Ok(Ok(()));
     }
-    let period = Some(MembershipPeriod { starts_ms: row.starts_ms, ends_ms });
+    let period = Some(MembershipPeriod { starts_ms: row.starts_ms, expires_ms });
     Ok(group::add_member(tx, realm, *user, *group, period, Provenance::Administrator, caller)?.into_inner().map(drop))
 }
 

@@ -27,8 +27,8 @@ fn set_account_end(fixture: &TestRealm, end: Option<u64>) {
     fixture.transact(|tx| user::set_end_time(tx, &vo(), ANNA, end, &root())).unwrap();
 }
 
-fn join_atlas(fixture: &TestRealm, ends_ms: u64) {
-    join_group(fixture, ATLAS, ends_ms);
+fn join_atlas(fixture: &TestRealm, expires_ms: u64) {
+    join_group(fixture, ATLAS, expires_ms);
 }
 
 /// Creates a realm in which Anna's account and her membership in `atlas` expire in ten days.
@@ -147,22 +147,22 @@ fn end_time_set_after_the_restore_is_kept() {
     assert_eq!((has_access(&new), held_dates(&new)), ((true, true), vec![]));
 }
 
-fn join_group(fixture: &TestRealm, group: GroupId, ends_ms: u64) {
-    let period = Some(MembershipPeriod { starts_ms: 0, ends_ms });
+fn join_group(fixture: &TestRealm, group: GroupId, expires_ms: u64) {
+    let period = Some(MembershipPeriod { starts_ms: 0, expires_ms });
     fixture
         .transact(|tx| group::add_member(tx, &vo(), ANNA, group, period, Provenance::Administrator, &root()))
         .unwrap();
 }
 
-fn join_new_subgroup(fixture: &TestRealm, id: GroupId, parent: GroupId, ends_ms: u64) {
+fn join_new_subgroup(fixture: &TestRealm, id: GroupId, parent: GroupId, expires_ms: u64) {
     let new = NewGroup { id, parent: Some(parent), name: format!("g{id}"), ..NewGroup::default() };
     fixture.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
-    join_group(fixture, id, ends_ms);
+    join_group(fixture, id, expires_ms);
 }
 
 fn membership_end(fixture: &TestRealm, group: GroupId) -> Option<u64> {
     let membership = fixture.store.with_view(|view| view.get::<group::Memberships>(&(vo(), ANNA, group))).unwrap();
-    membership.map(|membership| membership.row.ends_ms)
+    membership.map(|membership| membership.row.expires_ms)
 }
 
 #[test]
@@ -229,8 +229,8 @@ fn a_membership_without_an_end_always_gets_its_date_back() {
     let last = setup();
     join_new_subgroup(&last, MUONS, ATLAS, day_ms(6));
     let new = restore_and_hold(&fork_restore_point(&last), 1);
-    for (group, ends_ms) in [(ATLAS, day_ms(50)), (MUONS, day_ms(40)), (ATLAS, 0), (MUONS, 0)] {
-        join_group(&new, group, ends_ms);
+    for (group, expires_ms) in [(ATLAS, day_ms(50)), (MUONS, day_ms(40)), (ATLAS, 0), (MUONS, 0)] {
+        join_group(&new, group, expires_ms);
     }
     assert_eq!((apply(&new, MUONS), membership_end(&new, MUONS)), (Ok(true), Some(day_ms(6))));
 }

@@ -175,7 +175,7 @@ fn report_expiry(states: &StateComparison<'_>, date: &FutureEndTime) -> Result<O
             states.build_restriction(Some(realm), Users::NAME, AccessReduction::for_user(*id, change))
         }
         ExpiringRecord::Membership(stored)
-            if stored.row.ends_ms <= now && last.get::<Memberships>(&stored.key)?.is_none() =>
+            if stored.row.expires_ms <= now && last.get::<Memberships>(&stored.key)?.is_none() =>
         {
             let (realm, id, group) = &stored.key;
             let change = format!("the membership in {} expired", states.group_name(realm, *group)?);
@@ -206,13 +206,15 @@ fn plan_registrations(states: &StateComparison<'_>) -> Result<HoldPlan, AbortErr
         {
             // No end time means that the client has an owner, who may no longer exist after the restore. The client's
             // next use sets the end time again.
-            let ends_ms = if after.expires_at_ms == 0 {
+            let expires_ms = if after.expires_at_ms == 0 {
                 states.last_state.now().plus_ms(IDLE_LIFETIME_MS).0
             } else {
                 after.expires_at_ms
             };
-            postponed
-                .push((change.key, ClientRegistration { expires_at_ms: ends_ms.max(before.expires_at_ms), ..before }));
+            postponed.push((
+                change.key,
+                ClientRegistration { expires_at_ms: expires_ms.max(before.expires_at_ms), ..before },
+            ));
         }
         Ok(())
     })?;

@@ -7,14 +7,14 @@ use crate::access::Caller;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::group::Memberships;
 
-/// Returns the held end time of a membership that now ends at `ends_ms`, unless the membership was given its own end
+/// Returns the held end time of a membership that now ends at `expires_ms`, unless the membership was given its own end
 /// time since the restore.
 pub(crate) fn pending_held_date(
     tx: &Tx<'_>,
     key: &(RealmId, UserId, GroupId),
-    ends_ms: u64,
+    expires_ms: u64,
 ) -> Result<Option<StoredRecord<HeldEndTimes>>, AbortError> {
-    Ok(tx.get::<HeldEndTimes>(key)?.filter(|held| held.row.applies_to(ends_ms)))
+    Ok(tx.get::<HeldEndTimes>(key)?.filter(|held| held.row.applies_to(expires_ms)))
 }
 
 /// A change of a membership's end time to that of the membership in the parent group. Zero means no end time.
@@ -54,8 +54,10 @@ pub(crate) fn copy_held_date(
     new_parents: &[GroupId],
     caller: &Caller,
 ) -> Result<(), AbortError> {
-    let Some(ends_ms) = tx.get::<Memberships>(moved)?.map(|membership| membership.row.ends_ms) else { return Ok(()) };
-    let Some(held_date) = pending_held_date(tx, moved, ends_ms)? else { return Ok(()) };
+    let Some(expires_ms) = tx.get::<Memberships>(moved)?.map(|membership| membership.row.expires_ms) else {
+        return Ok(());
+    };
+    let Some(held_date) = pending_held_date(tx, moved, expires_ms)? else { return Ok(()) };
     for parent in new_parents {
         let key = (moved.0.clone(), moved.1, *parent);
         record(tx, "held_end_date.hold", &key, held_date.row.end_ms, caller)?;

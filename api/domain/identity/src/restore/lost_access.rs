@@ -146,8 +146,8 @@ pub(super) fn find_losses(
                     RevocationKind::GroupRole
                 }
             };
-            let now = last.get::<RoleGrants>(&(realm, holder, role))?.map(|now| now.row.ends_ms);
-            let is_earlier = |end: u64| end != 0 && (before.ends_ms == 0 || end < before.ends_ms);
+            let now = last.get::<RoleGrants>(&(realm, holder, role))?.map(|now| now.row.expires_ms);
+            let is_earlier = |end: u64| end != 0 && (before.expires_ms == 0 || end < before.expires_ms);
             if now.is_none_or(is_earlier) {
                 let end_ms = now.unwrap_or_default();
                 losses
@@ -267,8 +267,8 @@ fn add_app_role_losses(
                 RevocationKind::GroupAppRole
             }
         };
-        let now = last.get::<RoleAssignments>(&key)?.map(|now| now.row.ends_ms);
-        if now.is_none_or(|end| end != 0 && (before.ends_ms == 0 || end < before.ends_ms)) {
+        let now = last.get::<RoleAssignments>(&key)?.map(|now| now.row.expires_ms);
+        if now.is_none_or(|end| end != 0 && (before.expires_ms == 0 || end < before.expires_ms)) {
             losses.push(LostAccess {
                 end_ms: now.unwrap_or_default(),
                 ..lost_access(kind, RevocationTarget::AppRole(Box::new((key.1, key.2))))
@@ -293,7 +293,7 @@ fn find_membership_losses(
         return Ok(losses);
     }
     for StoredRecord { key, row, .. } in restore_point.all::<MembersOfGroup>(&group_key)? {
-        let is_unexpired = row.ends_ms == 0 || row.ends_ms > last.now().0;
+        let is_unexpired = row.expires_ms == 0 || row.expires_ms > last.now().0;
         if is_unexpired && last.get::<Memberships>(&key)?.is_none() && user::get(last, realm, key.1)?.is_some() {
             losses.push(lost_access(RevocationKind::Member, RevocationTarget::Member(Box::new((key.1, vec![group])))));
         }

@@ -310,7 +310,7 @@ fn restrictions_by_users_and_jobs_are_listed() {
     let request = |status: RequestStatus, link: u8| RegistrationRequest {
         status: status.stored().into(),
         link_hash: vec![link; 32],
-        ends_ms: u64::MAX,
+        expires_ms: u64::MAX,
         ..RegistrationRequest::default()
     };
     for (after, text) in

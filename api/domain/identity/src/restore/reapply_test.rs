@@ -321,7 +321,7 @@ fn a_role_keeps_its_extension_unless_an_author_is_excluded() {
         let role_grant = new
             .store
             .with_view(|view| view.get::<admin_role::RoleGrants>(&(vo(), RoleHolder::User(ANNA), Role::Auditor)));
-        assert_eq!(role_grant.unwrap().unwrap().row.ends_ms, expected);
+        assert_eq!(role_grant.unwrap().unwrap().row.expires_ms, expected);
     }
 }
 

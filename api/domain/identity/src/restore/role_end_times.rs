@@ -68,10 +68,10 @@ impl AnyRoleGrant {
         })
     }
 
-    const fn ends_ms(&self) -> u64 {
+    const fn expires_ms(&self) -> u64 {
         match self {
-            Self::Administrative(_, row) => row.ends_ms,
-            Self::Application(_, row) => row.ends_ms,
+            Self::Administrative(_, row) => row.expires_ms,
+            Self::Application(_, row) => row.expires_ms,
         }
     }
 
@@ -80,25 +80,25 @@ impl AnyRoleGrant {
         &self,
         tx: &mut Tx<'_>,
         (realm, holder, any_role): &HeldRoleKey,
-        ends_ms: u64,
+        expires_ms: u64,
         write_access: &WriteAccess<'_>,
     ) -> Result<(), AbortError> {
         let is_user = matches!(holder, RoleHolder::User(_));
         // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
         let (event_name, starts_ms) = match self {
             Self::Administrative(role, row) => {
-                let _ = tx.put::<RoleGrants>((realm.clone(), *holder, *role), RoleGrant { ends_ms, ..*row })?;
+                let _ = tx.put::<RoleGrants>((realm.clone(), *holder, *role), RoleGrant { expires_ms, ..*row })?;
                 (if is_user { "user.grant_role" } else { "group.grant_role" }, 0)
             }
             Self::Application(role, row) => {
                 let _ = tx.put::<RoleAssignments>(
                     (realm.clone(), *holder, role.clone()),
-                    RoleAssignment { ends_ms, ..*row },
+                    RoleAssignment { expires_ms, ..*row },
                 )?;
                 (if is_user { "user.grant_app_role" } else { "group.grant_app_role" }, row.starts_ms)
             }
         };
-        let changes = json!({ "role": any_role.to_string(), "starts_ms": starts_ms, "ends_ms": ends_ms });
+        let changes = json!({ "role": any_role.to_string(), "starts_ms": starts_ms, "ends_ms": expires_ms });
         write_access.record_event(tx, event_name, &holder.to_string(), changes)
     }
 
@@ -132,7 +132,7 @@ fn hold_if_extended(
     grant: AnyRoleGrant,
     newest_ms: Option<u64>,
 ) -> Result<(), AbortError> {
-    let end_ms = grant.ends_ms();
+    let end_ms = grant.expires_ms();
     let Some(extended_ms) = newest_ms.filter(|newest| *newest == 0 || *newest > end_ms) else { return Ok(()) };
     if states.has_excluded_author {
         return hold_plan.list_lost_extension(states, &key.0, key.1, &format!("role {}", key.2));
@@ -157,10 +157,10 @@ pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPl
     let mut hold_plan = HoldPlan::default();
     let mut roles = PagedScan::<RoleGrants>::new();
     while let Some(page) = roles.next_page(states.restore_point)? {
-        for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.ends_ms != 0) {
+        for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.expires_ms != 0) {
             let newest_ms = match key.1 {
                 RoleHolder::User(id) if admin_role::has_permanently(states.last_state, &key.0, key.2, id)? => Some(0),
-                _ => states.last_state.get::<RoleGrants>(&key)?.map(|newest| newest.row.ends_ms),
+                _ => states.last_state.get::<RoleGrants>(&key)?.map(|newest| newest.row.expires_ms),
             };
             let (realm, holder, role) = key;
             let key = (realm, holder, AnyRole::Administrative(role));
@@ -175,7 +175,7 @@ pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<Ho
     let mut hold_plan = HoldPlan::default();
     let mut roles = PagedScan::<RoleAssignments>::new();
     while let Some(page) = roles.next_page(states.restore_point)? {
-        for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.ends_ms != 0) {
+        for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.expires_ms != 0) {
             // A role that was deleted and defined again, or granted again for a later period, was not extended.
             let starts_ms = row.starts_ms.max(states.last_state.now().0);
             let newest = states.last_state.get::<RoleAssignments>(&key)?;
@@ -189,7 +189,7 @@ pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<Ho
                 &mut hold_plan,
                 key,
                 AnyRoleGrant::Application(role, row),
-                newest.map(|newest| newest.row.ends_ms),
+                newest.map(|newest| newest.row.expires_ms),
             )?;
         }
     }
@@ -219,7 +219,7 @@ fn find_unchanged_grant(
     read: &impl Read,
     held_role_end: &StoredRecord<HeldRoleEnds>,
 ) -> Result<Option<AnyRoleGrant>, AbortError> {
-    Ok(AnyRoleGrant::get(read, &held_role_end.key)?.filter(|grant| grant.ends_ms() == held_role_end.row.extended_ms))
+    Ok(AnyRoleGrant::get(read, &held_role_end.key)?.filter(|grant| grant.expires_ms() == held_role_end.row.extended_ms))
 }
 
 /// Returns the current status of the role of a held end time.
@@ -227,7 +227,7 @@ pub(crate) fn held_role_end_status(
     read: &impl Read,
     held_role_end: &StoredRecord<HeldRoleEnds>,
 ) -> Result<HeldEndTimeStatus, AbortError> {
-    let current_end_ms = AnyRoleGrant::get(read, &held_role_end.key)?.map(|grant| grant.ends_ms());
+    let current_end_ms = AnyRoleGrant::get(read, &held_role_end.key)?.map(|grant| grant.expires_ms());
     Ok(HeldEndTimeStatus { current_end_ms, is_superseded: find_unchanged_grant(read, held_role_end)?.is_none() })
 }
 

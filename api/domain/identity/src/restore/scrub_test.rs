@@ -184,7 +184,7 @@ fn put_authorization_records(tx: &mut raft_store_core::Tx<'_>) {
         .unwrap()
         .unwrap();
     let email = "s3cret-1@example.org".to_owned();
-    let request = RegistrationRequest { email, status: 1, ends_ms: u64::MAX, ..RegistrationRequest::default() };
+    let request = RegistrationRequest { email, status: 1, expires_ms: u64::MAX, ..RegistrationRequest::default() };
     tx.put::<RegistrationRequests>((vo(), crate::RequestId([3; 16])), request).unwrap().unwrap();
 }
 

@@ -57,16 +57,16 @@ fn shortened_role_stays_shortened() {
     let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY_MS;
     let anna = RoleHolder::User(ANNA);
     let set_role_term = |fixture: &TestRealm, term: RoleTerm| {
-        let ends_ms = if let Until(days) = term { Some(day_to_ms(days)) } else { None };
+        let expires_ms = if let Until(days) = term { Some(day_to_ms(days)) } else { None };
         let result = fixture.transact(|tx| match term {
             RoleTerm::None => admin_role::revoke(tx, &vo(), Role::Auditor, anna, &root()),
-            _ => admin_role::grant(tx, &vo(), Role::Auditor, anna, ends_ms, &root()),
+            _ => admin_role::grant(tx, &vo(), Role::Auditor, anna, expires_ms, &root()),
         });
         result.unwrap();
     };
     let role_expiries = |fixture: &TestRealm| -> Vec<u64> {
         let grants = fixture.store.with_view(|view| admin_role::effective_grants(view, &vo(), ANNA)).unwrap();
-        grants.iter().map(|grant| grant.ends_ms).collect()
+        grants.iter().map(|grant| grant.expires_ms).collect()
     };
     let count_events = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
     for (at_restore_point, later_terms, expected) in [

@@ -57,10 +57,12 @@ pub(super) async fn delete(call: AdminCall) -> Result<(), Problem> {
 
 /// Handles `POST /v1/realms/{realm}/application-roles/assignments`.
 pub(super) async fn grant(call: AdminCall<AssignRoleRequest>) -> Result<Json<GrantApplicationRoleResponse>, Problem> {
-    let AssignRoleRequest { role, user, group, starts_ms, ends_ms } = &call.body;
+    let AssignRoleRequest { role, user, group, starts_ms, expires_ms } = &call.body;
     // Zero means "never" in stored records, so an end time in the past must not become zero.
-    let validity =
-        MembershipPeriod { starts_ms: starts_ms.unwrap_or_default(), ends_ms: ends_ms.map_or(0, |end| end.max(1)) };
+    let validity = MembershipPeriod {
+        starts_ms: starts_ms.unwrap_or_default(),
+        expires_ms: expires_ms.map_or(0, |end| end.max(1)),
+    };
     let outcome = call.write_in_realm(|tx, realm| {
         let holder = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), &call.caller)?;
         role::grant(tx, realm, &role::parse_name(role)?, holder, validity, &call.caller)

@@ -33,8 +33,8 @@ struct GroupMemberView {
     #[serde(skip_serializing_if = "Option::is_none")]
     starts_ms: Option<u64>,
     /// The end of the membership; absent if it never expires.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ends_ms: Option<u64>,
+    #[serde(rename = "ends_ms", skip_serializing_if = "Option::is_none")]
+    expires_ms: Option<u64>,
 }
 
 impl GroupMemberView {
@@ -46,7 +46,7 @@ impl GroupMemberView {
             name: user.map(format_display_name).unwrap_or_default(),
             created_ms: stored.row.created_ms,
             starts_ms: non_zero(stored.row.starts_ms),
-            ends_ms: non_zero(stored.row.ends_ms),
+            expires_ms: non_zero(stored.row.expires_ms),
         }
     }
 }
@@ -105,8 +105,8 @@ pub(crate) async fn add_member(
     call: AdminCall<WireMembershipPeriod, GroupUserPath>,
 ) -> Result<Json<AddMemberResponse>, Problem> {
     // Without a body, an existing membership keeps its start and end.
-    let WireMembershipPeriod { starts_ms, ends_ms } = call.body;
-    let validity = (!call.raw_body.is_empty()).then_some(MembershipPeriod { starts_ms, ends_ms });
+    let WireMembershipPeriod { starts_ms, expires_ms } = call.body;
+    let validity = (!call.raw_body.is_empty()).then_some(MembershipPeriod { starts_ms, expires_ms });
     let user_ref = UserRef::parse(&call.path.user)?;
     let added = change_group(&call, &call.path.group, |tx, realm, group| {
         let access = call.authorize_read(tx, realm)?;

@@ -54,12 +54,12 @@ impl Importer<'_, '_, '_> {
         user: &str,
         group: &str,
         starts_ms: u64,
-        ends_ms: u64,
+        expires_ms: u64,
     ) -> Result<ImportedRecord, ImportError> {
         let user = self.resolve_user(user)?;
         let group = self.resolve_group(group)?;
-        let validity =
-            Some(MembershipPeriod { starts_ms, ends_ms }).filter(|validity| *validity != MembershipPeriod::PERMANENT);
+        let validity = Some(MembershipPeriod { starts_ms, expires_ms })
+            .filter(|validity| *validity != MembershipPeriod::PERMANENT);
         ImportedRecord::from_create_result(
             group::add_member(self.tx, &self.realm.key, user, group, validity, Provenance::Import, self.caller)
                 .into_result(),

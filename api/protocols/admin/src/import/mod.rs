@@ -189,8 +189,8 @@ impl Importer<'_, '_, '_> {
             ImportRecordKind::Certificate { user, certificate } => self.import_certificate(user, certificate),
             ImportRecordKind::SshKey { user, ssh_key } => self.import_ssh_key(user, ssh_key),
             ImportRecordKind::LinkedAccount { user, account } => self.import_linked_account(user, account),
-            ImportRecordKind::Membership { user, group, starts_ms, ends_ms } => {
-                self.import_membership(user, group, *starts_ms, *ends_ms)
+            ImportRecordKind::Membership { user, group, starts_ms, expires_ms } => {
+                self.import_membership(user, group, *starts_ms, *expires_ms)
             }
             ImportRecordKind::Manager { user, group } => self.import_manager(user, group),
             ImportRecordKind::Administrator { user } => {

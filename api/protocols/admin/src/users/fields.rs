@@ -166,8 +166,8 @@ pub(crate) struct UserView {
     missing_at_source: Option<bool>,
     /// The earliest expiry among the user's certificates whose PEM text is known. Included only when a single user is
     /// shown.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    certificate_ends_ms: Option<u64>,
+    #[serde(rename = "certificate_ends_ms", skip_serializing_if = "Option::is_none")]
+    certificate_expires_ms: Option<u64>,
     created_ms: u64,
     modified_ms: u64,
     /// The record's revision, for `If-Match`.
@@ -198,7 +198,7 @@ impl UserView {
             identity_source: row.managed.as_ref().map(|managed| managed.source_id.clone()),
             managed_fields: row.managed.as_ref().map(|managed| managed.fields.clone()),
             missing_at_source: row.managed.as_ref().and_then(|managed| managed.missing.then_some(true)),
-            certificate_ends_ms: None,
+            certificate_expires_ms: None,
             created_ms: row.created_ms,
             modified_ms: row.modified_ms,
             revision: user.revision.0,
@@ -217,7 +217,7 @@ impl UserView {
             optional: group.optional,
         });
         let ends = user.row.certificates.iter().filter_map(user::Certificate::not_after).min();
-        let certificate_ends_ms = ends.map(|seconds| seconds.saturating_mul(1000));
-        Ok(Self { groups: Some(groups.collect()), certificate_ends_ms, ..Self::from_stored(user)? })
+        let certificate_expires_ms = ends.map(|seconds| seconds.saturating_mul(1000));
+        Ok(Self { groups: Some(groups.collect()), certificate_expires_ms, ..Self::from_stored(user)? })
     }
 }

@@ -21,7 +21,8 @@ struct SessionView {
     created_ms: u64,
     last_seen_ms: u64,
     /// The time at which the session expires unless it is used.
-    ends_ms: u64,
+    #[serde(rename = "ends_ms")]
+    expires_ms: u64,
     #[serde(rename = "address")]
     ip: String,
     user_agent: String,
@@ -44,7 +45,7 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
             id: SessionId::from_hash(&session.key.1).to_string(),
             created_ms: session.row.created_ms,
             last_seen_ms: session.row.last_seen_ms,
-            ends_ms: session.row.idle_expires_ms.min(session.row.absolute_expires_ms),
+            expires_ms: session.row.idle_expires_ms.min(session.row.absolute_expires_ms),
             ip: session.row.ip,
             device: user_agent::display_name(&session.row.user_agent),
             user_agent: session.row.user_agent,

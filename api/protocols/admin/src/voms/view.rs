@@ -18,7 +18,8 @@ pub(crate) struct VoSignerView {
     subject: String,
     issuer: String,
     /// The certificate's expiry time.
-    ends_ms: u64,
+    #[serde(rename = "ends_ms")]
+    expires_ms: u64,
     /// The content of the file `vomsdir/VO/HOST.lsc` at sites.
     lsc: String,
     /// The time at which another signer replaced this one; absent if it is active or never was.
@@ -112,7 +113,7 @@ impl VoView {
             Ok::<_, AbortError>(Some(VoSignerView {
                 subject: names.subject.to_openssl(),
                 issuer: names.issuer.to_openssl(),
-                ends_ms: names.not_after_ms,
+                expires_ms: names.not_after_ms,
                 lsc: format_lsc(&names.subject, &names.issuer),
                 replaced_ms: Some(stored.row.replaced_ms).filter(|at| *at > 0),
             }))

@@ -153,7 +153,7 @@ pub async fn register_explicitly(
         resolve_and_register(services, (context, realm), &id, now_secs, Some((configuration, name))).await?;
     let client = &registered.client;
     let mut metadata = resolved.metadata;
-    let expires_at = client.trust_chain_ends_ms.unwrap_or_default() / 1000;
+    let expires_at = client.trust_chain_expires_ms.unwrap_or_default() / 1000;
     let assigned = [
         ("client_id", json!(client.client_id)),
         ("scope", json!(client.scope)),

@@ -88,7 +88,7 @@ async fn grant(request: &AuthenticatedRequest, name: &str) -> Result<Result<Flas
     let realm = request.realm();
     let caller = &request.caller;
     let period = match (panel::parse_day_end(request, "starts"), panel::parse_day_end(request, "ends")) {
-        (Ok(first), Ok(ends_ms)) => MembershipPeriod { starts_ms: first.saturating_sub(DAY_MS), ends_ms },
+        (Ok(first), Ok(expires_ms)) => MembershipPeriod { starts_ms: first.saturating_sub(DAY_MS), expires_ms },
         (Err(errors), _) | (_, Err(errors)) => return Ok(Err(errors)),
     };
     let user = optional_value(request, "user");

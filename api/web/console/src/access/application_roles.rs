@@ -60,7 +60,7 @@ fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<Ta
         .into_iter()
         .filter(|_| can_manage)
         .map(build_button);
-    let ends = item.ends_ms.map(|ms| time_format::format_date_time(lang, ms).text).unwrap_or_default();
+    let ends = item.assignment_expires_ms.map(|ms| time_format::format_date_time(lang, ms).text).unwrap_or_default();
     vec![
         item.role.as_str().into(),
         item.user_name.as_str().into(),

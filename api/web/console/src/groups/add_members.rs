@@ -150,14 +150,14 @@ pub(super) async fn submit(
     if names.len() > MAX_USERS {
         errors.push(USERS, lang.with("group-page-add-many", "count", MAX_USERS));
     }
-    let ends_ms = match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
+    let expires_ms = match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
         "" => None,
         day => {
-            let ends_ms = parse_end_of_day(day);
-            if ends_ms.is_none() {
+            let expires_ms = parse_end_of_day(day);
+            if expires_ms.is_none() {
                 errors.push(EXPIRY_FIELD, lang.text("group-requests-invalid-date"));
             }
-            ends_ms
+            expires_ms
         }
     };
     if !errors.is_empty() {
@@ -174,7 +174,7 @@ pub(super) async fn submit(
         return render(&request, &context, resolved.disambiguation_inputs, errors).await;
     }
     let users: Vec<UserId> = resolved.users.into_iter().collect();
-    let summary = apply_to_all(&request, &context, &users, MemberAction::Add(ends_ms)).await?;
+    let summary = apply_to_all(&request, &context, &users, MemberAction::Add(expires_ms)).await?;
     let outcome = summary.into_outcome(lang, &context, "group-page-added", "group-page-was-in");
     request.redirect_with_outcome(&context.href(), outcome).await
 }

@@ -83,10 +83,10 @@ pub(super) fn list_managers(
     let reader = request.authorize_read(view, Permission::ReadGroup(group))?;
     let mut holders: Vec<(RoleHolder, u64)> =
         reader.managers(group)?.into_iter().map(|entry| (RoleHolder::User(entry.user_id()), 0)).collect();
-    holders.extend(reader.assigned_managers(group)?.into_iter().map(|entry| (entry.key.1, entry.row.ends_ms)));
+    holders.extend(reader.assigned_managers(group)?.into_iter().map(|entry| (entry.key.1, entry.row.expires_ms)));
     let mut managers = Vec::with_capacity(holders.len());
-    for (holder, ends_ms) in holders {
-        let until = (ends_ms != 0).then(|| time_format::format_date(request.lang(), ends_ms - 1));
+    for (holder, expires_ms) in holders {
+        let until = (expires_ms != 0).then(|| time_format::format_date(request.lang(), expires_ms - 1));
         managers.extend(holder_name(request, view, holder)?.map(|name| GroupManagerView {
             name,
             until,
@@ -200,15 +200,15 @@ pub(super) async fn submit(
     let caller = &request.caller;
     let role = Role::Manager(context.id);
     let is_removal = form.get(ACTION_FIELD) == Some("remove");
-    let ends_ms = form.get(EXPIRY_FIELD).and_then(|ends| ends.parse().ok());
+    let expires_ms = form.get(EXPIRY_FIELD).and_then(|ends| ends.parse().ok());
     let result = request.transact(|tx| {
         // Read the current expiry, which undo needs.
         let grants = request.authorize_read(tx, Permission::Administer)?.assigned_managers(context.id)?;
-        let ended_ms = grants.iter().find(|entry| entry.key.1 == holder).map_or(0, |entry| entry.row.ends_ms);
+        let ended_ms = grants.iter().find(|entry| entry.key.1 == holder).map_or(0, |entry| entry.row.expires_ms);
         let decided = if is_removal {
             admin_role::revoke(tx, realm, role, holder, caller)?
         } else {
-            admin_role::grant(tx, realm, role, holder, ends_ms, caller)?
+            admin_role::grant(tx, realm, role, holder, expires_ms, caller)?
         };
         let is_new = matches!(decided, TxDecision::Commit(_));
         Ok(decided.map(|result| result.map(|()| (ended_ms, is_new))))

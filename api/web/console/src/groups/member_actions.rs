@@ -158,31 +158,31 @@ fn apply(
         let result = add_member(tx, realm, user, group, period, Provenance::Administrator, caller)?;
         Ok(result.map(|result| result.map(drop).map_err(SkipReason::from)))
     };
-    let ends_ms = match action {
+    let expires_ms = match action {
         MemberAction::Remove => {
             return Ok(remove_member(tx, realm, user, group, caller)?.map(|result| result.map_err(SkipReason::from)));
         }
-        MemberAction::Add(ends_ms) => {
-            return add(tx, ends_ms.map(|ends_ms| MembershipPeriod { starts_ms: 0, ends_ms }));
+        MemberAction::Add(expires_ms) => {
+            return add(tx, expires_ms.map(|expires_ms| MembershipPeriod { starts_ms: 0, expires_ms }));
         }
-        MemberAction::SetExpiry(ends_ms) => ends_ms,
+        MemberAction::SetExpiry(expires_ms) => expires_ms,
     };
     let membership = request.authorize_read(tx, Permission::ManageGroup(group))?.membership(user, group)?;
     let Some(membership) = membership.map(|membership| membership.row) else {
         return Ok(TxDecision::NoWrite(Err(SkipReason::MemberNotFound)));
     };
-    if ends_ms != 0 && ends_ms <= tx.now().0 {
+    if expires_ms != 0 && expires_ms <= tx.now().0 {
         return Ok(TxDecision::NoWrite(Err(SkipReason::AlreadyExpired)));
     }
-    if membership.ends_ms == ends_ms {
+    if membership.expires_ms == expires_ms {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    if membership.ends_ms != 0 && (ends_ms == 0 || ends_ms > membership.ends_ms) {
+    if membership.expires_ms != 0 && (expires_ms == 0 || expires_ms > membership.expires_ms) {
         // This also extends the subgroup memberships that would have expired with it.
-        let result = extend(tx, realm, user, group, ends_ms, caller)?;
+        let result = extend(tx, realm, user, group, expires_ms, caller)?;
         return Ok(result.map(|result| result.map_err(SkipReason::from)));
     }
-    add(tx, Some(MembershipPeriod { starts_ms: membership.starts_ms, ends_ms }))
+    add(tx, Some(MembershipPeriod { starts_ms: membership.starts_ms, expires_ms }))
 }
 
 /// Whether a change is stored or only computed.
@@ -354,7 +354,7 @@ pub(super) async fn submit(
         "end" => match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
             "" => (MemberAction::SetExpiry(0), "group-page-endless", "group-page-was-endless"),
             day => match parse_end_of_day(day) {
-                Some(ends_ms) => (MemberAction::SetExpiry(ends_ms), "group-page-ends", "group-page-was-ending"),
+                Some(expires_ms) => (MemberAction::SetExpiry(expires_ms), "group-page-ends", "group-page-was-ending"),
                 None => {
                     return detail::render(
                         &request,

@@ -65,7 +65,7 @@ impl MemberQuery<'_> {
     }
 
     fn expires_soon(&self, membership: &StoredRecord<Memberships>) -> bool {
-        membership.row.ends_ms != 0 && membership.row.ends_ms <= self.now_ms + SOON_MS
+        membership.row.expires_ms != 0 && membership.row.expires_ms <= self.now_ms + SOON_MS
     }
 
     /// Returns one page of matching members.
@@ -194,7 +194,7 @@ impl CsvExport {
             let mut by_user: BTreeMap<ResourceId, u64> = batch
                 .iter()
                 .filter(|membership| member_query.matches(membership))
-                .map(|membership| (membership.user_id().0, membership.row.ends_ms))
+                .map(|membership| (membership.user_id().0, membership.row.expires_ms))
                 .collect();
             let query = UserListQuery {
                 only_ids: Some(by_user.keys().copied().collect()),

@@ -38,8 +38,8 @@ fn create_groups(fixture: &ConsoleFixture, count: u16, parent: Option<GroupId>) 
     }
 }
 
-fn join_group(fixture: &ConsoleFixture, user: UserId, group: GroupId, ends_ms: u64) {
-    let period = Some(MembershipPeriod { starts_ms: 0, ends_ms });
+fn join_group(fixture: &ConsoleFixture, user: UserId, group: GroupId, expires_ms: u64) {
+    let period = Some(MembershipPeriod { starts_ms: 0, expires_ms });
     let provenance = Provenance::Administrator;
     fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, provenance, &Caller::system()));
 }
@@ -47,7 +47,7 @@ fn join_group(fixture: &ConsoleFixture, user: UserId, group: GroupId, ends_ms: u
 /// Returns the expiry of each of a user's memberships, by full group name.
 fn membership_expiries(fixture: &ConsoleFixture, user: UserId) -> Vec<(String, u64)> {
     let groups = fixture.read_as_system(|reader| reader.user_groups(user));
-    groups.into_iter().map(|group| (group.full_name, group.ends_ms)).collect()
+    groups.into_iter().map(|group| (group.full_name, group.expires_ms)).collect()
 }
 
 /// Follows a redirect and returns its target and the page.

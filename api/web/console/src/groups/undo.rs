@@ -32,7 +32,7 @@ pub(crate) fn load_memberships(
 ) -> Result<MembershipPeriods, AbortError> {
     let memberships =
         access::authorize_read(read, realm, caller, Permission::ReadUserGroups(user))?.user_memberships(user)?;
-    Ok(memberships.into_iter().map(|item| (item.group_id(), (item.row.starts_ms, item.row.ends_ms))).collect())
+    Ok(memberships.into_iter().map(|item| (item.group_id(), (item.row.starts_ms, item.row.expires_ms))).collect())
 }
 
 impl MembershipUndo {
@@ -118,8 +118,8 @@ pub(crate) fn restore_memberships(
             .map(|(_, end)| end);
         // An inherited expiry is inherited again. An explicit one would replace a date that was put on hold after a
         // restore.
-        let previous =
-            previous.map(|(starts_ms, ends_ms)| (starts_ms, if parent_end == Some(ends_ms) { 0 } else { ends_ms }));
+        let previous = previous
+            .map(|(starts_ms, expires_ms)| (starts_ms, if parent_end == Some(expires_ms) { 0 } else { expires_ms }));
         changes.push((name.matches('/').count(), *group, previous));
     }
     changes.sort_unstable();
@@ -127,8 +127,8 @@ pub(crate) fn restore_memberships(
         for (_, group, previous) in changes {
             match previous {
                 None => remove_member(tx, realm, user, group, caller).into_result()?,
-                Some((starts_ms, ends_ms)) => {
-                    let period = Some(MembershipPeriod { starts_ms, ends_ms });
+                Some((starts_ms, expires_ms)) => {
+                    let period = Some(MembershipPeriod { starts_ms, expires_ms });
                     add_member(tx, realm, user, group, period, Provenance::Administrator, caller).into_result()?;
                 }
             }

@@ -26,9 +26,9 @@ impl UserTask {
     }
 }
 
-/// Formats the last day before the expiry `ends_ms`.
-fn format_last_day(lang: Lang, ends_ms: u64) -> String {
-    time_format::format_date(lang, ends_ms.saturating_sub(1)).text
+/// Formats the last day before the expiry `expires_ms`.
+fn format_last_day(lang: Lang, expires_ms: u64) -> String {
+    time_format::format_date(lang, expires_ms.saturating_sub(1)).text
 }
 
 /// Lists the caller's pending tasks, most urgent first.
@@ -87,7 +87,7 @@ fn expiring_memberships_task(
     let memberships = reader.user_memberships(request.user_id())?;
     let expiring: BTreeMap<_, _> = memberships
         .iter()
-        .map(|member| (member.group_id(), member.row.ends_ms))
+        .map(|member| (member.group_id(), member.row.expires_ms))
         .filter(|(_, ends)| *ends != 0 && *ends <= notice_horizon_ms)
         .collect();
     let mut listed = Vec::new();

@@ -34,7 +34,7 @@ async fn heading_reflects_pending_tasks_and_clients() {
     let new = NewGroup { id: group, name: "atlas".into(), ..NewGroup::default() };
     fixture.run_operation(|tx| create(tx, &vo(), &new, &caller));
     let now = fixture.read_as_system(|reader| reader.group(group)).unwrap().row.created_ms;
-    let period = Some(MembershipPeriod { starts_ms: 0, ends_ms: now + 5 * DAY_MS });
+    let period = Some(MembershipPeriod { starts_ms: 0, expires_ms: now + 5 * DAY_MS });
     fixture.run_operation(|tx| add_member(tx, &vo(), MIRA, group, period, Provenance::Administrator, &caller));
     let page = mira.get("/home").await;
     assert!(page.contains_text("One thing needs you") && page.contains_text("You leave the group atlas soon"));

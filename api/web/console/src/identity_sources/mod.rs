@@ -51,9 +51,9 @@ pub(crate) fn href(id: &str) -> String {
 pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
     let with_day = |key, ms| lang.with(key, "day", time_format::format_date(lang, ms).text);
     let describe = |warning: &SourceWarning| match *warning {
-        SourceWarning::SecretEnds { ends_ms } => with_day("source-secret-ends", ends_ms.saturating_sub(1)),
-        SourceWarning::CertificateEnds { ends_ms } => with_day("source-certificate-ends", ends_ms),
-        SourceWarning::KeyEnds { ends_ms } => with_day("source-key-ends", ends_ms),
+        SourceWarning::SecretEnds { expires_ms } => with_day("source-secret-ends", expires_ms.saturating_sub(1)),
+        SourceWarning::CertificateEnds { expires_ms } => with_day("source-certificate-ends", expires_ms),
+        SourceWarning::KeyEnds { expires_ms } => with_day("source-key-ends", expires_ms),
         SourceWarning::NoKey => lang.text("source-no-key"),
         SourceWarning::Waiting { user_count: users } => lang.with("source-waiting", "count", users),
         SourceWarning::SyncFailed => lang.text("source-sync-failed"),

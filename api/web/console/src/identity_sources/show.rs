@@ -90,8 +90,11 @@ fn summarise_sync(lang: Lang, report: &SyncReport) -> (String, Vec<(String, Stri
 }
 
 fn describe_key(lang: Lang, key: &ScimKeyView) -> (String, String) {
-    let days =
-        [("source-key-created", key.created_ms), ("source-key-used", key.used_ms), ("source-key-until", key.ends_ms)];
+    let days = [
+        ("source-key-created", key.created_ms),
+        ("source-key-used", key.used_ms),
+        ("source-key-until", key.expires_ms),
+    ];
     let days = days
         .into_iter()
         .filter(|(_, ms)| *ms != 0)

@@ -100,14 +100,18 @@ fn list_own_clients(
     let mut rows = Vec::new();
     for id in reader.owned_clients(request.user_id())? {
         let Some(client) = reader.client(&id)? else { continue };
-        let ends_ms = reader.registration(&id)?.map_or(0, |registration| registration.expires_at_ms);
+        let expires_ms = reader.registration(&id)?.map_or(0, |registration| registration.expires_at_ms);
         let describe_expiry = || {
-            request.lang().with("own-applications-ends", "day", time_format::format_date(request.lang(), ends_ms).text)
+            request.lang().with(
+                "own-applications-ends",
+                "day",
+                time_format::format_date(request.lang(), expires_ms).text,
+            )
         };
         rows.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
             href: client.row.active.then(|| href(&id)),
-            expires_on: (ends_ms != 0).then(describe_expiry),
+            expires_on: (expires_ms != 0).then(describe_expiry),
         });
     }
     rows.sort_by_cached_key(|item| item.name.to_lowercase());

@@ -29,7 +29,7 @@ fn join_atlas(fixture: &ConsoleFixture, user: UserId, period: Option<MembershipP
 
 /// Returns the expiry of a user's membership in atlas, or `None` if they are not a member.
 fn membership_expiry(fixture: &ConsoleFixture, user: UserId) -> Option<u64> {
-    fixture.read_as_system(|reader| Ok(reader.membership(user, ATLAS)?.map(|item| item.row.ends_ms)))
+    fixture.read_as_system(|reader| Ok(reader.membership(user, ATLAS)?.map(|item| item.row.expires_ms)))
 }
 
 fn load_user(fixture: &ConsoleFixture, id: UserId) -> User {
@@ -64,7 +64,7 @@ type FormFields<'a> = &'a [(&'a str, &'a str)];
 #[tokio::test]
 async fn removing_member_keeps_user_and_group_and_undo_restores_expiry() {
     let fixture = fixture_with_atlas();
-    join_atlas(&fixture, MIRA, Some(MembershipPeriod { starts_ms: 0, ends_ms: END_MS }));
+    join_atlas(&fixture, MIRA, Some(MembershipPeriod { starts_ms: 0, expires_ms: END_MS }));
     let ada = fixture.browser("ada");
     let user_page = ada.get(&user_url(MIRA)).await;
     assert!(

@@ -116,8 +116,8 @@ pub struct ClientObject {
     pub tls_client_auth_san_email: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trust_anchor: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub trust_chain_ends_ms: Option<u64>,
+    #[serde(rename = "trust_chain_ends_ms", skip_serializing_if = "Option::is_none")]
+    pub trust_chain_expires_ms: Option<u64>,
     #[serde(flatten)]
     saml: Option<SamlObject>,
 }
@@ -235,7 +235,7 @@ pub fn to_object(id: &ClientId, row: &Client) -> Result<ClientObject, AbortError
         tls_client_auth_san_ip: name_of_kind(CertificateName::Ip),
         tls_client_auth_san_email: name_of_kind(CertificateName::Email),
         trust_anchor: row.trust.as_ref().map(|trust| trust.anchor.clone()),
-        trust_chain_ends_ms: row.trust.as_ref().map(|trust| trust.expires_at_ms),
+        trust_chain_expires_ms: row.trust.as_ref().map(|trust| trust.expires_at_ms),
         saml: row.saml.as_deref().map(to_saml_object),
     })
 }

@@ -35,11 +35,11 @@ pub(super) fn list_upcoming(
         events.extend(user::get(view, realm, id)?.map(|user| (Transition::AccountEnd, event_at(user.row.end_time_ms))));
         for StoredRecord { key: (.., group), row, .. } in group::list_memberships(view, realm, id)? {
             events.insert(Transition::MembershipStart(group), event_at(row.starts_ms));
-            events.insert(Transition::MembershipEnd(group), event_at(row.ends_ms));
+            events.insert(Transition::MembershipEnd(group), event_at(row.expires_ms));
         }
     }
     for StoredRecord { key: (.., role), row, .. } in view.all::<RolesOfHolder>(&(realm.clone(), holder))? {
-        events.insert(Transition::RoleEnd(role), event_at(row.ends_ms));
+        events.insert(Transition::RoleEnd(role), event_at(row.expires_ms));
     }
     for StoredRecord { key: (.., role), row, .. } in effective::list_assignments(view, realm, holder)? {
         events.insert(
@@ -48,7 +48,7 @@ pub(super) fn list_upcoming(
         );
         events.insert(
             Transition::AppRoleEnd(role),
-            ScheduledEvent { due_ms: row.ends_ms, created_revision: row.created_revision },
+            ScheduledEvent { due_ms: row.expires_ms, created_revision: row.created_revision },
         );
     }
     events.retain(|_, event| event.due_ms > view.now().0);

@@ -118,7 +118,7 @@ pub struct RegistrationRequest {
     pub link_hash: Vec<u8>,
     /// The expiry of the record; zero if it is kept until the request is decided.
     #[prost(uint64, tag = "17")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
     /// The outbox ID of the last email to the applicant.
     #[prost(bytes = "vec", tag = "18")]
     pub message_id: Vec<u8>,
@@ -229,7 +229,7 @@ impl Table for RegistrationRequests {
     const NAME: &'static str = "registration requests";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &RegistrationRequest) -> Option<Timestamp> {
-        Some(Timestamp(row.ends_ms)).filter(|at| at.0 != 0)
+        Some(Timestamp(row.expires_ms)).filter(|at| at.0 != 0)
     }
 }
 

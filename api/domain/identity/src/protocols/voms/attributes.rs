@@ -130,7 +130,7 @@ pub fn resolve_attributes(
     });
     // A user whose end time has passed is in the realm's grace period.
     let account_expiry = if user::has_expired(&user.row, read.now()) { 0 } else { user.row.end_time_ms };
-    let ends_ms = match (account_expiry, root.ends_ms) {
+    let expires_ms = match (account_expiry, root.expires_ms) {
         (0, end) | (end, 0) => end,
         (account, membership) => account.min(membership),
     };
@@ -153,7 +153,7 @@ pub fn resolve_attributes(
         is_order_satisfied: in_order,
         generic_attributes: generic,
         omitted_count: omitted,
-        expires_ms: ends_ms,
+        expires_ms,
     }))
 }
 

@@ -50,7 +50,7 @@ fn perform(fixture: &VoFixture, clock: &mut u64, operation: &Operation) {
             let after_seconds = |seconds| START.0 + (*clock + seconds) * 1000;
             let period = period.map(|(from, duration)| MembershipPeriod {
                 starts_ms: after_seconds(from),
-                ends_ms: after_seconds(from + duration),
+                expires_ms: after_seconds(from + duration),
             });
             let provenance = Provenance::Administrator;
             // A membership that could never be in effect is rejected.

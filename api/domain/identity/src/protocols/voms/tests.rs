@@ -266,7 +266,7 @@ fn unknown_and_blocked_users_are_denied_with_messages_that_clients_know() {
 fn memberships_apply_from_start_to_expiry() {
     let fixture = VoFixture::new();
     let provenance = Provenance::Administrator;
-    let period = MembershipPeriod { starts_ms: START.0 + 10_000, ends_ms: START.0 + 20_000 };
+    let period = MembershipPeriod { starts_ms: START.0 + 10_000, expires_ms: START.0 + 20_000 };
     fixture.transact(|tx| group::add_member(tx, &realm(), uid(1), gid(4), Some(period), provenance, &root())).unwrap();
     for issued in ["/cms", "/cms /cms/prod", "/cms"] {
         assert_eq!(fixture.issued_fqans("", false, ""), issued);

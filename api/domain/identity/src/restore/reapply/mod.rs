@@ -141,10 +141,10 @@ fn reapply_in_realm(
             let end_ms = revocation.end_ms;
             if end_ms > tx.now().0 {
                 let outlasting_grant =
-                    tx.get::<RoleGrants>(&key)?.filter(|held| held.row.ends_ms == 0 || end_ms < held.row.ends_ms);
+                    tx.get::<RoleGrants>(&key)?.filter(|held| held.row.expires_ms == 0 || end_ms < held.row.expires_ms);
                 let Some(stored_grant) = outlasting_grant else { return Ok(false) };
                 // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-                let _ = tx.put::<RoleGrants>(key, RoleGrant { ends_ms: end_ms, ..stored_grant.row })?;
+                let _ = tx.put::<RoleGrants>(key, RoleGrant { expires_ms: end_ms, ..stored_grant.row })?;
                 return Ok(true);
             }
             let deleted = tx.delete::<RoleGrants>(&key)?;
@@ -155,15 +155,16 @@ fn reapply_in_realm(
         }
         RevocationTarget::AppRole(target) => {
             let key = (realm.clone(), target.0, target.1.clone());
-            let ends_ms = revocation.end_ms;
-            if ends_ms <= tx.now().0 {
+            let expires_ms = revocation.end_ms;
+            if expires_ms <= tx.now().0 {
                 return tx.delete::<RoleAssignments>(&key);
             }
-            let outlasting_assignment =
-                tx.get::<RoleAssignments>(&key)?.filter(|held| held.row.ends_ms == 0 || ends_ms < held.row.ends_ms);
+            let outlasting_assignment = tx
+                .get::<RoleAssignments>(&key)?
+                .filter(|held| held.row.expires_ms == 0 || expires_ms < held.row.expires_ms);
             let Some(stored_assignment) = outlasting_assignment else { return Ok(false) };
             // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-            let _ = tx.put::<RoleAssignments>(key, RoleAssignment { ends_ms, ..stored_assignment.row })?;
+            let _ = tx.put::<RoleAssignments>(key, RoleAssignment { expires_ms, ..stored_assignment.row })?;
             Ok(true)
         }
         RevocationTarget::Member(target) => group::remove_memberships(tx, last, realm, target),

@@ -55,10 +55,10 @@ fn is_denying_group(states: &StateComparison<'_>, realm: &RealmId, id: GroupId) 
     Ok(false)
 }
 
-/// Returns whether the new period lacks a part of `(starts_ms, ends_ms)` that falls after `now_ms`. An end of zero
+/// Returns whether the new period lacks a part of `(starts_ms, expires_ms)` that falls after `now_ms`. An end of zero
 /// means that the period does not end.
-const fn is_shorter(starts_ms: u64, ends_ms: u64, new_start: u64, new_end: u64, now_ms: u64) -> bool {
-    (new_start > starts_ms && new_start > now_ms) || (new_end != 0 && (ends_ms == 0 || new_end < ends_ms))
+const fn is_shorter(starts_ms: u64, expires_ms: u64, new_start: u64, new_end: u64, now_ms: u64) -> bool {
+    (new_start > starts_ms && new_start > now_ms) || (new_end != 0 && (expires_ms == 0 || new_end < expires_ms))
 }
 
 pub(crate) fn compare_membership(states: &StateComparison<'_>, change: &RowChange<Memberships>) -> ComparisonResult {
@@ -70,14 +70,16 @@ pub(crate) fn compare_membership(states: &StateComparison<'_>, change: &RowChang
     let name = states.group_name(realm, *group)?;
     let description = match (&change.before, &change.after) {
         // An expired membership is reported with the held end times.
-        (Some(before), None) if !(1..=now_ms).contains(&before.ends_ms) && !states.has_left(realm, *user, *group) => {
+        (Some(before), None)
+            if !(1..=now_ms).contains(&before.expires_ms) && !states.has_left(realm, *user, *group) =>
+        {
             format!("removed from {name}")
         }
-        (Some(old), Some(new)) if is_shorter(old.starts_ms, old.ends_ms, new.starts_ms, new.ends_ms, now_ms) => {
+        (Some(old), Some(new)) if is_shorter(old.starts_ms, old.expires_ms, new.starts_ms, new.expires_ms, now_ms) => {
             format!("the membership in {name} was shortened")
         }
         (Some(old), Some(new))
-            if is_shorter(new.starts_ms, new.ends_ms, old.starts_ms, old.ends_ms, now_ms)
+            if is_shorter(new.starts_ms, new.expires_ms, old.starts_ms, old.expires_ms, now_ms)
                 && is_denying_group(states, realm, *group)? =>
         {
             format!("a longer membership in {name}, which a denying policy or the MFA requirement names")
@@ -115,7 +117,7 @@ pub(crate) fn compare_assignment(
         }
         (Some(old), Some(new))
             if (old.created_revision != new.created_revision
-                || is_shorter(new.starts_ms, new.ends_ms, old.starts_ms, old.ends_ms, now_ms))
+                || is_shorter(new.starts_ms, new.expires_ms, old.starts_ms, old.expires_ms, now_ms))
                 && is_denying_role(states, realm, role)? =>
         {
             format!("granted {role} for longer, which a denying policy names")

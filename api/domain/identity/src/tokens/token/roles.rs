@@ -57,7 +57,7 @@ impl TokenRoles {
     /// until the last of them expires.
     pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
         let effective_expiry = |effective_role: &EffectiveAppRole| {
-            if effective_role.ends_ms == 0 { u64::MAX } else { effective_role.ends_ms }
+            if effective_role.expires_ms == 0 { u64::MAX } else { effective_role.expires_ms }
         };
         let expiries = self
             .0

@@ -17,18 +17,18 @@ pub struct EffectiveRole {
     /// The administrative role that is held.
     pub role: Role,
     /// The expiry, as cluster time in ms; zero means never.
-    pub ends_ms: u64,
+    pub expires_ms: u64,
     /// The group through which the user has the role; `None` if it was granted directly.
     pub via_group: Option<GroupId>,
 }
 
 impl EffectiveRole {
     const fn permanent(role: Role) -> Self {
-        Self { role, ends_ms: 0, via_group: None }
+        Self { role, expires_ms: 0, via_group: None }
     }
 
     const fn from_grant(stored: &StoredRecord<RoleGrants>) -> Self {
-        Self { role: stored.key.2, ends_ms: stored.row.ends_ms, via_group: None }
+        Self { role: stored.key.2, expires_ms: stored.row.expires_ms, via_group: None }
     }
 }
 
@@ -80,14 +80,14 @@ pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
     let now = read.now();
     let memberships = group::list_memberships(read, realm, user)?;
     let started = memberships.iter().filter(|item| item.row.starts_ms <= now.0);
-    let ends: BTreeMap<GroupId, u64> = started.map(|item| (item.group_id(), item.row.ends_ms)).collect();
+    let ends: BTreeMap<GroupId, u64> = started.map(|item| (item.group_id(), item.row.expires_ms)).collect();
     for (group, role) in group_grants {
-        let Some(ends_ms) = ends.get(&group) else { continue };
+        let Some(expires_ms) = ends.get(&group) else { continue };
         // A membership is in effect only while the user is also in all ancestor groups.
         let ancestry = group::load_ancestry(read, realm, group)?.unwrap_or_default();
         if !ancestry.is_empty() && ancestry.iter().all(|ancestor| ends.contains_key(&ancestor.id())) {
-            let earliest = [role.ends_ms, *ends_ms].into_iter().filter(|end| *end != 0).min();
-            grants.push(EffectiveRole { ends_ms: earliest.unwrap_or_default(), via_group: Some(group), ..role });
+            let earliest = [role.expires_ms, *expires_ms].into_iter().filter(|end| *end != 0).min();
+            grants.push(EffectiveRole { expires_ms: earliest.unwrap_or_default(), via_group: Some(group), ..role });
         }
     }
     Ok(grants)

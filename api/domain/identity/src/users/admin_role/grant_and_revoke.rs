@@ -133,8 +133,8 @@ impl Role {
     }
 }
 
-/// Grants a role to a user or to all members of a group, until the cluster time `ends_ms`, or permanently for `None`. A
-/// holder who already has the role temporarily gets the new expiry.
+/// Grants a role to a user or to all members of a group, until the cluster time `expires_ms`, or permanently for
+/// `None`. A holder who already has the role temporarily gets the new expiry.
 ///
 /// # Errors
 /// Returns [`RoleError`] as the inner error, in which case nothing is written.
@@ -143,19 +143,25 @@ pub fn grant(
     realm: &RealmId,
     role: Role,
     holder: RoleHolder,
-    ends_ms: Option<u64>,
+    expires_ms: Option<u64>,
     caller: &Caller,
 ) -> TxResult<(), RoleError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
         return fail(error);
     }
-    if access::extends_own_role(tx, realm, caller, &AnyRole::Administrative(role), holder, ends_ms.unwrap_or_default())?
-    {
+    if access::extends_own_role(
+        tx,
+        realm,
+        caller,
+        &AnyRole::Administrative(role),
+        holder,
+        expires_ms.unwrap_or_default(),
+    )? {
         return fail(RoleError::ExtendsOwnRole);
     }
     if let (RoleHolder::User(user), Some(storage)) = (holder, role.legacy_storage()) {
-        match (storage, ends_ms) {
+        match (storage, expires_ms) {
             (LegacyStorage::UserRecord(authority), None) => {
                 return into_role_result(user::set_authority(tx, realm, user, authority, true, caller));
             }
@@ -169,13 +175,13 @@ pub fn grant(
     if tx.level() < RoleGrants::SINCE {
         return fail(RoleError::UpgradeNotFinalised);
     }
-    if ends_ms.is_some_and(|end| end <= tx.now().0) {
+    if expires_ms.is_some_and(|end| end <= tx.now().0) {
         return fail(RoleError::AlreadyExpired);
     }
     let key = (realm.clone(), holder, role);
-    let ends_ms = ends_ms.unwrap_or_default();
+    let expires_ms = expires_ms.unwrap_or_default();
     let old = tx.get::<RoleGrants>(&key)?;
-    if old.as_ref().is_some_and(|old| old.row.ends_ms == ends_ms) {
+    if old.as_ref().is_some_and(|old| old.row.expires_ms == expires_ms) {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     if old.is_none()
@@ -185,7 +191,7 @@ pub fn grant(
     }
     let since_ms = old.map_or(tx.now().0, |old| old.row.since_ms);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<RoleGrants>(key, RoleGrant { since_ms, ends_ms })?;
+    let _ = tx.put::<RoleGrants>(key, RoleGrant { since_ms, expires_ms })?;
     let event_name = match holder {
         RoleHolder::User(_) => "user.grant_role",
         RoleHolder::Group(_) => "group.grant_role",
@@ -194,7 +200,7 @@ pub fn grant(
         tx,
         event_name,
         &holder.to_string(),
-        json!({ "role": role.to_string(), "ends_ms": ends_ms }),
+        json!({ "role": role.to_string(), "ends_ms": expires_ms }),
     )?;
     Ok(TxDecision::Commit(Ok(())))
 }

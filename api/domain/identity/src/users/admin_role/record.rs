@@ -14,7 +14,7 @@ pub struct RoleGrant {
     pub since_ms: u64,
     /// When the grant expires, as cluster time in ms; zero means never.
     #[prost(uint64, tag = "2")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
 }
 
 /// Role grants by realm, holder and role.
@@ -31,7 +31,7 @@ impl Table for RoleGrants {
     // Nodes of 0.2 would not know these roles, and would keep giving access to a user who has lost one.
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &RoleGrant) -> Option<Timestamp> {
-        (row.ends_ms != 0).then_some(Timestamp(row.ends_ms))
+        (row.expires_ms != 0).then_some(Timestamp(row.expires_ms))
     }
 }
 

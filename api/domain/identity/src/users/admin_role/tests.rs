@@ -22,8 +22,8 @@ fn fixture() -> TokenFixture {
     token_fixture
 }
 
-fn grant_role(fixture: &TestRealm, role: Role, holder: RoleHolder, ends_ms: Option<u64>) -> Result<(), RoleError> {
-    fixture.transact(|tx| grant(tx, &vo(), role, holder, ends_ms, &root()))
+fn grant_role(fixture: &TestRealm, role: Role, holder: RoleHolder, expires_ms: Option<u64>) -> Result<(), RoleError> {
+    fixture.transact(|tx| grant(tx, &vo(), role, holder, expires_ms, &root()))
 }
 
 fn revoke_role(fixture: &TestRealm, role: Role, holder: RoleHolder) -> Result<(), RoleError> {
@@ -32,7 +32,7 @@ fn revoke_role(fixture: &TestRealm, role: Role, holder: RoleHolder) -> Result<()
 
 fn roles_of(fixture: &TestRealm, user: UserId) -> Vec<(Role, u64, Option<GroupId>)> {
     let roles = fixture.store.with_view(|view| list_for_user(view, &vo(), &user::get(view, &vo(), user)?.unwrap()));
-    roles.unwrap().into_iter().map(|grant| (grant.role, grant.ends_ms, grant.via_group)).collect()
+    roles.unwrap().into_iter().map(|grant| (grant.role, grant.expires_ms, grant.via_group)).collect()
 }
 
 fn count_grants(fixture: &TestRealm) -> usize {
@@ -129,14 +129,14 @@ fn invalid_grants_are_rejected() {
     let token_fixture = fixture();
     let ben = RoleHolder::User(BEN);
     let team = RoleHolder::Group(TEAM);
-    for (role, holder, ends_ms, expected) in [
+    for (role, holder, expires_ms, expected) in [
         (Role::Auditor, RoleHolder::User(uid(99)), None, RoleError::UserNotFound),
         (Role::Auditor, RoleHolder::Group(gid(99)), None, RoleError::GroupNotFound),
         (Role::Manager(gid(99)), team, None, RoleError::GroupNotFound),
         (Role::Auditor, ben, Some(START.0), RoleError::AlreadyExpired),
         (Role::Auditor, ben, Some(0), RoleError::AlreadyExpired),
     ] {
-        assert_eq!(grant_role(&token_fixture, role, holder, ends_ms), Err(expected), "{role}");
+        assert_eq!(grant_role(&token_fixture, role, holder, expires_ms), Err(expected), "{role}");
     }
     for n in 0..MAX_ROLES_PER_HOLDER {
         let n = u8::try_from(100 + n).unwrap();
@@ -164,7 +164,7 @@ fn only_old_roles_are_available_until_the_upgrade_is_finalised() {
         .unwrap();
     let ben = RoleHolder::User(BEN);
     let expiry_ms = Some(START.0 + 9_000);
-    for (role, holder, ends_ms) in [
+    for (role, holder, expires_ms) in [
         (Role::Auditor, ben, None),
         (Role::UserAdministrator, ben, None),
         (Role::ClientAdministrator, ben, None),
@@ -172,7 +172,7 @@ fn only_old_roles_are_available_until_the_upgrade_is_finalised() {
         (Role::Reader, RoleHolder::Group(TEAM), None),
         (Role::Manager(TEAM), RoleHolder::Group(TEAM), None),
     ] {
-        assert_eq!(grant_role(&token_fixture, role, holder, ends_ms), Err(RoleError::UpgradeNotFinalised), "{role}");
+        assert_eq!(grant_role(&token_fixture, role, holder, expires_ms), Err(RoleError::UpgradeNotFinalised), "{role}");
     }
     for role in [Role::Administrator, Role::Reader, Role::Manager(TEAM)] {
         // Nothing is committed, because the in-memory store continues at its own level.
@@ -216,5 +216,5 @@ fn role_names_and_keys_round_trip() {
 #[test]
 fn record_encoding_is_stable() {
     use prost::Message as _;
-    assert_eq!(RoleGrant { since_ms: 1, ends_ms: 2 }.encode_to_vec(), [8, 1, 16, 2]);
+    assert_eq!(RoleGrant { since_ms: 1, expires_ms: 2 }.encode_to_vec(), [8, 1, 16, 2]);
 }

@@ -23,7 +23,7 @@ pub struct EffectiveAppRole {
     /// The group to which the role was assigned; `None` if it was assigned to the user directly.
     pub via_group: Option<GroupId>,
     /// The expiry, as cluster time in ms; zero means never.
-    pub ends_ms: u64,
+    pub expires_ms: u64,
 }
 
 /// The application roles that a realm defines. Each application's catalogue is read only once.
@@ -107,8 +107,9 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
         let mut holders = vec![(RoleHolder::User(user), None, 0)];
         if has_group_assignments(read, realm)? {
             let groups = group::effective_groups(read, realm, user)?;
-            holders
-                .extend(groups.into_iter().map(|group| (RoleHolder::Group(group.id), Some(group.id), group.ends_ms)));
+            holders.extend(
+                groups.into_iter().map(|group| (RoleHolder::Group(group.id), Some(group.id), group.expires_ms)),
+            );
         }
         let mut held_roles = Vec::new();
         for (holder, via_group, member_until) in holders {
@@ -116,13 +117,14 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
                 if row.starts_ms > read.now().0 {
                     continue;
                 }
-                let ends_ms = [row.ends_ms, member_until].into_iter().filter(|end| *end != 0).min().unwrap_or_default();
+                let expires_ms =
+                    [row.expires_ms, member_until].into_iter().filter(|end| *end != 0).min().unwrap_or_default();
                 for role in self.expand(&assigned, row.created_revision, is_requested)? {
                     held_roles.push(EffectiveAppRole {
                         included_by: (role != assigned).then(|| assigned.clone()),
                         role,
                         via_group,
-                        ends_ms,
+                        expires_ms,
                     });
                 }
             }
@@ -188,7 +190,7 @@ pub(crate) fn has_permanently(
 ) -> Result<bool, AbortError> {
     let is_requested = |application: &str| roles.iter().any(|role| role.application() == application);
     let held_roles = CatalogueCache::new(read, realm).effective_roles(user, &is_requested)?;
-    Ok(roles.iter().all(|role| held_roles.iter().any(|grant| grant.role == *role && grant.ends_ms == 0)))
+    Ok(roles.iter().all(|role| held_roles.iter().any(|grant| grant.role == *role && grant.expires_ms == 0)))
 }
 
 /// Returns whether a user has, or will have, a role that needs approval.

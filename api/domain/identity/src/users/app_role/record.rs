@@ -63,7 +63,7 @@ pub struct RoleAssignment {
     pub starts_ms: u64,
     /// When the assignment expires; zero means never.
     #[prost(uint64, tag = "4")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
 }
 
 /// The key of an assignment: the realm, the holder and the role.
@@ -83,7 +83,7 @@ impl Table for RoleAssignments {
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
     fn expires(row: &RoleAssignment) -> Option<Timestamp> {
-        (row.ends_ms != 0).then_some(Timestamp(row.ends_ms))
+        (row.expires_ms != 0).then_some(Timestamp(row.expires_ms))
     }
 }
 
@@ -136,7 +136,7 @@ pub struct RoleProposal {
     pub starts_ms: u64,
     /// The expiry, as in an [`RoleAssignment`].
     #[prost(uint64, tag = "3")]
-    pub ends_ms: u64,
+    pub assignment_expires_ms: u64,
     /// The administrator who proposed the assignment.
     #[prost(bytes = "vec", tag = "4")]
     pub proposed_by: Vec<u8>,

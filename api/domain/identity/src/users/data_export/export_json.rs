@@ -184,7 +184,7 @@ to_export_json! {
     UserFactors { app, passkeys, recovery_codes = json!(recovery_codes.len()), }
     AuthenticatorApp { created_ms, used_ms, failures, - sealed_secret last_step }
     Passkey { label, rp_id, created_ms, used_ms, counter, backup_eligible, signs_in_alone, - id key }
-    Membership { created_ms, starts_ms, ends_ms, provenance = provenance_name(*provenance), }
+    Membership { created_ms, starts_ms, expires_ms as "ends_ms", provenance = provenance_name(*provenance), }
     GroupManager { created_ms, }
     Session {
         created_ms, auth_time_ms, last_seen_ms, idle_expires_ms as "idle_end_ms",
@@ -207,14 +207,14 @@ to_export_json! {
         - rule matching account group
     }
     HeldEndTime { end_ms, held_ms, - extended_ms inherited_ms }
-    RoleGrant { since_ms, ends_ms, }
+    RoleGrant { since_ms, expires_ms as "ends_ms", }
     ScheduledEvent { due_ms, - created_revision }
-    RoleAssignment { since_ms, starts_ms, ends_ms, - created_revision }
+    RoleAssignment { since_ms, starts_ms, expires_ms as "ends_ms", - created_revision }
     ClientOwner { since_ms, - by_consent }
     ProfileFieldValue { field, value, }
     RegistrationRequest {
         user_name, given_name, family_name, email, notes, values, certificate, account_elsewhere, labels, language, groups, created_ms,
-        changed_ms, ends_ms, email_verified as "proved", reason,
+        changed_ms, expires_ms as "ends_ms", email_verified as "proved", reason,
         - invitation account status link_hash message_id matching_user decided_by
     }
     GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - user state }

@@ -183,7 +183,7 @@ pub struct EffectiveGroup {
     /// The group's labels.
     pub labels: Vec<Label>,
     /// When the membership expires, as cluster time in ms; zero means never.
-    pub ends_ms: u64,
+    pub expires_ms: u64,
 }
 
 /// Returns a user's current groups, sorted by full name. A group is included if the user's memberships in it and in all
@@ -197,7 +197,7 @@ pub fn effective_groups(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
     let started: BTreeMap<GroupId, u64> = list_memberships(read, realm, user)?
         .into_iter()
         .filter(|membership| has_started(&membership.row))
-        .map(|membership| (membership.group_id(), membership.row.ends_ms))
+        .map(|membership| (membership.group_id(), membership.row.expires_ms))
         .collect();
     let mut groups: BTreeMap<GroupId, Group> = BTreeMap::new();
     for id in started.keys() {
@@ -209,8 +209,8 @@ pub fn effective_groups(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
     for (id, group) in &groups {
         if let Some(full_name) = effective_full_name(&groups, *id) {
             let labels = group.labels.clone();
-            let ends_ms = started.get(id).copied().unwrap_or_default();
-            out.push(EffectiveGroup { id: *id, full_name, optional: group.is_optional(), labels, ends_ms });
+            let expires_ms = started.get(id).copied().unwrap_or_default();
+            out.push(EffectiveGroup { id: *id, full_name, optional: group.is_optional(), labels, expires_ms });
         }
     }
     out.sort_by(|left, right| left.full_name.cmp(&right.full_name));

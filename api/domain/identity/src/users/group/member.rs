@@ -26,29 +26,29 @@ pub struct MembershipPeriod {
     /// The start; zero means immediately.
     pub starts_ms: u64,
     /// The expiry; zero means never.
-    pub ends_ms: u64,
+    pub expires_ms: u64,
 }
 
 impl MembershipPeriod {
     /// A period that starts immediately and never expires.
-    pub const PERMANENT: Self = Self { starts_ms: 0, ends_ms: 0 };
+    pub const PERMANENT: Self = Self { starts_ms: 0, expires_ms: 0 };
 
     fn from_membership(row: &Membership) -> Self {
-        Self { starts_ms: row.starts_ms, ends_ms: row.ends_ms }
+        Self { starts_ms: row.starts_ms, expires_ms: row.expires_ms }
     }
 
     /// Returns the intersection of two periods.
     fn intersect(self, other: Self) -> Self {
-        let ends_ms = match (self.ends_ms, other.ends_ms) {
+        let expires_ms = match (self.expires_ms, other.expires_ms) {
             (0, end) | (end, 0) => end,
             (left, right) => left.min(right),
         };
-        Self { starts_ms: self.starts_ms.max(other.starts_ms), ends_ms }
+        Self { starts_ms: self.starts_ms.max(other.starts_ms), expires_ms }
     }
 
     /// Returns whether the period includes any time after `now`.
     fn has_time_left(self, now: Timestamp) -> bool {
-        self.ends_ms == 0 || (self.ends_ms > now.0 && self.ends_ms > self.starts_ms)
+        self.expires_ms == 0 || (self.expires_ms > now.0 && self.expires_ms > self.starts_ms)
     }
 }
 
@@ -105,7 +105,7 @@ impl JoinPlan {
 
     /// Iterates over the groups whose memberships change, each with the new expiry.
     pub(super) fn expiries(&self) -> impl Iterator<Item = (GroupId, u64)> {
-        self.changes.iter().map(|(id, row)| (*id, row.ends_ms))
+        self.changes.iter().map(|(id, row)| (*id, row.expires_ms))
     }
 
     /// Checks that a caller who manages `group` may make the changes.
@@ -150,7 +150,7 @@ impl JoinPlan {
             "user": user.to_string(),
             "joined": self.new_groups.iter().map(ToString::to_string).collect::<Vec<_>>(),
             "starts_ms": self.period.starts_ms,
-            "ends_ms": self.period.ends_ms,
+            "ends_ms": self.period.expires_ms,
         });
         write_access.record_event(tx, "group.add_member", &group.to_string(), changes)
     }
@@ -193,12 +193,12 @@ pub fn add_member(
     };
     // Specifying the expiry that a membership has already inherited changes no row, but it replaces a date that a
     // restore has put on hold.
-    let ends_ms = plan.period.ends_ms;
-    let confirms_end = period.is_some_and(|period| period.ends_ms != 0)
-        && tx.get::<Memberships>(&key)?.is_some_and(|stored| stored.row.ends_ms == ends_ms);
-    let replaced = if confirms_end { restore::pending_held_date(tx, &key, ends_ms)? } else { None };
+    let expires_ms = plan.period.expires_ms;
+    let confirms_end = period.is_some_and(|period| period.expires_ms != 0)
+        && tx.get::<Memberships>(&key)?.is_some_and(|stored| stored.row.expires_ms == expires_ms);
+    let replaced = if confirms_end { restore::pending_held_date(tx, &key, expires_ms)? } else { None };
     let replaced =
-        replaced.filter(|held_date| period.is_some_and(|period| period.ends_ms != held_date.row.extended_ms));
+        replaced.filter(|held_date| period.is_some_and(|period| period.expires_ms != held_date.row.extended_ms));
     let changed = plan.len() > 0 || replaced.is_some();
     if changed {
         plan.authorize(tx, realm, user, group, caller)?;
@@ -282,17 +282,23 @@ pub(super) fn plan_join(
         for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|item| item.id() != **id)) {
             let clamped = MembershipPeriod::from_membership(row).intersect(allowed);
             if clamped != MembershipPeriod::from_membership(row) && is_descendant(*id)? {
-                changes
-                    .push((*id, Membership { starts_ms: clamped.starts_ms, ends_ms: clamped.ends_ms, ..row.clone() }));
+                changes.push((
+                    *id,
+                    Membership { starts_ms: clamped.starts_ms, expires_ms: clamped.expires_ms, ..row.clone() },
+                ));
             }
         }
     }
     let joined = ancestry.first().map(RecordKey::id);
     let inherited_end = |(group, row): &(GroupId, Membership)| {
-        let old_ms = memberships.get(group)?.ends_ms;
+        let old_ms = memberships.get(group)?.expires_ms;
         // A period without an expiry inherits the parent's. A group move passes the old period.
-        let is_requested = Some(*group) == joined && period.ends_ms != 0 && period.ends_ms != old_ms;
-        (row.ends_ms != old_ms && !is_requested).then_some(InheritedEnd { group: *group, old_ms, new_ms: row.ends_ms })
+        let is_requested = Some(*group) == joined && period.expires_ms != 0 && period.expires_ms != old_ms;
+        (row.expires_ms != old_ms && !is_requested).then_some(InheritedEnd {
+            group: *group,
+            old_ms,
+            new_ms: row.expires_ms,
+        })
     };
     let inherited_expiries = changes.iter().filter_map(inherited_end).collect();
     Ok(Ok(JoinPlan { changes, period: allowed, inherited_expiries, new_groups }))
@@ -309,7 +315,7 @@ fn membership_for_period(
         || Membership { created_ms: now.0, provenance: provenance.to_stored(), ..Membership::default() };
     Membership {
         starts_ms: period.starts_ms,
-        ends_ms: period.ends_ms,
+        expires_ms: period.expires_ms,
         ..existing.cloned().unwrap_or_else(new_membership)
     }
 }

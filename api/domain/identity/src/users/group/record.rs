@@ -127,7 +127,7 @@ pub struct Membership {
     pub starts_ms: u64,
     /// When the membership expires, as cluster time in ms; zero means never.
     #[prost(uint64, tag = "3")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
     /// The source of the membership, as a stored [`crate::users::user::Provenance`].
     #[prost(int32, tag = "4")]
     pub provenance: i32,
@@ -145,7 +145,7 @@ impl Table for Memberships {
     const ID: TableId = tables::MEMBERSHIPS;
     const NAME: &'static str = "memberships";
     fn expires(row: &Membership) -> Option<Timestamp> {
-        (row.ends_ms != 0).then_some(Timestamp(row.ends_ms))
+        (row.expires_ms != 0).then_some(Timestamp(row.expires_ms))
     }
 }
 

@@ -165,7 +165,7 @@ fn plan_joins(
     let mut out = Vec::new();
     let mut writes = 0;
     for (user, row) in members {
-        let period = MembershipPeriod { starts_ms: row.starts_ms, ends_ms: row.ends_ms };
+        let period = MembershipPeriod { starts_ms: row.starts_ms, expires_ms: row.expires_ms };
         let provenance = Provenance::from_stored(row.provenance)?;
         match plan_join(tx, realm, user, ancestry, period, provenance, |id| Ok(descendant_ids.contains(&id)))? {
             Ok(plan) if plan.len() == 0 => {}
@@ -289,10 +289,10 @@ mod tests {
         create_group(&fixture, 1, "a", None);
         create_group(&fixture, 2, "b", None);
         let user = create_user(&fixture, 7);
-        join_group(&fixture, user, 2, MembershipPeriod { starts_ms: 0, ends_ms: START.0 + 5_000 });
+        join_group(&fixture, user, 2, MembershipPeriod { starts_ms: 0, expires_ms: START.0 + 5_000 });
         move_group(&fixture, 2, Some(1)).unwrap();
         let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), user)).unwrap();
-        let ends: Vec<(GroupId, u64)> = memberships.iter().map(|item| (item.group_id(), item.row.ends_ms)).collect();
+        let ends: Vec<(GroupId, u64)> = memberships.iter().map(|item| (item.group_id(), item.row.expires_ms)).collect();
         assert_eq!(ends, [(GroupId([1; 16]), START.0 + 5_000), (GroupId([2; 16]), START.0 + 5_000)]);
     }
 
@@ -316,7 +316,7 @@ mod tests {
                     &fixture,
                     create_user(&fixture, n),
                     100,
-                    MembershipPeriod { starts_ms: u64::from(n), ends_ms: 0 },
+                    MembershipPeriod { starts_ms: u64::from(n), expires_ms: 0 },
                 );
             }
             let before = fixture.revision();
@@ -336,7 +336,7 @@ mod tests {
     /// Each shortened membership is in a different group, which takes the most mutations.
     #[test]
     fn shortened_subgroup_memberships_count_towards_the_limit() {
-        let ends = MembershipPeriod { starts_ms: 0, ends_ms: START.0 + 9_000 };
+        let ends = MembershipPeriod { starts_ms: 0, expires_ms: START.0 + 9_000 };
         for (groups, outcome) in [(79, Ok(())), (80, Err(MoveGroupError::TooManyMemberships))] {
             let fixture = TestRealm::new();
             create_group(&fixture, 1, "above", None);
@@ -352,7 +352,7 @@ mod tests {
             }
             assert_eq!(move_group(&fixture, 100, Some(1)), outcome, "{groups}");
             let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([2; 16]))).unwrap();
-            let shortened_count = memberships.iter().filter(|item| item.row.ends_ms == ends.ends_ms).count();
+            let shortened_count = memberships.iter().filter(|item| item.row.expires_ms == ends.expires_ms).count();
             assert_eq!(shortened_count, if outcome.is_ok() { usize::from(groups) + 2 } else { 1 });
         }
     }

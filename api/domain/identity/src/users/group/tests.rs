@@ -69,7 +69,7 @@ fn rename_patch(name: &str) -> GroupPatch {
 }
 
 fn until(ends: u64) -> MembershipPeriod {
-    MembershipPeriod { starts_ms: 0, ends_ms: START.0 + ends }
+    MembershipPeriod { starts_ms: 0, expires_ms: START.0 + ends }
 }
 
 /// Creates three users and the groups 1 to 5: a, a/b, a/b/c, a/d and e.
@@ -243,7 +243,7 @@ fn joining_includes_ancestors_and_leaving_includes_descendants() {
 #[test]
 fn membership_is_in_effect_from_start_to_expiry() {
     let world = fixture();
-    join(&world, 1, 2, Some(MembershipPeriod { starts_ms: START.0 + 10_000, ends_ms: START.0 + 20_000 })).unwrap();
+    join(&world, 1, 2, Some(MembershipPeriod { starts_ms: START.0 + 10_000, expires_ms: START.0 + 20_000 })).unwrap();
     assert_eq!(group_names(&world, 1).len(), 0);
     world.advance_seconds(10);
     assert_eq!(group_names(&world, 1), ["a", "a/b"]);
@@ -260,14 +260,14 @@ fn membership_is_in_effect_from_start_to_expiry() {
 fn membership_never_outlasts_the_parent_membership() {
     let world = fixture();
     join(&world, 1, 1, Some(until(20_000))).unwrap();
-    assert_eq!(join(&world, 1, 3, None).unwrap().ends_ms, START.0 + 20_000);
-    assert_eq!(join(&world, 1, 4, Some(until(10_000))).unwrap().ends_ms, START.0 + 10_000);
+    assert_eq!(join(&world, 1, 3, None).unwrap().expires_ms, START.0 + 20_000);
+    assert_eq!(join(&world, 1, 4, Some(until(10_000))).unwrap().expires_ms, START.0 + 10_000);
     // Extending the membership in a parent group does not extend those in its descendants, but shortening it shortens
     // them.
     join(&world, 1, 1, Some(MembershipPeriod::PERMANENT)).unwrap();
-    assert_eq!(join(&world, 1, 3, None).unwrap().ends_ms, START.0 + 20_000);
+    assert_eq!(join(&world, 1, 3, None).unwrap().expires_ms, START.0 + 20_000);
     join(&world, 1, 1, Some(until(5_000))).unwrap();
-    assert_eq!(join(&world, 1, 3, None).unwrap().ends_ms, START.0 + 5_000);
+    assert_eq!(join(&world, 1, 3, None).unwrap().expires_ms, START.0 + 5_000);
     world.advance_seconds(5);
     assert_eq!((group_names(&world, 1).len(), count_memberships(&world, 1)), (0, 0));
 }
@@ -277,8 +277,8 @@ fn adding_a_member_again_without_a_period_changes_nothing() {
     let world = fixture();
     join(&world, 1, 1, Some(until(5_000))).unwrap();
     let before = world.revision();
-    assert_eq!(join(&world, 1, 1, None).unwrap().ends_ms, START.0 + 5_000);
-    assert_eq!(join(&world, 1, 1, Some(until(5_000))).unwrap().ends_ms, START.0 + 5_000);
+    assert_eq!(join(&world, 1, 1, None).unwrap().expires_ms, START.0 + 5_000);
+    assert_eq!(join(&world, 1, 1, Some(until(5_000))).unwrap().expires_ms, START.0 + 5_000);
     assert_eq!(world.revision(), before);
 }
 
@@ -286,19 +286,19 @@ fn adding_a_member_again_without_a_period_changes_nothing() {
 fn membership_that_would_never_be_in_effect_is_rejected() {
     let world = fixture();
     for period in [
-        MembershipPeriod { starts_ms: 0, ends_ms: 1 },
-        MembershipPeriod { starts_ms: 0, ends_ms: START.0 },
-        MembershipPeriod { starts_ms: START.0 + 20, ends_ms: START.0 + 20 },
-        MembershipPeriod { starts_ms: START.0 + 20, ends_ms: START.0 + 10 },
+        MembershipPeriod { starts_ms: 0, expires_ms: 1 },
+        MembershipPeriod { starts_ms: 0, expires_ms: START.0 },
+        MembershipPeriod { starts_ms: START.0 + 20, expires_ms: START.0 + 20 },
+        MembershipPeriod { starts_ms: START.0 + 20, expires_ms: START.0 + 10 },
     ] {
         assert_eq!(join(&world, 1, 1, Some(period)), Err(MembershipError::EmptyPeriod), "{period:?}");
     }
     join(&world, 1, 1, Some(until(1_000))).unwrap();
-    let future_period = MembershipPeriod { starts_ms: START.0 + 1_000, ends_ms: 0 };
+    let future_period = MembershipPeriod { starts_ms: START.0 + 1_000, expires_ms: 0 };
     assert_eq!(join(&world, 1, 2, Some(future_period)), Err(MembershipError::EmptyPeriod));
     // If the parent membership now starts after the subgroup membership expires, the latter is deleted.
     join(&world, 1, 2, Some(until(500))).unwrap();
-    join(&world, 1, 1, Some(MembershipPeriod { starts_ms: START.0 + 600, ends_ms: 0 })).unwrap();
+    join(&world, 1, 1, Some(MembershipPeriod { starts_ms: START.0 + 600, expires_ms: 0 })).unwrap();
     assert_eq!(count_memberships(&world, 1), 1);
 }
 
@@ -378,7 +378,7 @@ fn member_pages_skip_users_being_deleted() {
     let world = fixture();
     (4..=6).for_each(|n| create_user(&world, n));
     for n in 1..=6 {
-        join(&world, n, 2, (n == 6).then_some(MembershipPeriod { starts_ms: START.0 + 5_000, ends_ms: 0 })).unwrap();
+        join(&world, n, 2, (n == 6).then_some(MembershipPeriod { starts_ms: START.0 + 5_000, expires_ms: 0 })).unwrap();
     }
     world.transact(|tx| user::delete(tx, &vo(), uid(2), &root())).unwrap();
     let list_page = |group, after, limit| -> Vec<u8> {

@@ -100,7 +100,7 @@ fn perform(fixture: &TestRealm, model: &mut Model, operation: &Operation) {
         }
         Operation::Join { user, group, expires_in } => {
             let period = expires_in
-                .map(|ends| MembershipPeriod { starts_ms: 0, ends_ms: START.0 + (model.clock + ends) * 1000 });
+                .map(|ends| MembershipPeriod { starts_ms: 0, expires_ms: START.0 + (model.clock + ends) * 1000 });
             if join(fixture, user, group, period).is_ok() {
                 let now = current_groups(fixture, user);
                 assert!(now.contains(&group) && model.ancestors(group).iter().all(|ancestor| now.contains(ancestor)));

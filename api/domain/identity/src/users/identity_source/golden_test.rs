@@ -17,7 +17,7 @@ fn record_encoding_is_stable() {
         login_validity_ms: 7,
         accepts_scim: true,
     };
-    let key = ScimKey { created_ms: 1, ends_ms: 2, used_ms: 3 };
+    let key = ScimKey { created_ms: 1, expires_ms: 2, used_ms: 3 };
     let report = SyncReport {
         began_ms: 1,
         ended_ms: 2,
@@ -45,7 +45,7 @@ fn record_encoding_is_stable() {
         full_ms: 7,
         pending_suspensions: 8,
         server: "s".into(),
-        certificate_ends_ms: 10,
+        certificate_expires_ms: 10,
         settings_revision: 11,
         feeds: vec![MetadataFeed { url: "u".into(), idp_count: 2, valid_until_ms: 3, last_error: "f".into() }],
         generation: 13,

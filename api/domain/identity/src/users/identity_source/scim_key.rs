@@ -17,7 +17,7 @@ pub struct ScimKey {
     pub created_ms: u64,
     /// When the key expires; zero means never.
     #[prost(uint64, tag = "2")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
     /// When the key was last used, to within an hour; zero means never.
     #[prost(uint64, tag = "3")]
     pub used_ms: u64,
@@ -36,7 +36,7 @@ impl Table for ScimKeys {
     const NAME: &'static str = "SCIM keys";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &ScimKey) -> Option<Timestamp> {
-        (row.ends_ms != 0).then_some(Timestamp(row.ends_ms))
+        (row.expires_ms != 0).then_some(Timestamp(row.expires_ms))
     }
 }
 

@@ -121,7 +121,8 @@ pub struct SyncState {
     pub server: String,
     /// When that server's certificate expires.
     #[prost(uint64, tag = "10")]
-    pub certificate_ends_ms: u64,
+    #[serde(rename = "certificate_ends_ms")]
+    pub certificate_expires_ms: u64,
     /// The revision of the settings used by the last run that was not a dry run.
     #[prost(uint64, tag = "11")]
     pub settings_revision: u64,

@@ -87,7 +87,7 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     // Only recovery codes, so that the user can still sign in with a password.
     let factors = UserFactors { recovery_codes: vec![vec![1; 32]], ..UserFactors::default() };
     let _ = tx.put::<SecondFactors>((realm(), user_id), factors).unwrap();
-    let role = RoleGrant { since_ms: 1, ends_ms: 0 };
+    let role = RoleGrant { since_ms: 1, expires_ms: 0 };
     let _ = tx.put::<RoleGrants>((realm(), RoleHolder::User(user_id), Role::Auditor), role).unwrap();
     for owner in [user_id, other] {
         let _ = tx

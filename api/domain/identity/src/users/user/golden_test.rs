@@ -142,7 +142,7 @@ fn record_encoding_is_stable() {
         attributes: vec![Attribute { name: "site".into(), value: "T1".into(), ..Attribute::default() }],
     };
     let membership =
-        Membership { created_ms: 1, starts_ms: 2, ends_ms: 3, provenance: Provenance::Administrator.to_stored() };
+        Membership { created_ms: 1, starts_ms: 2, expires_ms: 3, provenance: Provenance::Administrator.to_stored() };
     let records = [
         ("user", fully_populated_user().encode_to_vec()),
         ("group", group.encode_to_vec()),

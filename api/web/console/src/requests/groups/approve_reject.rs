@@ -25,8 +25,8 @@ fn parse_decision(lang: Lang, form: &Form) -> Option<Result<GroupRequestDecision
     let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
     Some(match form.get(ACTION_FIELD)? {
         "approve" => match (field_value(EXPIRY_FIELD).as_str(), parse_end_of_day(&field_value(EXPIRY_FIELD))) {
-            ("", _) => Ok(GroupRequestDecision::Approve { ends_ms: None }),
-            (_, Some(ends_ms)) => Ok(GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }),
+            ("", _) => Ok(GroupRequestDecision::Approve { expires_ms: None }),
+            (_, Some(expires_ms)) => Ok(GroupRequestDecision::Approve { expires_ms: Some(expires_ms) }),
             (_, None) => Err(FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-invalid-date"))),
         },
         "refuse" => match field_value(REASON) {

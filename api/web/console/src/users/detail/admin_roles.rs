@@ -32,15 +32,15 @@ pub(super) async fn grant(request: &AuthenticatedRequest, id: UserId) -> Result<
         None
     };
     let role = Role::from_name(role_name, group).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
-    let ends_ms = match trim(form.get(DAY).unwrap_or_default()) {
+    let expires_ms = match trim(form.get(DAY).unwrap_or_default()) {
         "" => None,
         day => match parse_end_of_day(day) {
-            Some(ends_ms) => Some(ends_ms),
+            Some(expires_ms) => Some(expires_ms),
             None => return Ok(invalid(DAY, "group-requests-invalid-date")),
         },
     };
     let granted = run_in_transaction(request, |tx, realm| {
-        Ok(admin_role::grant(tx, &realm.key, role, RoleHolder::User(id), ends_ms, &request.caller).into_result()?)
+        Ok(admin_role::grant(tx, &realm.key, role, RoleHolder::User(id), expires_ms, &request.caller).into_result()?)
     });
     Ok(UserActionOutcome::from_result(lang, Some(ROLE), "user-done-role", granted.await?))
 }

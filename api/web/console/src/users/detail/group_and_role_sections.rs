@@ -43,7 +43,8 @@ pub(super) fn groups_section(
         let message_with_day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).text);
         let from = (row.starts_ms > now_ms).then(|| message_with_day("user-group-from", row.starts_ms));
         // An expiry at midnight is shown as the day before.
-        let until = (row.ends_ms != 0).then(|| message_with_day("user-group-until", row.ends_ms.saturating_sub(1)));
+        let until =
+            (row.expires_ms != 0).then(|| message_with_day("user-group-until", row.expires_ms.saturating_sub(1)));
         let leave_button = || {
             SectionButton::bulk_action(
                 lang.with("user-leave", "group", name.as_str()),
@@ -89,8 +90,8 @@ pub(super) fn roles_section(
         let item_label = role_labels::label(lang, assignment.role)
             .unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
         let via_group_name = assignment.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
-        let until = (assignment.ends_ms != 0)
-            .then(|| time_format::format_date(lang, assignment.ends_ms.saturating_sub(1)).text);
+        let until = (assignment.expires_ms != 0)
+            .then(|| time_format::format_date(lang, assignment.expires_ms.saturating_sub(1)).text);
         let until = until.map(|day| lang.with("user-group-until", "day", day));
         let is_direct = via_group_name.is_none();
         let revoke = || {

@@ -59,14 +59,14 @@ pub(in crate::users) async fn show(
         let url = email::absolute_url(&realm.row, &format!("/link/{}", token.reveal()));
         Ok(created.map(|created| created.map(|created| (url, created.expires_at.0))))
     });
-    let (link, ends_ms) = match created.await? {
+    let (link, expires_ms) = match created.await? {
         Ok(created) => created,
         Err(error) => return Ok(Err(error)),
     };
     let template = PasswordLinkPage {
         layout: request.read(|view| request.layout(view, MenuSection::Users)).await?,
         title: lang.with("user-link-title", "name", name),
-        text: lang.with("user-link-text", "until", format_expiry(lang, ends_ms)),
+        text: lang.with("user-link-text", "until", format_expiry(lang, expires_ms)),
         link,
         href: href(id),
     };

@@ -37,9 +37,10 @@ pub fn record_use(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, id: &ClientId) 
     client::put(tx, &realm.key, id, &row)?;
     let key = (realm.key.clone(), id.clone());
     if let Some(StoredRecord { row: registration, .. }) = tx.get::<Registrations>(&key)? {
-        let ends_ms = if registration.registered_by.is_empty() { now.plus_ms(retention_ms(&row, realm)).0 } else { 0 };
+        let expires_ms =
+            if registration.registered_by.is_empty() { now.plus_ms(retention_ms(&row, realm)).0 } else { 0 };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        let _ = tx.put::<Registrations>(key, ClientRegistration { expires_at_ms: ends_ms, ..registration })?;
+        let _ = tx.put::<Registrations>(key, ClientRegistration { expires_at_ms: expires_ms, ..registration })?;
     }
     Ok(true)
 }

@@ -129,7 +129,7 @@ pub fn register_member(
         return fail(RegistrationError::RateLimited { retry_after_seconds: seconds });
     }
     // A member's removal from its federation is noticed within a day, whatever its old chain says.
-    let ends_ms = member.expires_at.saturating_mul(1000).min(now.0 + if explicit { 366 * DAY_MS } else { DAY_MS });
+    let expires_ms = member.expires_at.saturating_mul(1000).min(now.0 + if explicit { 366 * DAY_MS } else { DAY_MS });
     if let Some(request) = &member.request_id
         && !unchecked::mark_used(tx, &realm.key, id.as_str(), request, now.plus_ms(DAY_MS))?
     {
@@ -151,7 +151,7 @@ pub fn register_member(
     }
     row.trust = Some(Box::new(FederationTrust {
         anchor: member.anchor.clone(),
-        expires_at_ms: ends_ms,
+        expires_at_ms: expires_ms,
         resolved_ms: now.0,
         explicit,
     }));
@@ -159,7 +159,7 @@ pub fn register_member(
     if is_new {
         let unused = ClientRegistration {
             registered_by: Vec::new(),
-            expires_at_ms: ends_ms.max(now.plus_ms(UNUSED_LIFETIME_MS).0),
+            expires_at_ms: expires_ms.max(now.plus_ms(UNUSED_LIFETIME_MS).0),
         };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Registrations>((realm.key.clone(), id.clone()), unused)?;

@@ -93,8 +93,8 @@ pub(super) fn remove_all(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) ->
 pub(super) fn set_registrant(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, user: UserId) -> Result<(), AbortError> {
     let (realm, id) = &client.key;
     if load_registration(tx, realm, id)?.is_some() {
-        let ends_ms = if client.row.last_used_ms == 0 { tx.now().plus_ms(IDLE_LIFETIME_MS).0 } else { 0 };
-        let row = ClientRegistration { registered_by: user.0.to_vec(), expires_at_ms: ends_ms };
+        let expires_ms = if client.row.last_used_ms == 0 { tx.now().plus_ms(IDLE_LIFETIME_MS).0 } else { 0 };
+        let row = ClientRegistration { registered_by: user.0.to_vec(), expires_at_ms: expires_ms };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Registrations>((realm.clone(), id.clone()), row)?;
     }
