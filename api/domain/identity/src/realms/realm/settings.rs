@@ -36,7 +36,9 @@ macro_rules! declare {
     ($(
         $(#[doc = $help:tt])+
         #[shown($($_shown:tt)+)]
-        #[stored($_kind:ident, tag = $_tag:tt, since = $since:tt, limits = $limits:expr, right = $right:ident)]
+        #[stored(
+            $_kind:ident, tag = $_tag:tt, since = $since:tt, limits = $limits:expr, permission = $permission:ident
+        )]
         $name:ident: $type:ty = $default:expr,
     )*) => {
         /// A realm's settings, as they are chosen at creation.
@@ -74,7 +76,7 @@ macro_rules! declare {
             /// operators.
             #[must_use]
             pub fn required_permission(&self) -> Permission {
-                let each = [$(self.$name.as_ref().map(|_| Permission::$right)),*];
+                let each = [$(self.$name.as_ref().map(|_| Permission::$permission)),*];
                 if each.contains(&Some(Permission::Operate)) { Permission::Operate } else { Permission::Administer }
             }
 
