@@ -4,7 +4,7 @@ use serde_json::{Map, Value};
 
 use crate::limits::MAX_ATTRIBUTES;
 use crate::path::{self, AttributeSlot, ResolvedPath, truncate};
-use crate::schema::{Attribute, ResourceType, Returned};
+use crate::schema::{Attribute, ResourceType, ReturnPolicy};
 
 /// The reason that `attributes` or `excludedAttributes` was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -88,11 +88,11 @@ impl Projection {
     /// Returns whether any part of an attribute is in the response.
     pub(crate) fn includes(&self, slot: &AttributeSlot) -> bool {
         match (slot.attribute.returned, self) {
-            (Returned::Always, _) | (Returned::Default, Self::Default) => true,
-            (Returned::Never, _) => false,
+            (ReturnPolicy::Always, _) | (ReturnPolicy::Default, Self::Default) => true,
+            (ReturnPolicy::Never, _) => false,
             (_, Self::Include(paths)) => paths.iter().any(|resolved| overlaps(resolved, slot)),
-            (Returned::Request, _) => false,
-            (Returned::Default, Self::Exclude(paths)) => !paths.iter().any(|resolved| covers(resolved, slot)),
+            (ReturnPolicy::Request, _) => false,
+            (ReturnPolicy::Default, Self::Exclude(paths)) => !paths.iter().any(|resolved| covers(resolved, slot)),
         }
     }
 
@@ -108,11 +108,11 @@ impl Projection {
                 if other == attribute_slot && other_sub.name == sub.name)
         };
         match (sub.returned, self) {
-            (Returned::Request, Self::Include(paths)) => paths.iter().any(is_sub),
-            (Returned::Never | Returned::Request, _) => false,
-            (Returned::Always, _) | (Returned::Default, Self::Default) => true,
-            (Returned::Default, Self::Exclude(paths)) => !paths.iter().any(is_sub),
-            (Returned::Default, Self::Include(paths)) => {
+            (ReturnPolicy::Request, Self::Include(paths)) => paths.iter().any(is_sub),
+            (ReturnPolicy::Never | ReturnPolicy::Request, _) => false,
+            (ReturnPolicy::Always, _) | (ReturnPolicy::Default, Self::Default) => true,
+            (ReturnPolicy::Default, Self::Exclude(paths)) => !paths.iter().any(is_sub),
+            (ReturnPolicy::Default, Self::Include(paths)) => {
                 paths.iter().any(|resolved| is_sub(resolved) || covers(resolved, attribute_slot))
             }
         }
@@ -168,7 +168,7 @@ fn overlaps(resolved: &ResolvedPath, slot: &AttributeSlot) -> bool {
     match resolved {
         ResolvedPath::Attribute { slot: other, .. } => other == slot,
         // A whole extension stands for its attributes that are returned by default.
-        ResolvedPath::Extension(id) => slot.extension == Some(*id) && slot.attribute.returned == Returned::Default,
+        ResolvedPath::Extension(id) => slot.extension == Some(*id) && slot.attribute.returned == ReturnPolicy::Default,
     }
 }
 

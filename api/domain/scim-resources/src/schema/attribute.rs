@@ -32,7 +32,7 @@ pub enum Mutability {
 
 /// The `returned` characteristic: when an attribute appears in a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Returned {
+pub enum ReturnPolicy {
     /// Always, regardless of the requested attributes.
     Always,
     /// Never.
@@ -70,7 +70,7 @@ pub struct Attribute {
     /// Whether clients may write it.
     pub mutability: Mutability,
     /// When it appears in a response.
-    pub returned: Returned,
+    pub returned: ReturnPolicy,
     /// Whether two resources may have the same value.
     pub uniqueness: Uniqueness,
     /// Suggested values.
@@ -87,7 +87,7 @@ impl Attribute {
             required: false,
             case_exact: false,
             mutability: Mutability::ReadWrite,
-            returned: Returned::Default,
+            returned: ReturnPolicy::Default,
             uniqueness: Uniqueness::None,
             canonical_values: &[],
         }
@@ -153,17 +153,17 @@ impl Attribute {
 
     /// Makes the attribute write-only, so that it is never returned.
     pub(super) const fn secret(self) -> Self {
-        Self { mutability: Mutability::WriteOnly, returned: Returned::Never, case_exact: true, ..self }
+        Self { mutability: Mutability::WriteOnly, returned: ReturnPolicy::Never, case_exact: true, ..self }
     }
 
     /// Includes the attribute in every response.
     pub(super) const fn always_returned(self) -> Self {
-        Self { returned: Returned::Always, ..self }
+        Self { returned: ReturnPolicy::Always, ..self }
     }
 
     /// Returns the attribute only when it is requested by name.
     pub(super) const fn returned_on_request(self) -> Self {
-        Self { returned: Returned::Request, ..self }
+        Self { returned: ReturnPolicy::Request, ..self }
     }
 
     /// Requires values to be unique among resources.

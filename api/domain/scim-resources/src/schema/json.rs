@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::Schema;
-use super::attribute::{Attribute, AttributeType, Mutability, Returned, Uniqueness};
+use super::attribute::{Attribute, AttributeType, Mutability, ReturnPolicy, Uniqueness};
 
 /// Renders a schema as a SCIM resource.
 #[must_use]
@@ -34,10 +34,10 @@ fn render_attribute(attribute: &Attribute) -> Value {
         Mutability::Immutable => "immutable",
     };
     let returned = match attribute.returned {
-        Returned::Always => "always",
-        Returned::Never => "never",
-        Returned::Default => "default",
-        Returned::Request => "request",
+        ReturnPolicy::Always => "always",
+        ReturnPolicy::Never => "never",
+        ReturnPolicy::Default => "default",
+        ReturnPolicy::Request => "request",
     };
     let uniqueness = match attribute.uniqueness {
         Uniqueness::None => "none",

@@ -8,7 +8,7 @@ mod json;
 mod resource_type;
 mod user;
 
-pub use attribute::{Attribute, AttributeType, Mutability, Returned};
+pub use attribute::{Attribute, AttributeType, Mutability, ReturnPolicy};
 pub use config::{SERVICE_PROVIDER_CONFIG, service_provider_config};
 pub use enterprise::ENTERPRISE_USER;
 pub use group::{GROUP, INDIGO_GROUP};
@@ -62,7 +62,7 @@ mod tests {
                 let label = format!("{} {}", schema.id, attribute.name);
                 assert!(!attribute.description.is_empty(), "{label}");
                 let secret = attribute.mutability == Mutability::WriteOnly;
-                assert_eq!(secret, attribute.returned == Returned::Never, "{label}");
+                assert_eq!(secret, attribute.returned == ReturnPolicy::Never, "{label}");
                 assert!(!(attribute.required && secret), "{label}");
                 let is_string = attribute.kind == AttributeType::String;
                 assert!(is_string || attribute.canonical_values.is_empty(), "{label}");

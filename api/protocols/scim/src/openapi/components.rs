@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 use woad_scim_resources::limits::{MAX_ATTRIBUTES, MAX_FILTER_BYTES, MAX_OPERATIONS};
-use woad_scim_resources::schema::{Attribute, AttributeType, GROUPS, Mutability, ResourceType, Returned, USERS};
+use woad_scim_resources::schema::{Attribute, AttributeType, GROUPS, Mutability, ResourceType, ReturnPolicy, USERS};
 
 /// Whether a schema describes a request or a response.
 #[derive(Clone, Copy, PartialEq)]
@@ -78,7 +78,7 @@ fn resource_schema(kind: &'static ResourceType, direction: Direction) -> Value {
 fn property_schemas(attributes: impl Iterator<Item = &'static Attribute>, direction: Direction) -> Map<String, Value> {
     let is_included = |attribute: &&'static Attribute| match direction {
         Direction::Request => attribute.mutability != Mutability::ReadOnly,
-        Direction::Response => attribute.returned != Returned::Never,
+        Direction::Response => attribute.returned != ReturnPolicy::Never,
     };
     attributes
         .filter(is_included)
