@@ -43,7 +43,7 @@ macro_rules! for_each_target {
             cluster_rows, config_environment, config_file, cookie, distinguished_name, entry, entry_script, form, host, import_lines,
             join_token, jti, jwt, jwt_claims, keys, log_record, password_hash, path_scope, peer_message, policy_scope,
             proxy_protocol, recovery_bundle, redirect_uri, request_headers, revocation_list, rewritten_row, saml, scim_conditions,
-            scim_filter, scim_patch, scim_resource, scim_search, scopes, sealed_request, snapshot_stream, ssh_key,
+            scim_filter, scim_patch, scim_resource, scim_search, scopes, signed_request, snapshot_stream, ssh_key,
             stored_state, trusted_proxy, user_certificate, user_name, voms_request
         }
     };

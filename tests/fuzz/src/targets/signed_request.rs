@@ -14,7 +14,7 @@ use crate::Target;
 use crate::fixture::shared_fixture;
 
 pub(super) const TARGET: Target =
-    Target { name: "sealed_request", run: target, seeds, dictionary: &["wr1.", "=", "-", "_"], rounds: 8000 };
+    Target { name: "signed_request", run: target, seeds, dictionary: &["wr1.", "=", "-", "_"], rounds: 8000 };
 
 fn seeds() -> Vec<Vec<u8>> {
     let request = b"\x0a\x02rp\x12\x16https://rp.example/cb/x".to_vec();
