@@ -75,9 +75,9 @@ pub(crate) enum CliError {
     /// A check, such as `woadctl cluster doctor`, found this many issues.
     #[error("issues to resolve: {0}")]
     Findings(usize),
-    /// The replicas differ, or are not known to be equal.
+    /// A verification of the replicas, an audit chain, a restore drill or two servers' responses did not succeed.
     #[error("{0}")]
-    ReplicaMismatch(String),
+    VerificationFailed(String),
     /// This many records of an import were not created.
     #[error("{} not imported", format_line_count(*.0))]
     ImportIncomplete(usize),
@@ -138,7 +138,7 @@ impl CliError {
             | Self::NoQuorum
             | Self::Aborted(_)
             | Self::Findings(_)
-            | Self::ReplicaMismatch(_)
+            | Self::VerificationFailed(_)
             | Self::ImportIncomplete(_)
             | Self::Backup(_)
             | Self::File { .. }

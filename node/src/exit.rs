@@ -44,7 +44,7 @@ pub fn format_error(error: &anyhow::Error) -> String {
 
 const fn code_for_fatal_error(error: &FatalError) -> Option<u8> {
     match error {
-        FatalError::Damaged(_) | FatalError::Behind(_) => Some(REJOIN),
+        FatalError::Damaged(_) | FatalError::DataLost(_) => Some(REJOIN),
         FatalError::Disk(_) => Some(DISK),
         FatalError::Apply(_) => Some(SOFTWARE),
         FatalError::Raft(_) => None,

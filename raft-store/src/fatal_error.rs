@@ -22,7 +22,7 @@ pub enum FatalError {
     Damaged(String),
     /// The cluster knows that this node has lost data that it once had. This is also recorded in the sentinel.
     #[error("{0}")]
-    Behind(String),
+    DataLost(String),
     /// The disk is failing, full, read-only or unresponsive. The data may be intact, so a restart may help.
     #[error("disk failure: {0}")]
     Disk(String),
@@ -44,13 +44,13 @@ impl FatalError {
     /// Returns whether the node must rejoin the cluster as a new node.
     #[must_use]
     pub const fn requires_rejoin(&self) -> bool {
-        matches!(self, Self::Damaged(_) | Self::Behind(_))
+        matches!(self, Self::Damaged(_) | Self::DataLost(_))
     }
 
     /// Returns whether the process keeps running, not ready, so that it can report the problem.
     #[must_use]
     pub const fn keeps_process_running(&self) -> bool {
-        matches!(self, Self::Behind(_))
+        matches!(self, Self::DataLost(_))
     }
 }
 

@@ -53,9 +53,10 @@ pub enum ConfigSection {
 pub enum SectionFormat {
     /// Items keyed by name.
     Named,
-    /// The fields of a single item, whose name is empty.
+    /// The section has one unnamed item, and the file lists that item's fields directly.
     Single,
-    /// The [`LIST`] field of a single item, whose name is empty. Its entries are unnamed and change together.
+    /// The section has one unnamed item, and the file holds that item's [`LIST`] field. The list's entries are unnamed
+    /// and change together.
     List,
 }
 

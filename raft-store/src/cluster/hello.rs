@@ -89,9 +89,9 @@ impl Cluster {
                         self.freshness.mark_removed();
                         return;
                     }
-                    Ok(Err(status)) if crate::net::is_behind_status(&status) => {
+                    Ok(Err(status)) if crate::net::is_data_lost_status(&status) => {
                         let reason = format!("node {id} reports: {}", status.message());
-                        self.shared.database.fatal_errors.report(FatalError::Behind(reason));
+                        self.shared.database.fatal_errors.report(FatalError::DataLost(reason));
                         return;
                     }
                     _ => return,

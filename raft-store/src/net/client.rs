@@ -215,7 +215,7 @@ impl RemotePeer {
         let (responses, announced) = self.call(RPCTypes::AppendEntries, STREAM_OPEN_TIMEOUT, announced).await?;
         if let Some(had) = had.filter(|had| announced.has_lost_entries(had)) {
             tracing::error!(node = self.target, ?had, has = ?announced, "a member has lost log entries that it had acknowledged; rejecting it");
-            self.gate.reject_as_behind(self.target);
+            self.gate.reject_for_lost_data(self.target);
             self.gate
                 .check_target(self.target)
                 .map_err(|status| self.record_failure(RPCTypes::AppendEntries, &status))?;

@@ -36,11 +36,11 @@ impl PeerGate {
 
     /// Rejects a node from now on, because its log has lost entries that it had acknowledged (docs/internals/store.md,
     /// rule 15).
-    pub(crate) fn reject_as_behind(&self, node: u64) {
-        self.nodes_with_lost_data.rcu(|lagging_nodes| {
-            let mut lagging_nodes = BTreeSet::clone(lagging_nodes);
-            lagging_nodes.insert(node);
-            lagging_nodes
+    pub(crate) fn reject_for_lost_data(&self, node: u64) {
+        self.nodes_with_lost_data.rcu(|nodes| {
+            let mut nodes = BTreeSet::clone(nodes);
+            nodes.insert(node);
+            nodes
         });
     }
 
@@ -52,7 +52,7 @@ impl PeerGate {
     /// Checks whether Raft may send to the node. It may send to a removed node, because a majority may need that node
     /// until its removal is committed.
     pub(crate) fn check_target(&self, node: u64) -> Result<(), tonic::Status> {
-        if self.has_lost_entries(node) { Err(tonic::Status::permission_denied(BEHIND_MESSAGE)) } else { Ok(()) }
+        if self.has_lost_entries(node) { Err(tonic::Status::permission_denied(DATA_LOST_MESSAGE)) } else { Ok(()) }
     }
 
     /// Checks whether the node may call this node, and returns the gRPC status to send if not.
@@ -72,11 +72,11 @@ impl PeerGate {
 const REMOVED_MESSAGE: &str = "this node was removed from the cluster";
 
 /// The error message for a node that has lost acknowledged entries. The text is part of the protocol.
-const BEHIND_MESSAGE: &str = "this node has lost what it had acknowledged: it must join again as a new node";
+const DATA_LOST_MESSAGE: &str = "this node has lost what it had acknowledged: it must join again as a new node";
 
 /// Returns whether a peer rejected a call because this node has lost acknowledged entries.
-pub(crate) fn is_behind_status(status: &tonic::Status) -> bool {
-    status.code() == tonic::Code::PermissionDenied && status.message() == BEHIND_MESSAGE
+pub(crate) fn is_data_lost_status(status: &tonic::Status) -> bool {
+    status.code() == tonic::Code::PermissionDenied && status.message() == DATA_LOST_MESSAGE
 }
 
 /// Returns whether a peer rejected a call because this node was removed.
@@ -92,11 +92,11 @@ mod tests {
     fn only_removed_nodes_and_nodes_that_lost_data_are_rejected() {
         let gate = PeerGate::default();
         gate.set_removed(BTreeSet::from([2]));
-        gate.reject_as_behind(3);
+        gate.reject_for_lost_data(3);
         assert!(gate.check(1).is_ok());
         assert!(is_removed_status(&gate.check(2).unwrap_err()) && !gate.has_lost_entries(2));
-        assert!(is_behind_status(&gate.check(3).unwrap_err()));
-        assert!(gate.check_target(2).is_ok() && is_behind_status(&gate.check_target(3).unwrap_err()));
+        assert!(is_data_lost_status(&gate.check(3).unwrap_err()));
+        assert!(gate.check_target(2).is_ok() && is_data_lost_status(&gate.check_target(3).unwrap_err()));
         gate.set_removed(BTreeSet::new());
         assert!(!gate.is_admitted(3));
     }

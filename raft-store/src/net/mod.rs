@@ -25,7 +25,7 @@ pub(crate) use announce::ReplicationTracker;
 pub(crate) use call_stream::CallStream;
 pub(crate) use channels::{ChannelPurpose, PeerChannels};
 pub(crate) use client::NetworkFactory;
-pub(crate) use gate::{PeerGate, is_behind_status, is_removed_status};
+pub(crate) use gate::{PeerGate, is_data_lost_status, is_removed_status};
 pub(crate) use heartbeat_acks::HeartbeatAcks;
 #[cfg(feature = "simulation")]
 pub(crate) use listener::serve_plain;

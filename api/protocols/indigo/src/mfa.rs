@@ -33,8 +33,11 @@ pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
             add_secret,
         )
         .with(
-            &Operation::post("/iam/authenticator-app/enable", "Enable the authenticator app with that secret")
-                .query(CODE_PARAMS),
+            &Operation::post(
+                "/iam/authenticator-app/enable",
+                "Enable your authenticator app with a code for the secret from add-secret",
+            )
+            .query(CODE_PARAMS),
             enable,
         )
         .with(

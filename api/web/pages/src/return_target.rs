@@ -27,7 +27,7 @@ pub(crate) struct PendingAuthorization {
 }
 
 impl PendingAuthorization {
-    /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`REQUEST_LIFETIME`].
+    /// Verifies a continuation; `None` if it does not belong to this realm, or is older than [`REQUEST_LIFETIME`].
     pub(crate) fn open(read: &impl Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
         Self::open_with(read, realm, text, |payload| Ok(AuthorizationRequest::from_bytes(payload)))
     }
@@ -105,14 +105,14 @@ pub(crate) enum ReturnTarget {
 }
 
 impl ReturnTarget {
-    /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`REQUEST_LIFETIME`].
+    /// Verifies a continuation; `None` if it does not belong to this realm, or is older than [`REQUEST_LIFETIME`].
     pub(crate) fn open(read: &impl Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
         if let Some(pending) = PendingAuthorization::open(read, realm, text)? {
             return Ok(Some(Self::Authorization(Box::new(pending))));
         }
         let read_as = |kind| -> Result<Option<String>, AbortError> {
-            let opened = continuation::verify(read, &realm.key, kind, text, REQUEST_LIFETIME)?;
-            Ok(opened.and_then(|opened| String::from_utf8(opened.payload).ok()))
+            let verified = continuation::verify(read, &realm.key, kind, text, REQUEST_LIFETIME)?;
+            Ok(verified.and_then(|verified| String::from_utf8(verified.payload).ok()))
         };
         if let Some(user_code) = read_as(ContinuationKind::UserCode)? {
             return Ok(Some(Self::Device { text: text.to_owned(), user_code }));

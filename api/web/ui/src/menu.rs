@@ -103,7 +103,7 @@ impl MenuSection {
             Self::Home | Self::Account | Self::OwnGroups | Self::OwnApplications => &[],
             Self::Overview => &[Permission::ReadRegistrations, Permission::ReadClients, Permission::ReadAudit],
             // Group managers decide requests to join their groups.
-            Self::Requests => &[Permission::DecideRegistration(None), Permission::CreateSubgroups],
+            Self::Requests => &[Permission::DecideRegistration(None), Permission::ManageAnyGroup],
             Self::Users => &[Permission::SearchUsers],
             Self::Groups => &[Permission::ReadUsers],
             Self::Applications => &[Permission::ReadClients],

@@ -171,10 +171,10 @@ async fn export(operator: &OperatorContext, args: ExportAuditArgs) -> Result<(),
     };
     let mut pages = ChainReader::new(operator, &args.chain);
     let mut written = 0_u64;
-    while let Some(parts) = pages.next_page().await? {
-        for part in parts {
-            written += u64::from(matches!(part, ExportLine::Record(_)));
-            write_json_line(&mut out, &part).map_err(file_error)?;
+    while let Some(lines) = pages.next_page().await? {
+        for line in lines {
+            written += u64::from(matches!(line, ExportLine::Record(_)));
+            write_json_line(&mut out, &line).map_err(file_error)?;
         }
     }
     out.flush().map_err(file_error)?;

@@ -52,20 +52,20 @@ impl<'a> ChainReader<'a> {
         let records: Vec<ChainRecord> = serde_json::from_value(page.get("events").cloned().unwrap_or_default())
             .map_err(|_| CliError::InvalidResponse)?;
         let end: ChainEnd = serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?;
-        let mut parts = Vec::new();
+        let mut lines = Vec::new();
         if !self.started {
             self.started = true;
-            parts.push(ExportLine::Anchors(
+            lines.push(ExportLine::Anchors(
                 serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?,
             ));
         }
         let last = records.last().map(|record| record.number);
-        parts.extend(records.into_iter().map(ExportLine::Record));
+        lines.extend(records.into_iter().map(ExportLine::Record));
         self.next_number = last.filter(|last| *last < end.count).map(|last| last + 1);
         if self.next_number.is_none() {
-            parts.push(ExportLine::End(end));
+            lines.push(ExportLine::End(end));
         }
-        Ok(Some(parts))
+        Ok(Some(lines))
     }
 }
 
@@ -74,11 +74,12 @@ impl<'a> ChainReader<'a> {
 struct ChainVerification(Option<ChainVerifier>);
 
 impl ChainVerification {
-    fn verify_line(&mut self, part: ExportLine) -> Result<(), CliError> {
+    /// Verifies the next line. `order_error` builds the error for a line that is out of order.
+    fn verify_line(&mut self, line: ExportLine, order_error: impl FnOnce() -> CliError) -> Result<(), CliError> {
         let broken_chain_error = |broken: crate::audit_chain::ChainError| {
-            CliError::ReplicaMismatch(format!("the chain is broken: {broken}"))
+            CliError::VerificationFailed(format!("the chain is broken: {broken}"))
         };
-        match (part, &mut self.0) {
+        match (line, &mut self.0) {
             (ExportLine::Anchors(anchors), slot @ None) => {
                 *slot = Some(ChainVerifier::start(&anchors).map_err(broken_chain_error)?);
             }
@@ -86,7 +87,7 @@ impl ChainVerification {
                 verifier.verify_record(&record).map_err(broken_chain_error)?;
             }
             (ExportLine::End(end), Some(verifier)) => verifier.verify_end(&end).map_err(broken_chain_error)?,
-            _ => return Err(CliError::Usage("the lines are not in the order of an exported chain".to_owned())),
+            _ => return Err(order_error()),
         }
         Ok(())
     }
@@ -95,17 +96,29 @@ impl ChainVerification {
 fn verify_file(path: &Path, verification: &mut ChainVerification) -> Result<(), CliError> {
     let file_error = |source| CliError::File { path: path.to_owned(), source };
     let mut ended = false;
-    for line in BufReader::new(input::open(path)?).lines() {
-        let line = line.map_err(file_error)?;
-        if line.trim().is_empty() {
+    for (index, text) in BufReader::new(input::open(path)?).lines().enumerate() {
+        let text = text.map_err(file_error)?;
+        if text.trim().is_empty() {
             continue;
         }
-        let part: ExportLine = serde_json::from_str(&line)
-            .map_err(|_| CliError::Usage("a line is not in the format of an exported chain".to_owned()))?;
-        ended = matches!(part, ExportLine::End(_));
-        verification.verify_line(part)?;
+        let line_error = |problem: &str| {
+            CliError::Usage(format!(
+                "{}, line {}: {problem}; use an unmodified file from `woadctl audit export`",
+                path.display(),
+                index + 1
+            ))
+        };
+        let line: ExportLine = serde_json::from_str(&text).map_err(|error| {
+            line_error(if error.is_data() { "not a record of an audit chain" } else { "not valid JSON" })
+        })?;
+        ended = matches!(line, ExportLine::End(_));
+        verification.verify_line(line, || line_error("out of order: the anchors must come first, and only once"))?;
     }
-    if ended { Ok(()) } else { Err(CliError::ReplicaMismatch("the chain is broken: the file is truncated".to_owned())) }
+    if ended {
+        Ok(())
+    } else {
+        Err(CliError::VerificationFailed("the chain is broken: the file is truncated".to_owned()))
+    }
 }
 
 pub(crate) async fn run(operator: &OperatorContext, args: VerifyAuditArgs) -> Result<(), CliError> {
@@ -114,9 +127,9 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyAuditArgs) -> Re
         verify_file(path, &mut verification)?;
     } else {
         let mut pages = ChainReader::new(operator, &args.chain);
-        while let Some(parts) = pages.next_page().await? {
-            for part in parts {
-                verification.verify_line(part)?;
+        while let Some(lines) = pages.next_page().await? {
+            for line in lines {
+                verification.verify_line(line, || CliError::InvalidResponse)?;
             }
         }
     }

@@ -89,7 +89,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyReplicasArgs) ->
         tokio::time::sleep(POLL_INTERVAL).await;
     };
     operator.output.print(&round, render_round)?;
-    describe_disagreement(&round).map_or(Ok(()), |reason| Err(CliError::ReplicaMismatch(reason)))
+    describe_disagreement(&round).map_or(Ok(()), |reason| Err(CliError::VerificationFailed(reason)))
 }
 
 #[cfg(test)]

@@ -178,5 +178,5 @@ pub(crate) async fn run(operator: &OperatorContext, args: &CompareArgs) -> Resul
         &json!({ "sent": paths.len() + 1, "skipped": skipped, "refused": denied, "differing": differing, "differences": differences }),
         render_report,
     )?;
-    if differing == 0 { Ok(()) } else { Err(CliError::ReplicaMismatch("the servers' responses differ".to_owned())) }
+    if differing == 0 { Ok(()) } else { Err(CliError::VerificationFailed("the servers' responses differ".to_owned())) }
 }

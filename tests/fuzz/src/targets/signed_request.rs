@@ -1,4 +1,5 @@
-//! Fuzzes the sealed values that a browser sends back: requests sealed by the realm, CSRF tokens and device tokens.
+//! Fuzzes the signed values that a browser sends back: authorization and logout requests, CSRF tokens and device
+//! tokens.
 
 use std::time::Duration;
 
@@ -19,20 +20,20 @@ pub(super) const TARGET: Target =
 fn seeds() -> Vec<Vec<u8>> {
     let request = b"\x0a\x02rp\x12\x16https://rp.example/cb/x".to_vec();
     vec![
-        seal(ContinuationKind::Authorization, &request).into_bytes(),
-        seal(ContinuationKind::Csrf, &[3; 32]).into_bytes(),
+        sign(ContinuationKind::Authorization, &request).into_bytes(),
+        sign(ContinuationKind::Csrf, &[3; 32]).into_bytes(),
         request,
         b"wr1.AQEBAQEBAQEBAQEBAQEBAQ.AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB".to_vec(),
     ]
 }
 
-fn seal(kind: ContinuationKind, payload: &[u8]) -> String {
+fn sign(kind: ContinuationKind, payload: &[u8]) -> String {
     let fixture = shared_fixture();
     fixture.store.with_view(|view| continuation::sign(view, &fixture.realm.key, kind, payload)).unwrap()
 }
 
-/// Checks that arbitrary bytes open only if the realm sealed them for that purpose, and only in their one canonical
-/// encoding.
+/// Checks that arbitrary bytes are accepted only if the realm signed them for that purpose, and only in their one
+/// canonical encoding.
 pub fn target(data: &[u8]) {
     if let Some(request) = AuthorizationRequest::from_bytes(data) {
         let decoded = AuthorizationRequest::from_bytes(&request.to_bytes());
@@ -51,10 +52,10 @@ pub fn target(data: &[u8]) {
     for kind in
         [ContinuationKind::Authorization, ContinuationKind::Logout, ContinuationKind::Csrf, ContinuationKind::Device]
     {
-        if let Some(unsealed) = read(kind) {
-            assert_eq!(seal(kind, &unsealed.payload), text, "only values sealed with this key may be accepted");
+        if let Some(verified) = read(kind) {
+            assert_eq!(sign(kind, &verified.payload), text, "only values signed with this key may be accepted");
             let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).expect("an accepted value must be base64url");
-            assert!(bytes.starts_with(&unsealed.payload));
+            assert!(bytes.starts_with(&verified.payload));
         }
     }
     let browser = TokenHash::from_presented(&"A".repeat(43)).unwrap();

@@ -125,11 +125,11 @@ email_kinds! {
     /// An account was suspended.
     AccountSuspended "account-suspended" { "user": "mira", "help?": "help@example.org" },
     /// A suspended account was resumed.
-    AccountRestored "account-restored" { "user": "mira", "link": "https://iam.example.org/account" },
+    AccountResumed "account-restored" { "user": "mira", "link": "https://iam.example.org/account" },
     /// An account was converted to a service account, or back to a user account.
-    AccountKind "account-kind" { "user": "mira", "service": true },
+    AccountTypeChanged "account-kind" { "user": "mira", "service": true },
     /// A client was suspended or resumed; sent to its owners and contacts.
-    ClientStatus "client-status" { "client": "Data portal", "id": "data-portal", "active": false },
+    ClientStatusChanged "client-status" { "client": "Data portal", "id": "data-portal", "active": false },
     /// A registration request was submitted with this email address, which must be confirmed.
     RegistrationConfirm "registration-confirm" {
         "link": "https://iam.example.org/register/confirm/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
@@ -147,7 +147,7 @@ email_kinds! {
     /// A registration request was rejected.
     RegistrationRejected "registration-refused" { "reason?": "Please apply with your institutional email address." },
     /// An applicant appears to be a member already, and is asked whether the account is theirs.
-    RegistrationSimilar "registration-similar" {
+    RegistrationPossibleDuplicate "registration-similar" {
         "link": "https://iam.example.org/register/confirm/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
     },
     /// Registration requests or group membership requests are awaiting a decision; sent to approvers at most once an
@@ -172,7 +172,7 @@ email_kinds! {
         "link": "https://iam.example.org/account/groups",
     },
     /// Group membership requests have been pending for days; sent to approvers at most once a day.
-    GroupRequestsOld "group-requests-old" {
+    GroupRequestsReminder "group-requests-old" {
         "count": 3,
         "requests": ["Mira Vogt: array/pulsars", "Bert Lund: array"],
         "more": 1,
@@ -210,7 +210,7 @@ email_kinds! {
         "link": "https://iam.example.org/requests/invitations",
     },
     /// A member was approved to use an invitation that was sent to another address.
-    InvitationAllowed "invitation-allowed" { "groups": ["array/pulsars"], "link": "https://iam.example.org/account" },
+    InvitationApproved "invitation-allowed" { "groups": ["array/pulsars"], "link": "https://iam.example.org/account" },
     /// A user must sign the acceptable use policy because it is new, has changed, or an administrator requires it.
     AupSignatureRequired "rules-to-sign" { "by?": "2027-01-31", "link": "https://iam.example.org/rules" },
     /// A user's signature of the acceptable use policy expires soon or has expired.

@@ -9,8 +9,8 @@ impl EmailKind {
     #[must_use]
     pub const fn priority(self) -> Priority {
         match self {
-            // Each of these is caused by a single request. The last two tell administrators that something has stopped,
-            // and are rare.
+            // `SubscriptionDisabled` and `ExpiriesPendingApproval` are rare, and tell administrators that something has
+            // stopped. Each of the others is caused by a single request.
             Self::ForgottenPassword
             | Self::ExternalSignIn
             | Self::FactorConfirm
@@ -21,21 +21,21 @@ impl EmailKind {
             | Self::RegistrationExistingUser
             | Self::RegistrationApproved
             | Self::RegistrationRejected
-            | Self::RegistrationSimilar
+            | Self::RegistrationPossibleDuplicate
             | Self::GroupApproved
             | Self::GroupRejected
             | Self::Invitation
             | Self::InvitationClaimed
-            | Self::InvitationAllowed
+            | Self::InvitationApproved
             | Self::SubscriptionDisabled
             | Self::ExpiriesPendingApproval => Priority::Urgent,
             Self::PasswordChanged
             | Self::FactorsChanged
             | Self::NewBrowser
             | Self::AccountSuspended
-            | Self::AccountRestored
-            | Self::AccountKind
-            | Self::ClientStatus
+            | Self::AccountResumed
+            | Self::AccountTypeChanged
+            | Self::ClientStatusChanged
             | Self::RequestsWaiting => Priority::Notice,
             Self::AccountInGrace
             | Self::AccountUnused
@@ -43,7 +43,7 @@ impl EmailKind {
             | Self::AccountRemoved
             | Self::ClientUnused
             | Self::ClientExpired => Priority::Lifecycle,
-            Self::GroupRequestsOld
+            Self::GroupRequestsReminder
             | Self::MembershipExpiring
             | Self::GroupMembershipsExpiring
             | Self::AupSignatureRequired

@@ -24,7 +24,7 @@ pub struct PendingEmailChange {
 }
 
 impl PendingEmailChange {
-    /// Seals the change into a link secret. `revision` is the revision at which it was requested.
+    /// Signs the change and returns it as a link secret. `revision` is the revision at which it was requested.
     pub(super) fn sign(&self, read: &impl Read, realm: &RealmId, revision: Revision) -> Result<String, AbortError> {
         let payload = [&self.user_id.0[..], &revision.0.to_be_bytes(), self.new_email.as_bytes()].concat();
         continuation::sign(read, realm, ContinuationKind::EmailChange, &payload)

@@ -74,7 +74,7 @@ pub fn send_reminders(
     due_request_ids: &[RequestId],
     random: [u8; 10],
 ) -> Result<TxDecision<()>, AbortError> {
-    if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::GroupRequestsOld.priority())? {
+    if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::GroupRequestsReminder.priority())? {
         return Ok(TxDecision::NoWrite(()));
     }
     let now = tx.now().0;
@@ -118,7 +118,7 @@ pub fn send_reminders(
     }
     for (position, (recipient, lines)) in by_recipient.into_values().take(BATCH_SIZE).enumerate() {
         let email_request = EmailRequest {
-            kind: EmailKind::GroupRequestsOld,
+            kind: EmailKind::GroupRequestsReminder,
             recipient: &recipient,
             values: json!({
                 "count": lines.len(),

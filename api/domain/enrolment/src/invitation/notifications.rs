@@ -128,7 +128,7 @@ pub(super) fn notify_claimant(
         return Ok(());
     };
     let email_request = EmailRequest {
-        kind: EmailKind::InvitationAllowed,
+        kind: EmailKind::InvitationApproved,
         recipient: &recipient,
         values: json!({
             "groups": load_group_names(tx, &realm.key, &invitation.row.groups()?)?,

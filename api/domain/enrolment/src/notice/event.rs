@@ -11,7 +11,7 @@ use woad_identity::{ClientId, UserId};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum NoticeEvent {
     /// A user was suspended or resumed.
-    UserStatus { id: UserId, active: bool },
+    UserStatusChanged { id: UserId, active: bool },
     /// A user's password was changed.
     PasswordChanged(UserId),
     /// A user's second factors changed.
@@ -21,7 +21,7 @@ pub(super) enum NoticeEvent {
     /// An account was converted to a service account, or back to a user account.
     ServiceAccount(UserId),
     /// A client was suspended or resumed.
-    ClientStatus { id: ClientId, active: bool },
+    ClientStatusChanged { id: ClientId, active: bool },
 }
 
 /// A change to a user's second factors.
@@ -94,10 +94,10 @@ impl NoticeEvent {
             "user.use_recovery_code" => factors_changed(FactorChange::RecoveryCodeUsed),
             "user.passkey_changed" if has_kind("counter") => factors_changed(FactorChange::PasskeyCopied),
             "session.start" if changes.get("new_browser").is_some() => user_id().map(Self::NewBrowser),
-            "user.suspend" => Some(Self::UserStatus { id: user_id()?, active: false }),
-            "user.restore" => Some(Self::UserStatus { id: user_id()?, active: true }),
-            "client.disable" => Some(Self::ClientStatus { id: client_id()?, active: false }),
-            "client.enable" => Some(Self::ClientStatus { id: client_id()?, active: true }),
+            "user.suspend" => Some(Self::UserStatusChanged { id: user_id()?, active: false }),
+            "user.restore" => Some(Self::UserStatusChanged { id: user_id()?, active: true }),
+            "client.disable" => Some(Self::ClientStatusChanged { id: client_id()?, active: false }),
+            "client.enable" => Some(Self::ClientStatusChanged { id: client_id()?, active: true }),
             "user.update" => {
                 let fields = changes.get("fields").and_then(Value::as_array)?;
                 let is_service_account_change = fields.iter().any(|field| field == "serviceAccount");

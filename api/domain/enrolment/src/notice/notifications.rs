@@ -31,8 +31,8 @@ pub(super) fn send(
     random: [u8; 10],
 ) -> Result<Result<(), OutboxError>, AbortError> {
     let (notice, recipients) = match event {
-        NoticeEvent::ClientStatus { id, active } => build_client_notice(tx, realm, id, *active)?,
-        NoticeEvent::UserStatus { id, .. }
+        NoticeEvent::ClientStatusChanged { id, active } => build_client_notice(tx, realm, id, *active)?,
+        NoticeEvent::UserStatusChanged { id, .. }
         | NoticeEvent::PasswordChanged(id)
         | NoticeEvent::FactorsChanged(id, _)
         | NoticeEvent::NewBrowser(id)
@@ -69,8 +69,8 @@ fn build_user_notice(
     let link_to = |path| absolute_url(&realm.row, path);
     let help = Some(&realm.row.support_mail).filter(|email| !email.is_empty());
     let (kind, values, topic_prefix) = match event {
-        NoticeEvent::UserStatus { active: true, .. } => {
-            (EmailKind::AccountRestored, json!({ "user": user, "link": link_to("/account") }), "status")
+        NoticeEvent::UserStatusChanged { active: true, .. } => {
+            (EmailKind::AccountResumed, json!({ "user": user, "link": link_to("/account") }), "status")
         }
         NoticeEvent::PasswordChanged(_) => {
             (EmailKind::PasswordChanged, json!({ "user": user, "link": link_to("/forgotten") }), "password")
@@ -88,9 +88,9 @@ fn build_user_notice(
         }
         NoticeEvent::ServiceAccount(_) => {
             let is_service_account = account.row.service_account;
-            (EmailKind::AccountKind, json!({ "user": user, "service": is_service_account }), "kind")
+            (EmailKind::AccountTypeChanged, json!({ "user": user, "service": is_service_account }), "kind")
         }
-        NoticeEvent::UserStatus { .. } | NoticeEvent::ClientStatus { .. } => {
+        NoticeEvent::UserStatusChanged { .. } | NoticeEvent::ClientStatusChanged { .. } => {
             (EmailKind::AccountSuspended, json!({ "user": user, "help": help }), "status")
         }
     };
@@ -123,5 +123,5 @@ fn build_client_notice(
     }
     recipients.truncate(MAX_CLIENT_RECIPIENTS);
     let values = json!({ "client": name, "id": id.as_str(), "active": active });
-    Ok((NoticeContent { kind: EmailKind::ClientStatus, values, topic: format!("client/{id}") }, recipients))
+    Ok((NoticeContent { kind: EmailKind::ClientStatusChanged, values, topic: format!("client/{id}") }, recipients))
 }

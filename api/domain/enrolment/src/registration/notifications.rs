@@ -63,7 +63,7 @@ pub(super) fn send_merge_offer(
 ) -> Result<Result<RegistrationRequest, OutboxError>, AbortError> {
     let link = absolute_url(&realm.row, &format!("/register/confirm/{}", randomness.token.reveal()));
     let email_request = EmailRequest {
-        kind: EmailKind::RegistrationSimilar,
+        kind: EmailKind::RegistrationPossibleDuplicate,
         recipient: &applicant_recipient(&row),
         values: json!({ "link": link }),
         topic: &format!("registration/{id}"),

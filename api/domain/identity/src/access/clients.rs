@@ -57,5 +57,5 @@ pub(crate) fn authorize_dependant_deletion(
 /// user's token must not learn about other users.
 #[must_use]
 pub fn can_request_decisions(token: &VerifiedToken, client: &ClientId) -> bool {
-    token.user.is_none() && token.service.is_none() && token.client == *client
+    token.user.is_none() && token.subject_client.is_none() && token.client == *client
 }

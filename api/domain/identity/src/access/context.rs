@@ -175,7 +175,7 @@ impl AccessContext {
             Permission::ManageGroup(id) | Permission::ReadGroup(id) => {
                 can_write && group::is_manager(read, realm, caller_id, id)?
             }
-            Permission::CreateSubgroups => can_write && manages_any_group()?,
+            Permission::ManageAnyGroup => can_write && manages_any_group()?,
             Permission::DecideRegistration(Some(id)) => {
                 can_write
                     && group::is_manager(read, realm, caller_id, id)?

@@ -33,8 +33,8 @@ pub enum Permission {
     /// Change a group's description and members, create subgroups, and delete it. Managers of the group or of an
     /// ancestor also have this permission.
     ManageGroup(GroupId),
-    /// Create subgroups of at least one group. [`ManageGroup`](Self::ManageGroup) decides which.
-    CreateSubgroups,
+    /// Manage at least one group. [`ManageGroup`](Self::ManageGroup) decides which.
+    ManageAnyGroup,
     /// Update the self-service fields of a user's profile. Users may update their own.
     UpdateProfile(UserId),
     /// Manage a user's sessions and the access that the user granted to clients. Users may manage their own.
@@ -153,7 +153,7 @@ impl Permission {
             Self::ReadClients => &["iam:admin.read", "iam:admin.write", CLIENT_ADMIN_SCOPE],
             Self::Provision
             | Self::UpdateUser(_)
-            | Self::CreateSubgroups
+            | Self::ManageAnyGroup
             | Self::ManageGroup(_)
             | Self::UpdateProfile(_)
             | Self::LinkCertificate(_)

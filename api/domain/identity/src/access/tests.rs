@@ -40,7 +40,7 @@ const PERMISSIONS: [(&str, Permission); 39] = [
     ("ChangeLinks Ben", Permission::ManageLinks(BEN)),
     ("ManageGroup ours", Permission::ManageGroup(gid(2))),
     ("ManageGroup theirs", Permission::ManageGroup(gid(4))),
-    ("MakeSubgroups", Permission::CreateSubgroups),
+    ("ManageAnyGroup", Permission::ManageAnyGroup),
     ("ManageClients", Permission::ManageClients),
     ("OwnClients", Permission::OwnClients),
     ("ProveForClients", Permission::ChangeClientCredentials),
@@ -84,7 +84,7 @@ const SESSION_MATRIX: &str = "
     ChangeLinks Ben     +             +          -       -       -      -       +
     ManageGroup ours    +             +          -       -       -      +       -
     ManageGroup theirs  +             +          -       -       -      -       -
-    MakeSubgroups       +             +          -       -       -      +       -
+    ManageAnyGroup      +             +          -       -       -      +       -
     ManageClients       +             -          +       -       -      -       -
     OwnClients          +             +          +       +       +      +       +
     ProveForClients     +             +          +       +       +      +       +
@@ -128,7 +128,7 @@ const USER_TOKEN_MATRIX: &str = "
     ChangeLinks Ben     +             -          +          -       -       -      -       -          +
     ManageGroup ours    +             -          +          -       -       -      +       -          -
     ManageGroup theirs  +             -          +          -       -       -      -       -          -
-    MakeSubgroups       +             -          +          -       -       -      +       -          -
+    ManageAnyGroup      +             -          +          -       -       -      +       -          -
     ManageClients       +             -          -          +       -       -      -       -          -
     OwnClients          +             -          +          +       +       +      +       -          +
     ProveForClients     +             -          -          -       -       -      -       -          -
@@ -174,7 +174,7 @@ const SERVICE_MATRIX: &str = "
     ChangeLinks Ben     +        +   +          -     -    +           -       -       -       -      -
     ManageGroup ours    +        +   +          -     -    +           -       -       -       -      -
     ManageGroup theirs  +        +   +          -     -    +           -       -       -       -      -
-    MakeSubgroups       +        +   +          -     -    +           -       -       -       -      -
+    ManageAnyGroup      +        +   +          -     -    +           -       -       -       -      -
     ManageClients       +        +   -          -     -    +           -       +       -       -      -
     OwnClients          +        +   -          -     -    +           -       -       -       -      -
     ProveForClients     +        +   -          -     -    +           -       -       -       -      -

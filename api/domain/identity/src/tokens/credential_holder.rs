@@ -114,7 +114,7 @@ impl PresentedCredential<'_> {
             Self::AccessToken(text) => {
                 return match token::verify(read, realm, keys, text)? {
                     Ok(token) if token.user.is_none() => {
-                        from_client(token.service.as_ref().unwrap_or(&token.client), &token.claims.scopes())
+                        from_client(token.subject_client.as_ref().unwrap_or(&token.client), &token.claims.scopes())
                     }
                     token => from_user_id(token.ok().and_then(|token| token.user)),
                 };
@@ -132,7 +132,7 @@ impl PresentedCredential<'_> {
         let Some(grant) = grant else { return Ok(CredentialHolders::default()) };
         match grant.subject()? {
             DelegatedSubject::User(user) => from_user_id(Some(user)),
-            DelegatedSubject::Service(id) => from_client(&id, &ScopeList::parse(&grant.scope).unwrap_or_default()),
+            DelegatedSubject::Client(id) => from_client(&id, &ScopeList::parse(&grant.scope).unwrap_or_default()),
         }
     }
 }

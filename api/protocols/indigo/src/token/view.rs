@@ -90,7 +90,7 @@ impl RefreshTokenView {
         let grant = token.family.row.grant()?;
         let user = match &token.subject {
             GrantSubject::User(account) => Some(TokenUserView::new(realm, account)),
-            GrantSubject::Service(_) => None,
+            GrantSubject::Client(_) => None,
         };
         Ok(Self {
             id: token.family.id().to_string(),

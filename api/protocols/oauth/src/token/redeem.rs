@@ -136,7 +136,7 @@ impl<'a> LoggedSubject<'a> {
     pub(super) fn from_grant_subject(subject: &'a GrantSubject) -> Self {
         match subject {
             GrantSubject::User(user) => Self::from_user(user),
-            GrantSubject::Service(service) => Self { sub: service.to_string(), name: None },
+            GrantSubject::Client(subject_client) => Self { sub: subject_client.to_string(), name: None },
         }
     }
 }

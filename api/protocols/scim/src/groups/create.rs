@@ -17,7 +17,7 @@ use crate::resource::{resolve_projection, respond_created};
 
 pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
     let projection = resolve_projection(&call, &GROUPS)?;
-    let resource = call.parse_resource(&services, &GROUPS, Permission::CreateSubgroups).await?;
+    let resource = call.parse_resource(&services, &GROUPS, Permission::ManageAnyGroup).await?;
     let key = call.idempotency_key(resource.clone())?;
     let GroupFields { patch, parent } = fields::from_resource(&resource)?;
     let users =
@@ -32,7 +32,7 @@ pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Respons
         external_id: patch.external_id.unwrap_or_default(),
         ..NewGroup::default()
     };
-    let creation = call.create(&services, Permission::CreateSubgroups, key.as_ref(), id.0, |tx, write_access| {
+    let creation = call.create(&services, Permission::ManageAnyGroup, key.as_ref(), id.0, |tx, write_access| {
         match call.scim_source(tx)? {
             Some(source) => source.create_group(tx, &new).into_result()?,
             None => group::create(tx, &call.realm, &new, &call.caller).into_result()?,

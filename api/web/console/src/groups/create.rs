@@ -30,7 +30,7 @@ async fn render(request: &AuthenticatedRequest, scope: &GroupScope, errors: Form
     let parent_hint = GroupId::parse(request.query_param("below")).ok();
     let (nav, parent_hint) = request
         .read(|view| {
-            let reader = request.authorize_read(view, Permission::CreateSubgroups)?;
+            let reader = request.authorize_read(view, Permission::ManageAnyGroup)?;
             let parent_hint = parent_hint.map(|parent_hint| reader.full_name(parent_hint)).transpose()?.flatten();
             Ok((nav_entry(request, view)?, parent_hint))
         })

@@ -149,7 +149,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let (total, rows, title) = results.await?;
     let frame = request.read(|view| {
         let can_add = request
-            .has_permission(view, tree_query.parent.map_or(Permission::CreateSubgroups, Permission::ManageGroup))?;
+            .has_permission(view, tree_query.parent.map_or(Permission::ManageAnyGroup, Permission::ManageGroup))?;
         Ok((
             request.layout(view, nav_entry(&request, view)?)?,
             load_ancestors(&request, view, tree_query.parent)?,

@@ -151,7 +151,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let permissions = UserListPermissions {
             can_read: request.has_permission(view, Permission::ReadUsers)?,
             can_provision: request.has_permission(view, Permission::Provision)?,
-            can_add_to_groups: request.has_permission(view, Permission::CreateSubgroups)?,
+            can_add_to_groups: request.has_permission(view, Permission::ManageAnyGroup)?,
         };
         Ok((request.layout(view, MenuSection::Users)?, permissions, view.now().0))
     });

@@ -65,7 +65,7 @@ pub(crate) struct GroupOption {
 /// The registration form's inputs, state and errors, for the template.
 pub(crate) struct RegistrationForm {
     pub(crate) csrf: String,
-    pub(crate) sealed_start_time: String,
+    pub(crate) signed_start_time: String,
     pub(crate) inputs: Vec<FormInput>,
     pub(crate) groups: Vec<GroupOption>,
     pub(crate) notes: Option<FormInput>,
@@ -101,7 +101,7 @@ impl RegistrationForm {
         let certificate = attached_certificate(page_request);
         Ok(Self {
             csrf,
-            sealed_start_time: bot_check::sealed_start_time(page_request, read)?,
+            signed_start_time: bot_check::signed_start_time(page_request, read)?,
             inputs: build_inputs(lang, form, spec, prefill),
             groups: group_options(lang, &spec.groups, &field_value(GROUP)),
             notes: build_notes_input(lang, spec, field_value(NOTES)),

@@ -107,7 +107,7 @@ async fn check_health(copy: &RestoredCopy) -> Result<String, CliError> {
     let status = copy.operator.call(ApiCall::new(&STATUS, &[])).await?;
     let problems = doctor::collect_findings(&without_operational_findings(status.clone()), doctor::wall_clock_ms());
     let summary = status.pointer("/health/summary").and_then(Value::as_str).unwrap_or_default();
-    if problems.is_empty() { Ok(summary.to_owned()) } else { Err(CliError::ReplicaMismatch(problems.join("; "))) }
+    if problems.is_empty() { Ok(summary.to_owned()) } else { Err(CliError::VerificationFailed(problems.join("; "))) }
 }
 
 /// Removes from a status the findings that matter for a running cluster but never for a copy: too few voters, custody
@@ -136,13 +136,13 @@ async fn check_tokens(copy: &RestoredCopy) -> Result<String, CliError> {
     if copy.report.get("realms") != Some(&json!(realms.len())) {
         let served = realms.len();
         let restored = format_cell(&copy.report, "realms");
-        return Err(CliError::ReplicaMismatch(format!(
+        return Err(CliError::VerificationFailed(format!(
             "the node serves {served} realms, but {restored} were restored"
         )));
     }
     for realm in &realms {
         let realm_error =
-            |reason: String| CliError::ReplicaMismatch(format!("realm {}: {reason}", format_cell(realm, "id")));
+            |reason: String| CliError::VerificationFailed(format!("realm {}: {reason}", format_cell(realm, "id")));
         sign_and_verify(copy, realm).await.map_err(realm_error)?;
     }
     Ok(format!("a new token in each of {} realms", realms.len()))

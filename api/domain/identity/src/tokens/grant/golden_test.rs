@@ -21,13 +21,17 @@ fn record_encodings_are_stable() {
         amr: vec![1],
         created_revision: 2,
         audience_open: true,
-        service: String::new(),
+        subject_client: String::new(),
         actors: Vec::new(),
         sid: String::new(),
         claims: None,
     };
-    let exchanged =
-        Grant { client_id: "fts".into(), service: "rucio".into(), actors: vec!["fts".into()], ..Grant::default() };
+    let exchanged = Grant {
+        client_id: "fts".into(),
+        subject_client: "rucio".into(),
+        actors: vec!["fts".into()],
+        ..Grant::default()
+    };
     let code = AuthorizationCode {
         grant: Some(grant.clone()),
         grant_id: vec![2; 16],

@@ -39,7 +39,7 @@ pub struct Grant {
     /// The ID of the client that is the subject, if the subject is not a user; `user` is then empty. Only set by token
     /// exchange.
     #[prost(string, tag = "9")]
-    pub service: String,
+    pub subject_client: String,
     /// The actors of a token exchange, latest first. Empty if the user gave the grant directly.
     #[prost(string, repeated, tag = "10")]
     pub actors: Vec<String>,
@@ -70,7 +70,7 @@ impl Grant {
             amr: session.amr().iter().map(|amr| amr.stored()).collect(),
             created_revision: read.revision().0,
             audience_open: audience.is_open(),
-            service: String::new(),
+            subject_client: String::new(),
             actors: Vec::new(),
             sid: String::new(),
             claims: None,
@@ -104,10 +104,12 @@ impl Grant {
     /// # Errors
     /// When the stored ID is invalid.
     pub fn subject(&self) -> Result<DelegatedSubject, AbortError> {
-        if self.service.is_empty() {
+        if self.subject_client.is_empty() {
             return self.user().map(DelegatedSubject::User);
         }
-        ClientId::parse(&self.service).map(DelegatedSubject::Service).map_err(|_| AbortError::corrupt("grant service"))
+        ClientId::parse(&self.subject_client)
+            .map(DelegatedSubject::Client)
+            .map_err(|_| AbortError::corrupt("grant service"))
     }
 
     /// Returns the granted scopes.

@@ -33,9 +33,9 @@ pub enum InactiveGrantReason {
     /// The client was deleted.
     #[error("the grant's client no longer exists")]
     ClientNotFound,
-    /// The service that is the grant's subject was deleted or suspended, or its tokens were revoked.
+    /// The client that is the grant's subject was deleted or suspended, or its tokens were revoked.
     #[error("the grant's service no longer exists or is suspended, or its tokens were revoked")]
-    ServiceInactive,
+    SubjectClientInactive,
     /// The user was deleted.
     #[error("the grant's user no longer exists")]
     UserNotFound,
@@ -50,7 +50,7 @@ pub enum GrantSubject {
     /// The user on whose behalf the client acts.
     User(Box<StoredRecord<Users>>),
     /// A client whose token was exchanged.
-    Service(ClientId),
+    Client(ClientId),
 }
 
 /// The client and user of a valid user grant, read from one consistent view of the store.
@@ -74,7 +74,7 @@ pub fn validate_user_grant(
 ) -> Result<Result<ActiveUserGrant, InactiveGrantReason>, AbortError> {
     match validate(read, realm, grant, method)? {
         Ok((client, GrantSubject::User(user))) => Ok(Ok(ActiveUserGrant { client, user: *user })),
-        Ok((_, GrantSubject::Service(_))) => Err(AbortError::corrupt("grant without a user")),
+        Ok((_, GrantSubject::Client(_))) => Err(AbortError::corrupt("grant without a user")),
         Err(reason) => Ok(Err(reason)),
     }
 }
@@ -104,8 +104,8 @@ pub(crate) fn validate(
         DelegatedSubject::User(user) => {
             validate_user(read, realm, user, &id, is_revoked, method)?.map(|user| GrantSubject::User(Box::new(user)))
         }
-        DelegatedSubject::Service(service) => {
-            self::validate_service(read, realm, service, created, is_revoked)?.map(GrantSubject::Service)
+        DelegatedSubject::Client(subject_client) => {
+            validate_subject_client(read, realm, subject_client, created, is_revoked)?.map(GrantSubject::Client)
         }
     };
     let subject = match subject {
@@ -142,19 +142,18 @@ fn validate_user(
     Ok(Ok(user))
 }
 
-fn validate_service(
+fn validate_subject_client(
     read: &impl Read,
     realm: &RealmId,
-    service: ClientId,
+    subject_client: ClientId,
     created: Revision,
     is_revoked: impl Fn(Option<Revision>) -> bool,
 ) -> Result<Result<ClientId, InactiveGrantReason>, AbortError> {
-    let service_key = (realm.clone(), service);
-    if is_revoked(read.marker::<ClientNotBefore>(&service_key)?) {
-        return Ok(Err(InactiveGrantReason::ServiceInactive));
+    let key = (realm.clone(), subject_client);
+    if is_revoked(read.marker::<ClientNotBefore>(&key)?) {
+        return Ok(Err(InactiveGrantReason::SubjectClientInactive));
     }
-    let service_client = client::get(read, realm, &service_key.1)?;
-    let is_active =
-        service_client.is_some_and(|client| client.row.active && created.0 > client.row.status_changed_revision);
-    Ok(if is_active { Ok(service_key.1) } else { Err(InactiveGrantReason::ServiceInactive) })
+    let record = client::get(read, realm, &key.1)?;
+    let is_active = record.is_some_and(|client| client.row.active && created.0 > client.row.status_changed_revision);
+    Ok(if is_active { Ok(key.1) } else { Err(InactiveGrantReason::SubjectClientInactive) })
 }

@@ -194,7 +194,9 @@ impl TokenPermit {
     pub(super) fn sub(&self) -> String {
         match (&self.login, &self.exchanged_subject) {
             (Some(user_login), _) => user_login.user.subject().to_string(),
-            (None, Some(ExchangedSubject { subject: DelegatedSubject::Service(service), .. })) => service.to_string(),
+            (None, Some(ExchangedSubject { subject: DelegatedSubject::Client(subject_client), .. })) => {
+                subject_client.to_string()
+            }
             (None, _) => self.client.to_string(),
         }
     }

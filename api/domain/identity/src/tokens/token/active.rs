@@ -119,18 +119,18 @@ pub fn check_active(
     if read.get::<RevokedTokens>(&(realm.clone(), claims.jti.clone()))?.is_some() {
         return Ok(Err(InactiveTokenReason::Revoked));
     }
-    if let Some(service) = &token.service {
+    if let Some(subject_client) = &token.subject_client {
         // An exchanged token becomes inactive when its subject could no longer get a token.
-        if is_revoked(read.marker::<ClientNotBefore>(&(realm.clone(), service.clone()))?) {
+        if is_revoked(read.marker::<ClientNotBefore>(&(realm.clone(), subject_client.clone()))?) {
             return Ok(Err(InactiveTokenReason::ClientRevoked));
         }
-        match client::get(read, realm, service)? {
+        match client::get(read, realm, subject_client)? {
             None => return Ok(Err(InactiveTokenReason::ClientNotFound)),
-            Some(service) if !service.row.active => return Ok(Err(InactiveTokenReason::ClientSuspended)),
-            Some(service) if token.jti.revision.0 <= service.row.status_changed_revision => {
+            Some(record) if !record.row.active => return Ok(Err(InactiveTokenReason::ClientSuspended)),
+            Some(record) if token.jti.revision.0 <= record.row.status_changed_revision => {
                 return Ok(Err(InactiveTokenReason::ClientRevoked));
             }
-            Some(service) if owner_limits::is_token_blocked(read, &service, claims)? => {
+            Some(record) if owner_limits::is_token_blocked(read, &record, claims)? => {
                 return Ok(Err(InactiveTokenReason::OwnerInactive));
             }
             Some(_) => {}
@@ -159,7 +159,9 @@ pub fn check_active(
             Err(InactiveTokenReason::ClientRevoked)
         }
         Some(client)
-            if user.is_none() && token.service.is_none() && owner_limits::is_token_blocked(read, &client, claims)? =>
+            if user.is_none()
+                && token.subject_client.is_none()
+                && owner_limits::is_token_blocked(read, &client, claims)? =>
         {
             Err(InactiveTokenReason::OwnerInactive)
         }

@@ -55,7 +55,7 @@ pub fn effective_scopes(
 ) -> Result<ScopeList, AbortError> {
     let scopes = token.claims.scopes();
     match &active.user {
-        None => current_client_scopes(read, realm, &active.client, token.service.as_ref(), &scopes),
+        None => current_client_scopes(read, realm, &active.client, token.subject_client.as_ref(), &scopes),
         Some(user) => {
             let token_user = TokenUser::load_for_token(read, realm, user.clone(), &token.claims)?;
             current_user_scopes(read, realm, &active.client, &token_user, &scopes)

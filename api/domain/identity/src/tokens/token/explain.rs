@@ -57,7 +57,7 @@ fn build_input<'a>(request: &PreviewRequest<'a>) -> Result<EvaluationInput<'a>, 
         user: request.user,
         group_limit: None,
         exchanged: request.grant_type == GrantType::TokenExchange,
-        service: None,
+        subject_client: None,
         grant_type: request.grant_type,
         scopes: ScopeSource::Request(request.scopes),
     })

@@ -110,7 +110,9 @@ fn introspect_access_token(
         Err(reason) => return Ok(Introspection::Inactive(reason.into())),
     };
     let (scopes, token_user) = match user {
-        None => (current_client_scopes(read, realm, &client, token.service.as_ref(), &token.claims.scopes())?, None),
+        None => {
+            (current_client_scopes(read, realm, &client, token.subject_client.as_ref(), &token.claims.scopes())?, None)
+        }
         Some(user) => {
             let token_user = TokenUser::load_for_token(read, realm, user, &token.claims)?;
             (current_user_scopes(read, realm, &client, &token_user, &token.claims.scopes())?, Some(token_user))
@@ -161,9 +163,11 @@ fn introspect_refresh_token(
                 Some(name),
             )
         }
-        GrantSubject::Service(service) => {
-            (current_client_scopes(read, realm, &client, Some(&service), &granted)?, service.to_string(), None)
-        }
+        GrantSubject::Client(subject_client) => (
+            current_client_scopes(read, realm, &client, Some(&subject_client), &granted)?,
+            subject_client.to_string(),
+            None,
+        ),
     };
     let scopes = filter_visible_scopes(&scopes, &caller.record().scopes()?, &realm.row.path_scopes);
     let mut out = Map::new();

@@ -53,14 +53,14 @@ pub enum DelegatedSubject {
     /// The user on whose behalf the client acts.
     User(UserId),
     /// Another client.
-    Service(ClientId),
+    Client(ClientId),
 }
 
 impl std::fmt::Display for DelegatedSubject {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::User(user) => user.fmt(f),
-            Self::Service(client) => client.fmt(f),
+            Self::Client(client) => client.fmt(f),
         }
     }
 }
@@ -68,7 +68,7 @@ impl std::fmt::Display for DelegatedSubject {
 /// The subject of an exchanged token, and the actors for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExchangedSubject {
-    /// The user or service that is the subject.
+    /// The user or client that is the subject.
     pub subject: DelegatedSubject,
     /// The grant that the token is issued under. Revoking it revokes the token.
     pub grant_id: Option<GrantId>,
@@ -348,8 +348,8 @@ pub(super) fn decide_with(
         user,
         group_limit: request.subject.group_limit(),
         exchanged: exchanged.is_some(),
-        service: exchanged
-            .and_then(|subject| if let DelegatedSubject::Service(id) = &subject.subject { Some(id) } else { None }),
+        subject_client: exchanged
+            .and_then(|subject| if let DelegatedSubject::Client(id) = &subject.subject { Some(id) } else { None }),
         grant_type: request.grant_type,
         scopes: match request.subject {
             TokenSubject::Client => ScopeSource::Request(request.scopes),

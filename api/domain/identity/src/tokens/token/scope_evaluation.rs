@@ -43,7 +43,7 @@ pub(super) struct EvaluationInput<'a> {
     /// Whether the subject comes from an exchanged token. With `user: None`, the subject is another client.
     pub(super) exchanged: bool,
     /// The other client that is the subject, if any.
-    pub(super) service: Option<&'a ClientId>,
+    pub(super) subject_client: Option<&'a ClientId>,
     pub(super) grant_type: GrantType,
     pub(super) scopes: ScopeSource<'a>,
 }
@@ -143,8 +143,8 @@ pub(super) fn evaluate(
     let scopes = match (input.user, &token_user) {
         (None, _) => {
             let mut verdicts = evaluate_scopes(&client_scopes, path_scopes, input.scopes, |_| ScopeVerdict::HELD);
-            let service = input.service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
-            let subject = service.as_ref().unwrap_or(input.client);
+            let subject_client = input.subject_client.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
+            let subject = subject_client.as_ref().unwrap_or(input.client);
             // The owners are not present, just like a user whose token is refreshed.
             if !owner_limits::apply(read, realm, subject, AccessMethod::RefreshToken, &mut verdicts)? {
                 error.get_or_insert(IssueTokenError::OwnerInactive);
@@ -190,19 +190,19 @@ pub(super) fn current_user_scopes(
 }
 
 /// Returns the scopes of an issued client token that are still allowed, in the token's order. For an exchanged token,
-/// `service` is the subject.
+/// `subject_client` is the subject.
 pub(super) fn current_client_scopes(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
-    service: Option<&ClientId>,
+    subject_client: Option<&ClientId>,
     scopes: &ScopeList,
 ) -> Result<ScopeList, AbortError> {
     let client_scopes = client.row.scopes()?;
     let held_scopes = HeldScopes::new(&client_scopes, &realm.row.path_scopes);
     let scopes = scopes.iter().filter(|scope| held_scopes.allows(scope)).cloned().collect();
-    let service = service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
-    owner_limits::remaining_scopes(read, realm, service.as_ref().unwrap_or(client), scopes)
+    let subject_client = subject_client.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
+    owner_limits::remaining_scopes(read, realm, subject_client.as_ref().unwrap_or(client), scopes)
 }
 
 fn evaluate_scopes(

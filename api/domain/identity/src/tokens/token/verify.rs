@@ -111,11 +111,11 @@ pub struct VerifiedToken {
     pub jti: Jti,
     /// The client that the token was issued to.
     pub client: ClientId,
-    /// The user who is the subject. `None` if the subject is a client; see [`Self::service`].
+    /// The user who is the subject. `None` if the subject is a client; see [`Self::subject_client`].
     pub user: Option<UserId>,
     /// The other client that is the subject, if its token was exchanged for this one. `None` if the subject is the
     /// token's own client or a user.
-    pub service: Option<ClientId>,
+    pub subject_client: Option<ClientId>,
     /// The key or certificate that the token is bound to. The recipient must require proof of it.
     pub confirmation: Option<Confirmation>,
 }
@@ -165,28 +165,31 @@ pub fn verify(
         Err(error) => return Ok(Err(error)),
     };
     // No client has a user's ID, and only an exchanged token has another client as its subject.
-    let service = match ClientId::parse(&claims.sub) {
+    let subject_client = match ClientId::parse(&claims.sub) {
         Ok(other) if claims.sub != claims.client_id && claims.other_claims.contains_key(ACT) => {
             client::get(read, &realm.key, &other)?.map(|_| other)
         }
         _ => None,
     };
-    let mut token = parse_verified(claims, service);
+    let mut token = parse_verified(claims, subject_client);
     if let Ok(VerifiedToken { user: Some(user), claims, .. }) = &mut token {
         *user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.other_claims), *user)?;
     }
     Ok(token)
 }
 
-fn parse_verified(claims: AccessClaims, service: Option<ClientId>) -> Result<VerifiedToken, TokenVerificationError> {
+fn parse_verified(
+    claims: AccessClaims,
+    subject_client: Option<ClientId>,
+) -> Result<VerifiedToken, TokenVerificationError> {
     let jti = Jti::parse(&claims.jti).map_err(|_| TokenVerificationError::Jti)?;
     let client = ClientId::parse(&claims.client_id).map_err(|_| TokenVerificationError::Malformed)?;
-    let user = if claims.sub == claims.client_id || service.is_some() {
+    let user = if claims.sub == claims.client_id || subject_client.is_some() {
         None
     } else {
         Some(UserId::parse(&claims.sub).map_err(|_| TokenVerificationError::Malformed)?)
     };
     let confirmation = claims.other_claims.get("cnf").map(Confirmation::deserialize).transpose();
     let confirmation = confirmation.map_err(|_| TokenVerificationError::Malformed)?;
-    Ok(VerifiedToken { claims, jti, client, user, service, confirmation })
+    Ok(VerifiedToken { claims, jti, client, user, subject_client, confirmation })
 }

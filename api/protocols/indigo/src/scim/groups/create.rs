@@ -40,12 +40,12 @@ struct ReferenceInput {
 }
 
 pub(super) async fn handle(call: IamCall<GroupInput>) -> Result<ScimResponse<CreatedResponse<GroupObject>>, IamError> {
-    let input = call.body(Permission::CreateSubgroups).await?;
+    let input = call.body(Permission::ManageAnyGroup).await?;
     let id = GroupId::from_random(call.services.random()?);
     let extension = input.indigo.unwrap_or_default();
     let parent_id = extension.parent_group.map(|parent| parent.value).filter(|parent| !parent.is_empty());
     let result = call.transact(|tx| {
-        let access = call.authorize_read(tx, Permission::CreateSubgroups)?;
+        let access = call.authorize_read(tx, Permission::ManageAnyGroup)?;
         let leaf = name::parse_leaf(&input.display_name)?;
         let mut full_name = leaf.to_owned();
         let mut parent = None;

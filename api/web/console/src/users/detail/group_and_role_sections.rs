@@ -62,7 +62,7 @@ pub(super) fn groups_section(
     }
     let mut section = UserSection::new(lang, "groups", "user-groups", rows);
     section.empty_message = lang.text("user-groups-none");
-    if request.has_permission(view, Permission::CreateSubgroups)? {
+    if request.has_permission(view, Permission::ManageAnyGroup)? {
         section.buttons.push(SectionButton::bulk_action(lang.text("users-join"), id, BulkActionKind::AddToGroup, ""));
         section
             .buttons

@@ -1,5 +1,5 @@
 //! Token exchange (RFC 8693): a service exchanges a token that it received for one of its own, with the same user or
-//! service as subject.
+//! client as subject.
 //!
 //! The client must be registered for the grant type, and an exchange policy of the realm must permit the pair of
 //! clients. The new token is independent from then on: it outlives the subject token, and becomes invalid with its

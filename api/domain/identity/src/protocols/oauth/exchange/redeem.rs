@@ -134,14 +134,14 @@ pub fn redeem(
     if !with_refresh_token {
         return Ok(TxDecision::NoWrite(build_outcome(None)));
     }
-    let (user, service) = match &delegated {
+    let (user, subject_client) = match &delegated {
         DelegatedSubject::User(user) => (user.0.to_vec(), String::new()),
-        DelegatedSubject::Service(service) => (Vec::new(), service.to_string()),
+        DelegatedSubject::Client(subject_client) => (Vec::new(), subject_client.to_string()),
     };
     let record = Grant {
         client_id: client.id().to_string(),
         user,
-        service,
+        subject_client,
         scope: permit.scopes().to_string(),
         audience: presented.audience.values().to_vec(),
         audience_open: presented.audience.is_open(),
@@ -165,11 +165,11 @@ fn resolve_scopes(
     policy: &ExchangePolicy,
     presented: &PresentedExchange<'_>,
 ) -> Result<Result<(ScopeList, bool), ExchangeError>, AbortError> {
-    let subject_grant = client.record().scopes()?;
+    let client_scopes = client.record().scopes()?;
     let origin = subject.active.client.row.scopes()?;
     let can_up_scope = client.record().up_scoping_enabled;
     let checker = ScopeChecker {
-        destination: HeldScopes::new(&subject_grant, path_scopes),
+        destination: HeldScopes::new(&client_scopes, path_scopes),
         origin: HeldScopes::new(&origin, path_scopes),
         subject_token: (!can_up_scope).then(|| GrantedScopes::new(&subject.scopes, path_scopes)),
         policy: policy.parse_scope_rules()?,

@@ -78,9 +78,9 @@ impl SubjectToken {
 }
 
 fn token_subject(token: &VerifiedToken) -> DelegatedSubject {
-    match (token.user, &token.service) {
+    match (token.user, &token.subject_client) {
         (Some(user), _) => DelegatedSubject::User(user),
-        (None, Some(service)) => DelegatedSubject::Service(service.clone()),
-        (None, None) => DelegatedSubject::Service(token.client.clone()),
+        (None, Some(subject_client)) => DelegatedSubject::Client(subject_client.clone()),
+        (None, None) => DelegatedSubject::Client(token.client.clone()),
     }
 }

@@ -76,7 +76,7 @@ pub struct RefreshOutcome {
     pub grant: Grant,
     /// The grant's ID.
     pub grant_id: GrantId,
-    /// The user or service that is the subject of the tokens.
+    /// The user or client that is the subject of the tokens.
     pub subject: GrantSubject,
 }
 

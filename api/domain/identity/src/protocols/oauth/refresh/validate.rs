@@ -32,7 +32,7 @@ pub struct ActiveRefreshToken {
     pub family: StoredRecord<RefreshFamilies>,
     /// The client that the token was issued to.
     pub client: StoredRecord<Clients>,
-    /// The user or service that is the subject of its tokens.
+    /// The user or client that is the subject of its tokens.
     pub subject: GrantSubject,
 }
 
