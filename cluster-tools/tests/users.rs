@@ -61,7 +61,7 @@ fn body_matches(actual: &Value, expected: &Value) -> bool {
         (Value::Object(actual), Value::Object(expected)) => {
             let is_empty = |value: &Value| value == "" || value == false || value == 0;
             let matches_field = |(name, value): (&String, &Value)| {
-                expected.get(name).map_or(is_empty(value), |item| body_matches(value, item))
+                expected.get(name).map_or(is_empty(value), |expected_value| body_matches(value, expected_value))
             };
             actual.iter().all(matches_field) && expected.keys().all(|name| actual.contains_key(name))
         }

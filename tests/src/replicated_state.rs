@@ -55,7 +55,7 @@ async fn read_all_pages(node: &Node, path: &str, state: &mut BTreeMap<String, Va
         let page = node.admin.get_json(&page_path).await?;
         let next = page.get("next").and_then(Value::as_str).map(str::to_owned);
         let lists = page.as_object().into_iter().flatten().filter_map(|(_, value)| value.as_array());
-        ids.extend(lists.flatten().filter_map(|item| item.get("id")?.as_str().map(str::to_owned)));
+        ids.extend(lists.flatten().filter_map(|entry| entry.get("id")?.as_str().map(str::to_owned)));
         state.insert(page_path, page);
         match next {
             Some(next) => query = format!("?after={next}"),

@@ -96,8 +96,9 @@ async fn fetch_all(
         };
         let before = resources.len();
         start += iter_array(&page, "Resources").count();
-        resources
-            .extend(iter_array(&page, "Resources").filter(|item| ids.insert(get_str(item, "id").to_owned())).cloned());
+        resources.extend(
+            iter_array(&page, "Resources").filter(|resource| ids.insert(get_str(resource, "id").to_owned())).cloned(),
+        );
         progress.advance((resources.len() - before) as u64);
         if resources.len() as u64 >= total {
             progress.end();
@@ -113,13 +114,13 @@ async fn fetch_all(
 
 /// Maps each entry of a multi-valued attribute, renaming the given sub-attributes to Woad's field names.
 fn map_entries(object: &Value, name: &str, mapping: &[(&str, &str)]) -> Value {
-    let map_entry = |item: &Value| {
+    let map_entry = |value: &Value| {
         let mut entry: serde_json::Map<_, _> = mapping
             .iter()
-            .map(|(target_name, source_name)| ((*target_name).to_owned(), get_str(item, source_name).into()))
+            .map(|(target_name, source_name)| ((*target_name).to_owned(), get_str(value, source_name).into()))
             .collect();
         entry.extend(
-            get_bool(item, "primary")
+            get_bool(value, "primary")
                 .filter(|is_primary| *is_primary)
                 .map(|is_primary| ("primary".to_owned(), is_primary.into())),
         );
@@ -167,46 +168,52 @@ fn map_fields(user: &Value) -> Value {
 
 /// Adds a user's certificates, SSH keys and linked accounts from INDIGO IAM's schema extension.
 fn add_identities(plan: &mut ImportPlan, row_ref: RowRef<'_>, key: &str, indigo: &Value) {
-    let owned_field = |item: &Value, name| get_str(item, name).to_owned();
-    let is_primary = |item| get_bool(item, "primary") == Some(true);
-    for item in iter_array(indigo, "certificates") {
-        let subject = owned_field(item, "subjectDn");
-        let issuer = owned_field(item, "issuerDn");
-        let pem = owned_field(item, "pemEncodedCertificate");
+    let owned_field = |resource: &Value, name| get_str(resource, name).to_owned();
+    let is_primary = |resource| get_bool(resource, "primary") == Some(true);
+    for certificate in iter_array(indigo, "certificates") {
+        let subject = owned_field(certificate, "subjectDn");
+        let issuer = owned_field(certificate, "issuerDn");
+        let pem = owned_field(certificate, "pemEncodedCertificate");
         plan.add_certificate(
             row_ref,
             key,
-            Certificate { subject, issuer, pem, label: owned_field(item, "display"), primary: is_primary(item) },
+            Certificate {
+                subject,
+                issuer,
+                pem,
+                label: owned_field(certificate, "display"),
+                primary: is_primary(certificate),
+            },
         );
     }
-    for item in iter_array(indigo, "sshKeys") {
+    for ssh_key in iter_array(indigo, "sshKeys") {
         plan.add_ssh_key(
             row_ref,
             key,
             SshKey {
-                value: owned_field(item, "value"),
-                label: owned_field(item, "display"),
-                primary: is_primary(item),
+                value: owned_field(ssh_key, "value"),
+                label: owned_field(ssh_key, "display"),
+                primary: is_primary(ssh_key),
             },
         );
     }
-    for item in iter_array(indigo, "oidcIds") {
+    for oidc_id in iter_array(indigo, "oidcIds") {
         plan.add_linked_account(
             row_ref,
             key,
             LinkedAccount {
                 kind: ProviderProtocol::Oidc,
-                issuer: owned_field(item, "issuer"),
-                subject: owned_field(item, "subject"),
+                issuer: owned_field(oidc_id, "issuer"),
+                subject: owned_field(oidc_id, "subject"),
             },
         );
     }
-    for item in iter_array(indigo, "samlIds") {
-        let subject = format!("{}:{}", get_str(item, "attributeId"), get_str(item, "userId"));
+    for saml_id in iter_array(indigo, "samlIds") {
+        let subject = format!("{}:{}", get_str(saml_id, "attributeId"), get_str(saml_id, "userId"));
         plan.add_linked_account(
             row_ref,
             key,
-            LinkedAccount { kind: ProviderProtocol::Saml, issuer: owned_field(item, "idpId"), subject },
+            LinkedAccount { kind: ProviderProtocol::Saml, issuer: owned_field(saml_id, "idpId"), subject },
         );
     }
 }

@@ -72,7 +72,7 @@ impl ClientCertVerifier for KeyPossessionVerifier {
         intermediates: &[CertificateDer<'_>],
         _now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        let bytes = intermediates.iter().map(|item| item.len()).sum::<usize>() + end_entity.len();
+        let bytes = intermediates.iter().map(|certificate| certificate.len()).sum::<usize>() + end_entity.len();
         if intermediates.len() >= MAX_CERTIFICATES || bytes > MAX_CHAIN_BYTES {
             return Err(to_tls_error(CertificateValidationError::TooLarge));
         }
@@ -97,7 +97,8 @@ impl ClientCertVerifier for KeyPossessionVerifier {
         let algorithms = self.algorithms.mapping.iter().find(|(scheme, _)| *scheme == signed.scheme);
         let (_, algorithms) = algorithms.ok_or(PeerMisbehaved::SignedHandshakeWithUnadvertisedSigScheme)?;
         // In TLS 1.2, a signature scheme does not specify the key's curve.
-        let is_valid = algorithms.iter().any(|item| key.verify_signature(*item, message, signed.signature()).is_ok());
+        let is_valid =
+            algorithms.iter().any(|algorithm| key.verify_signature(*algorithm, message, signed.signature()).is_ok());
         if is_valid { Ok(HandshakeSignatureValid::assertion()) } else { Err(CertificateError::BadSignature.into()) }
     }
 

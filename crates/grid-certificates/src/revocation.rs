@@ -95,7 +95,7 @@ impl RevocationList {
 
     /// Returns whether the certificate with this serial number is revoked.
     pub(crate) fn contains(&self, serial: &[u8]) -> bool {
-        self.revoked_serials.binary_search_by(|item| item.as_ref().cmp(normalise_integer(serial))).is_ok()
+        self.revoked_serials.binary_search_by(|revoked| revoked.as_ref().cmp(normalise_integer(serial))).is_ok()
     }
 }
 
@@ -141,10 +141,10 @@ struct CrlExtension<'a> {
 }
 
 fn read_extension<'a>(extensions: &mut DerReader<'a>) -> Result<CrlExtension<'a>, DerError> {
-    let mut item = extensions.read_sequence()?;
-    let id = item.read_tagged(tag::OBJECT_ID)?.content;
-    let critical = item.read_optional(tag::BOOLEAN)?.is_some_and(|critical| critical != [0]);
-    let value = item.read_tagged(tag::OCTET_STRING)?.content;
+    let mut extension = extensions.read_sequence()?;
+    let id = extension.read_tagged(tag::OBJECT_ID)?.content;
+    let critical = extension.read_optional(tag::BOOLEAN)?.is_some_and(|critical| critical != [0]);
+    let value = extension.read_tagged(tag::OCTET_STRING)?.content;
     Ok(CrlExtension { id, critical, value })
 }
 
@@ -153,20 +153,20 @@ fn is_complete(mut list: DerReader<'_>) -> Result<bool, DerError> {
     let Some(extensions) = list.read_optional(tag::CONTEXT_0)? else { return Ok(true) };
     let mut extensions = DerReader::lenient(extensions).read_sequence()?;
     while !extensions.is_empty() {
-        let item = read_extension(&mut extensions)?;
-        let covers_all = match item.id {
+        let extension = read_extension(&mut extensions)?;
+        let covers_all = match extension.id {
             DISTRIBUTION_POINT => {
-                let mut scope = DerReader::lenient(item.value).read_sequence()?;
+                let mut scope = DerReader::lenient(extension.value).read_sequence()?;
                 let mut is_unrestricted = true;
                 while !scope.is_empty() {
                     // [0] gives the list's location and [1] restricts it to users and hosts. Both are acceptable here.
-                    let item = scope.read_any()?;
-                    is_unrestricted &= matches!(item.tag, 0xa0 | 0x81) || item.content == [0];
+                    let field = scope.read_any()?;
+                    is_unrestricted &= matches!(field.tag, 0xa0 | 0x81) || field.content == [0];
                 }
                 is_unrestricted
             }
             DELTA_CRL_INDICATOR => false,
-            _ => !item.critical,
+            _ => !extension.critical,
         };
         if !covers_all {
             return Ok(false);

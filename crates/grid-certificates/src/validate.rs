@@ -100,7 +100,8 @@ impl TrustedCas {
         check_end_entity(leaf, caller_kind, now_secs)?;
         let path = self.build_path(leaf, chain, caller_kind, now_secs)?;
         path.validate(self, now_secs)?;
-        let chain_not_after = proxies.iter().chain(&path.certificates()).map(|item| item.validity.1).min();
+        let chain_not_after =
+            proxies.iter().chain(&path.certificates()).map(|certificate| certificate.validity.1).min();
         Ok(ValidatedChain {
             certificate: leaf.der.clone(),
             subject: leaf.subject.clone(),
@@ -112,7 +113,7 @@ impl TrustedCas {
             limited: *limited,
             attribute_certificates: proxies
                 .iter()
-                .map(|item| item.attribute_certificates.clone())
+                .map(|proxy| proxy.attribute_certificates.clone())
                 .filter(|certificates| !certificates.is_empty())
                 .collect(),
         })
@@ -219,7 +220,9 @@ fn certificate_role(last: &Certificate, length: usize) -> CertificateRole {
 fn parse_chain(
     chain: &[CertificateDer<'_>],
 ) -> Result<(Vec<Certificate>, Option<CertificateValidationError>), CertificateValidationError> {
-    if chain.len() > MAX_CERTIFICATES || chain.iter().map(|item| item.len()).sum::<usize>() > MAX_CHAIN_BYTES {
+    if chain.len() > MAX_CERTIFICATES
+        || chain.iter().map(|certificate| certificate.len()).sum::<usize>() > MAX_CHAIN_BYTES
+    {
         return Err(CertificateValidationError::TooLarge);
     }
     let mut certificates = Vec::new();
@@ -299,16 +302,21 @@ fn has_purpose(certificate: &Certificate, caller_kind: CallerKind) -> bool {
 /// last.
 fn check_ca_constraints(ca: &Certificate, subordinates: &[&Certificate]) -> Result<(), CertificateValidationError> {
     // Self-issued intermediate certificates are exempt from both constraints.
-    let is_constrained = |index: usize, item: &&Certificate| index == 0 || !item.is_self_issued();
-    let constrained_certificates =
-        || subordinates.iter().enumerate().filter(|(index, item)| is_constrained(*index, item)).map(|(_, item)| *item);
+    let is_constrained = |index: usize, certificate: &&Certificate| index == 0 || !certificate.is_self_issued();
+    let constrained_certificates = || {
+        subordinates
+            .iter()
+            .enumerate()
+            .filter(|(index, certificate)| is_constrained(*index, certificate))
+            .map(|(_, certificate)| *certificate)
+    };
     if ca.path_length.is_some_and(|max| constrained_certificates().count().saturating_sub(1) > max as usize) {
         return Err(CertificateValidationError::PathTooLong(ca.subject.clone()));
     }
     let Some(constraints) = &ca.constraints else { return Ok(()) };
-    match constrained_certificates().find(|item| !constraints.allows(item)) {
-        Some(item) => Err(CertificateValidationError::NameConstraintViolation {
-            subject: item.subject.clone(),
+    match constrained_certificates().find(|certificate| !constraints.allows(certificate)) {
+        Some(certificate) => Err(CertificateValidationError::NameConstraintViolation {
+            subject: certificate.subject.clone(),
             ca: ca.subject.clone(),
         }),
         None => Ok(()),

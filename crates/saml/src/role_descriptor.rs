@@ -16,7 +16,7 @@ pub(crate) const MAX_CERTIFICATES: usize = 8;
 /// Returns the entity's first role descriptor with this name that supports SAML 2.
 pub(crate) fn find<'a>(entity: &'a Element, name: &'static str) -> Option<&'a Element> {
     let supports_saml2 = |role: &&Element| {
-        role.attribute_or_empty("protocolSupportEnumeration").split_whitespace().any(|item| item == PROTOCOL)
+        role.attribute_or_empty("protocolSupportEnumeration").split_whitespace().any(|protocol| protocol == PROTOCOL)
     };
     entity.children_named(METADATA, name).find(supports_saml2)
 }
@@ -38,7 +38,7 @@ pub(crate) fn read_certificates(role: &Element, purpose: &str) -> Vec<Vec<u8>> {
         .flat_map(|info| info.children_named(SIGNATURE, "X509Data"));
     let certificates = data
         .flat_map(|data| data.children_named(SIGNATURE, "X509Certificate"))
-        .filter_map(|item| item.decode_base64().ok());
+        .filter_map(|certificate| certificate.decode_base64().ok());
     let mut certificates: Vec<_> = certificates.filter(|der| certificate::public_key(der).is_some()).collect();
     certificates.sort();
     certificates.dedup();

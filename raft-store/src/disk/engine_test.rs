@@ -148,7 +148,10 @@ fn column_families_of_a_generation_exist_before_the_wal_is_synced() {
     let next = Generation::new(2);
     database.create_generation(&next).unwrap();
     let synced = present.lock();
-    assert!(next.families().iter().all(|family| synced.iter().any(|item| item == family)), "{synced:?}");
+    assert!(
+        next.families().iter().all(|family| synced.iter().any(|synced_family| synced_family == family)),
+        "{synced:?}"
+    );
 }
 
 #[test]

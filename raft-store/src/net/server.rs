@@ -289,14 +289,14 @@ impl proto::peer_server::Peer for PeerService {
                         tracing::warn!(node, "malformed proposal");
                         return;
                     };
-                    let item = IncomingProposal {
+                    let incoming = IncomingProposal {
                         entry,
                         encoded_len: proposal.entry.len(),
                         is_resend: proposal.is_resend,
                         origin: node,
                         rejections: rejection_sender.clone(),
                     };
-                    proposer.submit(item).await;
+                    proposer.submit(incoming).await;
                 }
             }
         });

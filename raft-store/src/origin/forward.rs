@@ -160,10 +160,13 @@ async fn send_batches(
         pending.lock().retain(|_, sender| !sender.is_closed());
         let mut proposals = Vec::with_capacity(queued.len());
         let mut bytes = 0;
-        for item in queued.drain(..) {
-            bytes += item.attempt.bytes.len();
-            pending.lock().insert(item.attempt.id, item.rejection);
-            proposals.push(proto::Proposal { entry: item.attempt.bytes.to_vec(), is_resend: item.attempt.is_resend });
+        for proposal in queued.drain(..) {
+            bytes += proposal.attempt.bytes.len();
+            pending.lock().insert(proposal.attempt.id, proposal.rejection);
+            proposals.push(proto::Proposal {
+                entry: proposal.attempt.bytes.to_vec(),
+                is_resend: proposal.attempt.is_resend,
+            });
             if bytes > BATCH_BYTES {
                 bytes = 0;
                 let batch = proto::ProposeBatch { proposals: std::mem::take(&mut proposals) };

@@ -57,7 +57,7 @@ async fn list_scim_users((client, address): &(reqwest::Client, SocketAddr)) -> O
         list_response["Resources"]
             .as_array()?
             .iter()
-            .map(|item| format!("{} {}", item["userName"], item["active"]))
+            .map(|user| format!("{} {}", user["userName"], user["active"]))
             .collect(),
     )
 }
@@ -127,7 +127,7 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
 
     fixture.admin_request("DELETE", "/groups/name:cms/members/name:p0", &Value::Null).await?.expect_status(204)?;
     fixture.admin_request("DELETE", "/users/name:p1", &Value::Null).await?.expect_status(204)?;
-    expected.retain(|item| !["\"p0\" true", "\"p1\" true"].contains(&item.as_str()));
+    expected.retain(|user| !["\"p0\" true", "\"p1\" true"].contains(&user.as_str()));
     expected.insert("\"p0\" false".to_owned());
     eventually("who left is switched off", TIMEOUT, async || {
         list_scim_users(&service).await.filter(|users| *users == expected)
@@ -136,12 +136,12 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
     wait_for_subscriptions(&fixture, "nothing waits", |subscription| subscription["behind"] == 0).await?;
     let events = verify_webhooks(&fixture, &hook, &key).await?;
     let created: Vec<&Value> =
-        events.iter().filter(|item| item["type"] == "user.create").map(|item| &item["data"]["object"]).collect();
+        events.iter().filter(|event| event["type"] == "user.create").map(|event| &event["data"]["object"]).collect();
     ensure!(
-        created == user_ids.iter().collect::<Vec<_>>() && events.iter().any(|item| item["type"] == "user.delete"),
+        created == user_ids.iter().collect::<Vec<_>>() && events.iter().any(|event| event["type"] == "user.delete"),
         "{events:?}"
     );
-    ensure!(events.is_sorted_by_key(|item| item["data"]["position"].as_u64()), "{events:?}");
+    ensure!(events.is_sorted_by_key(|event| event["data"]["position"].as_u64()), "{events:?}");
 
     // Reading by position returns the same list on every node, without gaps.
     fixture.cluster.nodes[leader].start(None)?;

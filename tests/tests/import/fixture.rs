@@ -37,7 +37,7 @@ pub(crate) fn as_text(value: &Value) -> &str {
 
 /// Returns the value of `member` for each entry of a JSON array, sorted.
 pub(crate) fn pluck<'a>(list: &'a Value, member: &str) -> Vec<&'a str> {
-    let mut values: Vec<&str> = list.as_array().into_iter().flatten().map(|item| as_text(&item[member])).collect();
+    let mut values: Vec<&str> = list.as_array().into_iter().flatten().map(|entry| as_text(&entry[member])).collect();
     values.sort_unstable();
     values
 }
@@ -167,7 +167,7 @@ impl Fixture {
         let stdout = String::from_utf8(output.stdout)?;
         let stderr = String::from_utf8(output.stderr)?;
         ensure!(
-            !self.cluster.secrets().iter().any(|item| stdout.contains(item) || stderr.contains(item)),
+            !self.cluster.secrets().iter().any(|secret| stdout.contains(secret) || stderr.contains(secret)),
             "{parts} shows a secret"
         );
         Ok(ImportReport {

@@ -53,7 +53,7 @@ fn inline_refs<'a>(part: &'a Value, document: &'a Value, ancestors: &mut Vec<&'a
                 .map(|(name, member)| Ok((name.clone(), inline_refs(member, document, ancestors)?)))
                 .collect()
         }
-        Value::Array(items) => items.iter().map(|item| inline_refs(item, document, ancestors)).collect(),
+        Value::Array(items) => items.iter().map(|element| inline_refs(element, document, ancestors)).collect(),
         _ => Ok(part.clone()),
     }
 }

@@ -38,13 +38,13 @@ impl Claims {
             Value::Array(_) | Value::Object(_) if depth == MAX_DEPTH => {}
             Value::Array(items) => {
                 self.values.entry(name.to_owned()).or_default();
-                for item in items {
-                    self.insert_value(name, item, depth + 1);
+                for element in items {
+                    self.insert_value(name, element, depth + 1);
                 }
             }
             Value::Object(items) => {
-                for (key, item) in items {
-                    self.insert_value(&format!("{name}.{key}"), item, depth + 1);
+                for (key, member) in items {
+                    self.insert_value(&format!("{name}.{key}"), member, depth + 1);
                 }
             }
             Value::String(text) => self.values.entry(name.to_owned()).or_default().push(text.clone()),

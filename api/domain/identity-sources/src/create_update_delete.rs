@@ -173,7 +173,7 @@ fn validate_change(
         None => None,
     };
     let document = Some(new.text(source_setting::METADATA))
-        .filter(|item| !item.is_empty() && change.values.contains_key(source_setting::METADATA.name));
+        .filter(|metadata| !metadata.is_empty() && change.values.contains_key(source_setting::METADATA.name));
     let error = error.or_else(|| crate::saml_sp::validate_metadata(document?, read.now().0 / 1000).err());
     let error = error.or_else(|| validate::validate_source(&new, &sources).err()).or(validate::find_missing_group(
         read,

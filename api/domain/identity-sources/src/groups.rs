@@ -193,34 +193,34 @@ pub(crate) fn sync_memberships(
         resolved.iter().flat_map(|group| group.ancestors.iter().chain([&group.id])).copied().collect();
     let memberships = lookup::list_memberships(tx, realm, user)?;
     let (upstream, local): (Vec<_>, Vec<_>) =
-        memberships.iter().partition(|item| item.row.provenance == Provenance::IdentitySource.to_stored());
-    let obsolete = upstream.iter().map(|item| item.group_id()).filter(|id| !desired.contains(id));
+        memberships.iter().partition(|membership| membership.row.provenance == Provenance::IdentitySource.to_stored());
+    let obsolete = upstream.iter().map(|membership| membership.group_id()).filter(|id| !desired.contains(id));
     let (mut to_remove, implied): (Vec<GroupId>, Vec<GroupId>) =
         obsolete.partition(|id| source_groups.contains(&id.0.to_vec()));
     if !implied.is_empty() {
         // The user joined these groups only because they are ancestors of another group. A local membership may still
         // need them.
         let mut needed = BTreeSet::new();
-        for item in local {
+        for membership in local {
             let chain: Vec<GroupId> =
-                lookup::load_ancestry(tx, realm, item.group_id())?.iter().flatten().map(RecordKey::id).collect();
+                lookup::load_ancestry(tx, realm, membership.group_id())?.iter().flatten().map(RecordKey::id).collect();
             if !chain.iter().any(|id| to_remove.contains(id)) {
                 needed.extend(chain);
             }
         }
         to_remove.extend(implied.into_iter().filter(|id| !needed.contains(id)));
     }
-    let is_member = |id: GroupId| memberships.iter().any(|item| item.group_id() == id);
+    let is_member = |id: GroupId| memberships.iter().any(|membership| membership.group_id() == id);
     let mut changes = 0;
     for id in to_remove.iter().take(MAX_CHANGES_PER_TX) {
         let _ = group::remove_member(tx, realm, user, *id, actor)?;
         changes += 1;
     }
-    for item in resolved.iter().filter(|item| !is_member(item.id)) {
+    for group in resolved.iter().filter(|group| !is_member(group.id)) {
         if changes == MAX_CHANGES_PER_TX {
             break;
         }
-        match group::add_member(tx, realm, user, item.id, None, Provenance::IdentitySource, actor)?.into_inner() {
+        match group::add_member(tx, realm, user, group.id, None, Provenance::IdentitySource, actor)?.into_inner() {
             Ok(_) => changes += 1,
             Err(error) => {
                 notes.push(format!("the user could not be added to a group: {error}"));
@@ -232,7 +232,7 @@ pub(crate) fn sync_memberships(
     }
     let has_more = changes == MAX_CHANGES_PER_TX;
     if !has_more {
-        let ids: BTreeSet<GroupId> = resolved.iter().map(|item| item.id).collect();
+        let ids: BTreeSet<GroupId> = resolved.iter().map(|group| group.id).collect();
         *source_groups = ids.iter().map(|id| id.0.to_vec()).collect();
     }
     Ok(MembershipSyncResult { changed: changes > 0, has_more })

@@ -117,10 +117,10 @@ impl Fixture {
     }
 
     pub(crate) fn row(&self, id: UserId) -> User {
-        self.read_as_system(|item| item.user(id)).unwrap().row
+        self.read_as_system(|reader| reader.user(id)).unwrap().row
     }
 
     pub(crate) fn groups(&self, id: UserId) -> Vec<String> {
-        self.read_as_system(|item| item.user_groups(id)).into_iter().map(|group| group.full_name).collect()
+        self.read_as_system(|reader| reader.user_groups(id)).into_iter().map(|group| group.full_name).collect()
     }
 }

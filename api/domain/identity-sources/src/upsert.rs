@@ -227,8 +227,8 @@ fn build_patch(
     let PatchTarget { id, row } = target;
     let mut patch = UserPatch { assurance: user.assurance.clone(), ..UserPatch::default() };
     if let Some(upstream) = &user.attributes {
-        let is_local = |item: &&user::Attribute| {
-            item.provenance != UPSTREAM.to_stored() && upstream.iter().all(|other| other.name != item.name)
+        let is_local = |attribute: &&user::Attribute| {
+            attribute.provenance != UPSTREAM.to_stored() && upstream.iter().all(|other| other.name != attribute.name)
         };
         let merged: Vec<_> = row.attributes.iter().filter(is_local).chain(upstream).cloned().collect();
         let is_same =
@@ -259,7 +259,7 @@ fn build_patch(
     if let Some(emails) = &mut patch.emails {
         let upstream = emails.first().map(|email| fold::email(&email.value));
         let is_local =
-            |item: &&Email| item.provenance != UPSTREAM.to_stored() && Some(fold::email(&item.value)) != upstream;
+            |stored: &&Email| stored.provenance != UPSTREAM.to_stored() && Some(fold::email(&stored.value)) != upstream;
         let local = row.emails.iter().filter(is_local);
         emails.extend(local.map(|email| Email { primary: email.primary && upstream.is_none(), ..email.clone() }));
     }

@@ -26,7 +26,7 @@ fn mira_attributes(overrides: &Value) -> Value {
 }
 
 fn create_local_group(fixture: &Fixture, number: u8, name: &str, parent: Option<&str>) -> GroupId {
-    let parent = parent.map(|name| fixture.read_as_system(|item| item.group_by_full_name(name)).unwrap().key.1);
+    let parent = parent.map(|name| fixture.read_as_system(|reader| reader.group_by_full_name(name)).unwrap().key.1);
     let new = NewGroup { id: GroupId([number; 16]), name: name.into(), parent, ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system())).key.1
 }
@@ -86,7 +86,7 @@ fn local_additions_survive_and_upstream_values_are_read_only() {
         update_error(UserPatch { attributes: Some(vec![]), ..UserPatch::default() })
             .starts_with("an attribute is managed by")
     );
-    let atlas = fixture.read_as_system(|item| item.group_by_full_name("staff/atlas")).unwrap().key.1;
+    let atlas = fixture.read_as_system(|reader| reader.group_by_full_name("staff/atlas")).unwrap().key.1;
     let removal_result =
         fixture.memory_store.run(|tx| group::remove_member(tx, &vo(), user, atlas, &Caller::system())).unwrap();
     assert_eq!(removal_result, Err(MembershipError::ManagedBySource));

@@ -88,12 +88,12 @@ fn parse_client_selector(client: Option<&str>, scope: Option<&str>) -> Result<Cl
 pub(crate) fn parse_fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFields, Problem> {
     let parse_rule =
         |name: &str| PolicyRule::from_name(name).ok_or_else(|| invalid_policy("rule must be PERMIT or DENY"));
-    let parse_scope_rule = |item: &ScopeRuleWire| {
-        let matching = MatchingPolicy::from_name(&item.matching);
+    let parse_scope_rule = |scope_rule: &ScopeRuleWire| {
+        let matching = MatchingPolicy::from_name(&scope_rule.matching);
         Ok(ScopeRule {
-            rule: parse_rule(&item.rule)?,
+            rule: parse_rule(&scope_rule.rule)?,
             matching: matching.ok_or_else(|| invalid_policy("matching must be EQ, PATH or REGEXP"))?,
-            scope: item.scope.clone(),
+            scope: scope_rule.scope.clone(),
         })
     };
     Ok(ExchangePolicyFields {

@@ -82,7 +82,12 @@ async fn primary_identity_can_be_chosen() {
     second_certificate["primary"] = json!(true);
     let fetched = post(&node, "alice", "certificates", second_certificate.clone()).await.json();
     let primary_flags = |fetched: &Value| -> Vec<bool> {
-        fetched["certificates"].as_array().unwrap().iter().map(|item| item["primary"].as_bool().unwrap()).collect()
+        fetched["certificates"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|certificate| certificate["primary"].as_bool().unwrap())
+            .collect()
     };
     assert_eq!(primary_flags(&fetched), [false, true]);
     let fetched = post(&node, "alice", "certificates/remove", second_certificate).await.json();

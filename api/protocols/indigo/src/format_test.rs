@@ -112,7 +112,7 @@ async fn errors_use_indigo_iam_messages() {
 async fn an_end_time_is_set_and_cleared() {
     let fixture = Fixture::new();
     let path = format!("/iam/account/{MIRA}/endTime");
-    let end_time = || fixture.read_as_system(|item| Ok(item.user(MIRA)?.unwrap().row.end_time_ms));
+    let end_time = || fixture.read_as_system(|reader| Ok(reader.user(MIRA)?.unwrap().row.end_time_ms));
     for (input, stored) in [
         (json!("2027-01-31T12:00:00"), 1_801_396_800_000_u64),
         (json!("2027-01-31T13:00:00.000+01:00"), 1_801_396_800_000),
@@ -133,7 +133,7 @@ async fn restored_user_is_not_suspended_again() {
     let fixture = Fixture::new();
     let is_active_after = |days: u32| {
         let now = Timestamp(NOW_MS + u64::try_from((DAY * days).as_millis()).unwrap());
-        fixture.read_as_system(|item| Ok(user::is_active(&item.user(MIRA)?.unwrap().row, now)))
+        fixture.read_as_system(|reader| Ok(user::is_active(&reader.user(MIRA)?.unwrap().row, now)))
     };
     let account = format!("/iam/account/{MIRA}");
     for name in ["lifecycle.status", "lifecycle.timestamp"] {
@@ -220,7 +220,7 @@ async fn users_can_be_searched() {
     let page = fixture.get("/iam/account/search?count=2&startIndex=2&sortBy=email").await;
     assert_eq!((&page["totalResults"], &page["itemsPerPage"], &page["startIndex"]), (&json!(5), &json!(2), &json!(2)));
     let names: Vec<&str> =
-        page["Resources"].as_array().unwrap().iter().map(|item| item["userName"].as_str().unwrap()).collect();
+        page["Resources"].as_array().unwrap().iter().map(|user| user["userName"].as_str().unwrap()).collect();
     assert_eq!(names, ["max", "mira"]);
     let user = &page["Resources"][1];
     assert_eq!(user["emails"], json!([{ "type": "work", "value": "mira@example.org", "primary": true }]));

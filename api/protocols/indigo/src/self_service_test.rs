@@ -56,7 +56,7 @@ async fn users_unlink_their_own_certificates() {
         let path = format!("/iam/account-linking/X509?{query}");
         fixture.send(caller, "DELETE", &path, &[], "").await.status
     };
-    let count_certificates = || fixture.read_as_system(|item| Ok(item.user(MIRA)?.unwrap().row.certificates.len()));
+    let count_certificates = || fixture.read_as_system(|reader| Ok(reader.user(MIRA)?.unwrap().row.certificates.len()));
     assert_eq!(unlink("").await, 400);
     for (query, remaining_count) in [
         ("certificateSubject=CN%3DMira,C%3DIT&certificateIssuer=CN%3DElse,C%3DIT", 2),

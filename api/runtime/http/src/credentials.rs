@@ -255,7 +255,7 @@ mod tests {
             found
                 .into_iter()
                 .flatten()
-                .map(|item| (item.client_id, item.secret.unwrap_or_default()))
+                .map(|credentials| (credentials.client_id, credentials.secret.unwrap_or_default()))
                 .collect::<Vec<_>>()
         };
         let pair = |id: &str, secret: &str| (id.to_owned(), secret.to_owned());

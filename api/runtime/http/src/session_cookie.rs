@@ -41,7 +41,7 @@ mod tests {
 
     /// Returns the headers that a browser sends after these cookies were set.
     fn to_request_headers(set: &[HeaderValue]) -> HeaderMap {
-        let pairs = set.iter().map(|item| item.to_str().unwrap().split(';').next().unwrap());
+        let pairs = set.iter().map(|cookie| cookie.to_str().unwrap().split(';').next().unwrap());
         let line = pairs.collect::<Vec<_>>().join("; ");
         HeaderMap::from_iter([(COOKIE, HeaderValue::from_str(&line).unwrap())])
     }

@@ -34,26 +34,26 @@ fn href(id: &str) -> String {
     urls::build(PATH, &[("name", id)])
 }
 
-fn build_inputs(lang: Lang, item: Option<&OrganisationView>) -> Vec<FormInput> {
-    let stored_value = |get: fn(&OrganisationView) -> String| item.map(get).unwrap_or_default();
+fn build_inputs(lang: Lang, organisation: Option<&OrganisationView>) -> Vec<FormInput> {
+    let stored_value = |get: fn(&OrganisationView) -> String| organisation.map(get).unwrap_or_default();
     vec![
         required_input(
             lang,
             "called",
             ["column-name", "organisations-name-hint"],
-            stored_value(|item| item.name.clone()),
+            stored_value(|organisation| organisation.name.clone()),
         ),
         optional_input(
             lang,
             "lines-domains",
             ["organisations-domains", "organisations-domains-hint"],
-            stored_value(|item| item.domains.join("\n")),
+            stored_value(|organisation| organisation.domains.join("\n")),
         ),
         optional_input(
             lang,
             "manager",
             ["organisations-manager", "organisations-manager-hint"],
-            stored_value(|item| item.identity_source.clone().unwrap_or_default()),
+            stored_value(|organisation| organisation.identity_source.clone().unwrap_or_default()),
         ),
     ]
 }
@@ -66,11 +66,11 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
     let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
     let title = lang.text("organisations-title");
     let panel = if id.is_empty() {
-        let build_row = |item: &OrganisationView| {
+        let build_row = |organisation: &OrganisationView| {
             vec![
-                TableCell::link(&item.group, href(&item.id)),
-                item.name.as_str().into(),
-                item.domains.join(", ").into(),
+                TableCell::link(&organisation.group, href(&organisation.id)),
+                organisation.name.as_str().into(),
+                organisation.domains.join(", ").into(),
             ]
         };
         let mut parts = build_table(
@@ -96,21 +96,22 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             ..Panel::default()
         }
     } else {
-        let item = organisations
+        let organisation = organisations
             .iter()
-            .find(|item| item.id == id)
+            .find(|organisation| organisation.id == id)
             .ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
         let mut parts = vec![PanelPart::Links(vec![(
             format!("/groups/{id}"),
-            lang.with("organisations-members", "group", item.group.as_str()),
+            lang.with("organisations-members", "group", organisation.group.as_str()),
         )])];
         if can_manage {
             parts.push(PanelPart::Form(
-                PanelForm::post(request, "set", build_inputs(lang, Some(item)), "panel-save").with_hidden("name", id),
+                PanelForm::post(request, "set", build_inputs(lang, Some(organisation)), "panel-save")
+                    .with_hidden("name", id),
             ));
             parts.push(PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", id)]));
         }
-        Panel { title: item.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
+        Panel { title: organisation.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
     };
     Panel { action: PATH.to_owned(), errors, ..panel }.render(request, MenuSection::Access).await
 }

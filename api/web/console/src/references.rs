@@ -50,7 +50,7 @@ impl DeletionNotice {
             targets.iter().map(|target| reader.referrers(target)).collect::<Result<Vec<_>, _>>()
         });
         let (blocking, removed) =
-            references.await?.into_iter().flatten().partition(|item| item.on_delete() == OnDelete::Restrict);
+            references.await?.into_iter().flatten().partition(|reference| reference.on_delete() == OnDelete::Restrict);
         let lang = request.lang();
         let describe_references = |key, references: Vec<Reference>| {
             (!references.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &references).as_str()))

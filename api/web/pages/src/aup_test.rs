@@ -84,7 +84,7 @@ async fn member_can_sign_again_before_signature_expires() {
     assert!(browser.get("/account?done=rules").await.contains_text("You have signed the rules of use."));
     let blocked_from_ms = || {
         let terms = fixture.memory_store.with_view(|view| aup::get(view, &vo())).unwrap().unwrap().terms;
-        terms.blocked_from_ms(&fixture.read_as_system(|item| item.user(ALICE)).unwrap().row).unwrap()
+        terms.blocked_from_ms(&fixture.read_as_system(|reader| reader.user(ALICE)).unwrap().row).unwrap()
     };
     let before = blocked_from_ms();
     fixture.advance_time(300 * DAY);

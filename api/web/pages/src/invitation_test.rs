@@ -99,7 +99,7 @@ async fn member_with_another_email_joins_after_inviter_approval() {
     let login = page
         .elements()
         .into_iter()
-        .find_map(|item| item.get("href").filter(|to| to.contains("continue")).map(str::to_owned));
+        .find_map(|entry| entry.get("href").filter(|to| to.contains("continue")).map(str::to_owned));
     assert_eq!(
         stranger.sign_in(&login.unwrap(), "bob", PASSWORD).await.location(),
         path,

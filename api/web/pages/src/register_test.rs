@@ -110,7 +110,10 @@ async fn opening_emailed_link_changes_nothing_and_another_browser_can_confirm_a_
 /// Returns the names of the checkboxes that select registration requests.
 pub(crate) fn checkbox_names(page: &TestResponse) -> Vec<String> {
     let boxes = page.elements().into_iter().filter(|element| element.get("type") == Some("checkbox"));
-    boxes.filter_map(|item| item.get("name").map(str::to_owned)).filter(|name| name.starts_with("request-")).collect()
+    boxes
+        .filter_map(|element| element.get("name").map(str::to_owned))
+        .filter(|name| name.starts_with("request-"))
+        .collect()
 }
 
 #[tokio::test]
@@ -234,7 +237,7 @@ async fn member_who_registers_again_keeps_one_account() {
     let page = browser.get(&path).await;
     let merged = browser.post(&path, &[("csrf", &page.field_value("csrf")), ("mine", "true")]).await;
     assert_eq!(merged.location(), "/account?done=merged", "{}", merged.text);
-    let bob = fixture.read_as_system(|item| item.user(UserId([2; 16]))).unwrap().row;
+    let bob = fixture.read_as_system(|reader| reader.user(UserId([2; 16]))).unwrap().row;
     assert_eq!(bob.emails.last().unwrap().value, "bl@lab.example");
     assert!(fixture.read_as_system(|seen| seen.user_by_name("blund")).is_none());
 }

@@ -123,7 +123,7 @@ fn describe_disclosures(
             .map(|(claim, _)| scopes::claim_message_key(claim)),
     );
     let mut seen = BTreeSet::new();
-    items.retain(|item| seen.insert(*item));
+    items.retain(|message_key| seen.insert(*message_key));
     if items.is_empty() {
         return scopes.has("openid").then(|| lang.text("learns-who"));
     }

@@ -23,8 +23,8 @@ pub fn negotiate(headers: &HeaderMap, ui_locales: Option<&str>) -> Lang {
 /// the first wins.
 fn parse_accept_language(header: &str) -> Option<Lang> {
     let mut best: Option<(Lang, u16)> = None;
-    for item in header.split(',').take(MAX_RANGES) {
-        let mut parts = item.split(';').map(str::trim);
+    for entry in header.split(',').take(MAX_RANGES) {
+        let mut parts = entry.split(';').map(str::trim);
         let range = parts.next().unwrap_or_default();
         let lang = if range == "*" { Some(Lang::En) } else { parse_language_range(range) };
         let weight = parts.next().map_or(Some(1000), parse_quality).filter(|weight| *weight > 0);

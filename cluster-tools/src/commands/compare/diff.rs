@@ -43,16 +43,16 @@ fn describe_value(path: &str, value: Option<&Value>) -> String {
 /// Indexes the entries of a list by their identifying value.
 fn index_by_id(items: &[Value]) -> BTreeMap<String, &Value> {
     let mut indexed = BTreeMap::new();
-    for (index, item) in items.iter().enumerate() {
-        let id = if item.is_object() {
-            ID_KEYS.iter().find_map(|name| item.get(name))
+    for (index, element) in items.iter().enumerate() {
+        let id = if element.is_object() {
+            ID_KEYS.iter().find_map(|name| element.get(name))
         } else {
-            Some(item).filter(|item| !item.is_array())
+            Some(element).filter(|element| !element.is_array())
         };
         let id = id.map(|id| id.as_str().map_or_else(|| id.to_string(), str::to_owned));
         indexed.insert(
             id.filter(|id| !is_token(id) && !indexed.contains_key(id)).unwrap_or_else(|| format!("#{index}")),
-            item,
+            element,
         );
     }
     indexed

@@ -7,15 +7,15 @@ use woad_settings::source_setting::{SETTINGS, SettingType};
 
 use crate::table::{array_field, extract_rows, format_cell, is_true, render_columns, render_key_values, sanitise_text};
 
-fn format_warning(item: &Value) -> String {
-    let expires = format_cell(item, "ends_ms");
-    match format_cell(item, "what").as_str() {
+fn format_warning(warning: &Value) -> String {
+    let expires = format_cell(warning, "ends_ms");
+    match format_cell(warning, "what").as_str() {
         "secret_ends" => format!("its secret expires {expires}"),
         "certificate_ends" => format!("its certificate expires {expires}"),
         "key_ends" => format!("its last SCIM key expires {expires}"),
         "no_key" => "no SCIM key has been created".to_owned(),
         "waiting" => {
-            format!("{0} users are missing: woadctl source sync --suspend-up-to {0}", format_cell(item, "people"))
+            format!("{0} users are missing: woadctl source sync --suspend-up-to {0}", format_cell(warning, "people"))
         }
         "metadata_failed" => "its metadata could not be loaded".to_owned(),
         _ => "the source could not be read".to_owned(),
@@ -27,11 +27,11 @@ fn format_warnings(source: &Value) -> String {
 }
 
 pub(super) fn render_list(response: &Value) -> String {
-    let build_row = |item: &Value| {
+    let build_row = |source: &Value| {
         ["id", "name", "kind", "enabled"]
             .iter()
-            .map(|name| format_cell(item, name))
-            .chain([format_warnings(item)])
+            .map(|name| format_cell(source, name))
+            .chain([format_warnings(source)])
             .collect()
     };
     let rows: Vec<Vec<String>> = array_field(response, "identity_managers").iter().map(build_row).collect();

@@ -84,9 +84,9 @@ fn add_user(
     if is_repeated {
         return Ok(());
     }
-    certificates.into_iter().flatten().for_each(|item| plan.add_certificate(row_ref, key, item.0));
-    ssh_keys.into_iter().flatten().for_each(|item| plan.add_ssh_key(row_ref, key, item.0));
-    linked.into_iter().flatten().for_each(|item| plan.add_linked_account(row_ref, key, item.0));
+    certificates.into_iter().flatten().for_each(|certificate| plan.add_certificate(row_ref, key, certificate.0));
+    ssh_keys.into_iter().flatten().for_each(|ssh_key| plan.add_ssh_key(row_ref, key, ssh_key.0));
+    linked.into_iter().flatten().for_each(|account| plan.add_linked_account(row_ref, key, account.0));
     if is_administrator {
         plan.add_administrator(row_ref, key);
     }

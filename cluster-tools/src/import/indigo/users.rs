@@ -248,7 +248,7 @@ fn add_memberships_and_roles(plan: &mut ImportPlan, database: &IndigoDatabase<'_
     });
     let authorities = database.dump.index_by("iam_authority", "id");
     let authority_name = |row: DumpRow<'_>| {
-        authorities.find_first(row.text("authority_id")).map_or("", |item| item.text("auth")).to_owned()
+        authorities.find_first(row.text("authority_id")).map_or("", |authority| authority.text("auth")).to_owned()
     };
     for_each_account_row(
         plan,

@@ -91,7 +91,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
         let (privileged, scopes): (Vec<&str>, Vec<&str>) = ["openid"]
             .into_iter()
             .chain(chosen)
-            .partition(|item| PRIVILEGED_SCOPE_PREFIXES.iter().any(|prefix| item.starts_with(prefix)));
+            .partition(|scope| PRIVILEGED_SCOPE_PREFIXES.iter().any(|prefix| scope.starts_with(prefix)));
         let mut fields = match map_fields(client, realm, &scopes) {
             Ok(fields) => fields,
             Err(reason) => {
@@ -107,8 +107,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
         dropped.extend(privileged.iter().map(|scope| format!("the scope {scope}, which grants privileges in Woad")));
         dropped.extend(client.get("authorizationSettings").map(|_| "its authorization policies".to_owned()));
         dropped.extend(is_set(client, "implicitFlowEnabled").then(|| "the implicit flow".to_owned()));
-        for item in dropped {
-            plan.report_row(RowVerdict::Altered, row_ref, format!("without {item}"));
+        for scope in dropped {
+            plan.report_row(RowVerdict::Altered, row_ref, format!("without {scope}"));
         }
         prune_empty(&mut fields);
         let Value::Object(fields) = fields else { continue };

@@ -67,14 +67,14 @@ fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
     };
     let preset_issuer = PRESETS
         .iter()
-        .find(|item| item.id == preset)
-        .and_then(|item| item.values.iter().find(|(setting, _)| *setting == ISSUER));
+        .find(|known| known.id == preset)
+        .and_then(|known| known.values.iter().find(|(setting, _)| *setting == ISSUER));
     let issuer = preset_issuer.map_or_else(|| get_str(config, "issuer"), |(_, issuer)| issuer);
     let client_secret = unmasked_secret(get_str(config, "clientSecret")).unwrap_or_default();
     let domains: Vec<String> = get_str(config, "hostedDomain")
         .split(',')
-        .filter(|item| !["", "*"].contains(&item.trim()))
-        .map(|item| regex::escape(item.trim()))
+        .filter(|domain| !["", "*"].contains(&domain.trim()))
+        .map(|domain| regex::escape(domain.trim()))
         .collect();
     let require = if domains.is_empty() { String::new() } else { format!("matches(hd, \"{}\")", domains.join("|")) };
     // Any other Keycloak configuration that decides who gets an account cannot be reproduced.
@@ -139,14 +139,16 @@ fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
 
 pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) -> ImportedSources {
     let mut sources = ImportedSources::default();
-    for item in array_field(realm, "identityProviders") {
-        sources.issuers.extend(add_provider(plan, item).map(|issuer| (get_str(item, "alias").to_owned(), issuer)));
+    for provider in array_field(realm, "identityProviders") {
+        sources
+            .issuers
+            .extend(add_provider(plan, provider).map(|issuer| (get_str(provider, "alias").to_owned(), issuer)));
     }
-    for item in list_components(realm, "org.keycloak.storage.UserStorageProvider") {
-        if get_str(item, "providerId") == "ldap" {
-            sources.directories.insert(get_str(item, "id").to_owned(), add_directory(plan, item));
+    for component in list_components(realm, "org.keycloak.storage.UserStorageProvider") {
+        if get_str(component, "providerId") == "ldap" {
+            sources.directories.insert(get_str(component, "id").to_owned(), add_directory(plan, component));
         } else {
-            plan.reject(("user federation", get_str(item, "name")), "only LDAP directories are imported");
+            plan.reject(("user federation", get_str(component, "name")), "only LDAP directories are imported");
         }
     }
     sources

@@ -83,7 +83,7 @@ fn map_password_hash(credential: &Value) -> Option<String> {
         return Some(value.to_owned());
     }
     let [salt, value] = [get_str(&secret, "salt"), value]
-        .map(|item| decode_base64(item).map(|bytes| BASE64_STANDARD_NO_PAD.encode(bytes)));
+        .map(|encoded| decode_base64(encoded).map(|bytes| BASE64_STANDARD_NO_PAD.encode(bytes)));
     let salt = salt?;
     let value = value?;
     let parameters = get_field(&data, "additionalParameters");
@@ -158,7 +158,10 @@ fn map_credentials<'a>(
             "webauthn" | "webauthn-passwordless" => {
                 let policy = if kind == "webauthn" { "webAuthnPolicyRpId" } else { "webAuthnPolicyPasswordlessRpId" };
                 let rp_id_matches = ["", host].contains(&get_str(realm, policy));
-                map_passkey(credential, host).filter(|_| rp_id_matches).map(|item| target.passkeys.push(item)).is_some()
+                map_passkey(credential, host)
+                    .filter(|_| rp_id_matches)
+                    .map(|passkey| target.passkeys.push(passkey))
+                    .is_some()
             }
             "password-history" => true,
             _ => false,

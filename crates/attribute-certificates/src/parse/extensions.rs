@@ -18,11 +18,11 @@ impl<'a> CertificateExtension<'a> {
     pub(super) fn parse_list(mut list: DerReader<'a>) -> Result<Vec<Self>, DerError> {
         let mut items: Vec<Self> = Vec::new();
         while list.next_tag().is_some() {
-            let mut item = list.enter(SEQUENCE)?;
-            let encoded_oid = item.read_content(OBJECT_ID)?;
-            let critical = item.read_optional(BOOLEAN)?.is_some_and(|value| value != [0]);
-            let value = item.read_content(OCTET_STRING)?;
-            item.expect_end()?;
+            let mut extension = list.enter(SEQUENCE)?;
+            let encoded_oid = extension.read_content(OBJECT_ID)?;
+            let critical = extension.read_optional(BOOLEAN)?.is_some_and(|value| value != [0]);
+            let value = extension.read_content(OCTET_STRING)?;
+            extension.expect_end()?;
             if items.iter().any(|other| other.encoded_oid == encoded_oid) {
                 return Err(DerError);
             }
@@ -71,10 +71,10 @@ pub(super) fn parse_generic_attributes(value: &[u8]) -> Result<Vec<GenericAttrib
         let mut list = authority_entry.enter(SEQUENCE)?;
         authority_entry.expect_end()?;
         while list.next_tag().is_some() {
-            let mut item = list.enter(SEQUENCE)?;
-            let mut read_string = || decode_utf8(item.read_content(OCTET_STRING)?).map(str::to_owned);
+            let mut attribute = list.enter(SEQUENCE)?;
+            let mut read_string = || decode_utf8(attribute.read_content(OCTET_STRING)?).map(str::to_owned);
             items.push(GenericAttribute { name: read_string()?, value: read_string()?, qualifier: read_string()? });
-            item.expect_end()?;
+            attribute.expect_end()?;
         }
     }
     Ok(items)

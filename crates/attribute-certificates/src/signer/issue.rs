@@ -111,8 +111,8 @@ fn encode_generic_attributes(authority: &[u8], attributes: &[GenericAttribute]) 
     if attributes.is_empty() {
         return Vec::new();
     }
-    let encode_attribute = |item: &GenericAttribute| {
-        sequence_of([&item.name, &item.value, &item.qualifier].map(|text| octet_string(text.as_bytes())))
+    let encode_attribute = |attribute: &GenericAttribute| {
+        sequence_of([&attribute.name, &attribute.value, &attribute.qualifier].map(|text| octet_string(text.as_bytes())))
     };
     let authority_entry = sequence(&[&sequence(&[authority]), &sequence_of(attributes.iter().map(encode_attribute))]);
     encode_extension(id::GENERIC_ATTRIBUTES, &sequence(&[&sequence(&[&authority_entry])]))

@@ -184,20 +184,20 @@ fn partially_written_file_keeps_its_previous_contents() {
         ca_dir.write(file, full_contents);
     }
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
-    let check = |item: &CertificateHolder, now| {
-        let validation_result = trust.trusted_cas().validate_client(&certificates(&[item]), now);
+    let check = |holder: &CertificateHolder, now| {
+        let validation_result = trust.trusted_cas().validate_client(&certificates(&[holder]), now);
         validation_result.map_or_else(|error| error.reason(), |_| "in")
     };
-    let check_users = |now| [&alice, &bob, &french_user].map(|item| check(item, now));
+    let check_users = |now| [&alice, &bob, &french_user].map(|holder| check(holder, now));
     assert_eq!(check_users(NOW), ["in", "revoked", "signing_policy"]);
     for (file, full_contents) in &files {
         for written in [0, full_contents.len() / 2] {
             fs::write(ca_dir.0.path().join(file), &full_contents[..written]).unwrap();
             trust.refresh(NOW).unwrap();
             let now = trust.trusted_cas();
-            let message = now.findings().iter().find(|item| item.file == *file);
+            let message = now.findings().iter().find(|finding| finding.file == *file);
             assert!(
-                message.is_some_and(|item| item.text.ends_with("its previous contents remain in effect")),
+                message.is_some_and(|finding| finding.text.ends_with("its previous contents remain in effect")),
                 "{:?}",
                 now.findings()
             );

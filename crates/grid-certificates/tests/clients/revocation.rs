@@ -23,14 +23,14 @@ fn revocation_is_checked_only_for_cas_that_have_a_crl() {
     let ca_dir = TestCaDir::new(&[&first, &second]);
     ca_dir.write("ca1.r0", &second.revocation_list(ISSUED, NEXT, &[vec![0, 0x80], vec![5]], &[]));
     let cas = ca_dir.load();
-    let check = |item: &CertificateHolder| {
-        cas.validate_client(&certificates(&[item]), NOW).map(drop).map_err(|error| error.to_string())
+    let check = |holder: &CertificateHolder| {
+        cas.validate_client(&certificates(&[holder]), NOW).map(drop).map_err(|error| error.to_string())
     };
     let (alice, bob) = alice_and_bob(&first);
     assert_eq!((check(&alice), check(&bob)), (Ok(()), Ok(())));
     let (alice, bob) = alice_and_bob(&second);
     assert_eq!((check(&alice), check(&bob)), (Ok(()), Err("the certificate was revoked by /CN=Second".to_owned())));
-    let crl_statuses: Vec<_> = cas.reports().map(|item| item.revocation).collect();
+    let crl_statuses: Vec<_> = cas.reports().map(|report| report.revocation).collect();
     assert_eq!(
         crl_statuses,
         [CrlStatus::Missing, CrlStatus::Present { next_update: Some(seconds_after_now(1_440_000)) }]
@@ -44,7 +44,7 @@ fn single_finding_reports_that_no_ca_has_a_crl() {
     let cas: Vec<_> = (0..5).map(|number| root_ca(&format!("/CN=CA {number}"))).collect();
     let ca_dir = TestCaDir::new(&cas.iter().collect::<Vec<_>>());
     let expected = "none of the 5 CAs has a revocation list: certificates that they have revoked are accepted; is fetch-crl running?";
-    assert_eq!(ca_dir.load().findings().iter().map(|item| item.text.as_str()).collect::<Vec<_>>(), [expected]);
+    assert_eq!(ca_dir.load().findings().iter().map(|finding| finding.text.as_str()).collect::<Vec<_>>(), [expected]);
     ca_dir.write("ca0.r0", &cas[0].revocation_list(ISSUED, NEXT, &[], &[]));
     assert_eq!(ca_dir.load().findings().len(), 4);
 }
@@ -57,8 +57,8 @@ fn only_the_newest_crl_applies() {
     // This list expires in two minutes and revokes Alice by mistake.
     ca_dir.write("ca0.r0", &ca.revocation_list(ISSUED, "20270115080200Z", &[vec![1]], &[]));
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
-    let check = |item: &CertificateHolder, now| {
-        let validation_result = trust.trusted_cas().validate_client(&certificates(&[item]), now);
+    let check = |holder: &CertificateHolder, now| {
+        let validation_result = trust.trusted_cas().validate_client(&certificates(&[holder]), now);
         validation_result.map_or_else(|error| error.reason(), |_| "in")
     };
     assert_eq!((check(&alice, NOW), check(&bob, NOW)), ("revoked", "in"));

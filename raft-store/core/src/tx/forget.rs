@@ -82,7 +82,7 @@ mod tests {
     fn only_an_empty_set_is_forgotten_and_no_key_refers_to_it_afterwards() {
         let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<Items>()]);
         let mira = "mira".to_owned();
-        let item = ("mira".to_owned(), 1);
+        let item_key = ("mira".to_owned(), 1);
         let contains_name = || store.kv().dump().iter().any(|(_, key, _)| key.windows(4).any(|part| part == b"mira"));
         let run = |f: &dyn Fn(&mut Tx<'_>)| {
             store
@@ -93,8 +93,8 @@ mod tests {
                 .unwrap();
         };
         run(&|tx| {
-            tx.put::<Items>(item.clone(), Item::default()).unwrap().unwrap();
-            tx.touch::<RevocationMarker>(&item);
+            tx.put::<Items>(item_key.clone(), Item::default()).unwrap().unwrap();
+            tx.touch::<RevocationMarker>(&item_key);
         });
         run(&|tx| tx.forget_set::<ItemsByOwner>(&mira).unwrap());
         assert_eq!(
@@ -104,17 +104,17 @@ mod tests {
         );
         assert_eq!(
             store.with_view(|view| view.list_markers::<RevocationMarker>(&mira, 9)).unwrap(),
-            std::slice::from_ref(&item)
+            std::slice::from_ref(&item_key)
         );
 
-        run(&|tx| assert!(tx.delete::<Items>(&item).unwrap()));
+        run(&|tx| assert!(tx.delete::<Items>(&item_key).unwrap()));
         assert!(contains_name(), "the epoch and the marker must remain");
         run(&|tx| {
             tx.forget_set::<ItemsByOwner>(&mira).unwrap();
-            tx.forget_marker::<RevocationMarker>(&item);
+            tx.forget_marker::<RevocationMarker>(&item_key);
         });
         assert!(!contains_name());
-        run(&|tx| tx.put::<Items>(item.clone(), Item::default()).unwrap().unwrap());
+        run(&|tx| tx.put::<Items>(item_key.clone(), Item::default()).unwrap().unwrap());
         assert_eq!(
             store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(),
             1,

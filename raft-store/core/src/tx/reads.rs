@@ -63,8 +63,9 @@ impl Read for Tx<'_> {
             }
         }
         debug_assert!(
-            out.iter()
-                .all(|item| S::prefixes(&item.key, &item.row).iter().any(|prefix| prefix.to_bytes() == encoded_prefix)),
+            out.iter().all(|record| S::prefixes(&record.key, &record.row)
+                .iter()
+                .any(|prefix| prefix.to_bytes() == encoded_prefix)),
             "set {}: a record is stored under a prefix that its `prefixes` function does not return",
             S::ID
         );

@@ -80,7 +80,7 @@ fn an_expired_record_is_replaced_and_its_unique_key_claimed() {
     replica.commit(3, 2_000, |tx| tx.insert::<Accounts>(key(2), account("a"))).0.unwrap();
     assert_consistent(&replica);
     let account_by_email = replica.with_view(2_000, |view| view.find::<ByEmail>(&(REALM.to_owned(), "a".to_owned())));
-    assert_eq!(account_by_email.map(|item| item.key), Some(key(2)));
+    assert_eq!(account_by_email.map(|account| account.key), Some(key(2)));
     replica.commit(4, 2_000, |tx| tx.insert::<Accounts>(key(1), account_expiring_at("c", 3_000))).0.unwrap();
     replica.commit(5, 3_000, |tx| tx.insert::<Accounts>(key(1), account("d"))).0.unwrap();
     assert_consistent(&replica);
@@ -132,8 +132,8 @@ fn sweep_skips_records_that_were_rewritten_or_are_live_at_commit() {
     let before = replica.with_view(0, |view| view.get::<Accounts>(&key(1)));
     replica.apply_one(&with_timestamp(&stale, 2_000));
     assert_eq!(
-        replica.with_view(0, |view| view.get::<Accounts>(&key(1))).map(|item| item.revision),
-        before.map(|item| item.revision)
+        replica.with_view(0, |view| view.get::<Accounts>(&key(1))).map(|account| account.revision),
+        before.map(|account| account.revision)
     );
     assert_consistent(&replica);
 }

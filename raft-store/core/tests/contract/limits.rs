@@ -95,7 +95,7 @@ fn level_raised_within_a_batch_applies_to_its_next_entry() {
         Ok(())
     });
     let applied = replica.apply(&[Some(with_timestamp(&raise, 1_000)), Some(with_timestamp(&older, 1_000))]).unwrap();
-    assert_eq!(applied[1].as_ref().map(|item| &item.verdict), Some(&ApplyVerdict::LevelChanged));
+    assert_eq!(applied[1].as_ref().map(|outcome| &outcome.verdict), Some(&ApplyVerdict::LevelChanged));
 }
 
 #[test]

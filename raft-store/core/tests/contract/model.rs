@@ -108,7 +108,7 @@ impl ScriptTarget for Model {
         // Any other record with one of these unique keys has expired, and is removed.
         let has_conflict = |existing: &Account| {
             (!row.email.is_empty() && existing.email == row.email)
-                || existing.aliases.iter().any(|item| row.aliases.contains(item))
+                || existing.aliases.iter().any(|stored| row.aliases.contains(stored))
         };
         self.accounts.retain(|_, (existing, _)| !has_conflict(existing));
         self.accounts.insert(number, (row, u64::MAX));

@@ -158,7 +158,7 @@ fn index_listing_continues_after_its_cursor_and_skips_expired_records() {
         let after = after.as_ref().map(|(found_by, record)| (found_by, record));
         let realm = (REALM.to_owned(),);
         let rows = replica.with_view(2_000, |view| view.page_index::<ByGroup>(&realm, after, limit));
-        rows.into_iter().map(|item| item.key.1).collect::<Vec<_>>()
+        rows.into_iter().map(|account| account.key.1).collect::<Vec<_>>()
     };
     assert_eq!(read_page(None, 9), [2, 3, 1], "in the order of the index");
     assert_eq!(read_page(None, 1), [2]);

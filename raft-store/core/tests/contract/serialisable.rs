@@ -127,7 +127,7 @@ fn a_miss_in_a_unique_index_is_guarded() {
     let mut replica = Replica::new();
     let find = |tx: &mut Tx<'_>| tx.find::<ByEmail>(&(REALM.to_owned(), "a".to_owned()));
     let (found, missed) = replica.evaluate(1, 1_000, 2_000, find).unwrap();
-    assert_eq!(found.map(|item| item.key), None);
+    assert_eq!(found.map(|account| account.key), None);
     replica.commit(2, 1_000, |tx| tx.insert::<Accounts>(key(1), account("a"))).0.unwrap();
     assert!(matches!(replica.apply_one(&with_timestamp(&missed, 1_000)).verdict, ApplyVerdict::Conflict(_)));
 }

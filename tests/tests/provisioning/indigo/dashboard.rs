@@ -140,9 +140,9 @@ async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
         .await?;
     for (kind, expected) in [("members", user.id.as_str()), ("subgroups", sub)] {
         let page = dashboard.get(GROUPS, &format!("{group}/{kind}?count=10&startIndex=1")).await?;
-        let item = &page["Resources"][0];
-        let is_correct = page["totalResults"] == 1 && item["value"] == expected && item["$ref"].is_string();
-        ensure!(is_correct && item["display"].is_string(), "{kind}: {page}");
+        let member = &page["Resources"][0];
+        let is_correct = page["totalResults"] == 1 && member["value"] == expected && member["$ref"].is_string();
+        ensure!(is_correct && member["display"].is_string(), "{kind}: {page}");
     }
     dashboard
         .call(GROUPS, 204, "PATCH", &group, patch_body(&json!({ "op": "remove", "path": "members", "value": member })))
@@ -168,8 +168,8 @@ async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     let managed = dashboard.get(managers, &managed_path).await?;
     ensure!(managed["managedGroups"][0]["name"] == "cms", "{managed}");
     dashboard.call(managers, 204, "DELETE", &format!("{managed_path}/{id}"), RequestBody::Empty).await?;
-    for item in [sub, id] {
-        dashboard.call(GROUPS, 204, "DELETE", &format!("/scim/Groups/{item}"), RequestBody::Empty).await?;
+    for group_id in [sub, id] {
+        dashboard.call(GROUPS, 204, "DELETE", &format!("/scim/Groups/{group_id}"), RequestBody::Empty).await?;
     }
     Ok(())
 }
@@ -183,29 +183,29 @@ async fn manage_clients(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     let created = dashboard.call(class, 201, "POST", "/iam/api/clients", RequestBody::Json(new)).await?;
     let id = as_text(&created["client_id"])?;
     let old = as_text(&created["client_secret"])?;
-    let item = format!("/iam/api/clients/{id}");
-    let read = dashboard.get(class, &item).await?;
+    let client_path = format!("/iam/api/clients/{id}");
+    let read = dashboard.get(class, &client_path).await?;
     ensure!(read["client_name"] == "Analysis" && read.get("client_secret").is_none(), "{read}");
-    let secret = dashboard.call(class, 201, "POST", &format!("{item}/secret"), RequestBody::Empty).await?;
+    let secret = dashboard.call(class, 201, "POST", &format!("{client_path}/secret"), RequestBody::Empty).await?;
     let secret = as_text(&secret["client_secret"])?;
     // Save a form that has been open all along and still holds the old secret.
     let mut form = read.clone();
     form["client_description"] = "Batch jobs".into();
     form["client_secret"] = old.into();
-    let saved = dashboard.call(class, 200, "PUT", &item, RequestBody::Json(form)).await?;
+    let saved = dashboard.call(class, 200, "PUT", &client_path, RequestBody::Json(form)).await?;
     ensure!(saved["client_description"] == "Batch jobs" && saved.get("client_secret").is_none(), "{saved}");
     let client = |secret: &str| Client { id: id.to_owned(), secret: secret.to_owned() };
     dashboard.endpoint.request_token(&client(secret), "openid").await?.expect_status(200)?;
     dashboard.endpoint.request_token(&client(old), "openid").await?.expect_status(401)?;
     for (switch, is_served) in [("disable", false), ("enable", true)] {
-        dashboard.call(class, 200, "PATCH", &format!("{item}/{switch}"), RequestBody::Empty).await?;
+        dashboard.call(class, 200, "PATCH", &format!("{client_path}/{switch}"), RequestBody::Empty).await?;
         let response = dashboard.endpoint.request_token(&client(secret), "openid").await?;
         ensure!((response.status == 200) == is_served, "{switch}: {} {}", response.status, response.body);
     }
 
-    let owner = format!("{item}/owners/{}", user.id);
+    let owner = format!("{client_path}/owners/{}", user.id);
     dashboard.call(class, 201, "POST", &owner, RequestBody::Empty).await?;
-    let owners = dashboard.get(class, &format!("{item}/owners?startIndex=1&count=10")).await?;
+    let owners = dashboard.get(class, &format!("{client_path}/owners?startIndex=1&count=10")).await?;
     ensure!(owners["totalResults"] == 1 && owners["Resources"][0]["id"] == user.id.as_str(), "{owners}");
     let account_controller = "api/account/client/AccountClientController";
     let search = "api/client/search/SearchClientController";
@@ -221,7 +221,7 @@ async fn manage_clients(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     let client_list = client_list["Resources"].as_array().context("no list")?;
     ensure!(client_list.iter().any(|client| client["client_id"] == id), "{client_list:?}");
     dashboard.call(class, 204, "DELETE", &owner, RequestBody::Empty).await?;
-    dashboard.call(class, 204, "DELETE", &item, RequestBody::Empty).await.map(drop)
+    dashboard.call(class, 204, "DELETE", &client_path, RequestBody::Empty).await.map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -82,7 +82,7 @@ pub(super) fn find_unknown_entities(
     let mut defects = Vec::new();
     for literal in entity_literals(file, text)
         .into_iter()
-        .filter(|item| file.ends_with(POLICY_EXTENSION) && kinds.contains(&item.kind))
+        .filter(|literal| file.ends_with(POLICY_EXTENSION) && kinds.contains(&literal.kind))
     {
         let kind = literal.kind;
         let id = literal.id;

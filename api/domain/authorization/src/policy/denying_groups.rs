@@ -42,8 +42,8 @@ fn collect_denying(node: &Value, polarity: Polarity, denying: &mut BTreeSet<Enti
     {
         denying.insert((kind.to_owned(), id.to_owned()));
     }
-    for item in node.as_array().into_iter().flatten() {
-        collect_denying(item, polarity, denying);
+    for child in node.as_array().into_iter().flatten() {
+        collect_denying(child, polarity, denying);
     }
     for (key, child) in node.as_object().into_iter().flatten() {
         let polarity = match key.as_str() {

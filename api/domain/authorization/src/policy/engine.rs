@@ -68,7 +68,7 @@ fn parse_policies(name: &str, text: &str, validator: &Validator) -> Result<Vec<P
     }
     // A `forbid` that can never apply is a mistake that would go unnoticed.
     if let Some(warning) =
-        validation.validation_warnings().find(|item| matches!(item, ValidationWarning::ImpossiblePolicy(_)))
+        validation.validation_warnings().find(|warning| matches!(warning, ValidationWarning::ImpossiblePolicy(_)))
     {
         return Err(format_diagnostic(warning, text));
     }
@@ -104,9 +104,12 @@ impl PolicyEngine {
             defects: Vec::new(),
         };
         for (name, text) in files.iter().filter(|(name, _)| name.ends_with(POLICY_EXTENSION)) {
-            engine
-                .user_literals
-                .extend(entity_literals(name, text).into_iter().filter(|item| item.kind == "User").map(|item| item.id));
+            engine.user_literals.extend(
+                entity_literals(name, text)
+                    .into_iter()
+                    .filter(|literal| literal.kind == "User")
+                    .map(|literal| literal.id),
+            );
             for policy in parse_policies(name, text, &validator)
                 .map_err(|reason| AuthorizationError::InvalidPolicyFile(name.clone(), reason))?
             {
@@ -138,8 +141,11 @@ impl PolicyEngine {
 
     /// Returns the actions that apply to resources of a type.
     pub(super) fn actions_for<'a>(&'a self, kind: &'a str) -> impl Iterator<Item = &'a str> {
-        let matching =
-            self.schema.actions.iter().filter(move |(_, action)| action.resource_types.iter().any(|item| item == kind));
+        let matching = self
+            .schema
+            .actions
+            .iter()
+            .filter(move |(_, action)| action.resource_types.iter().any(|resource_type| resource_type == kind));
         matching.map(|(name, _)| name.as_str())
     }
 
@@ -177,13 +183,13 @@ impl PolicyEngine {
     }
 
     fn parse_parents(&self, resource: &PolicyResource, aliases: &UserAliases) -> Option<Vec<EntityUid>> {
-        let Some(parents) = resource.properties.get(PARENTS).filter(|item| !item.is_null()) else {
+        let Some(parents) = resource.properties.get(PARENTS).filter(|parents| !parents.is_null()) else {
             return Some(Vec::new());
         };
-        let parse_parent = |item: &Value| {
+        let parse_parent = |parent: &Value| {
             Some(resolve_uid(
-                &self.schema.entities.get(item.get("type")?.as_str()?)?.0,
-                item.get("id")?.as_str()?,
+                &self.schema.entities.get(parent.get("type")?.as_str()?)?.0,
+                parent.get("id")?.as_str()?,
                 aliases,
             ))
         };

@@ -98,8 +98,8 @@ impl<'a> VariableEnvironment<'a> {
     }
 
     fn visit(&self, node: &'a Value, lookups: &mut EntityLookups) {
-        for item in node.as_array().into_iter().flatten() {
-            self.visit(item, lookups);
+        for child in node.as_array().into_iter().flatten() {
+            self.visit(child, lookups);
         }
         for (operator, child) in node.as_object().into_iter().flatten() {
             match operator.as_str() {

@@ -106,8 +106,8 @@ impl<'a> UserMentions<'a> {
                 *self.0.entry(id).or_default() |= position == ValuePosition::Direct;
             }
             (SchemaType::Set(kind), Value::Array(items)) => {
-                for item in items {
-                    self.add_value(kind, item, ValuePosition::InSet);
+                for element in items {
+                    self.add_value(kind, element, ValuePosition::InSet);
                 }
             }
             (SchemaType::Record(shape), Value::Object(record)) => self.add_record(shape, record, position),

@@ -32,7 +32,7 @@ pub(super) struct SchemaAction {
 impl SchemaAction {
     /// Returns whether a policy whose scope has these actions applies to this action. `None` means any action.
     pub(super) fn is_among(&self, referenced: &[Option<EntityUid>]) -> bool {
-        referenced.iter().any(|item| item.as_ref().is_none_or(|item| self.anchors.contains(item)))
+        referenced.iter().any(|action| action.as_ref().is_none_or(|action| self.anchors.contains(action)))
     }
 }
 
@@ -83,7 +83,7 @@ fn parse_type(declared: &Value, common: &Map<String, Value>, depth: usize) -> Re
         "Set" => SchemaType::Set(Box::new(parse_type(declared.get("element").unwrap_or(&Value::Null), common, depth)?)),
         "Record" => {
             let attributes = object_members(declared, "attributes")
-                .map(|(name, item)| Ok((name.clone(), parse_type(item, common, depth)?)));
+                .map(|(name, attribute)| Ok((name.clone(), parse_type(attribute, common, depth)?)));
             SchemaType::Record(attributes.collect::<Result<_, String>>()?)
         }
         "Entity" => SchemaType::Entity(parse_type_name(string_field("name"))?),

@@ -48,7 +48,11 @@ impl SchemaType {
             Self::Long => RestrictedExpression::new_long(value.as_i64()?),
             Self::Bool => RestrictedExpression::new_bool(value.as_bool()?),
             Self::Set(element) => RestrictedExpression::new_set(
-                value.as_array()?.iter().map(|item| element.convert_json(item, aliases)).collect::<Option<Vec<_>>>()?,
+                value
+                    .as_array()?
+                    .iter()
+                    .map(|member| element.convert_json(member, aliases))
+                    .collect::<Option<Vec<_>>>()?,
             ),
             Self::Record(shape) => {
                 RestrictedExpression::new_record(convert_attributes(shape, value.as_object()?, aliases).ok()?).ok()?
@@ -67,8 +71,8 @@ impl SchemaType {
                 let items = text
                     .split(',')
                     .map(str::trim)
-                    .filter(|item| !item.is_empty())
-                    .map(|item| element.convert_text(item));
+                    .filter(|member| !member.is_empty())
+                    .map(|member| element.convert_text(member));
                 items.collect::<Option<Vec<_>>>().map(RestrictedExpression::new_set)
             }
             Self::String | Self::Record(_) | Self::Entity(_) | Self::Extension(_) => {

@@ -68,7 +68,7 @@ fn email_summaries(fixture: &TestRealm) -> Vec<String> {
 }
 
 fn find_user(fixture: &TestRealm, id: UserId) -> Option<User> {
-    fixture.read_as_system(|item| item.user(id)).map(|user| user.row)
+    fixture.read_as_system(|reader| reader.user(id)).map(|user| user.row)
 }
 
 fn status(fixture: &TestRealm, id: UserId) -> Option<UserStatus> {
@@ -266,7 +266,7 @@ fn contacts_of_an_unused_client_are_warned_and_a_use_keeps_it() {
         );
     }
     let is_active = |id: &str| {
-        fixture.read_as_system(|item| item.client(&ClientId::parse(id).unwrap())).map(|item| item.row.active)
+        fixture.read_as_system(|reader| reader.client(&ClientId::parse(id).unwrap())).map(|client| client.row.active)
     };
     fixture.advance_time(DAY * 100);
     assert_eq!(run_job(&fixture), ["ops@example.org client-unused"], "the other client has no contact");

@@ -36,7 +36,7 @@ impl Fixture {
     }
 
     fn emails(&self, user_id: UserId) -> Vec<Email> {
-        self.read_as_system(|item| item.user(user_id)).unwrap().row.emails
+        self.read_as_system(|reader| reader.user(user_id)).unwrap().row.emails
     }
 }
 

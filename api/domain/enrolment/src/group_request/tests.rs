@@ -64,7 +64,7 @@ impl Fixture {
     }
 
     fn is_group_member(&self, user: UserId, group: GroupId) -> bool {
-        self.read_as_system(|item| item.membership(user, group)).is_some()
+        self.read_as_system(|reader| reader.membership(user, group)).is_some()
     }
 
     fn run_reminders(&self) -> usize {

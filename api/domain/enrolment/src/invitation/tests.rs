@@ -60,11 +60,11 @@ impl Fixture {
     }
 
     pub(super) fn groups(&self, user: UserId) -> Vec<String> {
-        self.read_as_system(|item| item.user_groups(user)).into_iter().map(|group| group.full_name).collect()
+        self.read_as_system(|reader| reader.user_groups(user)).into_iter().map(|group| group.full_name).collect()
     }
 
     fn user_record(&self, user: UserId) -> User {
-        self.read_as_system(|item| item.user(user)).unwrap().row
+        self.read_as_system(|reader| reader.user(user)).unwrap().row
     }
 
     /// Returns the recipient and kind of each email, oldest first.

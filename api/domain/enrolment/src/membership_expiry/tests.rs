@@ -101,7 +101,7 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     let extend = |user, group, expires_ms, caller: &Caller| {
         fixture.memory_store.run(|tx| extend(tx, &vo(), user, group, expires_ms, caller)).unwrap()
     };
-    let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.expires_ms;
+    let membership_end = |group| fixture.read_as_system(|reader| reader.membership(PAT, group)).unwrap().row.expires_ms;
     assert_eq!(extend(PAT, PROD, days_from_now(40), &petra), Err(ExtendMembershipError::ParentExpiresEarlier));
     assert_eq!(extend(PAT, CMS, days_from_now(20), &max), Err(ExtendMembershipError::NotLater));
     assert_eq!(extend(PETRA, CMS, days_from_now(40), &max), Err(ExtendMembershipError::NotMember));
@@ -123,6 +123,6 @@ fn extending_a_membership_leaves_the_date_of_a_subgroup_held() {
     let manager = fixture.session_caller(MAX);
     fixture.run_operation(|tx| extend(tx, &vo(), PAT, CMS, days_from_now(40), &manager));
     assert!(fixture.run_operation(|tx| apply_held_end_time(tx, &key, &Caller::system())));
-    let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.expires_ms;
+    let membership_end = |group| fixture.read_as_system(|reader| reader.membership(PAT, group)).unwrap().row.expires_ms;
     assert_eq!((membership_end(CMS), membership_end(PROD)), (days_from_now(40), days_from_now(5)));
 }

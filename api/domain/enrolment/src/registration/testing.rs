@@ -114,7 +114,7 @@ impl Fixture {
     }
 
     pub(crate) fn user_named(&self, user_name: &str) -> Option<User> {
-        self.read_as_system(|item| item.user_by_name(user_name)).map(|user| user.row)
+        self.read_as_system(|reader| reader.user_by_name(user_name)).map(|user| user.row)
     }
 
     /// Returns the recipient, kind and text of each queued email, oldest first.

@@ -309,7 +309,7 @@ fn managers_decide_only_requests_for_their_group() {
     let denied = fixture.decide_registration(others, &rejection("", false), &fixture.session_caller(MAX));
     assert!(matches!(denied, Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
     fixture.approve_registration(ours, &fixture.session_caller(MAX)).unwrap();
-    let nora = fixture.read_as_system(|item| item.user_by_name("nora")).unwrap().key.1;
+    let nora = fixture.read_as_system(|reader| reader.user_by_name("nora")).unwrap().key.1;
     assert_eq!(fixture.read_as_system(|seen| seen.user_groups(nora)).len(), 1);
     let free = NewRegistration { group: Some(UNMANAGED), ..lena_registration() };
     assert_eq!(
@@ -348,7 +348,7 @@ fn new_members_get_the_default_groups_and_an_end_time() {
     fixture.update_settings(settings);
     let (id, _) = fixture.confirmed_applicant(&lena_registration());
     let (approved, _) = fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap();
-    let groups = fixture.read_as_system(|item| item.user_groups(approved.row.account().unwrap()));
+    let groups = fixture.read_as_system(|reader| reader.user_groups(approved.row.account().unwrap()));
     let names: Vec<_> = groups.iter().map(|group| group.full_name.as_str()).collect();
     assert_eq!(names, ["cms", "cms/prod", "free"]);
     assert_eq!(fixture.user_named("lena").unwrap().end_time_ms, approved.row.changed_ms + 30 * DAY_MS);

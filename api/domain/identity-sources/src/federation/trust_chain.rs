@@ -99,12 +99,13 @@ impl TrustChain {
     /// # Errors
     /// When the leaf is not of this type, the policies conflict, or its metadata violates them.
     pub fn resolve_metadata(&self, entity_type: &str) -> Result<JsonObject, String> {
-        let forbids_type = |item: &EntityStatement| {
-            item.claims
+        let forbids_type = |statement: &EntityStatement| {
+            statement
+                .claims
                 .constraints
                 .allowed_entity_types
                 .as_ref()
-                .is_some_and(|list| !list.iter().any(|item| item == entity_type))
+                .is_some_and(|list| !list.iter().any(|allowed| allowed == entity_type))
         };
         let leaf = self
             .leaf
@@ -118,7 +119,7 @@ impl TrustChain {
         metadata.extend(
             self.subordinate_statements
                 .first()
-                .and_then(|item| item.claims.metadata.get(entity_type))
+                .and_then(|statement| statement.claims.metadata.get(entity_type))
                 .cloned()
                 .unwrap_or_default(),
         );

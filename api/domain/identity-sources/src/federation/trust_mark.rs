@@ -64,14 +64,14 @@ impl TrustChain {
             Some(TrustMark { jwt: text.to_owned(), issuer: claims.iss, expires_at })
         };
         let list =
-            self.leaf.claims.trust_marks.iter().filter_map(|item| item.get("trust_mark").and_then(Value::as_str));
+            self.leaf.claims.trust_marks.iter().filter_map(|entry| entry.get("trust_mark").and_then(Value::as_str));
         list.filter_map(parse_mark).take(MAX_MARKS_PER_TYPE).collect()
     }
 
     /// Returns whether a trust mark was issued and signed by this chain's leaf or by its trust anchor.
     #[must_use]
     pub fn has_issued(&self, trust_mark: &TrustMark) -> bool {
-        let issuer = [&self.leaf, &self.anchor].into_iter().find(|item| item.subject() == trust_mark.issuer);
+        let issuer = [&self.leaf, &self.anchor].into_iter().find(|statement| statement.subject() == trust_mark.issuer);
         issuer.is_some_and(|issuer| is_signed_by(&issuer.keys, &trust_mark.jwt, "trust-mark+jwt"))
     }
 }

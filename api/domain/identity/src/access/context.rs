@@ -215,7 +215,7 @@ impl AccessContext {
     /// and the scopes: a client that may manage an administrator's clients must not be able to create one with all
     /// permissions.
     pub(super) fn covers(&self, read: &impl Read, realm: &RealmId, required: &[Role]) -> Result<bool, AbortError> {
-        let covers_required = |item: &[Role]| required.iter().all(|role| item.iter().any(|item| item.covers(*role)));
+        let covers_required = |roles: &[Role]| required.iter().all(|role| roles.iter().any(|held| held.covers(*role)));
         let load_roles = |user: &StoredRecord<Users>| -> Result<Vec<Role>, AbortError> {
             Ok(admin_role::list_for_user(read, realm, user)?.into_iter().map(|held| held.role).collect())
         };

@@ -222,7 +222,9 @@ impl<R: Read> ReadAccess<'_, R> {
     /// Returns all memberships of a user, including those not yet in force because they, or a membership in an ancestor
     /// group, have not started.
     pub fn user_memberships(self, user: UserId) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
-        self.filter_visible(group::list_memberships(self.read, self.realm, user)?, |item| (user, item.group_id()))
+        self.filter_visible(group::list_memberships(self.read, self.realm, user)?, |membership| {
+            (user, membership.group_id())
+        })
     }
 
     /// Returns the owners whose status prevents a client from getting the scopes that its owners chose.
@@ -374,7 +376,7 @@ impl ReadAccess<'_, View<'_>> {
             let page = group::list_members(self.read, self.realm, group, after, remaining)?;
             let is_last = page.len() < remaining;
             after = page.last().map(RecordKey::user_id);
-            results.extend(self.filter_visible(page, |item| (item.user_id(), group))?);
+            results.extend(self.filter_visible(page, |membership| (membership.user_id(), group))?);
             if is_last || results.len() == limit {
                 return Ok(results);
             }

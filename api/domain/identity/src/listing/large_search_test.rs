@@ -90,7 +90,7 @@ fn key(sort_order: SearchOrder, user: &User) -> (bool, String, String) {
         SearchOrder::UserName => (false, fold_text(&user.user_name), String::new()),
         SearchOrder::Email => (
             user.emails.is_empty(),
-            user.emails.first().map_or(String::new(), |item| item.value.clone()),
+            user.emails.first().map_or(String::new(), |email| email.value.clone()),
             String::new(),
         ),
         SearchOrder::Created => (false, user.created_ms.to_string(), String::new()),

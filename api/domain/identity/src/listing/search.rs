@@ -148,7 +148,7 @@ fn select_by_label(list: &ResourceList, prefix: &str, name: &str, value: Option<
     let expected = encode_label(prefix, name, value.unwrap_or_default());
     let predicate = |row: RowFields<'_>| {
         row.values(ListField::Label)
-            .any(|item| if value.is_some() { item == expected } else { item.starts_with(&expected) })
+            .any(|label| if value.is_some() { label == expected } else { label.starts_with(&expected) })
     };
     let cache_key = [if value.is_some() { "label " } else { "labels " }.as_bytes(), &expected].concat();
     list.select(&cache_key, &RowFilter::new(&predicate).with_exact_value(ListField::Label, &expected))
@@ -188,7 +188,7 @@ impl RealmLists {
     #[must_use]
     pub fn users_with_authority(&self, authority: Authority, positions: Range<usize>) -> SearchResults {
         let expected = [authority as u8];
-        let predicate = |row: RowFields<'_>| row.values(ListField::Authority).any(|item| item == expected);
+        let predicate = |row: RowFields<'_>| row.values(ListField::Authority).any(|granted| granted == expected);
         let filter = RowFilter::new(&predicate).with_exact_value(ListField::Authority, &expected);
         self.page_by_user_name(&self.users.select(&[b"authority ", &expected[..]].concat(), &filter), positions)
     }

@@ -102,8 +102,9 @@ impl<'a> SortedView<'a> {
         let key = SortKey::from_value(value, id);
         match &self.subset {
             RowSubset::All => self.order.count_before(self.rows, &key, inclusive),
-            RowSubset::Sorted(slots) => slots
-                .partition_point(|slot| self.key(*slot).is_some_and(|item| item < key || (inclusive && item == key))),
+            RowSubset::Sorted(slots) => slots.partition_point(|slot| {
+                self.key(*slot).is_some_and(|slot_key| slot_key < key || (inclusive && slot_key == key))
+            }),
             RowSubset::Filtered(selection, _) => {
                 let end = self.order.count_before(self.rows, &key, inclusive);
                 self.order.slots(0..end).filter(|slot| selection.contains(*slot)).count()

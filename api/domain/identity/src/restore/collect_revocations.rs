@@ -269,7 +269,7 @@ impl<'a> RevocationCollector<'a> {
                     event.changes.get("includes").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
                 lost_includes(restore_point_view, last, realm, role)?
                     .iter()
-                    .any(|lost| remaining_includes.iter().all(|item| item != lost))
+                    .any(|lost| remaining_includes.iter().all(|remaining| remaining != lost))
             }
             RevocationTarget::Invitation(id) => is_invitation_invalidated(restore_point_view, last, realm, *id)?,
             RevocationTarget::Realm | RevocationTarget::Key(_) | RevocationTarget::Event(_) => true,

@@ -166,7 +166,7 @@ fn credentials_changed_by_an_excluded_author_are_not_copied() {
     let listed: Vec<String> = plan_restore(&restore_point, &last, revocations.clone())
         .reverted_restrictions
         .into_iter()
-        .map(|item| item.change)
+        .map(|restriction| restriction.change)
         .collect();
     assert_eq!(
         listed,

@@ -103,7 +103,7 @@ impl RevocationKind {
 
     /// Returns whether an event's changes make it a revocation of this kind.
     fn applies(self, changes: &Value) -> bool {
-        let is_authority = |name: &str| changes.get("authority").is_some_and(|item| item == name);
+        let is_authority = |name: &str| changes.get("authority").is_some_and(|authority| authority == name);
         match self {
             Self::Administrator => is_authority("ROLE_ADMIN"),
             Self::Reader => is_authority("ROLE_READER"),

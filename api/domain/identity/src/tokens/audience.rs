@@ -64,7 +64,7 @@ impl Audience {
             if value.chars().any(|c| c.is_control() || c.is_whitespace()) {
                 return Err(AudienceError::Malformed);
             }
-            if !out.iter().any(|item| item == value) {
+            if !out.iter().any(|existing| existing == value) {
                 out.push(value.to_owned());
             }
         }

@@ -31,13 +31,13 @@ pub fn index_lookups(filter: &Filter) -> Option<Vec<IndexLookup>> {
             filters.iter().map(index_lookups).collect::<Option<Vec<_>>>().map(|filters| filters.concat())
         }
         Filter::Compare(term, CompareOp::Eq, operand) => {
-            lookup_for_term(term, operand.as_text()?).map(|item| vec![item])
+            lookup_for_term(term, operand.as_text()?).map(|lookup| vec![lookup])
         }
         Filter::ValuePath(slot, inner) => {
             // A multi-valued attribute matches if any of its values does.
             let Filter::Compare(term, CompareOp::Eq, operand) = find_value_equality(inner)? else { return None };
             let term = FilterTerm { slot: Some(*slot), sub_attribute: term.sub_attribute };
-            lookup_for_term(&term, operand.as_text()?).map(|item| vec![item])
+            lookup_for_term(&term, operand.as_text()?).map(|lookup| vec![lookup])
         }
         Filter::Never => Some(Vec::new()),
         Filter::Not(_) | Filter::Compare(..) | Filter::Present(_) => None,

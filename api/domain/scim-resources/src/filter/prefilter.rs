@@ -152,8 +152,8 @@ pub(crate) struct KeyRange {
 impl Condition {
     fn matches(&self, fields: RowFields<'_>) -> bool {
         match self {
-            Self::All(operands) => operands.iter().all(|item| item.matches(fields)),
-            Self::Any(operands) => operands.iter().any(|item| item.matches(fields)),
+            Self::All(operands) => operands.iter().all(|operand| operand.matches(fields)),
+            Self::Any(operands) => operands.iter().any(|operand| operand.matches(fields)),
             Self::Not(inner) => !inner.matches(fields),
             Self::Compare(field, op, operand) => fields.values(*field).any(|value| bytes_match(value, *op, operand)),
             Self::Present(field) => fields.first(*field).is_some(),
@@ -168,7 +168,7 @@ impl Condition {
             // attributes.
             Self::Any(operands) => {
                 let first = operands.first()?.required_text()?;
-                operands.iter().all(|item| item.required_text() == Some(first)).then_some(first)
+                operands.iter().all(|operand| operand.required_text() == Some(first)).then_some(first)
             }
             Self::Compare(ListField::Active | ListField::Created | ListField::Modified, ..) => None,
             Self::Compare(_, CompareOp::Eq | CompareOp::Co | CompareOp::Sw | CompareOp::Ew, text) => Some(text),
@@ -180,7 +180,7 @@ impl Condition {
 /// Returns a comparison that some value of this attribute must pass to match the inner filter.
 fn value_condition(slot: &AttributeSlot, inner: &Filter) -> Option<Condition> {
     match inner {
-        Filter::And(operands) => operands.iter().find_map(|item| value_condition(slot, item)),
+        Filter::And(operands) => operands.iter().find_map(|operand| value_condition(slot, operand)),
         Filter::Compare(FilterTerm { slot: None, sub_attribute: Some(sub) }, op, operand) if *op != CompareOp::Ne => {
             build_comparison(list_field(slot, Some(sub))?, *op, operand)
         }

@@ -80,8 +80,8 @@ impl Filter {
         match self {
             Self::And(operands) => {
                 let mut out = Map::new();
-                for item in operands {
-                    for (name, value) in item.to_implied_value()? {
+                for operand in operands {
+                    for (name, value) in operand.to_implied_value()? {
                         if out.insert(name, value).is_some() {
                             return None;
                         }
@@ -100,7 +100,7 @@ impl Filter {
     #[must_use]
     pub fn uses_sub_attribute(&self, name: &str) -> bool {
         match self {
-            Self::And(operands) | Self::Or(operands) => operands.iter().any(|item| item.uses_sub_attribute(name)),
+            Self::And(operands) | Self::Or(operands) => operands.iter().any(|operand| operand.uses_sub_attribute(name)),
             Self::Not(element) | Self::ValuePath(_, element) => element.uses_sub_attribute(name),
             Self::Compare(term, ..) | Self::Present(term) => term.sub_attribute.is_some_and(|sub| sub.name == name),
             Self::Never => false,
@@ -110,7 +110,7 @@ impl Filter {
     /// Appends every attribute that the filter refers to.
     pub(crate) fn collect_slots(&self, out: &mut Vec<AttributeSlot>) {
         match self {
-            Self::And(operands) | Self::Or(operands) => operands.iter().for_each(|item| item.collect_slots(out)),
+            Self::And(operands) | Self::Or(operands) => operands.iter().for_each(|operand| operand.collect_slots(out)),
             Self::Not(element) => element.collect_slots(out),
             Self::Compare(term, ..) | Self::Present(term) => out.extend(term.slot),
             Self::ValuePath(slot, _) => out.push(*slot),
@@ -128,7 +128,7 @@ struct FilterResolver<'a> {
 impl FilterResolver<'_> {
     fn resolve_filter(&self, syntax: &FilterExpr) -> Result<Filter, FilterError> {
         let resolve_all = |operands: &[FilterExpr]| {
-            operands.iter().map(|item| self.resolve_filter(item)).collect::<Result<Vec<_>, _>>()
+            operands.iter().map(|operand| self.resolve_filter(operand)).collect::<Result<Vec<_>, _>>()
         };
         Ok(match syntax {
             FilterExpr::And(parts) => Filter::And(resolve_all(parts)?),

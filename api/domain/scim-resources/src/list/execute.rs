@@ -128,7 +128,7 @@ pub struct QueryCost {
 #[must_use]
 pub fn estimate_cost(kinds: &[&'static ResourceType], query: &ListQuery, lists_complete: bool) -> QueryCost {
     // Looking up a group's members is not cheap, because there may be many.
-    let is_cheap = |lookups: Vec<IndexLookup>| !lookups.iter().any(|item| matches!(item, IndexLookup::InGroup(_)));
+    let is_cheap = |lookups: Vec<IndexLookup>| !lookups.iter().any(|lookup| matches!(lookup, IndexLookup::InGroup(_)));
     let uses_index = |part: &ResolvedQuery| part.filter.as_ref().and_then(index_lookups).is_some_and(is_cheap);
     match resolve_query(kinds, query) {
         Err(_) => QueryCost { uses_lists: false, is_expensive: false },

@@ -118,7 +118,7 @@ fn describe_change(
     let mut removed = split_entries(from);
     let remaining = split_entries(to);
     removed.retain(|entry| !remaining.contains(entry));
-    let has_rule = |policy: &Value, rule: &str| policy.get("rule").is_some_and(|item| item == rule);
+    let has_rule = |policy: &Value, rule: &str| policy.get("rule").is_some_and(|actual| actual == rule);
     Ok(Some(match (section, field.as_str()) {
         (ConfigSection::ScopePolicies, _) => return describe_scope_policy(view, context, change),
         (ConfigSection::ExchangePolicies, _) if has_rule(from, "PERMIT") || has_rule(to, "DENY") => {

@@ -148,14 +148,15 @@ fn run(
         .map(|(desired, prepared)| SimulatedItem { desired, prepared, planned: None, item_after_step: None })
         .collect();
     for deletes in [false, true] {
-        let mut pending: Vec<_> = entries.iter_mut().filter(|item| item.desired.fields.is_none() == deletes).collect();
+        let mut pending: Vec<_> =
+            entries.iter_mut().filter(|entry| entry.desired.fields.is_none() == deletes).collect();
         loop {
             let count = pending.len();
-            for item in &mut pending {
+            for entry in &mut pending {
                 check_deadline(deadline)?;
-                item.apply(&mut sandbox, context)?;
+                entry.apply(&mut sandbox, context)?;
             }
-            pending.retain(|item| item.rejection().is_some_and(|rejection| rejection.retryable));
+            pending.retain(|entry| entry.rejection().is_some_and(|rejection| rejection.retryable));
             if pending.len() == count {
                 break;
             }
@@ -164,28 +165,28 @@ fn run(
     let last = sandbox.view()?;
     let groups = items.iter().filter(|item| item.section == ConfigSection::Groups && item.fields.is_some());
     let listed = groups.map(|group| group.name.as_str()).collect();
-    for item in &mut entries {
+    for entry in &mut entries {
         check_deadline(deadline)?;
-        if item.desired.section == ConfigSection::Groups && item.rejection().is_none() {
-            item.verify_group([view, &last], context, &listed)?;
+        if entry.desired.section == ConfigSection::Groups && entry.rejection().is_none() {
+            entry.verify_group([view, &last], context, &listed)?;
         }
-        match item.rejection() {
-            Some(rejection) => item.reject(rejection.detail.clone()),
-            None => item.verify(&last, context)?,
+        match entry.rejection() {
+            Some(rejection) => entry.reject(rejection.detail.clone()),
+            None => entry.verify(&last, context)?,
         }
         // A name that an earlier step changed is not a manual change.
-        let section = item.desired.section.name();
-        let name = item.desired.name.as_str();
-        let stored = item.read(view, context)?;
+        let section = entry.desired.section.name();
+        let name = entry.desired.name.as_str();
+        let stored = entry.read(view, context)?;
         if let Some(SimulatedStep { step, .. }) =
-            item.planned.as_mut().filter(|planned| planned.step.reverts_manual_change)
+            entry.planned.as_mut().filter(|planned| planned.step.reverts_manual_change)
         {
             let applied = applied_config::get(view, &context.realm, section, name, &context.caller)?;
             step.reverts_manual_change =
                 applied.is_some_and(|applied| reverts_manual_change(step, stored.as_ref(), &applied));
         }
     }
-    Ok(entries.into_iter().filter_map(|item| item.planned).collect())
+    Ok(entries.into_iter().filter_map(|entry| entry.planned).collect())
 }
 
 pub(super) async fn simulate(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ConfigPlan, Problem> {

@@ -34,7 +34,7 @@ impl Importer<'_, '_, '_> {
             family_name: imported.family.clone(),
             email: imported.email.clone(),
             notes: imported.notes.clone(),
-            values: Some(affiliation).filter(|item| !item.value.is_empty()).into_iter().collect(),
+            values: Some(affiliation).filter(|affiliation| !affiliation.value.is_empty()).into_iter().collect(),
             certificate,
             account_elsewhere: imported.linked.as_ref().map(linked_identities::to_linked_identity),
             labels: to_record_parts(&imported.labels),

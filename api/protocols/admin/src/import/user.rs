@@ -111,14 +111,14 @@ fn parse_certificate(input: &Certificate) -> Result<user::NewCertificate, Proble
 }
 
 fn parse_factors(imported: &ImportedUser) -> Result<ImportedFactors, ImportError> {
-    let passkeys = imported.passkeys.iter().map(|item| {
-        let rp_id = item.rp_id.clone();
-        let label = item.label.clone();
-        let counter = item.counter;
-        let signs_in_alone = item.signs_in_alone;
+    let passkeys = imported.passkeys.iter().map(|passkey| {
+        let rp_id = passkey.rp_id.clone();
+        let label = passkey.label.clone();
+        let counter = passkey.counter;
+        let signs_in_alone = passkey.signs_in_alone;
         Ok(Passkey {
-            id: decode_base64(&item.id)?,
-            key: decode_base64(&item.key)?,
+            id: decode_base64(&passkey.id)?,
+            key: decode_base64(&passkey.key)?,
             rp_id,
             label,
             counter,
@@ -171,13 +171,15 @@ impl Importer<'_, '_, '_> {
             Some(UserRef::Name(name)) => matches.extend(access.user_by_name(&name)?),
             None => {}
         }
-        for certificate in
-            imported.same_as_holder_of.iter().filter_map(|item| linked_identities::parse_certificate(item).ok())
+        for certificate in imported
+            .same_as_holder_of
+            .iter()
+            .filter_map(|certificate| linked_identities::parse_certificate(certificate).ok())
         {
             matches.extend(access.user_by_identity(certificate.identity.normalised().identity_key())?);
         }
         if matches.iter().map(RecordKey::id).collect::<BTreeSet<_>>().len() > 1 {
-            let names: BTreeSet<_> = matches.iter().map(|item| item.row.user_name.as_str()).collect();
+            let names: BTreeSet<_> = matches.iter().map(|user| user.row.user_name.as_str()).collect();
             return Err(reject(format!(
                 "several existing accounts have this user's certificates: {}",
                 Vec::from_iter(names).join(", ")
@@ -302,7 +304,7 @@ impl Importer<'_, '_, '_> {
             )?,
             ImportRecordKind::SshKey { user, ssh_key } => {
                 let key = linked_identities::parse_ssh_key(ssh_key)?.key;
-                load_user(user)?.ssh_keys.iter().any(|item| item.fingerprint == key.fingerprint())
+                load_user(user)?.ssh_keys.iter().any(|existing| existing.fingerprint == key.fingerprint())
             }
             ImportRecordKind::LinkedAccount { user, account } => self.has_identity(
                 self.resolve_user(user)?,

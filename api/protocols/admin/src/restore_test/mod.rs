@@ -371,7 +371,7 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
         .as_array()
         .unwrap()
         .iter()
-        .map(|item| json!([item["user_name"], item["extended_ms"]]))
+        .map(|extension| json!([extension["user_name"], extension["extended_ms"]]))
         .collect();
     assert_eq!(held_dates, [json!(["bob", LATER]), json!(["bob", LATER])]);
     new.run("POST /held-end-dates/apply").await;
@@ -435,8 +435,8 @@ DELETE /groups/name:gone
     .await;
     let reverted = restore_point.restore(&last, true).await.list_reverted().await;
     let is_listed = |user: Option<&str>, parts: &[&str]| {
-        let mut changes = reverted.iter().filter(|item| item["user_name"].as_str() == user);
-        changes.any(|item| parts.iter().all(|part| item["change"].as_str().unwrap().contains(part)))
+        let mut changes = reverted.iter().filter(|change| change["user_name"].as_str() == user);
+        changes.any(|change| parts.iter().all(|part| change["change"].as_str().unwrap().contains(part)))
     };
     for change in ["emails", "removed from staff"] {
         assert!(is_listed(Some("dan"), &["before the deletion", change]), "{reverted:?}");

@@ -110,21 +110,21 @@ fn to_user_fields(user: &StoredRecord<Users>) -> Result<UserFields, AbortError> 
 }
 
 fn to_certificates(row: &User) -> Vec<JsonObject<Certificate>> {
-    let certificates = row.certificates.iter().map(|item| Certificate {
-        subject: item.subject.clone(),
-        issuer: item.issuer.clone(),
-        label: item.label.clone(),
-        pem: item.pem.clone(),
-        primary: item.primary,
+    let certificates = row.certificates.iter().map(|certificate| Certificate {
+        subject: certificate.subject.clone(),
+        issuer: certificate.issuer.clone(),
+        label: certificate.label.clone(),
+        pem: certificate.pem.clone(),
+        primary: certificate.primary,
     });
     certificates.map(JsonObject).collect()
 }
 
 fn to_linked_accounts(row: &User) -> Vec<JsonObject<LinkedAccount>> {
-    let linked = row.linked.iter().map(|item| LinkedAccount {
-        kind: if item.kind == user::LinkedIdentity::OIDC { ProviderProtocol::Oidc } else { ProviderProtocol::Saml },
-        issuer: item.issuer.clone(),
-        subject: item.subject.clone(),
+    let linked = row.linked.iter().map(|identity| LinkedAccount {
+        kind: if identity.kind == user::LinkedIdentity::OIDC { ProviderProtocol::Oidc } else { ProviderProtocol::Saml },
+        issuer: identity.issuer.clone(),
+        subject: identity.subject.clone(),
     });
     linked.map(JsonObject).collect()
 }
@@ -181,11 +181,11 @@ impl UserView {
     /// Builds the view without groups.
     pub(crate) fn from_stored(user: &StoredRecord<Users>) -> Result<Self, AbortError> {
         let row = &user.row;
-        let ssh_keys = row.ssh_keys.iter().map(|item| SshKeyView {
-            value: item.value.clone(),
-            fingerprint: item.fingerprint.clone(),
-            label: item.label.clone(),
-            primary: item.primary,
+        let ssh_keys = row.ssh_keys.iter().map(|key| SshKeyView {
+            value: key.value.clone(),
+            fingerprint: key.fingerprint.clone(),
+            label: key.label.clone(),
+            primary: key.primary,
         });
         Ok(Self {
             status: match row.status()? {

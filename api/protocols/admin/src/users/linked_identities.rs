@@ -63,9 +63,10 @@ pub(super) struct NewIdentities {
 
 impl NewIdentities {
     pub(super) fn parse(fields: &UserFields) -> Result<Self, Problem> {
-        let certificates = fields.certificates.iter().flatten().map(|JsonObject(item)| parse_certificate(item));
-        let ssh_keys = fields.ssh_keys.iter().flatten().map(|JsonObject(item)| parse_ssh_key(item));
-        let linked = fields.linked.iter().flatten().map(|JsonObject(item)| to_linked_identity(item));
+        let certificates =
+            fields.certificates.iter().flatten().map(|JsonObject(certificate)| parse_certificate(certificate));
+        let ssh_keys = fields.ssh_keys.iter().flatten().map(|JsonObject(ssh_key)| parse_ssh_key(ssh_key));
+        let linked = fields.linked.iter().flatten().map(|JsonObject(account)| to_linked_identity(account));
         Ok(Self {
             certificates: certificates.collect::<Result<_, _>>()?,
             ssh_keys: ssh_keys.collect::<Result<_, _>>()?,

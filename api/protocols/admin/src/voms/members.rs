@@ -56,10 +56,10 @@ pub(crate) async fn list_members(call: AdminCall<EmptyBody, VoPath>) -> Result<J
         Ok(page.map_err(|_| not_found("group or role in this VO", "no-such-group"))?)
     });
     let page = page.await?;
-    let to_view = |item: voms::VoMemberEntry| VoMemberView {
-        user: item.user.to_string(),
-        user_name: item.user_name,
-        subjects: item.subjects,
+    let to_view = |entry: voms::VoMemberEntry| VoMemberView {
+        user: entry.user.to_string(),
+        user_name: entry.user_name,
+        subjects: entry.subjects,
     };
     let members = page.members.into_iter().map(to_view).collect();
     Ok(Json(VoMemberPage { members, next: page.next.map(|next| next.to_string()) }))
@@ -130,12 +130,14 @@ pub(crate) async fn explain(
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
         let user = user_ref.load(access)?;
-        let certificate = user.row.certificates.iter().find(|item| item.primary).or(user.row.certificates.first());
-        let identity = certificate.and_then(|item| CertificateIdentity::from_names(&item.subject, &item.issuer).ok());
+        let certificate =
+            user.row.certificates.iter().find(|certificate| certificate.primary).or(user.row.certificates.first());
+        let identity = certificate
+            .and_then(|certificate| CertificateIdentity::from_names(&certificate.subject, &certificate.issuer).ok());
         let explain_vo = |vo: raft_store_core::StoredRecord<voms::Vos>| {
             let attributes = identity
                 .as_ref()
-                .map(|item| voms::resolve_attributes(view, &vo, item, &FqanRequest::default()))
+                .map(|identity| voms::resolve_attributes(view, &vo, identity, &FqanRequest::default()))
                 .transpose()?;
             let (verdict, reason, fqans) = match attributes {
                 None => ("refused", Some("no certificate is linked to the account".to_owned()), Vec::new()),
@@ -150,7 +152,7 @@ pub(crate) async fn explain(
         Ok(ExplainVomsAttributesResponse {
             user: user.id().to_string(),
             user_name: user.row.user_name.clone(),
-            subjects: user.row.certificates.iter().map(|item| item.subject.clone()).collect(),
+            subjects: user.row.certificates.iter().map(|certificate| certificate.subject.clone()).collect(),
             vos,
         })
     });

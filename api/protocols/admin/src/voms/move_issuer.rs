@@ -52,7 +52,7 @@ pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Js
         let realm = call.load_realm(view)?.key;
         let users = call.authorize_read(view, &realm)?.users(after, count)?;
         let next = users.last().filter(|_| users.len() == count).map(|last| last.id().to_string());
-        let counted = users.into_iter().map(|item| (user::count_certificates_by_issuer(&from, &item.row), item));
+        let counted = users.into_iter().map(|user| (user::count_certificates_by_issuer(&from, &user.row), user));
         Ok((counted.filter(|(certificates, _)| *certificates > 0).collect::<Vec<_>>(), next))
     });
     let (users, next) = users.await?;

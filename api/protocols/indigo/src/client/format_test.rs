@@ -212,7 +212,7 @@ async fn clients_can_be_searched() {
     }
     let program = fixture.register_public_client("oidc-agent:laptop");
     let client_ids = |page: &Value| -> Vec<String> {
-        page["Resources"].as_array().unwrap().iter().map(|item| as_text(&item["client_id"]).to_owned()).collect()
+        page["Resources"].as_array().unwrap().iter().map(|client| as_text(&client["client_id"]).to_owned()).collect()
     };
     for (query, expected_ids) in [
         ("search=ANOTHER", vec!["a-one", "b-two", "c-three"]),

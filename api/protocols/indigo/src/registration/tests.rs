@@ -142,7 +142,7 @@ async fn password_in_a_registration_request_is_ignored() {
     assert_eq!((confirmed.status, confirmed.header("set-cookie")), (303, ""));
     let path = format!("/registration/approve/{}", applied.json()["uuid"].as_str().unwrap());
     assert_eq!(send_json(&fixture, TestCaller::ClientToken(APPROVER_SCOPES), &path, &json!({})).await.0, 200);
-    let id = fixture.read_as_system(|item| item.user_by_name("lena")).unwrap().key.1;
+    let id = fixture.read_as_system(|reader| reader.user_by_name("lena")).unwrap().key.1;
     assert!(!fixture.read_as_system(|seen| seen.has_password(id)));
 }
 

@@ -252,7 +252,7 @@ async fn user_without_email_gets_a_placeholder() {
     let mut replacement = user_body("bare");
     replacement["emails"][0]["value"] = address.into();
     assert_eq!(fixture.call("PUT", &path, replacement).await.0, 200);
-    let stored_user = fixture.realm.read_as_system(|item| item.user(ANNA)).unwrap();
+    let stored_user = fixture.realm.read_as_system(|reader| reader.user(ANNA)).unwrap();
     assert_eq!(stored_user.row.emails, []);
 }
 
@@ -273,7 +273,7 @@ async fn paging_terminates_and_returns_each_user_once() {
             let page = fixture.get(&format!("/scim/Users?startIndex={start}&count=10")).await;
             let items = page["itemsPerPage"].as_u64().unwrap();
             let users = page["Resources"].as_array().unwrap();
-            seen.extend(users.iter().map(|item| item["userName"].as_str().unwrap().to_owned()));
+            seen.extend(users.iter().map(|user| user["userName"].as_str().unwrap().to_owned()));
             start += if by_entries { items } else { 10 };
             if start > page["totalResults"].as_u64().unwrap() {
                 break;
@@ -366,8 +366,12 @@ async fn bulk_request_creates_several_users() {
     ]);
     let (status, bulk_response) = fixture.call("POST", "/scim/Users/Bulk", json!({ "operations": operations })).await;
     assert_eq!(status, 200, "{bulk_response}");
-    let statuses: Vec<&str> =
-        bulk_response["operations"].as_array().unwrap().iter().map(|item| item["status"].as_str().unwrap()).collect();
+    let statuses: Vec<&str> = bulk_response["operations"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|operation| operation["status"].as_str().unwrap())
+        .collect();
     assert_eq!(statuses, ["201", "200", "409", "400"]);
     assert_eq!(bulk_response["operations"][2]["errorResponse"]["detail"], "A user with username 'mira' already exists");
     assert_eq!(fixture.get("/scim/Users?filters=active%20eq%20false").await["totalResults"], 1);

@@ -230,7 +230,7 @@ async fn unverified_email_stays_unverified() {
     let id = woad_identity::UserId::parse(&created.id()).unwrap();
     let path = format!("/Users/{}", created.id());
     let verified_flags = |fixture: &Fixture| -> Vec<bool> {
-        let found = fixture.read_as_system(|item| item.user(id)).unwrap();
+        let found = fixture.read_as_system(|reader| reader.user(id)).unwrap();
         found.row.emails.iter().map(|email| email.verified).collect()
     };
     assert_eq!(verified_flags(&fixture), [true]);

@@ -87,7 +87,7 @@ fn property_schemas(attributes: impl Iterator<Item = &'static Attribute>, direct
 }
 
 fn property_schema(attribute: &'static Attribute, direction: Direction) -> Value {
-    let item = match attribute.kind {
+    let value_schema = match attribute.kind {
         AttributeType::String | AttributeType::Reference(_) => json!({ "type": "string" }),
         AttributeType::Boolean => json!({ "type": "boolean" }),
         AttributeType::Integer => json!({ "type": "integer" }),
@@ -104,14 +104,14 @@ fn property_schema(attribute: &'static Attribute, direction: Direction) -> Value
             object
         }
     };
-    let mut out = if attribute.multi_valued { json!({ "type": "array", "items": item }) } else { item };
+    let mut out = if attribute.multi_valued { json!({ "type": "array", "items": value_schema }) } else { value_schema };
     if let Some(fields) = out.as_object_mut() {
         fields.insert("description".into(), attribute.description.into());
     }
     out
 }
 
-fn list_schema(item: &Value) -> Value {
+fn list_schema(resource_schema: &Value) -> Value {
     json!({
         "type": "object",
         "required": ["schemas", "itemsPerPage", "Resources"],
@@ -126,7 +126,7 @@ fn list_schema(item: &Value) -> Value {
             "itemsPerPage": { "type": "integer", "minimum": 0 },
             "nextCursor": { "type": "string", "description": "Omitted from the last page" },
             "previousCursor": { "type": "string", "description": "Present if a previous page is available" },
-            "Resources": { "type": "array", "items": item },
+            "Resources": { "type": "array", "items": resource_schema },
         },
         "additionalProperties": false,
     })

@@ -258,15 +258,15 @@ fn is_duplicate(attribute: &Attribute, new: &Value, old: &Value) -> bool {
 
 /// Returns whether two values agree in a sub-attribute, compared as the schema specifies. An unset boolean counts as
 /// false.
-fn has_same_sub_attribute(attribute: &Attribute, name: &str, item: &Value, other: &Value) -> bool {
-    match (item.get(name), other.get(name)) {
-        (Some(Value::String(item)), Some(Value::String(other))) => {
-            item == other
+fn has_same_sub_attribute(attribute: &Attribute, name: &str, left: &Value, right: &Value) -> bool {
+    match (left.get(name), right.get(name)) {
+        (Some(Value::String(left)), Some(Value::String(right))) => {
+            left == right
                 || attribute.sub_attribute(name).is_some_and(|sub| !sub.case_exact)
-                    && fold_case(item) == fold_case(other)
+                    && fold_case(left) == fold_case(right)
         }
         (Some(Value::Bool(false)), None) => true,
-        (item, other) => item == other,
+        (left, right) => left == right,
     }
 }
 

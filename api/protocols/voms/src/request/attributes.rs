@@ -27,27 +27,27 @@ impl AttributeRequest {
     }
 
     pub(super) fn add_fqans(&mut self, list: &str) -> Result<(), String> {
-        for item in split_list("fqans", list)? {
-            if item.eq_ignore_ascii_case("all") {
+        for fqan in split_list("fqans", list)? {
+            if fqan.eq_ignore_ascii_case("all") {
                 self.fqans.all = true;
             } else {
-                push_item(&mut self.fqans.fqans, validate_fqan(item)?)?;
+                push_item(&mut self.fqans.fqans, validate_fqan(fqan)?)?;
             }
         }
         Ok(())
     }
 
     pub(super) fn add_order(&mut self, list: &str) -> Result<(), String> {
-        split_list("order", list)?.try_for_each(|item| push_item(&mut self.fqans.order, validate_fqan(item)?))
+        split_list("order", list)?.try_for_each(|fqan| push_item(&mut self.fqans.order, validate_fqan(fqan)?))
     }
 
     pub(super) fn add_targets(&mut self, list: &str) -> Result<(), String> {
-        split_list("targets", list)?.try_for_each(|item| {
-            let is_host = item.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_'));
+        split_list("targets", list)?.try_for_each(|target| {
+            let is_host = target.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_'));
             let host = if is_host {
-                Ok(item.to_owned())
+                Ok(target.to_owned())
             } else {
-                Err(format!("the target \"{}\" is not a valid host name", sanitise(item)))
+                Err(format!("the target \"{}\" is not a valid host name", sanitise(target)))
             };
             push_item(&mut self.targets, host?)
         })

@@ -17,14 +17,15 @@ const XML_PROLOG: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
 #[must_use]
 pub fn render_certificate(dialect: Dialect, vo: &str, der: &[u8], warnings: &[VomsWarning]) -> Vec<u8> {
     let Dialect::Xml { base64: alphabet, warnings: with_warnings } = dialect else {
-        let render_warning = |item: &VomsWarning| format!("<warning>WARNING: {} : {item}</warning>", escape_xml(vo));
+        let render_warning =
+            |warning: &VomsWarning| format!("<warning>WARNING: {} : {warning}</warning>", escape_xml(vo));
         let warnings: String = warnings.iter().map(render_warning).collect();
         return render_http(
             "200 OK",
             &format!("{XML_PROLOG}<voms><ac>{}</ac>{warnings}</voms>", encode_base64(der, Base64Alphabet::Standard)),
         );
     };
-    let render_warning_item = |item: &VomsWarning| render_item(item.number(), &format!("{vo}: {item}"));
+    let render_warning_item = |warning: &VomsWarning| render_item(warning.number(), &format!("{vo}: {warning}"));
     let items: String = warnings.iter().filter(|_| with_warnings).map(render_warning_item).collect();
     let error = if items.is_empty() { items } else { format!("<error>{items}</error>") };
     format!("{LEGACY_PROLOG}{error}<ac>{}</ac></vomsans>", encode_base64(der, alphabet)).into_bytes()

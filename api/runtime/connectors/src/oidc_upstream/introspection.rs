@@ -73,7 +73,7 @@ pub async fn introspect(
     };
     let mut claims = response.await.inspect_err(|error| connector.record_failure("introspection", error))?;
     let has_audience = |audience: &str| {
-        Claims::from_json(&claims).get_all("aud").unwrap_or_default().iter().any(|item| item == audience)
+        Claims::from_json(&claims).get_all("aud").unwrap_or_default().iter().any(|listed| listed == audience)
     };
     let is_active = claims.get("active") == Some(&Value::Bool(true)) && audience.is_none_or(has_audience);
     connector.record_outcome("introspection", if is_active { "done" } else { "refused" });

@@ -23,7 +23,7 @@ fn headers(values: &[&str]) -> HeaderMap {
 
 fn parse_forwarded(values: &[&str]) -> Result<Vec<Vec<u8>>, ClientCertError> {
     let chain = super::parse_forwarded_chain(&headers(values));
-    chain.certificates().map(|chain| chain.iter().map(|item| item.to_vec()).collect())
+    chain.certificates().map(|chain| chain.iter().map(|certificate| certificate.to_vec()).collect())
 }
 
 fn percent_encode(text: &str) -> String {

@@ -69,7 +69,8 @@ impl CloseLog {
 
     fn is_due(&self, reason: CloseReason) -> bool {
         let mut logged = self.0.lock();
-        let slot = CloseReason::ALL.iter().position(|item| *item == reason).and_then(|slot| logged.get_mut(slot));
+        let slot =
+            CloseReason::ALL.iter().position(|candidate| *candidate == reason).and_then(|slot| logged.get_mut(slot));
         slot.is_some_and(|last| {
             let is_due = last.is_none_or(|last| last.elapsed() >= LOG_INTERVAL);
             if is_due {

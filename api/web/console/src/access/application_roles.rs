@@ -49,23 +49,23 @@ pub(super) fn parse_fields(request: &AuthenticatedRequest) -> RoleSettings {
     RoleSettings { description, includes, needs_approval: request.form().has("approval") }
 }
 
-fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<TableCell> {
-    let grantee = format!("{} {}", item.role, item.user_name);
-    let proposal_expiry = item.expires_ms.to_string();
+fn proposal_row(lang: Lang, proposal: &RoleProposalView, can_manage: bool) -> Vec<TableCell> {
+    let grantee = format!("{} {}", proposal.role, proposal.user_name);
+    let proposal_expiry = proposal.expires_ms.to_string();
     let build_button = |(key, action)| {
-        ActionButton::new(lang.text(key), action, &item.role)
-            .with_target(&grantee, &[("user", &item.user), ("seen", &proposal_expiry)])
+        ActionButton::new(lang.text(key), action, &proposal.role)
+            .with_target(&grantee, &[("user", &proposal.user), ("seen", &proposal_expiry)])
     };
     let buttons = [("app-roles-approve", "approve"), ("app-roles-reject", "turn-down")]
         .into_iter()
         .filter(|_| can_manage)
         .map(build_button);
-    let ends = item.assignment_expires_ms.map(|ms| time_format::format_date_time(lang, ms).text).unwrap_or_default();
+    let ends = proposal.assignment_expires_ms.map(|ms| time_format::format_date_time(lang, ms).text).unwrap_or_default();
     vec![
-        item.role.as_str().into(),
-        item.user_name.as_str().into(),
+        proposal.role.as_str().into(),
+        proposal.user_name.as_str().into(),
         ends.into(),
-        item.proposed_by.as_str().into(),
+        proposal.proposed_by.as_str().into(),
         TableCell::buttons(buttons.collect()),
     ]
 }
@@ -82,11 +82,11 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let mut parts = Vec::new();
     match query_result.await? {
         Ok((roles, proposals)) => {
-            let build_row = |item: &role::ApplicationRoleView| {
+            let build_row = |role: &role::ApplicationRoleView| {
                 vec![
-                    TableCell::link(&item.role, href(&item.role)),
-                    item.fields.includes.join(", ").into(),
-                    item.fields.description.as_str().into(),
+                    TableCell::link(&role.role, href(&role.role)),
+                    role.fields.includes.join(", ").into(),
+                    role.fields.description.as_str().into(),
                 ]
             };
             parts.extend(build_table(
@@ -108,7 +108,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
                 parts.extend(build_table(
                     lang,
                     &headers,
-                    proposals.iter().map(|item| proposal_row(lang, item, can_manage)),
+                    proposals.iter().map(|proposal| proposal_row(lang, proposal, can_manage)),
                 ));
             }
         }

@@ -75,8 +75,9 @@ pub(super) fn describe(
 /// Describes the scopes to which a policy applies, as lines of HTML. Returns no lines if it applies to all scopes.
 pub(super) fn describe_scopes(lang: Lang, fields: &ExchangePolicyFields) -> Vec<String> {
     let describe_rule = |rule: PolicyRule, key: &str| {
-        let rules: Vec<&ScopeRule> = fields.scopes.iter().filter(|item| item.rule == rule).collect();
-        let scope_list = format_scopes(lang, rule, rules.iter().map(|item| (item.matching, item.scope.as_str())));
+        let rules: Vec<&ScopeRule> = fields.scopes.iter().filter(|scope_rule| scope_rule.rule == rule).collect();
+        let scope_list =
+            format_scopes(lang, rule, rules.iter().map(|scope_rule| (scope_rule.matching, scope_rule.scope.as_str())));
         (!rules.is_empty()).then(|| message_with_html(lang, key, &[("what", scope_list)]).0)
     };
     let permitted_scopes_text = describe_rule(PolicyRule::Permit, "policy-exchange-only");

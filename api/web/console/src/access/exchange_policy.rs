@@ -58,8 +58,10 @@ fn to_form_fields(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> 
         ClientSelector::ById(id) => (by_id, id.to_string()),
         ClientSelector::ByScope(scope) => (by_scope, scope.as_str().to_owned()),
     };
-    let rules =
-        fields.scopes.iter().map(|item| format!("{} {} {}", item.rule.name(), item.matching.name(), item.scope));
+    let rules = fields
+        .scopes
+        .iter()
+        .map(|scope_rule| format!("{} {} {}", scope_rule.rule.name(), scope_rule.matching.name(), scope_rule.scope));
     vec![
         (RULE, fields.rule.name().to_owned()),
         selector_field(&fields.destination, TO, TO_SCOPE),

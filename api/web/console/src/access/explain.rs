@@ -168,7 +168,10 @@ fn build_decision(
     Ok(Some(DecisionView {
         heading: message_with_html(lang, key, &[("name", isolate(&name))]),
         denial: outcome.err().and_then(|error| denial_message(lang, &error, user_id.is_some())),
-        lines: scopes.iter().map(|item| describe_verdict(lang, reader, &name, item)).collect::<Result<_, _>>()?,
+        lines: scopes
+            .iter()
+            .map(|explanation| describe_verdict(lang, reader, &name, explanation))
+            .collect::<Result<_, _>>()?,
     }))
 }
 

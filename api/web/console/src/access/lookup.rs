@@ -88,7 +88,7 @@ pub(super) async fn resolve_client(
         Ok(InputChoice::new(id.clone(), format!("{} ({id})", client_summary::display_name(client))))
     };
     let found = search_clients(request, text, ClientFilter::All, to_choice).await?.unwrap_or_default();
-    Ok(NameMatch::Candidates(found.into_iter().take(MAX_CANDIDATES).map(|item| item.item).collect()))
+    Ok(NameMatch::Candidates(found.into_iter().take(MAX_CANDIDATES).map(|candidate| candidate.item).collect()))
 }
 
 /// Returns the error message for a name that did not resolve. `not_found_key` is the message key to use when nothing

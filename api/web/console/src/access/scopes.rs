@@ -44,7 +44,7 @@ pub(super) struct ScopeEntry {
 impl ScopeEntry {
     /// Returns the scope's URL segment: its name if it is built in, otherwise its numeric ID in the realm.
     pub(super) fn key(&self) -> String {
-        let number = self.custom.as_ref().filter(|_| self.system.is_none()).map(|item| item.id().to_string());
+        let number = self.custom.as_ref().filter(|_| self.system.is_none()).map(|custom| custom.id().to_string());
         number.unwrap_or_else(|| self.scope.value.clone())
     }
 
@@ -78,9 +78,9 @@ pub(super) fn describe_flags(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
 pub(super) fn list_scopes(read: &impl Read, realm: &RealmId) -> Result<Vec<ScopeEntry>, AbortError> {
     let custom = realm_scope::list(read, realm)?;
     let to_entry = |scope: KnownScope| {
-        let is_match = |item: &&StoredRecord<RealmScopes>| {
-            let suffix = if item.row.path { ":/" } else { "" };
-            scope.value.strip_suffix(suffix) == Some(item.row.value.as_str())
+        let is_match = |custom_scope: &&StoredRecord<RealmScopes>| {
+            let suffix = if custom_scope.row.path { ":/" } else { "" };
+            scope.value.strip_suffix(suffix) == Some(custom_scope.row.value.as_str())
         };
         let custom = custom.iter().find(is_match).cloned();
         let system = SYSTEM_SCOPES.iter().find(|system| system.value == scope.value).copied();

@@ -4,7 +4,7 @@
 pub(crate) fn parse_urls(text: &str) -> Vec<String> {
     let delimiters = [',', ';', '<', '>', '"'];
     let text = text.replace(",http", " http");
-    let entries = text.split_whitespace().map(|item| item.trim_matches(delimiters)).filter(|item| !item.is_empty());
+    let entries = text.split_whitespace().map(|word| word.trim_matches(delimiters)).filter(|entry| !entry.is_empty());
     entries.map(normalize_url).collect()
 }
 

@@ -85,7 +85,7 @@ fn format_cursor((name, id): &(String, ClientId)) -> String {
 /// Returns the number of rows up to and including the cursor.
 fn offset_after<T>(matches: &[ClientMatch<T>], cursor: &str) -> usize {
     let (id, name) = cursor.split_once(' ').unwrap_or((cursor, ""));
-    matches.partition_point(|item| (item.sort_key.0.as_str(), item.sort_key.1.as_str()) <= (name, id))
+    matches.partition_point(|found| (found.sort_key.0.as_str(), found.sort_key.1.as_str()) <= (name, id))
 }
 
 /// Renders the client list, or returns it as CSV.
@@ -120,8 +120,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     page_rows.truncate(pagination::page_size(call));
     let next = page_rows.last().filter(|_| has_more).map(|last| format_cursor(&last.sort_key));
     let paging = Pagination::from_cursor(call, next.as_deref()).with_sizes(call, page_rows.len());
-    let filter_tab = |(item, name, key): (ClientFilter, &str, &str)| {
-        (urls::with_parameters(call, &[("only", name)]), lang.text(key), item == client_filter)
+    let filter_tab = |(candidate, name, key): (ClientFilter, &str, &str)| {
+        (urls::with_parameters(call, &[("only", name)]), lang.text(key), candidate == client_filter)
     };
     let template = ClientListPage {
         layout,

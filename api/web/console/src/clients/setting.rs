@@ -78,7 +78,7 @@ fn scopes(fields: &ClientJson) -> Vec<&str> {
 
 fn set_grant(grant: GrantType, enabled: bool, to: &mut ClientJson, current: &ClientJson) {
     let grant_types = string_items(to.get("grant_types").or_else(|| current.get("grant_types")));
-    let mut grant_types: Vec<&str> = grant_types.into_iter().filter(|item| *item != grant.name()).collect();
+    let mut grant_types: Vec<&str> = grant_types.into_iter().filter(|grant_type| *grant_type != grant.name()).collect();
     if enabled {
         grant_types.push(grant.name());
     }

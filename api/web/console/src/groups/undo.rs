@@ -32,7 +32,10 @@ pub(crate) fn load_memberships(
 ) -> Result<MembershipPeriods, AbortError> {
     let memberships =
         access::authorize_read(read, realm, caller, Permission::ReadUserGroups(user))?.user_memberships(user)?;
-    Ok(memberships.into_iter().map(|item| (item.group_id(), (item.row.starts_ms, item.row.expires_ms))).collect())
+    Ok(memberships
+        .into_iter()
+        .map(|membership| (membership.group_id(), (membership.row.starts_ms, membership.row.expires_ms)))
+        .collect())
 }
 
 impl MembershipUndo {

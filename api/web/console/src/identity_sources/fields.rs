@@ -119,9 +119,9 @@ pub(super) fn setting_text(lang: Lang, prefix: &str, name: &str) -> String {
     if LABEL_KEYS.contains(&key.as_str()) { lang.text(&key) } else { name.to_owned() }
 }
 
-fn is_multiline(item: &SourceSetting) -> bool {
-    matches!(item.value_type, SettingType::Lines | SettingType::Pem | SettingType::Xml)
-        || [source_setting::PRIVATE_KEY, source_setting::SAML_KEY, source_setting::ENDPOINT_IDENTITY].contains(&item)
+fn is_multiline(setting: &SourceSetting) -> bool {
+    matches!(setting.value_type, SettingType::Lines | SettingType::Pem | SettingType::Xml)
+        || [source_setting::PRIVATE_KEY, source_setting::SAML_KEY, source_setting::ENDPOINT_IDENTITY].contains(&setting)
 }
 
 /// Returns the name of a setting's form field. The page that preserves a submitted form omits fields with `secret` in
@@ -133,12 +133,12 @@ pub(super) fn field_name(setting: &SourceSetting) -> String {
 }
 
 /// Returns the message key for the collapsed section that contains a setting.
-pub(super) fn section_key(item: &SourceSetting) -> &'static str {
+pub(super) fn section_key(setting: &SourceSetting) -> &'static str {
     let is_user_setting =
-        SETTINGS.iter().skip_while(|other| **other != source_setting::ID_FROM).any(|other| *other == item);
-    if item.name.contains("group") || [source_setting::NESTING, source_setting::STRICT_NAMES].contains(&item) {
+        SETTINGS.iter().skip_while(|other| **other != source_setting::ID_FROM).any(|other| *other == setting);
+    if setting.name.contains("group") || [source_setting::NESTING, source_setting::STRICT_NAMES].contains(&setting) {
         "source-its-groups"
-    } else if is_user_setting || [source_setting::JIT, source_setting::LOCAL_PASSWORDS].contains(&item) {
+    } else if is_user_setting || [source_setting::JIT, source_setting::LOCAL_PASSWORDS].contains(&setting) {
         "source-its-users"
     } else {
         "source-connection"
@@ -172,7 +172,7 @@ impl InitialSettings {
             SettingType::Choice(choices) => InputKind::Select(
                 choices
                     .iter()
-                    .map(|item| InputChoice::new(*item, setting_text(lang, "source-choice-", item)))
+                    .map(|choice| InputChoice::new(*choice, setting_text(lang, "source-choice-", choice)))
                     .collect(),
             ),
             SettingType::Number(..) => InputKind::SingleLine("numeric"),

@@ -137,8 +137,8 @@ pub(super) async fn render(
     });
     let (layout, can_manage) = read.await?;
     let lang = request.lang();
-    let setting_fact = |item: &SourceSetting| {
-        Some((fields::setting_text(lang, "source-set-", item.name), source.settings.get(item.name)?.clone()))
+    let setting_fact = |setting: &SourceSetting| {
+        Some((fields::setting_text(lang, "source-set-", setting.name), source.settings.get(setting.name)?.clone()))
     };
     let facts = [
         source_setting::SERVERS,
@@ -177,7 +177,7 @@ pub(super) async fn render(
                 summarise_sync(lang, report)
             })
         }),
-        keys: source.keys.iter().map(|item| describe_key(lang, item)).collect(),
+        keys: source.keys.iter().map(|key| describe_key(lang, key)).collect(),
         account: output.preview.iter().flatten().flat_map(|preview| account_comparison(lang, preview)).collect(),
         source,
         action_output: output,

@@ -114,7 +114,7 @@ fn list_own_clients(
             expires_on: (expires_ms != 0).then(describe_expiry),
         });
     }
-    rows.sort_by_cached_key(|item| item.name.to_lowercase());
+    rows.sort_by_cached_key(|row| row.name.to_lowercase());
     Ok(rows)
 }
 

@@ -151,10 +151,10 @@ async fn search_client_section(
         links: matches
             .into_iter()
             .take(MAX_RESULTS)
-            .map(|item| ResultLink {
-                href: href(&item.sort_key.1, ""),
-                name: item.item,
-                text: item.sort_key.1.to_string(),
+            .map(|found| ResultLink {
+                href: href(&found.sort_key.1, ""),
+                name: found.item,
+                text: found.sort_key.1.to_string(),
             })
             .collect(),
         full_list_url: urls::build("/applications", &[("search", search)]),

@@ -74,7 +74,7 @@ fn template_variables(kind: EmailKind) -> Vec<(String, String)> {
         Value::String(text) => text,
         other => other.to_string(),
     };
-    let specific = kind.variables().into_iter().map(|item| (item.name, to_text(item.example)));
+    let specific = kind.variables().into_iter().map(|variable| (variable.name, to_text(variable.example)));
     let common = [("organisation", String::new()), ("name", "Mira Vogt".to_owned())];
     common.into_iter().chain(specific).map(|(name, example)| (format!("{{{{ {name} }}}}"), example)).collect()
 }

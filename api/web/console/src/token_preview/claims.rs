@@ -58,7 +58,9 @@ fn format_value(lang: Lang, name: &str, value: &Value) -> String {
             time_format::format_date_time(lang, seconds.as_u64().unwrap_or_default().saturating_mul(1000)).text
         }
         Value::String(text) => text.clone(),
-        Value::Array(items) => items.iter().map(|item| format_value(lang, "", item)).collect::<Vec<_>>().join(", "),
+        Value::Array(items) => {
+            items.iter().map(|element| format_value(lang, "", element)).collect::<Vec<_>>().join(", ")
+        }
         other => other.to_string(),
     }
 }

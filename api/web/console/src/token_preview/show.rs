@@ -76,14 +76,15 @@ fn build_page(
         Some(id) => {
             let own_url = || urls::with_segment("/account/applications/own", id.as_str());
             let href = if can_read_clients { clients::href(id, "") } else { own_url() };
-            let has_users =
-                [GrantType::AuthorizationCode, GrantType::DeviceCode].iter().any(|item| client.row.allows_grant(*item));
+            let has_users = [GrantType::AuthorizationCode, GrantType::DeviceCode]
+                .iter()
+                .any(|grant_type| client.row.allows_grant(*grant_type));
             let key = if has_users { "token-preview-heading-of" } else { "token-preview-heading-service" };
             (lang.with(key, "name", name), Some((href, name.to_owned())))
         }
     };
-    let dropped = explained.scopes.iter().filter(|item| matches!(item.verdict, ScopeVerdict::Dropped(_)));
-    let dropped: Vec<&str> = dropped.map(|item| item.scope.as_str()).collect();
+    let dropped = explained.scopes.iter().filter(|explanation| matches!(explanation.verdict, ScopeVerdict::Dropped(_)));
+    let dropped: Vec<&str> = dropped.map(|explanation| explanation.scope.as_str()).collect();
     let access = match &explained.outcome {
         Ok(scopes) => Some(AccessSummary::for_client(
             lang,

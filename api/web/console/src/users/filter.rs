@@ -145,7 +145,7 @@ fn users_with_role(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists) -> Resu
         let Some(last) = batch.last() else { return Ok(user_ids) };
         let (_, last_holder, last_role) = last.key;
         after = Some((last_holder, last_role));
-        user_ids.extend(batch.iter().filter_map(|item| match item.key {
+        user_ids.extend(batch.iter().filter_map(|assignment| match assignment.key {
             (_, _, Role::Manager(_)) | (_, RoleHolder::Group(_), _) => None,
             (_, RoleHolder::User(id), _) => Some(id.0),
         }));

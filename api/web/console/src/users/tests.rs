@@ -29,7 +29,7 @@ fn join_atlas(fixture: &ConsoleFixture, user: UserId, period: Option<MembershipP
 
 /// Returns the expiry of a user's membership in atlas, or `None` if they are not a member.
 fn membership_expiry(fixture: &ConsoleFixture, user: UserId) -> Option<u64> {
-    fixture.read_as_system(|reader| Ok(reader.membership(user, ATLAS)?.map(|item| item.row.expires_ms)))
+    fixture.read_as_system(|reader| Ok(reader.membership(user, ATLAS)?.map(|membership| membership.row.expires_ms)))
 }
 
 fn load_user(fixture: &ConsoleFixture, id: UserId) -> User {

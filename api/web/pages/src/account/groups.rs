@@ -92,7 +92,7 @@ fn list_group_rows(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         is_member,
     };
     let mut rows: Vec<GroupRow> = by_name.into_iter().map(to_row).collect();
-    rows.sort_by(|item, other| (!item.is_manager, &item.full_name).cmp(&(!other.is_manager, &other.full_name)));
+    rows.sort_by(|left, right| (!left.is_manager, &left.full_name).cmp(&(!right.is_manager, &right.full_name)));
     Ok(rows)
 }
 
@@ -111,16 +111,16 @@ fn build_page(
     let lang = request.lang();
     let call = &request.page.call;
     let field_value = |name: &str| call.form.get(name).or_else(|| call.query.get(name)).unwrap_or_default().to_owned();
-    let request_row = |item: group_request::ResolvedGroupRequest| OwnRequestRow {
-        id: item.id.to_string(),
-        group: item.group_name,
-        since: time_format::format_date(lang, item.row.created_ms),
-        state: match item.state {
+    let request_row = |resolved: group_request::ResolvedGroupRequest| OwnRequestRow {
+        id: resolved.id.to_string(),
+        group: resolved.group_name,
+        since: time_format::format_date(lang, resolved.row.created_ms),
+        state: match resolved.state {
             GroupRequestState::Pending => lang.text("groups-pending"),
             GroupRequestState::Approved => lang.text("groups-approved"),
-            GroupRequestState::Rejected => lang.with("groups-rejected", "reason", item.row.reason),
+            GroupRequestState::Rejected => lang.with("groups-rejected", "reason", resolved.row.reason),
         },
-        is_pending: item.state == GroupRequestState::Pending,
+        is_pending: resolved.state == GroupRequestState::Pending,
     };
     let groups = list_group_rows(request, view)?;
     let range = row_range(call);

@@ -22,10 +22,10 @@ fn is_drift(step: &PlanStep) -> bool {
 
 fn render_drift(steps: &[PlanStep]) -> String {
     // Only `plan` finds out whether another step removes the cause of a rejection.
-    let describe = |item: &PlanStep| {
+    let describe = |step: &PlanStep| {
         render_step(&PlanStep {
-            rejection: item.rejection.clone().filter(|rejection| !rejection.retryable),
-            ..item.clone()
+            rejection: step.rejection.clone().filter(|rejection| !rejection.retryable),
+            ..step.clone()
         })
     };
     if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(describe).collect() }

@@ -47,13 +47,12 @@ pub(super) fn render_step(step: &PlanStep) -> String {
         PlanAction::OperatorOnly => '=',
     };
     let changes = step.changes.iter().filter(|_| step.action != PlanAction::Delete);
-    let mut lines: Vec<String> = changes.flat_map(|item| render_difference(step.section.format(), item)).collect();
+    let mut lines: Vec<String> =
+        changes.flat_map(|difference| render_difference(step.section.format(), difference)).collect();
     lines.extend(step.secrets.iter().map(|name| format!("{name}: will be written")));
-    lines.extend(
-        step.operator_only_changes
-            .iter()
-            .map(|item| format!("{}: stays {}, not {}; only operators can change it", item.field, item.from, item.to)),
-    );
+    lines.extend(step.operator_only_changes.iter().map(|difference| {
+        format!("{}: stays {}, not {}; only operators can change it", difference.field, difference.from, difference.to)
+    }));
     lines.extend(step.effects.iter().map(|effect| format!("! {effect}")));
     let attribution = step
         .last_manual_change

@@ -127,8 +127,8 @@ pub(super) fn normalise(password: &str) -> Result<Zeroizing<String>, PasswordErr
 
 /// Returns whether two strings are the same password after normalisation.
 #[must_use]
-pub fn is_same(left: &str, other: &str) -> bool {
-    normalise(left).is_ok_and(|item| normalise(other).is_ok_and(|other| item == other))
+pub fn is_same(left: &str, right: &str) -> bool {
+    normalise(left).is_ok_and(|left| normalise(right).is_ok_and(|right| left == right))
 }
 
 /// Hashes a password. Takes tens of milliseconds and the memory of `params`: run it on the bounded pool.

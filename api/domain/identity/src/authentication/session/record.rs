@@ -35,7 +35,7 @@ impl Amr {
     /// Returns whether these methods together amount to two factors.
     #[must_use]
     pub fn is_multi_factor(methods: &[Self]) -> bool {
-        let has_any = |candidates: &[Self]| candidates.iter().any(|item| methods.contains(item));
+        let has_any = |candidates: &[Self]| candidates.iter().any(|method| methods.contains(method));
         let first = has_any(&[Self::Password, Self::Certificate, Self::MultiFactor, Self::External]);
         (first && has_any(&[Self::OneTimePassword, Self::Passkey]))
             || (has_any(&[Self::External]) && has_any(&[Self::MultiFactor]))
@@ -209,15 +209,15 @@ impl Session {
 
     /// Replaces the session's authentication evidence, and updates its methods and authentication time.
     pub(super) fn set_evidence(&mut self, evidence: Vec<AuthenticationEvidence>) {
-        self.auth_time_ms = evidence.iter().map(|item| item.authenticated_at_ms).max().unwrap_or_default();
+        self.auth_time_ms = evidence.iter().map(|proof| proof.authenticated_at_ms).max().unwrap_or_default();
         self.amr.clear();
-        for item in &evidence {
-            if !self.amr.contains(&item.method) {
-                self.amr.push(item.method);
+        for proof in &evidence {
+            if !self.amr.contains(&proof.method) {
+                self.amr.push(proof.method);
             }
         }
         let is_simultaneous = evidence.len() == self.amr.len()
-            && evidence.iter().all(|item| item.authenticated_at_ms == self.auth_time_ms);
+            && evidence.iter().all(|proof| proof.authenticated_at_ms == self.auth_time_ms);
         self.separate_evidence = if is_simultaneous { Vec::new() } else { evidence };
     }
 

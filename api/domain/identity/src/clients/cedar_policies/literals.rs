@@ -125,7 +125,7 @@ mod tests {
             ("a.cedarschema", r#"entity Group enum ["a"]; entity Size enum ["b"];"#, "Group:a"),
         ] {
             let literals: Vec<_> =
-                entity_literals(file, text).iter().map(|item| format!("{}:{}", item.kind, item.id)).collect();
+                entity_literals(file, text).iter().map(|literal| format!("{}:{}", literal.kind, literal.id)).collect();
             assert_eq!(literals.join(" "), expected, "{text}");
         }
     }

@@ -69,7 +69,7 @@ fn is_hardened(client: &Client, name: &str) -> bool {
 pub(super) fn lock_changes(old: &Client, new: &mut Client) {
     let mut changed = changed_fields(old, new);
     let has_lost_scope =
-        old.scope.split_whitespace().any(|scope| !new.scope.split_whitespace().any(|item| item == scope));
+        old.scope.split_whitespace().any(|scope| !new.scope.split_whitespace().any(|kept| kept == scope));
     changed.extend(has_lost_scope.then_some(SCOPE));
     let grant_set = |client: &Client| client.grant_types.iter().copied().collect::<BTreeSet<_>>();
     changed.extend((grant_set(old) != grant_set(new)).then_some(GRANT_TYPES));

@@ -111,7 +111,7 @@ impl RequestObject {
         now: Timestamp,
     ) -> Result<Vec<(String, String)>, RequestObjectError> {
         let RequestClaims { aud, exp, nbf, parameters, .. } = &self.claims;
-        if !aud.values().iter().any(|item| item.trim_end_matches('/') == issuer.trim_end_matches('/')) {
+        if !aud.values().iter().any(|audience| audience.trim_end_matches('/') == issuer.trim_end_matches('/')) {
             return Err(RequestObjectError::WrongAudience);
         }
         let earliest = now.seconds().saturating_sub(LEEWAY_SECONDS);
@@ -135,6 +135,6 @@ fn to_parameter_values(value: &Value) -> impl Iterator<Item = String> {
     let items = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
     items
         .iter()
-        .filter(|item| !item.is_null())
-        .map(|item| item.as_str().map_or_else(|| item.to_string(), str::to_owned))
+        .filter(|element| !element.is_null())
+        .map(|element| element.as_str().map_or_else(|| element.to_string(), str::to_owned))
 }

@@ -50,7 +50,7 @@ fn found_names(fixture: &TestRealm, filter: AuditFilter<'_>) -> Vec<String> {
     let page = run_search(fixture, &AuditFilter { limit: 100, ..filter });
     assert_eq!(page.next, None);
     let event_name = |body: &[u8]| {
-        serde_json::from_slice::<AuditEventBody<'_>>(body).map_or("-".to_owned(), |item| item.event_name.into_owned())
+        serde_json::from_slice::<AuditEventBody<'_>>(body).map_or("-".to_owned(), |event| event.event_name.into_owned())
     };
     page.events.iter().map(|event| event_name(&event.body)).collect()
 }

@@ -103,7 +103,7 @@ fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
         assert!(try_claim(&fixture, key, &FIRST));
     }
     let interrupted_messages =
-        |item: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &item)).unwrap();
+        |process: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &process)).unwrap();
     assert_eq!(
         (interrupted_messages(FIRST), interrupted_messages(OTHER)),
         (vec![], vec![]),
@@ -208,7 +208,7 @@ fn a_destination_with_a_backlog_hides_no_other() {
         enqueue_message(&fixture, &webhook_to(&format!("https://a.example.org/{number}")), "").unwrap();
     }
     let [other, email] = [webhook_to("https://b.example.org/"), email_to("ann@example.org")]
-        .map(|item| enqueue_message(&fixture, &item, "").unwrap());
+        .map(|content| enqueue_message(&fixture, &content, "").unwrap());
     let due_message_keys = due_keys(&fixture);
     assert!(
         due_message_keys.contains(&other) && due_message_keys.contains(&email) && due_message_keys.len() < 40,

@@ -249,8 +249,9 @@ fn login_leads_to_the_aup_and_continues_after_signing() {
     assert_eq!(progress, SignInProgress::ActionRequired(access_blocker::AccessBlocker::AupUnsigned));
 
     let next = TokenHash::digest(b"next");
-    let accept = |item| {
-        fixture.transact(|tx| required_action::sign_aup(tx, &vo(), &token, item, next, &caller_from("198.51.100.1")))
+    let accept = |version_ms| {
+        fixture
+            .transact(|tx| required_action::sign_aup(tx, &vo(), &token, version_ms, next, &caller_from("198.51.100.1")))
     };
     assert_eq!(
         accept(aup.terms.effective_at_ms - 1),

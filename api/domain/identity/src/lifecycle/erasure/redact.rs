@@ -45,7 +45,7 @@ pub(super) fn redact_body(body: &[u8], identifiers: &UserIdentifiers) -> Option<
         event.shift_remove("changes");
     }
     if let Some(rejections) = event.get_mut("changes").and_then(|changes| changes.get_mut("refused")) {
-        rejections.as_array_mut().into_iter().flatten().for_each(|item| redact_rejection(item, identifiers));
+        rejections.as_array_mut().into_iter().flatten().for_each(|rejection| redact_rejection(rejection, identifiers));
     }
     identifiers.pseudonymise_json(&mut redacted, "");
     if redacted == original { None } else { serde_json::to_vec(&redacted).ok() }
@@ -109,8 +109,8 @@ impl UserIdentifiers {
                     }
                 }
             }
-            Value::Array(items) => items.iter_mut().for_each(|item| self.pseudonymise_json(item, member)),
-            Value::Object(items) => items.iter_mut().for_each(|(name, item)| self.pseudonymise_json(item, name)),
+            Value::Array(items) => items.iter_mut().for_each(|element| self.pseudonymise_json(element, member)),
+            Value::Object(items) => items.iter_mut().for_each(|(name, child)| self.pseudonymise_json(child, name)),
             Value::Null | Value::Bool(_) | Value::Number(_) => {}
         }
     }

@@ -275,7 +275,8 @@ fn the_audit_log_keeps_the_actions_of_other_users() {
     erase_completely(&fixture, MIRA, PSEUDONYM);
     assert_eq!(events_mentioning(&fixture, MIRA), []);
     let logged = events_mentioning(&fixture, PSEUDONYM);
-    let find_event = |item: &str| logged.iter().find(|(name, _)| name == item).map(|(_, event)| event.clone()).unwrap();
+    let find_event =
+        |event_name: &str| logged.iter().find(|(name, _)| name == event_name).map(|(_, event)| event.clone()).unwrap();
     let suspended = find_event("user.suspend");
     assert_eq!((&suspended["actor"]["id"], &suspended["address"]), (&json!("ada"), &json!(OFFICE)));
     let signed_in = find_event("session.start");

@@ -30,5 +30,5 @@ pub(crate) fn explain(
         scope: if group.optional { format!("wlcg.groups:/{}", group.full_name) } else { "wlcg.groups".to_owned() },
         group: group.full_name,
     });
-    Ok(explained.filter(|item| item.fqan != Err(NoFqanReason::OutsideVo)).collect())
+    Ok(explained.filter(|entry| entry.fqan != Err(NoFqanReason::OutsideVo)).collect())
 }

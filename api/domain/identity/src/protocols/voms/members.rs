@@ -84,7 +84,7 @@ pub(crate) fn list_members(
     let page = group::list_members(view, realm, group.id(), after, limit)?;
     let next = if page.len() < limit { None } else { page.last().map(RecordKey::user_id) };
     let mut members = Vec::with_capacity(page.len());
-    for membership in page.into_iter().filter(|item| item.row.starts_ms <= now.0) {
+    for membership in page.into_iter().filter(|membership| membership.row.starts_ms <= now.0) {
         let Some(user) = user::get(view, realm, membership.user_id())? else { continue };
         if access_blocker::find_in_realm(view, &realm_record.row, &user, AccessMethod::VoMembers)?.is_some() {
             continue;

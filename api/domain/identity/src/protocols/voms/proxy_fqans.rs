@@ -21,9 +21,12 @@ pub fn proxy_fqans(proxies: &[Vec<Vec<u8>>], vo: Option<&VoName>) -> Option<BTre
     let fqans_of_proxy = |certificates: &Vec<Vec<u8>>| {
         let read = certificates.iter().map(|der| AttributeCertificate::from_der(der).ok());
         // An unparseable certificate contains no FQANs and belongs to no VO.
-        let relevant: Vec<_> =
-            read.filter(|item| vo.is_none_or(|vo| item.as_ref().is_some_and(|item| belongs_to_vo(item, vo)))).collect();
-        let raw_fqans = || relevant.iter().flatten().flat_map(|item| &item.fqans);
+        let relevant: Vec<_> = read
+            .filter(|certificate| {
+                vo.is_none_or(|vo| certificate.as_ref().is_some_and(|certificate| belongs_to_vo(certificate, vo)))
+            })
+            .collect();
+        let raw_fqans = || relevant.iter().flatten().flat_map(|certificate| &certificate.fqans);
         (!relevant.is_empty()).then(|| raw_fqans().filter_map(|text| Fqan::parse(text).ok()).collect::<BTreeSet<_>>())
     };
     proxies.iter().filter_map(fqans_of_proxy).reduce(|common, next| common.intersection(&next).cloned().collect())

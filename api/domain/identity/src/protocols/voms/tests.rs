@@ -463,9 +463,9 @@ fn each_group_is_explained_with_its_scope() {
     let explained = fixture.store.with_view(|view| explain(view, &fixture.vo(), uid(1))).unwrap();
     let lines: Vec<String> = explained
         .iter()
-        .map(|item| match &item.fqan {
-            Ok((fqan, kind)) => format!("{} {fqan} {kind:?} {}", item.group, item.scope),
-            Err(reason) => format!("{} {reason:?}", item.group),
+        .map(|entry| match &entry.fqan {
+            Ok((fqan, kind)) => format!("{} {fqan} {kind:?} {}", entry.group, entry.scope),
+            Err(reason) => format!("{} {reason:?}", entry.group),
         })
         .collect();
     assert_eq!(

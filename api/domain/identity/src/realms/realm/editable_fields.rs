@@ -128,11 +128,14 @@ impl EditableFields {
     fn allows_attribute_changes(&self, old: &[Attribute], new: &[Attribute]) -> bool {
         let editable_names: Vec<&str> = self.profile_fields().filter_map(ProfileField::attribute).collect();
         let is_among = |wanted: &Attribute, candidates: &[Attribute]| {
-            candidates.iter().any(|item| item.name == wanted.name && item.value == wanted.value)
+            candidates.iter().any(|attribute| attribute.name == wanted.name && attribute.value == wanted.value)
         };
-        let changed =
-            old.iter().filter(|item| !is_among(item, new)).chain(new.iter().filter(|item| !is_among(item, old)));
-        !editable_names.is_empty() && changed.into_iter().all(|item| editable_names.contains(&item.name.as_str()))
+        let changed = old
+            .iter()
+            .filter(|attribute| !is_among(attribute, new))
+            .chain(new.iter().filter(|attribute| !is_among(attribute, old)));
+        !editable_names.is_empty()
+            && changed.into_iter().all(|attribute| editable_names.contains(&attribute.name.as_str()))
     }
 }
 

@@ -119,7 +119,7 @@ impl ProfileField {
             Self::Attribute(_) => {
                 let matching =
                     user.attributes.iter().find(|attribute| Some(attribute.name.as_str()) == self.attribute());
-                matching.map_or("", |item| &item.value)
+                matching.map_or("", |attribute| &attribute.value)
             }
         }
     }
@@ -161,7 +161,7 @@ impl ProfileFields {
             let (name, requirement) = entry.split_once('=').ok_or_else(invalid)?;
             let requirement = FieldRequirement::ALL
                 .into_iter()
-                .find(|item| item.name().eq_ignore_ascii_case(requirement))
+                .find(|candidate| candidate.name().eq_ignore_ascii_case(requirement))
                 .ok_or_else(invalid)?;
             let name = match name.to_ascii_lowercase().as_str() {
                 "notes" => {

@@ -28,7 +28,7 @@ impl Denials {
         let denying = view
             .all::<RealmPolicies>(&realm.key)?
             .into_iter()
-            .filter(|item| item.row.rule == PolicyRule::Deny.stored());
+            .filter(|policy| policy.row.rule == PolicyRule::Deny.stored());
         groups.extend(denying.filter_map(|policy| policy.row.group.try_into().ok()).map(GroupId));
         let mut cedar = Vec::new();
         for StoredRecord { key: (realm, client), row, .. } in view.scan::<PolicySets>(&realm.key, None, usize::MAX)? {

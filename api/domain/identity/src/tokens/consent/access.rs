@@ -97,7 +97,9 @@ pub(crate) fn list_client_access(
         let (_, _, client_id) = &consent.key;
         let Some(client) = client::get(read, realm, client_id)? else { continue };
         let mut records = ClientAccessRecords::new(client);
-        for entry in consent.row.approvals.iter().filter(|item| is_entry_valid(item, &records.client, read.now())) {
+        for entry in
+            consent.row.approvals.iter().filter(|approval| is_entry_valid(approval, &records.client, read.now()))
+        {
             let until_ms = Some(entry.expires_ms).filter(|at| *at != 0);
             records.consents.push(AccessRecord {
                 scopes: entry.scopes()?,

@@ -208,7 +208,7 @@ fn an_explanation_equals_what_is_issued() {
                     assert!(scopes.iter().all(|scope| held_scopes.allows(scope)), "{context}");
                     let verdicts =
                         reported.scopes.iter().filter(|scope| matches!(scope.verdict, ScopeVerdict::Granted(_)));
-                    let listed: ScopeList = verdicts.map(|item| item.scope.clone()).collect();
+                    let listed: ScopeList = verdicts.map(|verdict| verdict.scope.clone()).collect();
                     assert_eq!(&listed, scopes, "{context}");
                     issued_count += scopes.len();
                     dropped += reported.scopes.len() - scopes.len();

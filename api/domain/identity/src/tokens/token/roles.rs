@@ -91,7 +91,7 @@ impl TokenRoles {
             // In a token for several applications, one application's `admin` must not be mistaken for another's.
             let format_role =
                 |id: &str, name: &str| if applications.len() == 1 { name.to_owned() } else { format!("{id}/{name}") };
-            let names = by_application.iter().flat_map(|(id, names)| names.iter().map(|item| format_role(id, item)));
+            let names = by_application.iter().flat_map(|(id, names)| names.iter().map(|name| format_role(id, name)));
             out.insert(ROLES.to_owned(), names.collect());
             out.insert(ROLES_OF.to_owned(), by_application.into_keys().collect());
         }
@@ -125,7 +125,7 @@ pub(super) fn current_role_claims(
 fn retain_common(now: &mut Map<String, Value>, issued: &Map<String, Value>) {
     now.retain(|name, value| match (value, issued.get(name)) {
         (Value::Array(now), Some(Value::Array(issued))) => {
-            now.retain(|item| issued.contains(item));
+            now.retain(|role| issued.contains(role));
             !now.is_empty()
         }
         (Value::Object(now), Some(Value::Object(issued))) => {

@@ -105,7 +105,7 @@ impl ScopePolicySimulation {
         let before = granted_scopes(&self.draft.before)?;
         let after = granted_scopes(&self.draft.after)?;
         let difference = |candidate_scopes: &[Scope], others: &[Scope]| {
-            candidate_scopes.iter().filter(|item| !others.contains(item)).cloned().collect()
+            candidate_scopes.iter().filter(|scope| !others.contains(scope)).cloned().collect()
         };
         Ok([difference(&after, &before), difference(&before, &after)])
     }

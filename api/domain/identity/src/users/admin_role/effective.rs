@@ -79,8 +79,9 @@ pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
     }
     let now = read.now();
     let memberships = group::list_memberships(read, realm, user)?;
-    let started = memberships.iter().filter(|item| item.row.starts_ms <= now.0);
-    let ends: BTreeMap<GroupId, u64> = started.map(|item| (item.group_id(), item.row.expires_ms)).collect();
+    let started = memberships.iter().filter(|membership| membership.row.starts_ms <= now.0);
+    let ends: BTreeMap<GroupId, u64> =
+        started.map(|membership| (membership.group_id(), membership.row.expires_ms)).collect();
     for (group, role) in group_grants {
         let Some(expires_ms) = ends.get(&group) else { continue };
         // A membership is in effect only while the user is also in all ancestor groups.
@@ -104,7 +105,7 @@ pub(crate) fn current_and_future_grants(
     let group_grants = list_group_grants(read, realm)?;
     if !group_grants.is_empty() {
         let user_groups: BTreeSet<GroupId> =
-            group::list_memberships(read, realm, user)?.into_iter().map(|item| item.group_id()).collect();
+            group::list_memberships(read, realm, user)?.into_iter().map(|membership| membership.group_id()).collect();
         roles.extend(
             group_grants.into_iter().filter(|(group, _)| user_groups.contains(group)).map(|(_, grant)| grant.role),
         );

@@ -35,30 +35,30 @@ type ExportFn = fn(&View<'_>, &StoredRecord<Users>) -> Result<Value, AbortError>
 pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     (tables::USERS, "person", export_user),
     (tables::PASSWORDS, "password", |view, user| {
-        Ok(view.get::<Passwords>(&user.key)?.map_or(Value::Null, |item| item.row.to_export_json()))
+        Ok(view.get::<Passwords>(&user.key)?.map_or(Value::Null, |password| password.row.to_export_json()))
     }),
     (tables::SECOND_FACTORS, "second_factors", |view, user| {
         Ok(factor::get(view, user.realm_id(), user.id())?.to_export_json())
     }),
     (tables::MEMBERSHIPS, "groups", |view, user| {
-        export_set::<GroupsOfUser>(view, &user.key, |item| {
-            Ok(group_fields(view, item.realm_id(), item.group_id())?.merge_with(&item.row))
+        export_set::<GroupsOfUser>(view, &user.key, |membership| {
+            Ok(group_fields(view, membership.realm_id(), membership.group_id())?.merge_with(&membership.row))
         })
     }),
     (tables::GROUP_MANAGERS, "managed_groups", |view, user| {
-        export_set::<GroupsManagedBy>(view, &user.key, |item| {
-            Ok(group_fields(view, item.realm_id(), item.group_id())?.merge_with(&item.row))
+        export_set::<GroupsManagedBy>(view, &user.key, |manager| {
+            Ok(group_fields(view, manager.realm_id(), manager.group_id())?.merge_with(&manager.row))
         })
     }),
     (tables::GRANTED_ROLES, "roles", |view, user| {
         let holder = RoleHolder::User(user.id());
-        export_set::<RolesOfHolder>(view, &(user.realm_id().clone(), holder), |item| {
-            Ok(KeyFields(vec![("role", json!(item.key.2.to_string()))]).merge_with(&item.row))
+        export_set::<RolesOfHolder>(view, &(user.realm_id().clone(), holder), |assignment| {
+            Ok(KeyFields(vec![("role", json!(assignment.key.2.to_string()))]).merge_with(&assignment.row))
         })
     }),
     (tables::ROLE_ASSIGNMENTS, "roles_in_applications", |view, user| {
-        export_set::<AssignmentsOfHolder>(view, &(user.realm_id().clone(), RoleHolder::User(user.id())), |item| {
-            Ok(KeyFields(vec![("role", json!(item.key.2.to_string()))]).merge_with(&item.row))
+        export_set::<AssignmentsOfHolder>(view, &(user.realm_id().clone(), RoleHolder::User(user.id())), |assignment| {
+            Ok(KeyFields(vec![("role", json!(assignment.key.2.to_string()))]).merge_with(&assignment.row))
         })
     }),
     (tables::LAST_LOGINS, "last_sign_in", |view, user| {
@@ -69,19 +69,19 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         Ok(used.map_or(Value::Null, |used| object([("at_ms", json!(used.row.at_ms))])))
     }),
     (tables::SESSIONS, "sessions", |view, user| {
-        export_set::<SessionsOfUser>(view, &user.key, |item| Ok(item.row.to_export_json()))
+        export_set::<SessionsOfUser>(view, &user.key, |session| Ok(session.row.to_export_json()))
     }),
     (tables::CONSENTS, "approvals", |view, user| {
-        export_set::<ConsentsOfUser>(view, &user.key, |item| {
-            Ok(KeyFields(vec![("client_id", json!(item.client_id().as_str()))]).merge_with(&item.row))
+        export_set::<ConsentsOfUser>(view, &user.key, |consent| {
+            Ok(KeyFields(vec![("client_id", json!(consent.client_id().as_str()))]).merge_with(&consent.row))
         })
     }),
     (tables::REFRESH_FAMILIES, "refresh_tokens", |view, user| {
-        export_set::<FamiliesOfUser>(view, &user.key, |item| Ok(item.row.to_export_json()))
+        export_set::<FamiliesOfUser>(view, &user.key, |family| Ok(family.row.to_export_json()))
     }),
     (tables::CLIENT_OWNERS, "clients", |view, user| {
-        export_set::<ClientsOfOwner>(view, &user.key, |item| {
-            Ok(KeyFields(vec![("client_id", json!(item.client_id().as_str()))]).merge_with(&item.row))
+        export_set::<ClientsOfOwner>(view, &user.key, |client| {
+            Ok(KeyFields(vec![("client_id", json!(client.client_id().as_str()))]).merge_with(&client.row))
         })
     }),
     (tables::SCOPE_POLICIES, "scope_policies", |view, user| {
@@ -90,8 +90,8 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         Ok(policies.iter().map(|policy| policy.row.to_export_json()).collect())
     }),
     (tables::HELD_END_TIMES, "held_end_dates", |view, user| {
-        export_set::<HeldDatesOfUser>(view, &user.key, |item| {
-            Ok(group_fields(view, item.realm_id(), item.group_id())?.merge_with(&item.row))
+        export_set::<HeldDatesOfUser>(view, &user.key, |held_dates| {
+            Ok(group_fields(view, held_dates.realm_id(), held_dates.group_id())?.merge_with(&held_dates.row))
         })
     }),
     (tables::SCHEDULED_EVENTS, "scheduled_events", |view, user| {
@@ -99,7 +99,7 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
             view.scan::<ScheduledEvents>(&(user.realm_id().clone(), RoleHolder::User(user.id())), None, usize::MAX)?;
         Ok(events
             .iter()
-            .map(|item| KeyFields(vec![("event", json!(item.key.2.to_string()))]).merge_with(&item.row))
+            .map(|event| KeyFields(vec![("event", json!(event.key.2.to_string()))]).merge_with(&event.row))
             .collect())
     }),
     (tables::EXPIRIES, "end", |view, user| {
@@ -114,15 +114,15 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         Ok(object(fields.into_iter().chain(timestamps.map(|(name, at)| (name, json!(at))))))
     }),
     (tables::REGISTRATION_REQUESTS, "applications_for_the_account", |view, user| {
-        export_set::<RequestsOfAccount>(view, &user.key, |item| {
-            Ok(KeyFields(vec![("status", json!(item.row.status().ok().map(RequestStatus::name)))])
-                .merge_with(&item.row))
+        export_set::<RequestsOfAccount>(view, &user.key, |request| {
+            Ok(KeyFields(vec![("status", json!(request.row.status().ok().map(RequestStatus::name)))])
+                .merge_with(&request.row))
         })
     }),
     (tables::GROUP_REQUESTS, "group_requests", |view, user| {
-        export_set::<GroupRequestsOfUser>(view, &user.key, |item| {
-            Ok(KeyFields(vec![("status", json!(item.row.state().ok().map(GroupRequestState::name)))])
-                .merge_with(&item.row))
+        export_set::<GroupRequestsOfUser>(view, &user.key, |request| {
+            Ok(KeyFields(vec![("status", json!(request.row.state().ok().map(GroupRequestState::name)))])
+                .merge_with(&request.row))
         })
     }),
     (tables::OUTBOX, "messages", export_messages),
@@ -176,7 +176,7 @@ fn export_messages(view: &View<'_>, user: &StoredRecord<Users>) -> Result<Value,
         // A user who enters another's address must not learn what was sent to it.
         let is_trusted = email.verified || email.provenance != Provenance::SelfService.to_stored();
         if is_trusted
-            && user::find_by_email(view, user.realm_id(), &email.value)?.iter().all(|item| item.key == user.key)
+            && user::find_by_email(view, user.realm_id(), &email.value)?.iter().all(|holder| holder.key == user.key)
         {
             addresses.push(&email.value);
         }

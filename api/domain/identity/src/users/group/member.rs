@@ -279,7 +279,7 @@ pub(super) fn plan_join(
     }
     if !changes.is_empty() {
         // Clamp memberships in descendant groups to the period of this one.
-        for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|item| item.id() != **id)) {
+        for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|ancestor| ancestor.id() != **id)) {
             let clamped = MembershipPeriod::from_membership(row).intersect(allowed);
             if clamped != MembershipPeriod::from_membership(row) && is_descendant(*id)? {
                 changes.push((
@@ -410,7 +410,7 @@ pub fn remove_member(
     }
     if user::managed_fields::is_managed_by_other(&user_id.row, caller) {
         let membership = tx.get::<Memberships>(&(realm.clone(), user, group))?;
-        if membership.is_some_and(|item| item.row.provenance == Provenance::IdentitySource.to_stored()) {
+        if membership.is_some_and(|membership| membership.row.provenance == Provenance::IdentitySource.to_stored()) {
             return fail(MembershipError::ManagedBySource);
         }
     }

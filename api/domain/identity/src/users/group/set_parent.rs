@@ -292,7 +292,8 @@ mod tests {
         join_group(&fixture, user, 2, MembershipPeriod { starts_ms: 0, expires_ms: START.0 + 5_000 });
         move_group(&fixture, 2, Some(1)).unwrap();
         let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), user)).unwrap();
-        let ends: Vec<(GroupId, u64)> = memberships.iter().map(|item| (item.group_id(), item.row.expires_ms)).collect();
+        let ends: Vec<(GroupId, u64)> =
+            memberships.iter().map(|membership| (membership.group_id(), membership.row.expires_ms)).collect();
         assert_eq!(ends, [(GroupId([1; 16]), START.0 + 5_000), (GroupId([2; 16]), START.0 + 5_000)]);
     }
 
@@ -352,7 +353,8 @@ mod tests {
             }
             assert_eq!(move_group(&fixture, 100, Some(1)), outcome, "{groups}");
             let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([2; 16]))).unwrap();
-            let shortened_count = memberships.iter().filter(|item| item.row.expires_ms == ends.expires_ms).count();
+            let shortened_count =
+                memberships.iter().filter(|membership| membership.row.expires_ms == ends.expires_ms).count();
             assert_eq!(shortened_count, if outcome.is_ok() { usize::from(groups) + 2 } else { 1 });
         }
     }

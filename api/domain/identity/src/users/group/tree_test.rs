@@ -157,7 +157,7 @@ fn check(fixture: &TestRealm, model: &Model) {
         assert!(effective.is_sorted());
         for group in model.parents.keys() {
             let expected = std::iter::once(*group).chain(model.ancestors(*group));
-            let expected = expected.into_iter().any(|item| model.managers.contains(&(user, item)));
+            let expected = expected.into_iter().any(|managed| model.managers.contains(&(user, managed)));
             let manages = fixture.store.with_view(|view| is_manager(view, &vo(), uid(user), gid(*group))).unwrap();
             assert_eq!(manages, expected, "a manager manages only the group and its descendants");
         }

@@ -75,7 +75,7 @@ pub fn find_valid_key(
 ) -> Result<Option<StoredRecord<ScimKeys>>, AbortError> {
     let source_key = (realm.clone(), id.clone());
     if read.level() < ScimKeys::SINCE
-        || !read.get::<IdentitySources>(&source_key)?.is_some_and(|item| item.row.accepts_scim)
+        || !read.get::<IdentitySources>(&source_key)?.is_some_and(|source| source.row.accepts_scim)
     {
         return Ok(None);
     }

@@ -27,6 +27,6 @@ pub(crate) fn is_last_administrator(
 /// When storage fails.
 pub fn active_administrators(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut administrators = read.all::<RealmAdministrators>(realm)?;
-    administrators.retain(|item| is_active(&item.row, read.now()));
+    administrators.retain(|administrator| is_active(&administrator.row, read.now()));
     Ok(administrators)
 }

@@ -139,11 +139,11 @@ pub fn link_identity(
         }
     }
     let mut row = stored.row.clone();
-    if !row.linked.iter().any(|item| item.identity_key() == new.identity_key()) {
+    if !row.linked.iter().any(|linked| linked.identity_key() == new.identity_key()) {
         let created_ms = tx.now().0;
         row.linked.push(LinkedIdentity { created_ms, provenance: provenance.to_stored(), ..new.clone() });
     }
-    let count = row.linked.iter().filter(|item| item.kind == new.kind).count();
+    let count = row.linked.iter().filter(|linked| linked.kind == new.kind).count();
     commit_link(tx, stored, row, count, kind, &write_access)
 }
 
@@ -193,7 +193,7 @@ pub fn unlink_identity(
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
     let kind = IdentityKind::from_linked_kind(identity.kind).unwrap_or(IdentityKind::OpenIdConnect);
     unlink_with(tx, realm, id, kind, caller, |row| {
-        row.linked.retain(|item| item.identity_key() != identity.identity_key());
+        row.linked.retain(|linked| linked.identity_key() != identity.identity_key());
     })
 }
 

@@ -113,12 +113,13 @@ pub fn find_by_subject(
             view.scan_index::<UserByLinkedIdentity>(&(realm.clone(), CERTIFICATE, String::from(spelling)))?;
         for user in candidates.into_iter().filter(is_not_deleted) {
             let certificates = user.row.certificates.iter();
-            let identities =
-                certificates.filter_map(|item| CertificateIdentity::from_names(&item.subject, &item.issuer).ok());
+            let identities = certificates.filter_map(|certificate| {
+                CertificateIdentity::from_names(&certificate.subject, &certificate.issuer).ok()
+            });
             out.extend(
                 identities
-                    .filter(|item| item.subject.normalised() == subject.normalised())
-                    .map(|item| (user.id(), item)),
+                    .filter(|identity| identity.subject.normalised() == subject.normalised())
+                    .map(|identity| (user.id(), identity)),
             );
         }
     }

@@ -33,7 +33,7 @@ pub(super) fn check_source_fields(
     }
     let mut from_source =
         old.attributes.iter().filter(|attribute| attribute.provenance == Provenance::IdentitySource.to_stored());
-    if from_source.all(|item| new.attributes.contains(item)) {
+    if from_source.all(|attribute| new.attributes.contains(attribute)) {
         Ok(())
     } else {
         Err(ManagedBySourceError("an attribute"))

@@ -28,7 +28,8 @@ pub fn link_own_certificate(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let stored = lookup::get(tx, realm, id)?;
-    let existing = stored.iter().flat_map(|stored| &stored.row.certificates).find(|item| identity.matches(item));
+    let existing =
+        stored.iter().flat_map(|stored| &stored.row.certificates).find(|certificate| identity.matches(certificate));
     let label = existing.map(|existing| existing.label.clone()).unwrap_or_default();
     let new = NewCertificate { identity: identity.clone(), label, primary: false };
     add_certificate(tx, realm, id, &new, Provenance::SelfService, caller)
@@ -46,8 +47,11 @@ pub fn unlink_own_certificate(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkOwnIdentityError> {
     let stored = lookup::get(tx, realm, id)?;
-    let others =
-        stored.iter().flat_map(|stored| &stored.row.certificates).filter(|item| !identity.matches(item)).count();
+    let others = stored
+        .iter()
+        .flat_map(|stored| &stored.row.certificates)
+        .filter(|certificate| !identity.matches(certificate))
+        .count();
     if others == 0 && password::load_hash(tx, realm, id)?.is_none() {
         return fail(UnlinkOwnIdentityError::LastSignInMethod);
     }

@@ -35,12 +35,12 @@ pub fn unlink_own_identity(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkOwnIdentityError> {
     let row = lookup::get(tx, realm, id)?.map(|stored| stored.row).unwrap_or_default();
-    let is_sibling = |item: &&LinkedIdentity| {
-        (item.kind, identity.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && item.issuer == identity.issuer
+    let is_sibling = |linked: &&LinkedIdentity| {
+        (linked.kind, identity.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && linked.issuer == identity.issuer
     };
-    let other_identities = || row.linked.iter().filter(|item| item.identity_key() != identity.identity_key());
+    let other_identities = || row.linked.iter().filter(|linked| linked.identity_key() != identity.identity_key());
     if row.certificates.is_empty()
-        && other_identities().all(|item| is_sibling(&item))
+        && other_identities().all(|linked| is_sibling(&linked))
         && password::load_hash(tx, realm, id)?.is_none()
     {
         return fail(UnlinkOwnIdentityError::LastSignInMethod);

@@ -41,7 +41,10 @@ impl Provenance {
     /// # Errors
     /// When the record holds a value this version does not know.
     pub fn from_stored(value: i32) -> Result<Self, AbortError> {
-        Self::ALL.into_iter().find(|item| item.to_stored() == value).ok_or_else(|| AbortError::corrupt("provenance"))
+        Self::ALL
+            .into_iter()
+            .find(|provenance| provenance.to_stored() == value)
+            .ok_or_else(|| AbortError::corrupt("provenance"))
     }
 }
 

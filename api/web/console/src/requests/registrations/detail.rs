@@ -98,8 +98,8 @@ async fn render(request: &AuthenticatedRequest, id: RequestId, state: DetailPage
     Ok(page::render_console(status, &RegistrationDetailPage { layout, notice, error, errors, ..template }))
 }
 
-fn list_details(lang: Lang, item: &ResolvedRegistration) -> Vec<(String, String)> {
-    let row = &item.request.row;
+fn list_details(lang: Lang, registration: &ResolvedRegistration) -> Vec<(String, String)> {
+    let row = &registration.request.row;
     let mut details =
         vec![(lang.text("account-user-name"), row.user_name.clone()), (lang.text("account-email"), row.email.clone())];
     for entry in &row.values {
@@ -122,8 +122,8 @@ fn build_page(
     let lang = request.lang();
     let page_request = &request.page;
     let caller = &request.caller;
-    let Some(item) = registration::find_request(view, request.realm(), id, caller)? else { return Ok(None) };
-    let row = &item.request.row;
+    let Some(registration) = registration::find_request(view, request.realm(), id, caller)? else { return Ok(None) };
+    let row = &registration.request.row;
     let status = row.status()?;
     let matching_user = row.matching_user()?;
     let duplicates =
@@ -158,19 +158,19 @@ fn build_page(
             RequestStatus::Approved => "requests-state-approved",
             RequestStatus::Rejected => "requests-state-rejected",
         }),
-        details: list_details(lang, &item),
+        details: list_details(lang, &registration),
         since: time_format::format_date_time(lang, row.created_ms),
         notes: row.notes.clone(),
         possible_duplicates: duplicates
             .iter()
-            .map(|item| DuplicateRow {
-                description: describe_duplicate(lang, item),
-                user_id: item.id.to_string(),
-                was_asked: matching_user == Some(item.id),
+            .map(|duplicate| DuplicateRow {
+                description: describe_duplicate(lang, duplicate),
+                user_id: duplicate.id.to_string(),
+                was_asked: matching_user == Some(duplicate.id),
             })
             .collect(),
         invitation: if status.is_open() { describe_invitation(page_request, view, row)? } else { None },
-        delivery_problem: item
+        delivery_problem: registration
             .last_email
             .as_ref()
             .filter(|_| !row.email_verified || !status.is_open())
@@ -179,7 +179,7 @@ fn build_page(
         reason: request.form().get("reason").unwrap_or_default().to_owned(),
         can_ask: status == RequestStatus::Confirmed,
         resend_form: resend,
-        groups: item.groups,
+        groups: registration.groups,
     }))
 }
 

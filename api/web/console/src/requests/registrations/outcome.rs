@@ -85,7 +85,7 @@ pub(super) fn describe_outcomes(
     for part in query.get(OUTCOMES_PARAM).unwrap_or_default().split(',').take(PAGE_SIZE) {
         let (id, code) = part.split_once(':').unwrap_or((part, ""));
         let Ok(id) = RequestId::parse(id) else { continue };
-        let Some(item) = registration::find_request(view, &page_request.call.realm.key, id, caller)? else {
+        let Some(registration) = registration::find_request(view, &page_request.call.realm.key, id, caller)? else {
             // Without this error code, the URL was made up.
             if code == RegistrationNotFoundError.kind().1 {
                 outcomes.push(plain(&lang.text("requests-changed")));
@@ -93,8 +93,8 @@ pub(super) fn describe_outcomes(
             }
             continue;
         };
-        let row = &item.request.row;
-        let status = item.request.row.status()?;
+        let row = &registration.request.row;
+        let status = registration.request.row.status()?;
         let name = row.full_name();
         went_well &= status == desired;
         let decider_name = other_decider(page_request, view, row, caller)?;

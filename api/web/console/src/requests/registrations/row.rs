@@ -76,8 +76,8 @@ pub(super) fn list_possible_duplicates(
 }
 
 /// Describes a possible duplicate, such as "May be Mira Vogt (mvogt): same certificate and similar name."
-pub(super) fn describe_duplicate(lang: Lang, item: &PossibleDuplicate) -> Safe<String> {
-    let reason = item.reasons.iter().map(|reason| {
+pub(super) fn describe_duplicate(lang: Lang, duplicate: &PossibleDuplicate) -> Safe<String> {
+    let reason = duplicate.reasons.iter().map(|reason| {
         lang.text(match reason {
             DuplicateMatch::Certificate => "requests-alike-certificate",
             DuplicateMatch::CertificateSubject => "requests-alike-certificate-name",
@@ -86,7 +86,7 @@ pub(super) fn describe_duplicate(lang: Lang, item: &PossibleDuplicate) -> Safe<S
         })
     });
     let reason = lang.format_list(&reason.collect::<Vec<_>>());
-    let name = format!("{} ({})", isolate(&display_name(&item.row)), isolate(&item.row.user_name));
+    let name = format!("{} ({})", isolate(&display_name(&duplicate.row)), isolate(&duplicate.row.user_name));
     message_with_html(lang, "requests-alike", &[("name", name), ("reason", plain(&reason).0)])
 }
 
@@ -108,29 +108,30 @@ impl RegistrationRow {
     pub(super) fn new(
         page_request: &PageRequest,
         view: &View<'_>,
-        item: ResolvedRegistration,
+        registration: ResolvedRegistration,
         caller: &Caller,
     ) -> Result<Self, AbortError> {
         let lang = page_request.lang;
-        let row = item.request.row;
+        let row = registration.request.row;
         let mut warnings: Vec<Safe<String>> = list_possible_duplicates(page_request, view, &row, caller)?
             .iter()
-            .map(|item| describe_duplicate(lang, item))
+            .map(|duplicate| describe_duplicate(lang, duplicate))
             .collect();
         warnings.extend(describe_invitation(page_request, view, &row)?);
         // An applicant who has verified the address did receive the email, whatever its status says.
-        let undelivered = item.last_email.filter(|email| !row.email_verified && email_status::is_undelivered(email));
+        let undelivered =
+            registration.last_email.filter(|email| !row.email_verified && email_status::is_undelivered(email));
         warnings.extend(
             undelivered.and_then(|email| email_status::describe_problem(lang, &email)).map(|text| plain(&text)),
         );
         let duration = time_format::format_duration(lang, view.now().0.saturating_sub(row.created_ms) / 1000);
         Ok(Self {
-            id: item.request.key.1.to_string(),
-            selected: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", item.request.key.1)),
+            id: registration.request.key.1.to_string(),
+            selected: page_request.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", registration.request.key.1)),
             name: row.full_name(),
             email_verified: row.email_verified,
             waiting_time: lang.with("requests-waits", "duration", duration),
-            groups: item.groups,
+            groups: registration.groups,
             warnings,
             email: row.email,
             notes: row.notes,

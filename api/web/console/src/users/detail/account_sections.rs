@@ -60,15 +60,18 @@ pub(super) fn attribute_sections(
         let details = Some(value.to_owned()).filter(|value| !value.is_empty()).into_iter().collect();
         SectionRow { buttons, details, href: None, label: name }
     };
-    let attributes =
-        user.row.attributes.iter().map(|item| build_row((item.name.clone(), &item.value), UserAction::RemoveAttribute));
+    let attributes = user
+        .row
+        .attributes
+        .iter()
+        .map(|attribute| build_row((attribute.name.clone(), &attribute.value), UserAction::RemoveAttribute));
     let label_name =
         |prefix: &str, name: &str| if prefix.is_empty() { name.to_owned() } else { format!("{prefix}/{name}") };
     let labels = user
         .row
         .labels
         .iter()
-        .map(|item| build_row((label_name(&item.prefix, &item.name), &item.value), UserAction::RemoveLabel));
+        .map(|label| build_row((label_name(&label.prefix, &label.name), &label.value), UserAction::RemoveLabel));
     Ok([
         UserSection::new(lang, "attributes", "user-attributes", attributes.collect()),
         UserSection::new(lang, "labels", "user-labels", labels.collect()),

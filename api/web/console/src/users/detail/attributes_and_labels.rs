@@ -55,12 +55,15 @@ pub(super) async fn set_or_remove(
     let row = &user.row;
     let (set, remove, before) = match action {
         UserAction::SetAttribute | UserAction::RemoveAttribute => {
-            let before = row.attributes.iter().find(|item| item.name == name).map(|item| &item.value);
+            let before = row.attributes.iter().find(|stored| stored.name == name).map(|stored| &stored.value);
             (UserAction::SetAttribute, UserAction::RemoveAttribute, before)
         }
         _ => {
-            let before =
-                row.labels.iter().find(|item| item.prefix == prefix && item.name == leaf).map(|item| &item.value);
+            let before = row
+                .labels
+                .iter()
+                .find(|stored| stored.prefix == prefix && stored.name == leaf)
+                .map(|stored| &stored.value);
             (UserAction::SetLabel, UserAction::RemoveLabel, before)
         }
     };

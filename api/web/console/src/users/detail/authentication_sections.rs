@@ -70,41 +70,42 @@ pub(super) fn credentials_section(
             .into_iter()
             .collect()
     };
-    let certificate_row = |item: &Certificate| {
+    let certificate_row = |certificate: &Certificate| {
         // Use the format that grid software uses.
         let format_dn =
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
-        let subject = format_dn(&item.subject);
-        let label = label_or(&item.label, subject.rsplit("/CN=").next().unwrap_or_default());
-        let expired = item.not_after().filter(|at| *at <= now.seconds()).map(|_| lang.text("user-certificate-ended"));
+        let subject = format_dn(&certificate.subject);
+        let label = label_or(&certificate.label, subject.rsplit("/CN=").next().unwrap_or_default());
+        let expired =
+            certificate.not_after().filter(|at| *at <= now.seconds()).map(|_| lang.text("user-certificate-ended"));
         SectionRow {
             details: [lang.text("account-identity-certificate"), subject].into_iter().chain(expired).collect(),
             buttons: remove(
                 &label,
                 UserAction::RemoveCertificate,
-                &[("subject", &item.subject), ("issuer", &item.issuer)],
+                &[("subject", &certificate.subject), ("issuer", &certificate.issuer)],
             ),
             label,
             ..SectionRow::default()
         }
     };
-    let ssh_key_row = |item: &SshKey| {
-        let algorithm = item.value.split(' ').next().unwrap_or_default();
-        let label = label_or(&item.label, algorithm);
-        let fingerprint = format!("SHA256:{}", item.fingerprint);
+    let ssh_key_row = |ssh_key: &SshKey| {
+        let algorithm = ssh_key.value.split(' ').next().unwrap_or_default();
+        let label = label_or(&ssh_key.label, algorithm);
+        let fingerprint = format!("SHA256:{}", ssh_key.fingerprint);
         SectionRow {
-            buttons: remove(&label, UserAction::RemoveKey, &[("fingerprint", &item.fingerprint)]),
+            buttons: remove(&label, UserAction::RemoveKey, &[("fingerprint", &ssh_key.fingerprint)]),
             details: vec![lang.text("account-identity-ssh-key"), fingerprint],
             label,
             ..SectionRow::default()
         }
     };
-    let identity_row = |item: &LinkedIdentity| {
-        let kind = item.kind.to_string();
-        let label = item.subject.clone();
-        let fields = [("kind", kind.as_str()), ("issuer", &item.issuer), ("subject", &item.subject)];
+    let identity_row = |identity: &LinkedIdentity| {
+        let kind = identity.kind.to_string();
+        let label = identity.subject.clone();
+        let fields = [("kind", kind.as_str()), ("issuer", &identity.issuer), ("subject", &identity.subject)];
         SectionRow {
-            details: vec![lang.text("account-identity-linked"), item.issuer.clone()],
+            details: vec![lang.text("account-identity-linked"), identity.issuer.clone()],
             buttons: remove(&label, UserAction::UnlinkAccount, &fields),
             label,
             ..SectionRow::default()
@@ -162,9 +163,9 @@ pub(super) fn clients_section(
         let can_read_clients = request.has_permission(view, Permission::ReadClients)?;
         let client_href = |client: &ClientId| can_read_clients.then(|| crate::clients::href(client, ""));
         for access in reader.client_access(id)?.clients {
-            let item_label = client_summary::display_name(&access.client).to_owned();
+            let client_name = client_summary::display_name(&access.client).to_owned();
             let client = access.client.client_id();
-            let label = lang.with("user-revoke-access", "application", item_label.as_str());
+            let label = lang.with("user-revoke-access", "application", client_name.as_str());
             let revoke =
                 || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
             let since = time_format::format_date(lang, access.granted_ms).text;
@@ -172,7 +173,7 @@ pub(super) fn clients_section(
                 href: client_href(client),
                 details: vec![lang.with("user-access-since", "day", since)],
                 buttons: can_act.then(revoke).into_iter().collect(),
-                label: item_label,
+                label: client_name,
             });
         }
         for client in reader.owned_clients(id)? {

@@ -27,10 +27,11 @@ pub(super) fn groups_section(
     let now_ms = view.now().0;
     let reader = request.authorize_read(view, Permission::ReadUserGroups(id))?;
     let mut memberships = Vec::new();
-    for item in reader.user_memberships(id)? {
-        memberships.extend(reader.full_name(item.group_id())?.map(|name| (name, item.group_id(), item.row)));
+    for membership in reader.user_memberships(id)? {
+        memberships
+            .extend(reader.full_name(membership.group_id())?.map(|name| (name, membership.group_id(), membership.row)));
     }
-    memberships.sort_by(|(item, ..), (other, ..)| item.cmp(other));
+    memberships.sort_by(|(left, ..), (right, ..)| left.cmp(right));
     let check = |permission: fn(woad_identity::GroupId) -> Permission| {
         let permissions: Vec<Permission> = memberships.iter().map(|(_, group, _)| permission(*group)).collect();
         access::check_permissions(view, request.realm(), &request.caller, &permissions)
@@ -87,7 +88,7 @@ pub(super) fn roles_section(
     for assignment in reader.user_roles(user)? {
         let group_name =
             assignment.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
-        let item_label = role_labels::label(lang, assignment.role)
+        let role_label = role_labels::label(lang, assignment.role)
             .unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
         let via_group_name = assignment.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
         let until = (assignment.expires_ms != 0)
@@ -95,7 +96,7 @@ pub(super) fn roles_section(
         let until = until.map(|day| lang.with("user-group-until", "day", day));
         let is_direct = via_group_name.is_none();
         let revoke = || {
-            let label = lang.with("user-revoke-role", "role", item_label.as_str());
+            let label = lang.with("user-revoke-role", "role", role_label.as_str());
             SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &assignment.role.to_string())])
         };
         rows.push(SectionRow {
@@ -106,7 +107,7 @@ pub(super) fn roles_section(
                 .chain(until)
                 .collect(),
             href: assignment.role.group().map(|group| format!("/groups/{group}")),
-            label: item_label,
+            label: role_label,
         });
     }
     Ok(UserSection::new(lang, "roles", "user-roles", rows))

@@ -79,7 +79,7 @@ pub(in crate::users) async fn submit(
                 request
                     .redirect_with_outcome(
                         &user_url,
-                        FlashMessage::failure(errors.iter().map(|item| item.text.clone()).collect::<String>()),
+                        FlashMessage::failure(errors.iter().map(|error| error.text.clone()).collect::<String>()),
                     )
                     .await
             }

@@ -83,7 +83,7 @@ pub(in crate::login) fn failure_message(
     };
     let source = SourceConfig::list_providers(read, &page_request.call.realm.key)?
         .into_iter()
-        .find(|item| query.get(PROVIDER) == Some(item.id.as_str()));
+        .find(|source| query.get(PROVIDER) == Some(source.id.as_str()));
     Ok(source.map(|source| match source.text(source_setting::REQUIRE_MESSAGE) {
         custom if failure == ProviderFailureReason::RuleNotMet && !custom.is_empty() => custom.to_owned(),
         _ => page_request.lang.with(failure.message_key(), "provider", source.display_name()),

@@ -42,7 +42,7 @@ async fn verify_response(page_request: &PageRequest) -> Result<Result<VerifiedRe
     };
     let load = |view: &View<'_>| {
         let connector = SourceConnector::get(&page_request.services, view, &realm.key, &source_id)?
-            .filter(|item| item.source().is_on(source_setting::ENABLED));
+            .filter(|connector| connector.source().is_on(source_setting::ENABLED));
         let idp =
             connector.as_ref().map(|connector| idps::find(view, connector.source(), &received.issuer())).transpose()?;
         Ok((connector.zip(idp.flatten()), view.now().0 / 1000))

@@ -183,7 +183,7 @@ fn resolve_scopes(
             .scopes
             .iter()
             .filter(|scope| scope.as_str() != OFFLINE_ACCESS)
-            .filter_map(|item| checker.check(item).ok())
+            .filter_map(|scope| checker.check(scope).ok())
             .collect()),
     };
     let mut scopes = match checked {

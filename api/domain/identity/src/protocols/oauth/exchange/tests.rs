@@ -246,7 +246,7 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
             .with_view(|view| crate::tokens::consent::list_client_access(view, &vo(), uid(1)))
             .unwrap()
             .clients;
-        clients.iter().map(|item| format!("{}: {}", item.client.key.1, item.scopes)).collect::<Vec<_>>()
+        clients.iter().map(|entry| format!("{}: {}", entry.client.key.1, entry.scopes)).collect::<Vec<_>>()
     };
     let tokens = [exchange(1), exchange(2)];
     assert_eq!(list_access(), ["fts: offline_access storage.read:/"]);
