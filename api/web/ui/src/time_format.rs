@@ -24,6 +24,13 @@ pub fn format_date(lang: Lang, ms: u64) -> FormattedTime {
     format_timestamp(lang, "time-day", ms)
 }
 
+/// Formats an expiry (cluster time in ms) as the last day of validity. The expiry is the first instant that is no
+/// longer valid, so an expiry at midnight is shown as the day before.
+#[must_use]
+pub fn format_expiry_date(lang: Lang, expiry_ms: u64) -> FormattedTime {
+    format_date(lang, expiry_ms.saturating_sub(1))
+}
+
 /// Formats a cluster time in ms as a date and time, to the minute.
 #[must_use]
 pub fn format_date_time(lang: Lang, ms: u64) -> FormattedTime {

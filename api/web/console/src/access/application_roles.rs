@@ -60,7 +60,8 @@ fn proposal_row(lang: Lang, proposal: &RoleProposalView, can_manage: bool) -> Ve
         .into_iter()
         .filter(|_| can_manage)
         .map(build_button);
-    let ends = proposal.assignment_expires_ms.map(|ms| time_format::format_date_time(lang, ms).text).unwrap_or_default();
+    let ends =
+        proposal.assignment_expires_ms.map(|ms| time_format::format_date_time(lang, ms).text).unwrap_or_default();
     vec![
         proposal.role.as_str().into(),
         proposal.user_name.as_str().into(),

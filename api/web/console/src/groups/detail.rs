@@ -141,8 +141,8 @@ fn member_row(
         name: display_name(&user),
         user_name: user.user_name,
         from: (membership.row.starts_ms > now_ms).then(|| time_format::format_date(lang, membership.row.starts_ms)),
-        // An expiry at midnight is shown as the day before.
-        until: (membership.row.expires_ms != 0).then(|| time_format::format_date(lang, membership.row.expires_ms - 1)),
+        until: (membership.row.expires_ms != 0)
+            .then(|| time_format::format_expiry_date(lang, membership.row.expires_ms)),
         selected: request.form().has(&format!("{USER_PREFIX}{id}")),
         id: id.to_string(),
     }))

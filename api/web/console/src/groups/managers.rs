@@ -86,7 +86,7 @@ pub(super) fn list_managers(
     holders.extend(reader.assigned_managers(group)?.into_iter().map(|entry| (entry.key.1, entry.row.expires_ms)));
     let mut managers = Vec::with_capacity(holders.len());
     for (holder, expires_ms) in holders {
-        let until = (expires_ms != 0).then(|| time_format::format_date(request.lang(), expires_ms - 1));
+        let until = (expires_ms != 0).then(|| time_format::format_expiry_date(request.lang(), expires_ms));
         managers.extend(holder_name(request, view, holder)?.map(|name| GroupManagerView {
             name,
             until,

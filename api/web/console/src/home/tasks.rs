@@ -9,7 +9,6 @@ use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::i18n::Lang;
 use woad_ui::{support, time_format};
 
 /// A pending task, with a link to complete it.
@@ -24,11 +23,6 @@ impl UserTask {
     fn new(title: String, message: String, href: &str, button: String) -> Self {
         Self { title, text: message, next: Some((href.to_owned(), button)) }
     }
-}
-
-/// Formats the last day before the expiry `expires_ms`.
-fn format_last_day(lang: Lang, expires_ms: u64) -> String {
-    time_format::format_date(lang, expires_ms.saturating_sub(1)).text
 }
 
 /// Lists the caller's pending tasks, most urgent first.
@@ -47,13 +41,13 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         let message = if stop <= view.now().0 {
             lang.text("home-aup-now")
         } else {
-            lang.with("home-aup-text", "day", format_last_day(lang, stop))
+            lang.with("home-aup-text", "day", time_format::format_expiry_date(lang, stop).text)
         };
         tasks.push(UserTask::new(lang.text("home-aup"), message, "/rules", lang.text("home-aup-go")));
     }
     if user.end_time_ms != 0 && user.end_time_ms <= notice_horizon_ms {
         let support_link = support::contact_href(&realm.row).map(|href| (href, lang.text("home-end-go")));
-        let title = lang.with("home-end", "day", format_last_day(lang, user.end_time_ms));
+        let title = lang.with("home-end", "day", time_format::format_expiry_date(lang, user.end_time_ms).text);
         tasks.push(UserTask { title, text: lang.text("home-end-text"), next: support_link });
     }
     tasks.extend(expiring_memberships_task(request, reader, notice_horizon_ms)?);
@@ -99,7 +93,7 @@ fn expiring_memberships_task(
     }
     listed.sort();
     let Some((first, group)) = listed.first() else { return Ok(None) };
-    let day = format_last_day(lang, *first);
+    let day = time_format::format_expiry_date(lang, *first).text;
     let (title, message) = if listed.len() == 1 {
         (lang.with("home-membership", "group", group.as_str()), lang.with("home-membership-text", "day", day))
     } else {

@@ -51,7 +51,9 @@ pub(crate) fn href(id: &str) -> String {
 pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
     let with_day = |key, ms| lang.with(key, "day", time_format::format_date(lang, ms).text);
     let describe = |warning: &SourceWarning| match *warning {
-        SourceWarning::SecretEnds { expires_ms } => with_day("source-secret-ends", expires_ms.saturating_sub(1)),
+        SourceWarning::SecretEnds { expires_ms } => {
+            lang.with("source-secret-ends", "day", time_format::format_expiry_date(lang, expires_ms).text)
+        }
         SourceWarning::CertificateEnds { expires_ms } => with_day("source-certificate-ends", expires_ms),
         SourceWarning::KeyEnds { expires_ms } => with_day("source-key-ends", expires_ms),
         SourceWarning::NoKey => lang.text("source-no-key"),

@@ -100,7 +100,7 @@ impl UserRow {
         if row.end_time_ms != 0 {
             let has_ended = row.end_time_ms <= now_ms;
             let key = if has_ended { "users-note-ended" } else { "users-note-ends" };
-            notes.push(lang.with(key, "day", time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text));
+            notes.push(lang.with(key, "day", time_format::format_expiry_date(lang, row.end_time_ms).text));
         }
         Self {
             id: user.id().to_string(),

@@ -76,7 +76,7 @@ fn list_group_rows(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     let managed: BTreeSet<GroupId> = access.managed_groups(id)?.into_iter().collect();
     let mut by_name = BTreeMap::new();
     for group in access.user_groups(id)? {
-        let until = (group.expires_ms != 0).then(|| time_format::format_date(lang, group.expires_ms.saturating_sub(1)));
+        let until = (group.expires_ms != 0).then(|| time_format::format_expiry_date(lang, group.expires_ms));
         by_name.insert(group.id, (group.full_name, until, true));
     }
     for group in managed.iter().filter(|group| !by_name.contains_key(*group)).copied().collect::<Vec<_>>() {

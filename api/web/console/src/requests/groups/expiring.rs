@@ -98,8 +98,7 @@ fn build_page(
     let rows = expiring.members.into_iter().map(|(expiry_ms, user)| ExpiringMemberRow {
         id: user.id().to_string(),
         name: display_name(&user.row),
-        // An expiry at midnight is shown as the day before.
-        until: time_format::format_date(lang, expiry_ms.saturating_sub(1)),
+        until: time_format::format_expiry_date(lang, expiry_ms),
         selected: form.has(&format!("{USER_FIELD_PREFIX}{}", user.id())),
         user_name: user.row.user_name,
     });

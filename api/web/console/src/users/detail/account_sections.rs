@@ -113,7 +113,7 @@ pub(super) fn account_section(
     let id = user.id();
     let row = &user.row;
     let can_edit = is_allowed(request, view, Permission::UpdateUser(id))?;
-    let ends = (row.end_time_ms != 0).then(|| time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text);
+    let ends = (row.end_time_ms != 0).then(|| time_format::format_expiry_date(lang, row.end_time_ms).text);
     let ends = ends.map(|day| SectionRow { label: lang.with("user-ends", "day", day), ..SectionRow::default() });
     let mut section = UserSection::new(lang, "account", "user-account", ends.into_iter().chain(aup).collect());
     if is_allowed(request, view, Permission::SetExpiry(id))? {

@@ -5,7 +5,7 @@ use woad_identity::RecordKey as _;
 use woad_identity::access::{self, Permission};
 use woad_identity::users::user::Users;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::time_format;
+use woad_ui::time_format::{self, FormattedTime};
 
 use super::action::UserAction;
 use super::section::{SectionButton, SectionRow, UserSection};
@@ -41,11 +41,11 @@ pub(super) fn groups_section(
     let are_few = memberships.len() <= MAX_GROUPS_WITH_BUTTONS;
     for ((name, group, row), (_, can_manage)) in memberships.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read)
     {
-        let message_with_day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).text);
-        let from = (row.starts_ms > now_ms).then(|| message_with_day("user-group-from", row.starts_ms));
-        // An expiry at midnight is shown as the day before.
-        let until =
-            (row.expires_ms != 0).then(|| message_with_day("user-group-until", row.expires_ms.saturating_sub(1)));
+        let message_with_day = |key: &str, day: FormattedTime| lang.with(key, "day", day.text);
+        let from = (row.starts_ms > now_ms)
+            .then(|| message_with_day("user-group-from", time_format::format_date(lang, row.starts_ms)));
+        let until = (row.expires_ms != 0)
+            .then(|| message_with_day("user-group-until", time_format::format_expiry_date(lang, row.expires_ms)));
         let leave_button = || {
             SectionButton::bulk_action(
                 lang.with("user-leave", "group", name.as_str()),
@@ -91,8 +91,8 @@ pub(super) fn roles_section(
         let role_label = role_labels::label(lang, assignment.role)
             .unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
         let via_group_name = assignment.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
-        let until = (assignment.expires_ms != 0)
-            .then(|| time_format::format_date(lang, assignment.expires_ms.saturating_sub(1)).text);
+        let until =
+            (assignment.expires_ms != 0).then(|| time_format::format_expiry_date(lang, assignment.expires_ms).text);
         let until = until.map(|day| lang.with("user-group-until", "day", day));
         let is_direct = via_group_name.is_none();
         let revoke = || {

@@ -64,7 +64,8 @@ fn blocker_notice(
             Some((message, resume))
         }
         Some(AccessBlocker::Expired) => {
-            Some((lang.with("user-ended", "day", format_day(user.row.end_time_ms.saturating_sub(1))), None))
+            let last_day = time_format::format_expiry_date(lang, user.row.end_time_ms).text;
+            Some((lang.with("user-ended", "day", last_day), None))
         }
         Some(AccessBlocker::Unconfirmed) => Some((lang.text("source-unconfirmed"), None)),
         Some(AccessBlocker::TemporaryPassword) => Some((lang.text("user-temporary-password"), None)),
