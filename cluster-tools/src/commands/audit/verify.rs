@@ -129,7 +129,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyAuditArgs) -> Re
         let mut pages = ChainReader::new(operator, &args.chain);
         while let Some(lines) = pages.next_page().await? {
             for line in lines {
-                verification.verify_line(line, || CliError::InvalidResponse)?;
+                verification
+                    .verify_line(line, || CliError::Usage("the node sent the chain out of order".to_owned()))?;
             }
         }
     }

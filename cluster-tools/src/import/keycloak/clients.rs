@@ -107,8 +107,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
         dropped.extend(privileged.iter().map(|scope| format!("the scope {scope}, which grants privileges in Woad")));
         dropped.extend(client.get("authorizationSettings").map(|_| "its authorization policies".to_owned()));
         dropped.extend(is_set(client, "implicitFlowEnabled").then(|| "the implicit flow".to_owned()));
-        for scope in dropped {
-            plan.report_row(RowVerdict::Altered, row_ref, format!("without {scope}"));
+        for feature in dropped {
+            plan.report_row(RowVerdict::Altered, row_ref, format!("without {feature}"));
         }
         prune_empty(&mut fields);
         let Value::Object(fields) = fields else { continue };

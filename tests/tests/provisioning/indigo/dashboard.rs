@@ -140,9 +140,9 @@ async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
         .await?;
     for (kind, expected) in [("members", user.id.as_str()), ("subgroups", sub)] {
         let page = dashboard.get(GROUPS, &format!("{group}/{kind}?count=10&startIndex=1")).await?;
-        let member = &page["Resources"][0];
-        let is_correct = page["totalResults"] == 1 && member["value"] == expected && member["$ref"].is_string();
-        ensure!(is_correct && member["display"].is_string(), "{kind}: {page}");
+        let first = &page["Resources"][0];
+        let is_correct = page["totalResults"] == 1 && first["value"] == expected && first["$ref"].is_string();
+        ensure!(is_correct && first["display"].is_string(), "{kind}: {page}");
     }
     dashboard
         .call(GROUPS, 204, "PATCH", &group, patch_body(&json!({ "op": "remove", "path": "members", "value": member })))

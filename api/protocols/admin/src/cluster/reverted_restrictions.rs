@@ -11,7 +11,7 @@ use crate::call::{AdminCall, bad_request};
 /// Maximum number of restrictions per page.
 const MAX_PAGE: usize = 500;
 
-/// A change after the restore point that narrowed access, and that the restore did not repeat.
+/// A change after the restore point that restricted access, and that the restore did not reapply.
 #[derive(Serialize, JsonSchema)]
 struct RevertedRestrictionView {
     /// Absent if the change was to the cluster.
@@ -19,7 +19,7 @@ struct RevertedRestrictionView {
     realm: Option<String>,
     /// The kind of record that was changed.
     table: String,
-    /// The ID of the user whose access was narrowed; absent if the change is not about one user.
+    /// The ID of the user whose access was restricted; absent if the change is not about one user.
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<String>,
     /// Absent if the user no longer exists.

@@ -197,7 +197,7 @@ to_export_json! {
     RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current_hash previous_hash seed bound_thumbprint }
     Grant {
         client_id, scope, audience, auth_time_ms, amr = amr_names(amr), actors,
-        - user created_revision audience_open service sid claims
+        - user created_revision audience_open subject_client sid claims
     }
     Consent { approvals, exchange, }
     ConsentEntry { redirect_uri, scope, expires_ms, given_ms, for_all_users as "for_everybody", audiences, }
