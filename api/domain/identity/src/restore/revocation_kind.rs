@@ -391,7 +391,8 @@ mod tests {
     #[test]
     fn table_lists_exactly_the_domain_events() {
         let mut code = String::new();
-        let records = Regex::new(r"\brecord(_event)?\(\s*tx\b").unwrap();
+        // `retire` and `write_version` record the event whose name the caller passes.
+        let records = Regex::new(r"\b(record|record_event|retire|write_version)\(\s*tx\b").unwrap();
         for domain_crate in
             ["src", "../enrolment/src", "../identity-sources/src", "../authorization/src", "../events/src"]
         {
