@@ -162,7 +162,9 @@ fn stale_response_shows_its_age() {
     let message: Value =
         serde_json::from_str(&stdout_of(&run(node.socket(), "user show vo alice --stale -o json"))).unwrap();
     assert_eq!(message, json!({"user_name": "alice", "age_seconds": 42}));
-    for line in ["user suspend vo alice --stale", "user sessions vo alice --stale", "cluster remove 3 --yes --stale"] {
+    for line in
+        ["user suspend vo alice --stale", "user session list vo alice --stale", "cluster remove 3 --yes --stale"]
+    {
         assert_eq!(exit_code(&run(node.socket(), line)), 2, "{line}");
     }
     assert_eq!(node.requests().len(), 2);

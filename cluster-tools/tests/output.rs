@@ -127,10 +127,10 @@ fn session_list_shows_the_browser() {
         "last_seen_ms": 60_000, "ends_ms": 120_000
     });
     let node = FakeNode::with_response(200, &json!({ "sessions": [session] }).to_string());
-    let table = stdout_of(&run(&node, "user sessions vo alice"));
+    let table = stdout_of(&run(&node, "user session list vo alice"));
     assert!(table.contains("s1       Firefox, Linux  192.0.2.7  ") && table.contains(" days ago"), "{table}");
     assert!(!table.contains(agent), "{table}");
-    let wide = stdout_of(&run(&node, "user sessions vo alice --output wide"));
+    let wide = stdout_of(&run(&node, "user session list vo alice --output wide"));
     assert!(wide.contains(agent) && wide.contains("1970-01-01 00:01:00+00:00"), "{wide}");
 }
 

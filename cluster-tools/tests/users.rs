@@ -78,15 +78,15 @@ fn every_command_is_one_request() {
         ("user show vo alice", "GET /v1/realms/vo/users/name%3Aalice"),
         (&format!("user show vo {ID}"), "GET /v1/realms/vo/users/6f1d2c3b-0a9e-4d57-8c11-000000000001"),
         ("user delete vo alice --yes", "DELETE /v1/realms/vo/users/name%3Aalice"),
-        ("user data vo alice", "GET /v1/realms/vo/users/name%3Aalice/data"),
+        ("user export vo alice", "GET /v1/realms/vo/users/name%3Aalice/data"),
         ("user suspend vo alice", "POST /v1/realms/vo/users/name%3Aalice/suspend"),
         ("user restore vo alice", "POST /v1/realms/vo/users/name%3Aalice/restore"),
         ("user set-end-time vo alice never", "DELETE /v1/realms/vo/users/name%3Aalice/end-time"),
         ("user grant vo alice reader", "PUT /v1/realms/vo/users/name%3Aalice/authorities/reader"),
         ("user revoke vo alice administrator", "DELETE /v1/realms/vo/users/name%3Aalice/authorities/administrator"),
-        ("user sessions vo alice", "GET /v1/realms/vo/users/name%3Aalice/sessions"),
-        ("user sessions vo alice --terminate-all", "DELETE /v1/realms/vo/users/name%3Aalice/sessions"),
-        ("user sessions vo alice --terminate x/y", "DELETE /v1/realms/vo/users/name%3Aalice/sessions/x%2Fy"),
+        ("user session list vo alice", "GET /v1/realms/vo/users/name%3Aalice/sessions"),
+        ("user session terminate vo alice --all", "DELETE /v1/realms/vo/users/name%3Aalice/sessions"),
+        ("user session terminate vo alice --session x/y", "DELETE /v1/realms/vo/users/name%3Aalice/sessions/x%2Fy"),
         ("group show vo a/b", "GET /v1/realms/vo/groups/name%3Aa%2Fb"),
         ("group delete vo a/b --yes", "DELETE /v1/realms/vo/groups/name%3Aa%2Fb"),
         ("member add vo a/b alice", "PUT /v1/realms/vo/groups/name%3Aa%2Fb/members/name%3Aalice"),
@@ -126,7 +126,7 @@ fn request_bodies_match_the_options() {
         ),
         ("user update vo alice --user-name bob --display-name B", json!({"display_name": "B", "user_name": "bob"})),
         ("user set-end-time vo alice 2027-01-31T12:00:00Z", json!({"end_time_ms": end_ms})),
-        ("user link vo alice --ttl 10m", json!({"valid_seconds": 600})),
+        ("user password-link create vo alice --ttl 10m", json!({"valid_seconds": 600})),
         (
             "group create vo a/b --description d --label wlcg.optional-group",
             json!({
@@ -182,7 +182,7 @@ fn held_end_times_are_listed_applied_and_dropped() {
         ]
     });
     let node = FakeNode::with_response(200, &held_dates.to_string());
-    let listed = stdout_of(&run(node.socket(), "user held-end-times vo --user alice"));
+    let listed = stdout_of(&run(node.socket(), "user held-end-time list vo --user alice"));
     assert!(node.requests()[0].starts_with("GET /v1/realms/vo/held-end-dates?user=alice"), "{:?}", node.requests());
     for printed in ["alice", "account", "member of atlas", ID] {
         assert!(listed.contains(printed), "{printed}: {listed}");
@@ -190,13 +190,55 @@ fn held_end_times_are_listed_applied_and_dropped() {
     let kept_date = json!({ "user": ID, "user_name": "alice", "end_ms": 1, "held_ms": 1, "why": "the reason" });
     let settled = json!({ "applied": 2, "dropped": 1, "kept": [kept_date] });
     let node = FakeNode::with_response(200, &settled.to_string());
-    let unasked = run(node.socket(), "user held-end-times vo --apply");
+    let unasked = run(node.socket(), "user held-end-time apply vo");
     assert!(exit_code(&unasked) != 0 && stderr_of(&unasked).contains("--yes"), "{}", stderr_of(&unasked));
     let node = FakeNode::with_response(200, &settled.to_string());
-    let applied = stdout_of(&run(node.socket(), "user held-end-times --realm vo --apply --yes"));
+    let applied = stdout_of(&run(node.socket(), "user held-end-time apply --realm vo --yes"));
     assert_eq!(applied, "end times: 2 applied, 1 dropped\nalice remains on hold: the reason\n");
-    assert_eq!(exit_code(&run(node.socket(), "user held-end-times vo --drop --yes")), 0);
+    assert_eq!(exit_code(&run(node.socket(), "user held-end-time drop vo --yes")), 0);
     assert_eq!(node.requests(), ["POST /v1/realms/vo/held-end-dates/apply", "POST /v1/realms/vo/held-end-dates/drop"]);
+}
+
+#[test]
+fn superseded_commands_behave_like_their_replacements() {
+    let observe = |line: &str| {
+        let node = FakeNode::with_response(200, r#"{"url":"https://iam.example.org/link/t0ken"}"#);
+        let output = run(node.socket(), line);
+        (exit_code(&output), node.requests(), node.bodies(), stdout_of(&output))
+    };
+    for (old, new) in [
+        ("user sessions vo alice", "user session list vo alice"),
+        ("user sessions vo alice --end s1", "user session terminate vo alice --session s1"),
+        ("user sessions vo alice --end-all", "user session terminate vo alice --all"),
+        ("user factors vo alice", "user factor list vo alice"),
+        ("user factors vo alice --reset --yes", "user factor reset vo alice --yes"),
+        ("user held-end-dates vo --user alice", "user held-end-time list vo --user alice"),
+        ("user held-end-dates vo --user alice --apply --yes", "user held-end-time apply vo --user alice --yes"),
+        ("user held-end-dates vo --drop --yes", "user held-end-time drop vo --yes"),
+        ("user link vo alice --ttl 10m", "user password-link create vo alice --ttl 10m"),
+        ("user erased vo", "user erasure list vo"),
+        ("user data vo alice", "user export vo alice"),
+        ("rules signatures vo --unsigned", "aup signature list vo --unsigned"),
+        ("idm people vo corp", "source user list vo corp"),
+        ("app-role assignments vo --application wiki", "app-role assignment list vo --client wiki"),
+        ("app-role proposals vo", "app-role proposal list vo"),
+        ("receiver refused vo crm", "subscription rejection list vo crm"),
+        ("voms members vo cms --fqan /cms/a", "voms member list vo cms --fqan /cms/a"),
+    ] {
+        let expected = observe(new);
+        assert!(!expected.1.is_empty(), "{new} sent no request");
+        assert_eq!(observe(old), expected, "{old}");
+    }
+}
+
+#[test]
+fn terminating_sessions_needs_one_session_or_all() {
+    let node = FakeNode::with_response(200, "{}");
+    for line in ["user session terminate vo alice", "user session terminate vo alice --session s1 --all"] {
+        let output = run(node.socket(), line);
+        assert!(exit_code(&output) == 2 && stderr_of(&output).contains("--all"), "{line}: {}", stderr_of(&output));
+    }
+    assert!(node.requests().is_empty());
 }
 
 #[test]
@@ -374,7 +416,7 @@ fn a_password_comes_from_a_file_or_a_pipe_and_is_shown_nowhere() {
 fn only_the_link_is_printed() {
     let response = r#"{"url":"https://iam.example.org/link/t0ken","expires_ms":60000,"user":{"user_name":"root"}}"#;
     let node = FakeNode::with_response(201, response);
-    for line in ["admin create --realm vo --user-name root --email a@x", "user link vo root"] {
+    for line in ["admin create --realm vo --user-name root --email a@x", "user password-link create vo root"] {
         let output = run(node.socket(), line);
         assert_eq!(stdout_of(&output), "https://iam.example.org/link/t0ken\n", "{line}");
         assert!(

@@ -47,7 +47,7 @@ fn every_command_is_one_request() {
             r#"{"new_key":true,"subject":"/CN=v"}"#,
         ),
         ("voms switch vo cms --yes", "POST /v1/realms/vo/vos/cms/switch", ""),
-        ("voms members vo cms --fqan /cms/a", "GET /v1/realms/vo/vos/cms/members?fqan=%2Fcms%2Fa", ""),
+        ("voms member list vo cms --fqan /cms/a", "GET /v1/realms/vo/vos/cms/members?fqan=%2Fcms%2Fa", ""),
         ("explain voms vo alice", "GET /v1/realms/vo/users/name%3Aalice/voms", ""),
         (
             "user certificate move-issuer vo --from /CN=a --to CN=b --yes",

@@ -37,15 +37,35 @@ pub(crate) enum AppRoleCommand {
     /// Revoke a role from a user or a group. Takes effect immediately in authorization decisions on all nodes.
     #[command(alias = "withdraw")]
     Revoke(AppRoleAssignmentArgs),
-    /// List the role assignments. `woadctl access` lists the users who effectively have a role.
+    /// Inspect the role assignments.
+    #[command(subcommand)]
+    Assignment(AssignmentCommand),
+    /// Superseded by `app-role assignment list`.
+    #[command(hide = true)]
     Assignments(ListAssignmentsArgs),
-    /// List the proposed assignments that await a second administrator's approval.
+    /// Inspect the proposed assignments.
+    #[command(subcommand)]
+    Proposal(ProposalCommand),
+    /// Superseded by `app-role proposal list`.
+    #[command(hide = true)]
     Proposals(ListProposalsArgs),
     /// Approve a proposed assignment.
     Approve(DecideProposalArgs),
     /// Reject a proposed assignment.
     #[command(alias = "turn-down")]
     Reject(DecideProposalArgs),
+}
+
+#[derive(Subcommand)]
+pub(crate) enum AssignmentCommand {
+    /// List the role assignments. `woadctl access` lists the users who effectively have a role.
+    List(ListAssignmentsArgs),
+}
+
+#[derive(Subcommand)]
+pub(crate) enum ProposalCommand {
+    /// List the proposed assignments that await a second administrator's approval.
+    List(ListProposalsArgs),
 }
 
 #[derive(Args)]
@@ -243,13 +263,14 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
                 .query_opt("group", holder.group);
             operator.call_and_report(call, message).await
         }
-        AppRoleCommand::Assignments(ListAssignmentsArgs { filter, role, report_format }) => {
+        AppRoleCommand::Assignment(AssignmentCommand::List(args)) | AppRoleCommand::Assignments(args) => {
+            let ListAssignmentsArgs { filter, role, report_format } = args;
             let build_call = || {
                 ApiCall::new(&REPORT, &[&filter.realm, "assignments"]).query_opt("application", filter.client.as_ref())
             };
             report::show(operator, report_format, || build_call().query_opt("role", role.as_ref())).await
         }
-        AppRoleCommand::Proposals(ListProposalsArgs { realm }) => {
+        AppRoleCommand::Proposal(ProposalCommand::List(args)) | AppRoleCommand::Proposals(args) => {
             let render_table = |response: &_| {
                 let rows = extract_rows(
                     response,
@@ -258,7 +279,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
                 );
                 render_columns(&["ROLE", "USER", "PROPOSED BY", "STARTS", "EXPIRES", "DECIDE BY"], &rows)
             };
-            operator.call_and_show(ApiCall::new(&PROPOSALS, &[&realm]), render_table).await
+            operator.call_and_show(ApiCall::new(&PROPOSALS, &[&args.realm]), render_table).await
         }
         AppRoleCommand::Approve(DecideProposalArgs { role: AppRoleArgs { realm, role }, user }) => {
             let call = ApiCall::new(&APPROVE_PROPOSAL, &[&realm]).query("role", &role).query("user", &user);

@@ -35,8 +35,18 @@ pub(crate) enum AupCommand {
     Delete(DeleteAupArgs),
     /// Record that a user has signed the AUP, on paper or elsewhere.
     Sign(SignAupArgs),
-    /// List the users' signatures, and from when each user is blocked.
+    /// Inspect the users' signatures.
+    #[command(subcommand)]
+    Signature(SignatureCommand),
+    /// Superseded by `aup signature list`.
+    #[command(hide = true)]
     Signatures(ListSignaturesArgs),
+}
+
+#[derive(Subcommand)]
+pub(crate) enum SignatureCommand {
+    /// List the users' signatures, and from when each user is blocked.
+    List(ListSignaturesArgs),
 }
 
 #[derive(Args)]
@@ -266,7 +276,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: AupCommand) -> Resu
             let call = ApiCall::with_body(&SIGN, &[&realm, &format_reference(&user)], &body);
             operator.call_and_show(call, |entry| render_signatures(std::slice::from_ref(entry))).await
         }
-        AupCommand::Signatures(ListSignaturesArgs { realm, unsigned }) => {
+        AupCommand::Signature(SignatureCommand::List(args)) | AupCommand::Signatures(args) => {
+            let ListSignaturesArgs { realm, unsigned } = args;
             let build_call = || {
                 let call = ApiCall::new(&SIGNATURES, &[&realm]);
                 if unsigned { call.query("unsigned", "true") } else { call }

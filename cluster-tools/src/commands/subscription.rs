@@ -37,11 +37,20 @@ pub(crate) enum SubscriptionCommand {
     /// Pause delivery. Events that occur meanwhile are sent when it is resumed.
     #[command(alias = "off")]
     Disable(SubscriptionArgs),
-    /// List the users that a SCIM target has rejected, with its responses.
-    #[command(alias = "refused")]
+    /// Inspect the users that a SCIM target has rejected.
+    #[command(subcommand)]
+    Rejection(RejectionCommand),
+    /// Superseded by `subscription rejection list`.
+    #[command(hide = true, alias = "refused")]
     Rejections(SubscriptionArgs),
     /// Delete a subscription. A SCIM target keeps the users that it has.
     Delete(DeleteSubscriptionArgs),
+}
+
+#[derive(Subcommand)]
+pub(crate) enum RejectionCommand {
+    /// List the users that a SCIM target has rejected, with its responses.
+    List(SubscriptionArgs),
 }
 
 #[derive(Clone, Copy, Serialize, ValueEnum)]
@@ -272,7 +281,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand
                 )
                 .await
         }
-        SubscriptionCommand::Rejections(SubscriptionArgs { realm, id }) => {
+        SubscriptionCommand::Rejection(RejectionCommand::List(args)) | SubscriptionCommand::Rejections(args) => {
+            let SubscriptionArgs { realm, id } = args;
             report::show(operator, ReportFormatArgs::default(), || {
                 ApiCall::new(&REPORT, &[&realm, "refused-people"]).query("receiver", &id)
             })

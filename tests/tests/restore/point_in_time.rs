@@ -93,7 +93,7 @@ async fn check_held_end_times(node: &Node, realm: &Realm) -> Result<()> {
         Ok(combined_output(&export).matches(&GUEST_END_MS.to_string()).count())
     };
     ensure!(dates_in_force().await? == 0, "an end time was not held");
-    let settled = woadctl_ok(node, &["user", "held-end-times", &realm.id, "--apply", "--yes"]).await?;
+    let settled = woadctl_ok(node, &["user", "held-end-time", "apply", &realm.id, "--yes"]).await?;
     ensure!(dates_in_force().await? == 2, "an end time was not reapplied: {settled}");
     Ok(())
 }

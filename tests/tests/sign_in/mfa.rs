@@ -63,9 +63,9 @@ async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<
     let id = decode_claims(&TokenSet::from_response(portal.redeem_code(&endpoint, &code).await?)?.id_token)?;
     ensure!(id["acr"] == "https://refeds.org/profile/mfa" && id["amr"] == json!(["pwd", "otp"]), "{id}");
 
-    let listed = woadctl(node, &["user", "factors", &fixture.realm.id, &user.user_name])?;
+    let listed = woadctl(node, &["user", "factor", "list", &fixture.realm.id, &user.user_name])?;
     ensure!(listed.contains("Laptop") && listed.contains("8 recovery codes left"), "{listed}");
-    woadctl(node, &["user", "factors", &fixture.realm.id, &user.user_name, "--reset", "--yes"])?;
+    woadctl(node, &["user", "factor", "reset", &fixture.realm.id, &user.user_name, "--yes"])?;
     portal.obtain_code(&mut Browser::for_node(&endpoint, &fixture.realm.issuer), &user, "openid").await?;
     fixture.cluster.node_mut(leader)?.start(None)?;
     fixture.cluster.node_mut(leader)?.wait_until_ready().await?;

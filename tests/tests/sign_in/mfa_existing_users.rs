@@ -74,7 +74,7 @@ async fn users_with_a_history_add_a_totp_app_and_a_passkey_with_chromium() -> Re
 
     let node = cluster.node(0)?;
     for name in ["first", "changed", "suspended", "restored"] {
-        let listed = woadctl(node, &["user", "factors", &realm.id, name])?;
+        let listed = woadctl(node, &["user", "factor", "list", &realm.id, name])?;
         ensure!(listed.contains("Laptop") && listed.contains("10 recovery codes left"), "{name}: {listed}");
     }
     let realm_view = node.admin.get_json(&format!("/v1/realms/{}", realm.id)).await?;

@@ -143,7 +143,7 @@ fn check_held_end_times(status: &Value) -> Option<String> {
     let held_count = format_count(status, "held_end_dates")?;
     Some(format!(
         "{held_count} end times of accounts, memberships and roles are on hold since the cluster was restored: list \
-         them with `woadctl user held-end-times`, then restore them with --apply or discard them with --drop"
+         them with `woadctl user held-end-time list`, then restore them with `apply` or discard them with `drop`"
     ))
 }
 

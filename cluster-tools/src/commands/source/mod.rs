@@ -47,8 +47,11 @@ pub(crate) enum SourceCommand {
     Preview(PreviewSourceArgs),
     /// Synchronise a directory or SAML metadata now, and wait for the report.
     Sync(SyncSourceArgs),
-    /// List the users of an identity source.
-    #[command(alias = "people")]
+    /// Inspect the users of an identity source.
+    #[command(subcommand)]
+    User(SourceUserCommand),
+    /// Superseded by `source user list`.
+    #[command(hide = true, alias = "people")]
     Users(SourceArgs),
     /// Manage the keys for an identity source's SCIM endpoint.
     #[command(subcommand)]
@@ -57,6 +60,12 @@ pub(crate) enum SourceCommand {
     Move(MoveUsersArgs),
     /// List group names that look like personal data, since group names appear in tokens.
     Lint(RealmArgs),
+}
+
+#[derive(Subcommand)]
+pub(crate) enum SourceUserCommand {
+    /// List the users of an identity source.
+    List(SourceArgs),
 }
 
 #[derive(Subcommand)]
@@ -264,7 +273,9 @@ async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<
                 .await
         }
         SourceCommand::Sync(args) => synchronise(operator, args).await,
-        SourceCommand::Users(source) => list_users(operator, &source).await,
+        SourceCommand::User(SourceUserCommand::List(source)) | SourceCommand::Users(source) => {
+            list_users(operator, &source).await
+        }
         SourceCommand::Key(ScimKeyCommand::Create(CreateScimKeyArgs { source, ttl })) => {
             let call = ApiCall::with_body(
                 &api::CREATE_KEY,

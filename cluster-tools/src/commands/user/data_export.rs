@@ -1,4 +1,4 @@
-//! `woadctl user data`: exports a user's personal data.
+//! `woadctl user export`: exports a user's personal data.
 
 use woad_admin_api::user::EXPORT_DATA;
 

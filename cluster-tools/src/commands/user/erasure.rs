@@ -1,8 +1,8 @@
-//! `woadctl user erase|erased|readmit`: erases users, lists the erasures, and readmits erased users.
+//! `woadctl user erase|erasure|readmit`: erases users, lists the erasures, and readmits erased users.
 
 use std::time::{Duration, Instant};
 
-use clap::Args;
+use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use tokio::time::sleep;
 use woad_admin_api::erasure::{LIST, READMIT, ReadmitUserRequest, SHOW};
@@ -19,6 +19,12 @@ use crate::table::{array_field, format_cell, render_columns};
 const COMPLETION_TIMEOUT: Duration = Duration::from_secs(60);
 /// Interval between checks of the erasure's progress.
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
+
+#[derive(Subcommand)]
+pub(crate) enum ErasureCommand {
+    /// List erasures and what they removed. The list does not identify the users.
+    List(ListErasuresArgs),
+}
 
 #[derive(Args)]
 pub(crate) struct EraseUserArgs {
@@ -79,8 +85,8 @@ pub(super) async fn erase(operator: &OperatorContext, args: &EraseUserArgs) -> R
         ));
     } else {
         print_note(
-            "the user is erased, and the remaining data is being removed: woadctl user erased shows when that is \
-            complete",
+            "the user is erased, and the remaining data is being removed: woadctl user erasure list shows when that \
+            is complete",
         );
     }
     Ok(())

@@ -1,6 +1,6 @@
-//! `woadctl user held-end-times`: lists, applies or drops the end times that a restore put on hold.
+//! `woadctl user held-end-time`: lists, applies or drops the end times that a restore put on hold.
 
-use clap::Args;
+use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
 use woad_admin_api::user::{APPLY_HELD_END_TIMES, DROP_HELD_END_TIMES, HELD_END_TIMES};
@@ -11,19 +11,44 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::table::{array_field, format_cell, render_columns};
 
+#[derive(Subcommand)]
+pub(crate) enum HeldEndTimeCommand {
+    /// List the held end times.
+    List(EndTimeFilterArgs),
+    /// Apply the held end times. Anything already past its end time expires immediately. An account, membership or role
+    /// that has since been given another end time keeps it, but a membership never outlasts the one in the parent
+    /// group.
+    Apply(DecideEndTimesArgs),
+    /// Drop the held end times permanently.
+    Drop(DecideEndTimesArgs),
+}
+
 #[derive(Args)]
-pub(crate) struct HeldEndTimesArgs {
+pub(crate) struct EndTimeFilterArgs {
     /// Realm ID.
     realm: String,
     /// Include only this user's end times, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
-    /// Apply the held end times. Anything already past its end time expires immediately. An account, membership or role
-    /// that has since been given another end time keeps it, but a membership never outlasts the one in the parent
-    /// group.
+}
+
+#[derive(Args)]
+pub(crate) struct DecideEndTimesArgs {
+    #[command(flatten)]
+    filter: EndTimeFilterArgs,
+    #[command(flatten)]
+    confirmation: ConfirmationArgs,
+}
+
+/// The arguments of the superseded command `user held-end-times`.
+#[derive(Args)]
+pub(crate) struct HeldEndTimesArgs {
+    #[command(flatten)]
+    filter: EndTimeFilterArgs,
+    /// Same as `user held-end-time apply`.
     #[arg(long, conflicts_with = "drop")]
     apply: bool,
-    /// Drop the held end times permanently.
+    /// Same as `user held-end-time drop`.
     #[arg(long)]
     drop: bool,
     #[command(flatten)]
@@ -31,6 +56,19 @@ pub(crate) struct HeldEndTimesArgs {
 }
 
 impl HeldEndTimesArgs {
+    pub(super) fn into_command(self) -> HeldEndTimeCommand {
+        let Self { filter, apply, drop, confirmation } = self;
+        if apply {
+            HeldEndTimeCommand::Apply(DecideEndTimesArgs { filter, confirmation })
+        } else if drop {
+            HeldEndTimeCommand::Drop(DecideEndTimesArgs { filter, confirmation })
+        } else {
+            HeldEndTimeCommand::List(filter)
+        }
+    }
+}
+
+impl EndTimeFilterArgs {
     fn build_request(&self, endpoint: &Endpoint) -> ApiCall {
         let call = ApiCall::new(endpoint, &[&self.realm]);
         self.user.iter().fold(call, |call, user| call.query("user", user))
@@ -64,8 +102,8 @@ fn render_held(held_entries: &[Value]) -> String {
     let table = render_columns(&headings, &held_entries.iter().map(to_row).collect::<Vec<_>>());
     if held_entries.iter().any(|entry| entry.get("superseded") == Some(&Value::Bool(true))) {
         format!(
-            "{table}\n--apply drops superseded end times: the account, membership or role was removed or has a new \
-             end time.\n"
+            "{table}\nA superseded end time is dropped instead of applied: the account, membership or role was removed \
+             or has a new end time.\n"
         )
     } else {
         table
@@ -83,28 +121,32 @@ fn group_name(entry: &Value) -> String {
     format_cell(entry, if entry.get("group_name").is_some() { "group_name" } else { "group" })
 }
 
-pub(crate) async fn run(operator: &OperatorContext, args: &HeldEndTimesArgs) -> Result<(), CliError> {
-    let scope = args.describe_scope();
-    if args.apply {
-        let prompt =
-            format!("Apply the held end times of {scope}? Anything already past its end time expires immediately.");
-        operator.confirm(&args.confirmation, args.build_request(&HELD_END_TIMES), &prompt).await?;
-        return apply_or_drop(operator, args, &APPLY_HELD_END_TIMES).await;
+pub(super) async fn run(operator: &OperatorContext, command: HeldEndTimeCommand) -> Result<(), CliError> {
+    match command {
+        HeldEndTimeCommand::List(filter) => {
+            let held_entries =
+                Paginator::new(&operator.admin, "held", || filter.build_request(&HELD_END_TIMES)).fetch_all().await?;
+            operator.output.print(&json!({ "held": held_entries }), |output| render_held(array_field(output, "held")))
+        }
+        HeldEndTimeCommand::Apply(DecideEndTimesArgs { filter, confirmation }) => {
+            let scope = filter.describe_scope();
+            let prompt =
+                format!("Apply the held end times of {scope}? Anything already past its end time expires immediately.");
+            operator.confirm(&confirmation, filter.build_request(&HELD_END_TIMES), &prompt).await?;
+            apply_or_drop(operator, &filter, &APPLY_HELD_END_TIMES).await
+        }
+        HeldEndTimeCommand::Drop(DecideEndTimesArgs { filter, confirmation }) => {
+            let prompt = format!("Drop the held end times of {} permanently?", filter.describe_scope());
+            operator.confirm(&confirmation, filter.build_request(&HELD_END_TIMES), &prompt).await?;
+            apply_or_drop(operator, &filter, &DROP_HELD_END_TIMES).await
+        }
     }
-    if args.drop {
-        let prompt = format!("Drop the held end times of {scope} permanently?");
-        operator.confirm(&args.confirmation, args.build_request(&HELD_END_TIMES), &prompt).await?;
-        return apply_or_drop(operator, args, &DROP_HELD_END_TIMES).await;
-    }
-    let held_entries =
-        Paginator::new(&operator.admin, "held", || args.build_request(&HELD_END_TIMES)).fetch_all().await?;
-    operator.output.print(&json!({ "held": held_entries }), |output| render_held(array_field(output, "held")))
 }
 
 /// Applies or drops all selected end times, page by page.
 async fn apply_or_drop(
     operator: &OperatorContext,
-    args: &HeldEndTimesArgs,
+    filter: &EndTimeFilterArgs,
     endpoint: &Endpoint,
 ) -> Result<(), CliError> {
     let mut applied = 0;
@@ -113,7 +155,7 @@ async fn apply_or_drop(
     let mut dropped_dates = Vec::new();
     let mut after: Option<String> = None;
     loop {
-        let call = after.iter().fold(args.build_request(endpoint), |call, after| call.query("after", after));
+        let call = after.iter().fold(filter.build_request(endpoint), |call, after| call.query("after", after));
         let response = operator.call(call).await?;
         let number_field = |name: &str| response.get(name).and_then(Value::as_u64).unwrap_or_default();
         applied += number_field("applied");
@@ -149,7 +191,9 @@ mod tests {
         let superseded_column: Vec<_> =
             listed.lines().take(3).filter_map(|line| line.split_whitespace().last()).collect();
         assert_eq!(superseded_column, ["SUPERSEDED", "no", "yes"]);
-        assert!(listed.contains("--apply drops") && !render_held(&[held_date("alice", false)]).contains("--apply"));
+        assert!(
+            listed.contains("instead of applied") && !render_held(&[held_date("alice", false)]).contains("applied")
+        );
         let dropped = render_dropped(&[held_date("bob", true)]);
         assert!(dropped.contains("bob") && dropped.contains("role auditor"), "{dropped}");
     }

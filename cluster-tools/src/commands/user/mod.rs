@@ -38,11 +38,17 @@ use crate::timestamp::{EndTime, EpochMillis, parse_end, parse_end_or_never};
 use conflict::RequestedLogins;
 
 pub(crate) use administrator::{AdminCommand, run_admin};
+use erasure::ErasureCommand;
+use factors::FactorCommand;
+use held_end_times::HeldEndTimeCommand;
 use linked_credentials::{CertificateCommand, LinkedAccountCommand, SshKeyCommand};
+use password_setup::PasswordLinkCommand;
+use sessions::SessionCommand;
 
 #[derive(Subcommand)]
 pub(crate) enum UserCommand {
-    /// Create a user. The user can sign in once a password is set (user link, user set-password).
+    /// Create a user. The user can sign in once a password is set (user password-link create, user
+    /// set-password).
     Create(CreateUserArgs),
     /// List the users of a realm.
     List(list::ListUsersArgs),
@@ -56,12 +62,17 @@ pub(crate) enum UserCommand {
     /// Erase a user. All data about the user is removed, including from the audit log, and the user name cannot be
     /// reused.
     Erase(erasure::EraseUserArgs),
-    /// List erasures and what they removed. The list does not identify the users.
+    /// Inspect past erasures.
+    #[command(subcommand)]
+    Erasure(ErasureCommand),
+    /// Superseded by `user erasure list`.
+    #[command(hide = true)]
     Erased(erasure::ListErasuresArgs),
     /// Allow the user name of an erased user to be used again.
     Readmit(erasure::ReadmitUserArgs),
     /// Export all data held about a user as JSON, to be given to that user.
-    Data(UserArgs),
+    #[command(alias = "data")]
+    Export(UserArgs),
     /// Suspend a user. This blocks sign-in and revokes the user's sessions and tokens on every node.
     #[command(alias = "disable")]
     Suspend(UserArgs),
@@ -70,8 +81,11 @@ pub(crate) enum UserCommand {
     Resume(UserArgs),
     /// Set the end time of an account; `never` clears it.
     SetEndTime(SetEndTimeArgs),
-    /// List the end times that have been on hold since the cluster was restored, and apply or drop them.
-    #[command(alias = "held-end-dates")]
+    /// Manage the end times that have been on hold since the cluster was restored.
+    #[command(subcommand)]
+    HeldEndTime(HeldEndTimeCommand),
+    /// Superseded by `user held-end-time list`, `apply` and `drop`.
+    #[command(hide = true, alias = "held-end-dates")]
     HeldEndTimes(held_end_times::HeldEndTimesArgs),
     /// Grant a user the administrator or reader role of the realm.
     Grant(UserAuthorityArgs),
@@ -95,11 +109,23 @@ pub(crate) enum UserCommand {
     LinkedAccount(LinkedAccountCommand),
     /// Set a user's password from a file or a prompt. This revokes the user's sessions and tokens.
     SetPassword(password_setup::SetPasswordArgs),
-    /// Print a single-use link at which the user can set a password.
+    /// Create links at which users set their passwords.
+    #[command(subcommand)]
+    PasswordLink(PasswordLinkCommand),
+    /// Superseded by `user password-link create`.
+    #[command(hide = true)]
     Link(password_setup::CreateLinkArgs),
-    /// List a user's second factors, or remove them all if the user has lost them.
+    /// Manage a user's second factors.
+    #[command(subcommand)]
+    Factor(FactorCommand),
+    /// Superseded by `user factor list` and `factor reset`.
+    #[command(hide = true)]
     Factors(factors::UserFactorsArgs),
-    /// List or terminate a user's sessions.
+    /// Manage a user's sessions.
+    #[command(subcommand)]
+    Session(SessionCommand),
+    /// Superseded by `user session list` and `session terminate`.
+    #[command(hide = true)]
     Sessions(sessions::UserSessionsArgs),
 }
 
@@ -238,14 +264,21 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::Update(args) => return update(operator, &args).await,
         UserCommand::Delete(args) => return delete(operator, &args).await,
         UserCommand::Erase(args) => return erasure::erase(operator, &args).await,
-        UserCommand::Erased(args) => return erasure::list(operator, &args).await,
+        UserCommand::Erasure(ErasureCommand::List(args)) | UserCommand::Erased(args) => {
+            return erasure::list(operator, &args).await;
+        }
         UserCommand::Readmit(args) => return erasure::readmit(operator, &args).await,
-        UserCommand::Data(user) => return data_export::run(operator, &user).await,
+        UserCommand::Export(user) => return data_export::run(operator, &user).await,
         UserCommand::SetPassword(args) => return password_setup::set_password(operator, &args).await,
-        UserCommand::Link(args) => return password_setup::create_link(operator, &args).await,
-        UserCommand::HeldEndTimes(args) => return held_end_times::run(operator, &args).await,
-        UserCommand::Factors(args) => return factors::run(operator, &args).await,
-        UserCommand::Sessions(args) => return sessions::run_sessions(operator, &args).await,
+        UserCommand::PasswordLink(PasswordLinkCommand::Create(args)) | UserCommand::Link(args) => {
+            return password_setup::create_link(operator, &args).await;
+        }
+        UserCommand::HeldEndTime(command) => return held_end_times::run(operator, command).await,
+        UserCommand::HeldEndTimes(args) => return held_end_times::run(operator, args.into_command()).await,
+        UserCommand::Factor(command) => return factors::run(operator, command).await,
+        UserCommand::Factors(args) => return factors::run(operator, args.into_command()).await,
+        UserCommand::Session(command) => return sessions::run(operator, command).await,
+        UserCommand::Sessions(args) => return sessions::run(operator, args.into_command()).await,
         UserCommand::Attribute(AttributeCommand::List(user)) => {
             return field_lists::list(operator, &user, &field_lists::ATTRIBUTES).await;
         }

@@ -1,9 +1,9 @@
-//! Passwords and password setup links: `woadctl user set-password` and `woadctl user link`.
+//! Passwords and password setup links: `woadctl user set-password` and `woadctl user password-link`.
 
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::Args;
+use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Secret;
 use woad_admin_api::user::{CREATE_LINK, CreatePasswordLinkRequest, SET_PASSWORD, SetPasswordRequest};
@@ -14,6 +14,12 @@ use crate::error::CliError;
 use crate::output::print_note;
 use crate::password;
 use crate::table::format_cell;
+
+#[derive(Subcommand)]
+pub(crate) enum PasswordLinkCommand {
+    /// Create and print a single-use link at which the user can set a password.
+    Create(CreateLinkArgs),
+}
 
 #[derive(Args)]
 pub(crate) struct SetPasswordArgs {

@@ -1,6 +1,6 @@
-//! `woadctl user sessions`: lists and terminates a user's sessions.
+//! `woadctl user session`: lists and terminates a user's sessions.
 
-use clap::Args;
+use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::user::{SESSIONS, TERMINATE_SESSION, TERMINATE_SESSIONS};
 
@@ -9,27 +9,69 @@ use crate::error::CliError;
 use crate::table::{array_field, format_cell, render_columns};
 use crate::units::{format_relative_time, pluralise};
 
+#[derive(Subcommand)]
+pub(crate) enum SessionCommand {
+    /// List a user's sessions.
+    List(UserArgs),
+    /// Terminate one or all of a user's sessions.
+    Terminate(TerminateSessionArgs),
+}
+
+#[derive(Args)]
+pub(crate) struct TerminateSessionArgs {
+    #[command(flatten)]
+    user: UserArgs,
+    /// Session to terminate, as listed by `woadctl user session list`.
+    #[arg(long, value_name = "ID")]
+    session: Option<String>,
+    /// Terminate all sessions, and revoke every refresh token and access token that clients hold for the user.
+    #[arg(long, conflicts_with = "session")]
+    all: bool,
+}
+
+/// The arguments of the superseded command `user sessions`.
 #[derive(Args)]
 pub(crate) struct UserSessionsArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// Terminate this session.
+    /// Same as `user session terminate --session`.
     #[arg(long, alias = "end", value_name = "SESSION", conflicts_with = "terminate_all")]
     terminate: Option<String>,
-    /// Terminate all sessions, and revoke every refresh token and access token that clients hold for the user.
+    /// Same as `user session terminate --all`.
     #[arg(long, alias = "end-all")]
     terminate_all: bool,
 }
 
-pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessionsArgs) -> Result<(), CliError> {
+impl UserSessionsArgs {
+    pub(super) fn into_command(self) -> SessionCommand {
+        let Self { user, terminate: session, terminate_all: all } = self;
+        if all || session.is_some() {
+            SessionCommand::Terminate(TerminateSessionArgs { user, session, all })
+        } else {
+            SessionCommand::List(user)
+        }
+    }
+}
+
+pub(super) async fn run(operator: &OperatorContext, command: SessionCommand) -> Result<(), CliError> {
+    match command {
+        SessionCommand::List(user) => list(operator, &user).await,
+        SessionCommand::Terminate(args) => terminate(operator, &args).await,
+    }
+}
+
+async fn terminate(operator: &OperatorContext, args: &TerminateSessionArgs) -> Result<(), CliError> {
+    let call = match &args.session {
+        Some(session) => args.user.request(&TERMINATE_SESSION, &[session]),
+        None if args.all => args.user.request(&TERMINATE_SESSIONS, &[]),
+        None => return Err(CliError::Usage("specify --session or --all".to_owned())),
+    };
     let render_count =
         |response: &Value| format!("{} terminated\n", pluralise(format_cell(response, "ended"), "session"));
-    if args.terminate_all {
-        return operator.call_and_show(args.user.request(&TERMINATE_SESSIONS, &[]), render_count).await;
-    }
-    if let Some(session) = &args.terminate {
-        return operator.call_and_show(args.user.request(&TERMINATE_SESSION, &[session]), render_count).await;
-    }
+    operator.call_and_show(call, render_count).await
+}
+
+async fn list(operator: &OperatorContext, user: &UserArgs) -> Result<(), CliError> {
     let render_table = |response: &Value| {
         let relative_time = |session: &Value, name: &str| {
             session
@@ -63,5 +105,5 @@ pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessions
             render_columns(&headings, &sessions.map(build_row).collect::<Vec<_>>())
         }
     };
-    operator.call_and_show(args.user.request(&SESSIONS, &[]), render_table).await
+    operator.call_and_show(user.request(&SESSIONS, &[]), render_table).await
 }

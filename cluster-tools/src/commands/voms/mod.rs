@@ -33,7 +33,11 @@ pub(crate) enum VomsCommand {
     Update(UpdateVoArgs),
     /// Delete a VO and its keys. Its groups are kept.
     Delete(DeleteVoArgs),
-    /// List the members of a VO, with their certificate subjects in grid-mapfile notation.
+    /// Inspect the members of a VO.
+    #[command(subcommand)]
+    Member(VoMemberCommand),
+    /// Superseded by `voms member list`.
+    #[command(hide = true)]
     Members(ListVoMembersArgs),
     /// Print a certificate signing request to send to a certificate authority (CA).
     Request(signer::RequestCertificateArgs),
@@ -49,6 +53,12 @@ pub(crate) enum VomsCommand {
     /// Request an attribute certificate from a VOMS server, and verify it as sites do. Exits with code 1 if a problem
     /// is found.
     Check(check::CheckVomsArgs),
+}
+
+#[derive(Subcommand)]
+pub(crate) enum VoMemberCommand {
+    /// List the members of a VO, with their certificate subjects in grid-mapfile notation.
+    List(ListVoMembersArgs),
 }
 
 #[derive(Args)]
@@ -137,7 +147,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: VomsCommand) -> Res
             operator.confirm(&args.confirmation, ApiCall::new(&SHOW, &args.vo.path_params()), &prompt).await?;
             operator.delete(ApiCall::new(&DELETE, &args.vo.path_params()), "VO", args.vo.vo.as_str()).await
         }
-        VomsCommand::Members(args) => list_members(operator, &args).await,
+        VomsCommand::Member(VoMemberCommand::List(args)) | VomsCommand::Members(args) => {
+            list_members(operator, &args).await
+        }
         VomsCommand::Request(args) => signer::request_certificate(operator, args).await,
         VomsCommand::ImportCertificate(args) => signer::import_certificate(operator, &args).await,
         VomsCommand::Switch(args) => signer::switch(operator, &args).await,

@@ -58,25 +58,25 @@ impl HoldPlan {
 
 pub(crate) const ACCOUNTS: HoldRule = HoldRule {
     description: "end times of accounts do not apply until you decide; a user with a role keeps the later end time \
-           that was set since (woadctl user held-end-times)",
+           that was set since (woadctl user held-end-time list)",
     plan: |states| plan_end_times(states, EndTimeScanner::for_accounts(states.restore_point)),
 };
 
 pub(crate) const MEMBERSHIPS: HoldRule = HoldRule {
     description: "end times of memberships do not apply until you decide; a user with a role keeps the later end time \
-           that was set since (woadctl user held-end-times)",
+           that was set since (woadctl user held-end-time list)",
     plan: |states| plan_end_times(states, EndTimeScanner::for_memberships(states.restore_point)),
 };
 
 pub(crate) const ROLES: HoldRule = HoldRule {
     description: "roles keep the later end time that they were given since, until you decide (woadctl user \
-           held-end-times)",
+           held-end-time list)",
     plan: role_end_times::plan_extended_roles,
 };
 
 pub(crate) const APP_ROLES: HoldRule = HoldRule {
     description: "application roles keep the later end time that they were given since, until you decide (woadctl user \
-           held-end-times)",
+           held-end-time list)",
     plan: role_end_times::plan_extended_app_roles,
 };
 
