@@ -143,11 +143,19 @@ fn render_held_notes(response: &Value) -> String {
     held_reviews(response).map(format_note).collect()
 }
 
+/// The decision on an entry of an access review.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ReviewDecision {
+    Keep,
+    Revoke,
+}
+
 async fn record_decision(
     operator: &OperatorContext,
     ReviewDecisionArgs { campaign, holder, role }: ReviewDecisionArgs,
-    keep: bool,
+    decision: ReviewDecision,
 ) -> Result<(), CliError> {
+    let keep = decision == ReviewDecision::Keep;
     let body = DecideReviewRequest { user: holder.user, group: holder.group, role, keep };
     let message = if keep { "the access is confirmed" } else { "the access is revoked" };
     operator
@@ -196,8 +204,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
                 failure.with_message(missing.to_string())
             })
         }
-        ReviewCommand::Keep(args) => record_decision(operator, args, true).await,
-        ReviewCommand::Revoke(args) => record_decision(operator, args, false).await,
+        ReviewCommand::Keep(args) => record_decision(operator, args, ReviewDecision::Keep).await,
+        ReviewCommand::Revoke(args) => record_decision(operator, args, ReviewDecision::Revoke).await,
         ReviewCommand::Extend(ExtendReviewArgs { campaign: ReviewArgs { realm, id }, ends }) => {
             let call = ApiCall::with_body(
                 &EXTEND_REVIEW,

@@ -66,23 +66,23 @@ fn read_template(file: &std::path::Path) -> Result<EmailTemplateRequest, CliErro
     Ok(EmailTemplateRequest { text: input::read_text(file)?.to_string() })
 }
 
+fn list_languages<'a>(texts: impl Iterator<Item = &'a Value>) -> String {
+    texts.map(|text| format_cell(text, "language")).collect::<Vec<_>>().join(" ")
+}
+
 /// Renders one row for each email template.
 fn render_list(response: &Value) -> String {
     let templates = array_field(response, "letters");
-    let list_languages = |template_id: &str, only_customised: bool| {
-        let texts = templates.iter().filter(|text| {
-            format_cell(text, "letter") == template_id && (!only_customised || is_true(text, "replaced"))
-        });
-        texts.map(|text| format_cell(text, "language")).collect::<Vec<_>>().join(" ")
-    };
     let mut rows: Vec<Vec<String>> = Vec::new();
     for text in templates {
         let name = format_cell(text, "letter");
         if rows.last().and_then(|row| row.first()) != Some(&name) {
+            let translations = templates.iter().filter(|text| format_cell(text, "letter") == name);
+            let customised = translations.clone().filter(|text| is_true(text, "replaced"));
             rows.push(vec![
                 name.clone(),
-                list_languages(&name, false),
-                list_languages(&name, true),
+                list_languages(translations),
+                list_languages(customised),
                 format_cell(text, "when"),
             ]);
         }

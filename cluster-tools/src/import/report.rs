@@ -160,7 +160,8 @@ mod tests {
         let mut report = ImportReport::default();
         report.add_line(RowVerdict::NotCarried, "line 3", "ben", "no email");
         report.count_record("people", ImportStatus::Carried);
-        let json = report.sort_and_serialize(false);
+        let dry_run = false;
+        let json = report.sort_and_serialize(dry_run);
         assert_eq!(json["lines"][0]["verdict"], "not carried");
         assert_eq!(json["counts"][0]["kind"], "people");
         let table = ImportReport::render(&json);

@@ -19,6 +19,13 @@ pub(crate) enum ConnectionState {
     Busy,
 }
 
+/// A change to a connection's entries in the eviction queues.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum QueueChange {
+    Add,
+    Remove,
+}
+
 struct TrackedConnection {
     source: SourceAddress,
     privileged: bool,
@@ -145,14 +152,14 @@ impl ConnectionTable {
 
     /// Adds a connection to the eviction queues.
     fn enqueue(&mut self, id: u64) {
-        self.update_queues(id, true);
+        self.update_queues(id, QueueChange::Add);
     }
 
     fn dequeue(&mut self, id: u64) {
-        self.update_queues(id, false);
+        self.update_queues(id, QueueChange::Remove);
     }
 
-    fn update_queues(&mut self, id: u64, add: bool) {
+    fn update_queues(&mut self, id: u64, change: QueueChange) {
         let Some(connection) = self.connections.get(&id) else { return };
         let source = connection.source;
         let privileged = connection.privileged;
@@ -161,7 +168,10 @@ impl ConnectionTable {
         match connection.state {
             ConnectionState::Fresh => {
                 let before = group.fresh.len();
-                let changed = if add { group.fresh.insert(id) } else { group.fresh.remove(&id) };
+                let changed = match change {
+                    QueueChange::Add => group.fresh.insert(id),
+                    QueueChange::Remove => group.fresh.remove(&id),
+                };
                 let after = group.fresh.len();
                 if !changed {
                     return;
@@ -174,7 +184,7 @@ impl ConnectionTable {
                     }
                 }
             }
-            ConnectionState::Idle if add => {
+            ConnectionState::Idle if change == QueueChange::Add => {
                 group.idle.insert((since, id));
                 self.idle.insert((since, id));
             }

@@ -7,6 +7,15 @@ use crate::name::CertificateName;
 use crate::policy;
 use crate::revocation::RevocationList;
 
+/// The format of a CA's policy file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PolicyFormat {
+    /// A `.signing_policy` file.
+    SigningPolicy,
+    /// A `.namespaces` file.
+    Namespaces,
+}
+
 /// Returns the number of entries in a revocation list, if it was issued by the given CA. Both inputs are DER.
 #[must_use]
 pub fn parse_revocation_list(ca: &[u8], list: &[u8]) -> Option<usize> {
@@ -15,10 +24,13 @@ pub fn parse_revocation_list(ca: &[u8], list: &[u8]) -> Option<usize> {
 }
 
 /// Returns whether the rules in a policy file allow a CA to certify `subject`, a DER-encoded name, or `None` if the
-/// file cannot be used. `signing_policy` selects which of the two formats the file has.
+/// file cannot be used.
 #[must_use]
-pub fn permits(signing_policy: bool, text: &str, subject: &[u8]) -> Option<bool> {
+pub fn permits(format: PolicyFormat, text: &str, subject: &[u8]) -> Option<bool> {
     let (_, subject) = X509Name::from_der(subject).ok()?;
-    let parse = if signing_policy { policy::parse_signing_policy } else { policy::parse_namespaces };
+    let parse = match format {
+        PolicyFormat::SigningPolicy => policy::parse_signing_policy,
+        PolicyFormat::Namespaces => policy::parse_namespaces,
+    };
     Some(policy::is_allowed(&parse(text).ok()?, &CertificateName::from_x509(&subject)))
 }

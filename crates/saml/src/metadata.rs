@@ -9,7 +9,7 @@ use crate::error::SamlError;
 use crate::instant;
 use crate::namespaces::{METADATA, SIGNATURE};
 use crate::saml_idp::{SamlIdp, UnusableIdpError};
-use crate::signature::SignedDigest;
+use crate::signature::{EmptyReferencePolicy, SignedDigest};
 use crate::xml::{Canonicalizer, Element, NamespaceScope, XmlReader, XmlToken};
 
 const ENTITY: &str = "EntityDescriptor";
@@ -41,8 +41,13 @@ impl<R: BufRead> DocumentHead<R> {
         while !certificates.is_empty() && signed_digest.is_none() {
             match reader.next_token()? {
                 XmlToken::Start(first) if first.is(SIGNATURE, "Signature") => {
-                    signed_digest =
-                        Some(SignedDigest::from_signature(&reader.read_element(first)?, &root, true, certificates)?);
+                    let signature = reader.read_element(first)?;
+                    signed_digest = Some(SignedDigest::from_signature(
+                        &signature,
+                        &root,
+                        EmptyReferencePolicy::Allow,
+                        certificates,
+                    )?);
                 }
                 other @ (XmlToken::Text(_) | XmlToken::Instruction(_)) if leading.len() < MAX_LEADING_TOKENS => {
                     leading.push(other);

@@ -40,8 +40,11 @@ impl NameId {
 
     /// Reads the plain or encrypted name ID from an element whose signature has been verified.
     pub(crate) fn find_in(parent: &Element, keys: &SamlKeyPairs) -> Result<Option<Self>, SamlError> {
-        let decrypted =
-            parent.optional_child(ASSERTION, "EncryptedID")?.map(|sealed| decrypt(sealed, keys, true)).transpose()?;
+        let is_signed = true;
+        let decrypted = parent
+            .optional_child(ASSERTION, "EncryptedID")?
+            .map(|sealed| decrypt(sealed, keys, is_signed))
+            .transpose()?;
         let element = match (parent.optional_child(ASSERTION, "NameID")?, &decrypted) {
             (None, None) => return Ok(None),
             (Some(element), None) | (None, Some(element)) if element.is(ASSERTION, "NameID") => element,

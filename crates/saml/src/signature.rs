@@ -64,6 +64,13 @@ fn parse_prefixes(method: &Element) -> Result<InclusivePrefixes, SamlError> {
     Ok(InclusivePrefixes::Listed(list.split_ascii_whitespace().map(parse_prefix).collect()))
 }
 
+/// Whether a signature may have an empty reference, which refers to the whole document.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum EmptyReferencePolicy {
+    Allow,
+    Reject,
+}
+
 /// The digest of an element's canonical form, as signed by a known key.
 pub(crate) struct SignedDigest {
     pub(crate) prefixes: InclusivePrefixes,
@@ -72,18 +79,17 @@ pub(crate) struct SignedDigest {
 }
 
 impl SignedDigest {
-    /// Verifies a `Signature` inside `parent`, of which only the start tag needs to be known. If `is_document` is set,
-    /// the reference may also be empty.
+    /// Verifies a `Signature` inside `parent`, of which only the start tag needs to be known.
     pub(crate) fn from_signature(
         signature: &Element,
         parent: &Element,
-        is_document: bool,
+        empty_reference: EmptyReferencePolicy,
         certificates: &[Vec<u8>],
     ) -> Result<Self, SamlError> {
         let info = signature.required_child(SIGNATURE, "SignedInfo")?;
         let reference = info.required_child(SIGNATURE, "Reference")?;
         let refers_to_parent = match reference.attribute("URI") {
-            Some("") => is_document,
+            Some("") => empty_reference == EmptyReferencePolicy::Allow,
             Some(uri) => {
                 uri.strip_prefix('#').is_some_and(|id| !id.is_empty() && id == parent.attribute_or_empty("ID"))
             }
@@ -140,7 +146,7 @@ impl SignedDigest {
 /// the element.
 pub(crate) fn verify_enveloped(element: &Element, certificates: &[Vec<u8>]) -> Result<bool, SamlError> {
     let Some(signature) = element.optional_child(SIGNATURE, "Signature")? else { return Ok(false) };
-    let signed_digest = SignedDigest::from_signature(signature, element, false, certificates)?;
+    let signed_digest = SignedDigest::from_signature(signature, element, EmptyReferencePolicy::Reject, certificates)?;
     let mut hasher = signed_digest.hasher();
     Canonicalizer::new(&signed_digest.prefixes, |chunk| hasher.update(chunk.as_bytes()))
         .write_tree(element, Some(signature));

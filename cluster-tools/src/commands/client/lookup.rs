@@ -65,13 +65,16 @@ mod tests {
 
     #[test]
     fn name_must_be_unique_and_not_dynamically_registered() {
-        let client = |id: &str, name: &str, registered: bool| json!({ "client_id": id, "client_name": name, "dynamically_registered": registered });
+        let static_client =
+            |id: &str, name: &str| json!({ "client_id": id, "client_name": name, "dynamically_registered": false });
+        let dynamic_client =
+            |id: &str, name: &str| json!({ "client_id": id, "client_name": name, "dynamically_registered": true });
         let clients = [
-            client("1", "Portal", false),
-            client("2", "portal", true),
-            client("3", "Job", false),
-            client("4", "job", false),
-            client("5", "Editor", true),
+            static_client("1", "Portal"),
+            dynamic_client("2", "portal"),
+            static_client("3", "Job"),
+            static_client("4", "job"),
+            dynamic_client("5", "Editor"),
         ];
         let find =
             |name: &str| select_unique(&clients, name, CliError::NotConfirmed).map_err(|failure| failure.to_string());

@@ -226,9 +226,10 @@ mod tests {
     #[test]
     fn installed_binary_that_is_not_running_yet_is_listed() {
         let mut status = json!({ "members": [{ "id": 1 }, { "id": 2 }, { "id": 3 }] });
-        let program = |replaced: bool| json!({ "running": "1.0.0", "installed": "1.1.0", "replaced": replaced });
-        let programs =
-            [json!({ "node": 2, "program": program(true) }), json!({ "node": 3, "program": program(false) })];
+        let programs = [
+            json!({ "node": 2, "program": { "running": "1.0.0", "installed": "1.1.0", "replaced": true } }),
+            json!({ "node": 3, "program": { "running": "1.0.0", "installed": "1.1.0", "replaced": false } }),
+        ];
         add_installed_binaries(&mut status, &json!({ "nodes": programs }));
         let backup_status = render_pending_binaries(&status);
         assert!(
@@ -240,16 +241,16 @@ mod tests {
 
     #[test]
     fn health_comes_first_and_each_member_has_a_state() {
-        let member =
-            |id: u64, leader: bool| json!({ "id": id, "voter": true, "leader": leader, "peer_address": "n:1" });
+        let member = |id: u64| json!({ "id": id, "voter": true, "leader": id == 1, "peer_address": "n:1" });
         let finding = json!({
             "code": "silent", "node": 3, "seconds": 25, "what": "node 3 has been silent for 25 s", "remedy": "start it",
         });
         let status = json!({
             "health": { "condition": "degraded", "summary": "degraded: node 3 …", "findings": [finding] },
-            "members": [member(1, true), member(2, false), member(3, false)],
+            "members": [member(1), member(2), member(3)],
         });
-        let rendered = render_status(&status, false);
+        let is_wide = false;
+        let rendered = render_status(&status, is_wide);
         assert!(
             rendered.starts_with("degraded: node 3 …\n- node 3 has been silent for 25 s\n    start it\n"),
             "{rendered}"

@@ -100,10 +100,12 @@ mod tests {
     fn options_set_fields() {
         let args =
             ["--given", "Alice", "--email", "a@x", "--email", "b@x", "--attribute", "n=v=w", "--label", "p.q/n=v"];
-        let email = |value: &str, primary: bool| json!({"value": value, "kind": "", "display": "", "primary": primary, "verified": true});
         let expected = json!({
             "name": {"given": "Alice"},
-            "emails": [email("a@x", true), email("b@x", false)],
+            "emails": [
+                {"value": "a@x", "kind": "", "display": "", "primary": true, "verified": true},
+                {"value": "b@x", "kind": "", "display": "", "primary": false, "verified": true},
+            ],
             "attributes": [{"name": "n", "value": "v=w"}],
             "labels": [{"prefix": "p.q", "name": "n", "value": "v"}],
         });

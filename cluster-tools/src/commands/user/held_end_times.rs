@@ -185,16 +185,14 @@ mod tests {
 
     #[test]
     fn superseded_dates_are_marked_in_the_list_and_named_when_dropped() {
-        let held_date =
-            |name, superseded| json!({ "user_name": name, "role": "auditor", "end_ms": 1, "superseded": superseded });
-        let listed = render_held(&[held_date("alice", false), held_date("bob", true)]);
+        let held_date = |name| json!({ "user_name": name, "role": "auditor", "end_ms": 1, "superseded": false });
+        let superseded_date = |name| json!({ "user_name": name, "role": "auditor", "end_ms": 1, "superseded": true });
+        let listed = render_held(&[held_date("alice"), superseded_date("bob")]);
         let superseded_column: Vec<_> =
             listed.lines().take(3).filter_map(|line| line.split_whitespace().last()).collect();
         assert_eq!(superseded_column, ["SUPERSEDED", "no", "yes"]);
-        assert!(
-            listed.contains("instead of applied") && !render_held(&[held_date("alice", false)]).contains("applied")
-        );
-        let dropped = render_dropped(&[held_date("bob", true)]);
+        assert!(listed.contains("instead of applied") && !render_held(&[held_date("alice")]).contains("applied"));
+        let dropped = render_dropped(&[superseded_date("bob")]);
         assert!(dropped.contains("bob") && dropped.contains("role auditor"), "{dropped}");
     }
 }

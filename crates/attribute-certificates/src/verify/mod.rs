@@ -59,28 +59,24 @@ impl AttributeCertificate<'_> {
         self.check_extensions(library, &mut check);
         let is_target = site.host.is_none_or(|host| self.targets.is_empty() || self.targets.contains(&host));
         check(is_target, SiteVerificationError::TargetMismatch(self.targets.join(", ")));
-        match self.vo_and_host() {
-            None => check(false, SiteVerificationError::InvalidPolicyAuthority(self.policy_authority.to_owned())),
-            Some((vo, host)) => {
-                let foreign_fqan = self.fqans.iter().find(|fqan| !is_in_vo(vo, fqan));
-                check(
-                    foreign_fqan.is_none(),
-                    SiteVerificationError::ForeignFqan(foreign_fqan.copied().unwrap_or_default().to_owned()),
-                );
-                check(
-                    site.lsc.is_some(),
-                    SiteVerificationError::MissingLsc {
-                        file: format!("{vo}/{host}.lsc"),
-                        lines: self.format_lsc_lines()?,
-                    },
-                );
-            }
+        let vo_and_host = self.vo_and_host();
+        check(vo_and_host.is_some(), SiteVerificationError::InvalidPolicyAuthority(self.policy_authority.to_owned()));
+        if let Some((vo, host)) = vo_and_host {
+            let foreign_fqan = self.fqans.iter().find(|fqan| !is_in_vo(vo, fqan));
+            check(
+                foreign_fqan.is_none(),
+                SiteVerificationError::ForeignFqan(foreign_fqan.copied().unwrap_or_default().to_owned()),
+            );
+            check(
+                site.lsc.is_some(),
+                SiteVerificationError::MissingLsc { file: format!("{vo}/{host}.lsc"), lines: self.format_lsc_lines()? },
+            );
         }
         if library == VomsLibrary::Cpp {
             check(self.serial.len() <= MAX_SERIAL_BYTES, SiteVerificationError::SerialTooLong);
         }
         let Some(first) = self.signers.first() else {
-            check(false, SiteVerificationError::MissingSigner);
+            errors.push(SiteVerificationError::MissingSigner);
             return Ok(errors);
         };
         let signer = ParsedCertificate::parse(first)?;
@@ -136,10 +132,11 @@ impl AttributeCertificate<'_> {
             SiteVerificationError::MissingExtension("noRevAvail"),
         );
         check(find(id::AUTHORITY_KEY).is_some(), SiteVerificationError::MissingExtension("authorityKeyIdentifier"));
-        for extension in
-            self.extensions.iter().filter(|extension| extension.critical && extension.encoded_oid != id::TARGETS)
-        {
-            check(false, SiteVerificationError::UnknownCriticalExtension(extension.oid()));
+        for extension in self.extensions.iter().filter(|extension| extension.critical) {
+            check(
+                extension.encoded_oid == id::TARGETS,
+                SiteVerificationError::UnknownCriticalExtension(extension.oid()),
+            );
         }
     }
 }

@@ -4,7 +4,7 @@ use std::io::{self, BufRead, Read};
 
 use aws_lc_rs::aead::{Aad, LessSafeKey};
 
-use super::{AgeError, AgeIdentity, CHUNK_BYTES, TAG_BYTES, chunk_nonce, header, payload_cipher};
+use super::{AgeError, AgeIdentity, CHUNK_BYTES, ChunkPosition, TAG_BYTES, chunk_nonce, header, payload_cipher};
 
 /// Reads the plaintext of an age file. It returns only authenticated bytes, and reports end of file only after the
 /// file's last chunk.
@@ -46,15 +46,15 @@ impl<R: BufRead> Decryptor<R> {
     fn next_chunk(&mut self) -> io::Result<()> {
         self.sealed.clear();
         self.reader.by_ref().take((CHUNK_BYTES + TAG_BYTES) as u64).read_to_end(&mut self.sealed)?;
-        let last = self.reader.fill_buf()?.is_empty();
-        let result = self.decrypt_chunk(last);
+        let position = if self.reader.fill_buf()?.is_empty() { ChunkPosition::Last } else { ChunkPosition::NotLast };
+        let result = self.decrypt_chunk(position);
         self.consumed = 0;
         self.state = match result {
             // Only an empty file ends with an empty chunk.
-            Ok(()) if last && self.plain.is_empty() && self.counter > 0 => {
+            Ok(()) if position == ChunkPosition::Last && self.plain.is_empty() && self.counter > 0 => {
                 DecryptorState::Failed(AgeError::InvalidChunk)
             }
-            Ok(()) if last => DecryptorState::Finished,
+            Ok(()) if position == ChunkPosition::Last => DecryptorState::Finished,
             Ok(()) => DecryptorState::Reading,
             Err(error) => DecryptorState::Failed(error),
         };
@@ -66,19 +66,19 @@ impl<R: BufRead> Decryptor<R> {
         Ok(())
     }
 
-    fn decrypt_chunk(&mut self, last: bool) -> Result<(), AgeError> {
+    fn decrypt_chunk(&mut self, position: ChunkPosition) -> Result<(), AgeError> {
         let length = self.sealed.len().checked_sub(TAG_BYTES).ok_or(AgeError::Truncated)?;
         let (text, tag) = self.sealed.split_at(length);
         self.plain.resize(length, 0);
-        let mut try_open = |last| {
-            let nonce = chunk_nonce(self.counter, last);
+        let mut try_open = |position| {
+            let nonce = chunk_nonce(self.counter, position);
             self.key.open_separate_gather(nonce, Aad::empty(), text, tag, &mut self.plain).is_ok()
         };
-        match (try_open(last), last) {
+        match (try_open(position), position) {
             (true, _) => Ok(()),
             // The chunk decrypts with the opposite last-chunk flag, so the file was truncated or extended.
-            (false, true) if try_open(false) => Err(AgeError::Truncated),
-            (false, false) if try_open(true) => Err(AgeError::TrailingData),
+            (false, ChunkPosition::Last) if try_open(ChunkPosition::NotLast) => Err(AgeError::Truncated),
+            (false, ChunkPosition::NotLast) if try_open(ChunkPosition::Last) => Err(AgeError::TrailingData),
             (false, _) => Err(AgeError::InvalidChunk),
         }
     }

@@ -6,7 +6,7 @@ use aws_lc_rs::aead::{Aad, LessSafeKey};
 use aws_lc_rs::rand;
 use zeroize::Zeroizing;
 
-use super::{AgeError, AgeRecipient, CHUNK_BYTES, TAG_BYTES, chunk_nonce, header, payload_cipher};
+use super::{AgeError, AgeRecipient, CHUNK_BYTES, ChunkPosition, TAG_BYTES, chunk_nonce, header, payload_cipher};
 use crate::key::CryptoError;
 
 /// Encrypts the data written to it. Without a call to [`Encryptor::finish`], readers report the file as truncated.
@@ -39,12 +39,12 @@ impl<W: Write> Encryptor<W> {
 
     /// Writes the last chunk.
     pub(crate) fn finish(mut self) -> io::Result<W> {
-        self.encrypt_chunk(true)?;
+        self.encrypt_chunk(ChunkPosition::Last)?;
         Ok(self.writer)
     }
 
-    fn encrypt_chunk(&mut self, last: bool) -> io::Result<()> {
-        let nonce = chunk_nonce(self.counter, last);
+    fn encrypt_chunk(&mut self, position: ChunkPosition) -> io::Result<()> {
+        let nonce = chunk_nonce(self.counter, position);
         let sealed = self.key.seal_in_place_append_tag(nonce, Aad::empty(), &mut self.chunk);
         sealed.map_err(|_| AgeError::Crypto(CryptoError))?;
         self.writer.write_all(&self.chunk)?;
@@ -58,7 +58,7 @@ impl<W: Write> Write for Encryptor<W> {
     fn write(&mut self, plaintext: &[u8]) -> io::Result<usize> {
         // Encrypt a full chunk only when more data follows: the last chunk may be full, but not empty.
         if self.chunk.len() == CHUNK_BYTES && !plaintext.is_empty() {
-            self.encrypt_chunk(false)?;
+            self.encrypt_chunk(ChunkPosition::NotLast)?;
         }
         let accepted = plaintext.get(..CHUNK_BYTES - self.chunk.len()).unwrap_or(plaintext);
         self.chunk.extend_from_slice(accepted);

@@ -6,7 +6,7 @@ use bech32::{Bech32, ByteIterExt as _, Fe32IterExt as _, Hrp};
 use zeroize::Zeroizing;
 
 use super::recipient::SECRET_KEY_PREFIX;
-use super::{AgeRecipient, FileKey, chunk_nonce, new_cipher};
+use super::{AgeRecipient, FileKey, key_wrap_nonce, new_cipher};
 use crate::key::CryptoError;
 
 /// The length of a key as text: the prefix, a separator, 52 symbols and the checksum.
@@ -46,7 +46,7 @@ impl AgeIdentity {
         let peer = UnparsedPublicKey::new(&X25519, share);
         let key = agree(&private_key, peer, CryptoError, |secret| self.recipient.derive_wrap_key(secret, share))?;
         let mut body = Zeroizing::new(*body);
-        let opened = new_cipher(&key)?.open_in_place(chunk_nonce(0, false), Aad::empty(), body.as_mut());
+        let opened = new_cipher(&key)?.open_in_place(key_wrap_nonce(), Aad::empty(), body.as_mut());
         Ok(opened.ok().and_then(|key| <[u8; 16]>::try_from(&*key).ok()).map(Zeroizing::new))
     }
 }

@@ -27,6 +27,13 @@ const TAG_BYTES: usize = 16;
 
 type FileKey = Zeroizing<[u8; 16]>;
 
+/// Whether a chunk is the last one of its file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ChunkPosition {
+    NotLast,
+    Last,
+}
+
 /// An error while decrypting an age file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AgeError {
@@ -77,13 +84,18 @@ fn payload_cipher(file_key: &FileKey, nonce: &[u8; 16]) -> Result<LessSafeKey, C
     new_cipher(&*derive_key(file_key.as_ref(), nonce, b"payload")?)
 }
 
+/// Returns the nonce for wrapping a file key. It is all zeros, because each wrap key is used only once.
+fn key_wrap_nonce() -> Nonce {
+    Nonce::assume_unique_for_key([0; 12])
+}
+
 /// Builds the nonce of a chunk: an 11-byte counter followed by the last-chunk flag.
-fn chunk_nonce(counter: u64, last: bool) -> Nonce {
+fn chunk_nonce(counter: u64, position: ChunkPosition) -> Nonce {
     let mut nonce = [0; 12];
     for (to, from) in nonce.iter_mut().skip(3).zip(counter.to_be_bytes()) {
         *to = from;
     }
-    nonce[11] = u8::from(last);
+    nonce[11] = u8::from(position == ChunkPosition::Last);
     Nonce::assume_unique_for_key(nonce)
 }
 

@@ -9,7 +9,7 @@ use aws_lc_rs::rand::SystemRandom;
 use bech32::primitives::decode::CheckedHrpstring;
 use bech32::{Bech32, Hrp};
 
-use super::{FileKey, TAG_BYTES, chunk_nonce, derive_key, new_cipher};
+use super::{FileKey, TAG_BYTES, derive_key, key_wrap_nonce, new_cipher};
 use crate::key::CryptoError;
 
 const PREFIX: Hrp = Hrp::parse_unchecked("age");
@@ -43,7 +43,7 @@ impl AgeRecipient {
         let key = agree_ephemeral(ephemeral, peer, CryptoError, |secret| self.derive_wrap_key(secret, &share))?;
         let mut body = Vec::with_capacity(file_key.len() + TAG_BYTES);
         body.extend_from_slice(file_key.as_ref());
-        new_cipher(&key)?.seal_in_place_append_tag(chunk_nonce(0, false), Aad::empty(), &mut body)?;
+        new_cipher(&key)?.seal_in_place_append_tag(key_wrap_nonce(), Aad::empty(), &mut body)?;
         Ok((share, body))
     }
 

@@ -91,10 +91,10 @@ fn clock_jump_deletes_nothing() {
 
 #[test]
 fn needed_and_unrecognised_objects_are_kept() {
-    let damaged_backup = |index, may_be_restorable| {
+    let damaged_backup = |index| {
         let name = format!("damaged {index}");
         let reason = "is damaged".to_owned();
-        DamagedBackup { name, index, time_ms: 0, reason, from_newer_version: false, may_be_restorable }
+        DamagedBackup { name, index, time_ms: 0, reason, from_newer_version: false, may_be_restorable: false }
     };
     let incomplete_upload = |name: &str, day| {
         let objects = vec![name.to_owned()];
@@ -105,7 +105,7 @@ fn needed_and_unrecognised_objects_are_kept() {
         backups: daily_backups(1..7),
         segments: vec![segment(5, 10), segment(11, 30), segment(31, 45), segment(46, 50), segment(51, 70)],
         incomplete: vec![incomplete_upload("old", 3), incomplete_upload("new", 6)],
-        damaged: vec![damaged_backup(10, false)],
+        damaged: vec![damaged_backup(10)],
         modified_ms: 6 * DAY_MS + 1,
         ..IncarnationBackups::default()
     };
@@ -123,7 +123,7 @@ fn needed_and_unrecognised_objects_are_kept() {
     assert_eq!(planned_deletions(&incarnation, Some("3"), ""), expected_names("4 2 1 old", "5-10 11-30"));
     // A forged backup does not count, however new it is.
     assert_eq!(planned_deletions(&incarnation, None, "6"), expected_names("3 2 1 old", "5-10 11-30"));
-    incarnation.damaged = vec![damaged_backup(10, true)];
+    incarnation.damaged = vec![DamagedBackup { may_be_restorable: true, ..damaged_backup(10) }];
     assert_eq!(planned_deletions(&incarnation, None, ""), expected_names("4 3 2 1 old", "5-10"));
     incarnation.backups.clear();
     incarnation.damaged.clear();

@@ -4,8 +4,8 @@ use rustls_pki_types::CertificateDer;
 
 use crate::ca_dir::{NOW, TestCaDir, certificates};
 use crate::pki::{
-    CertificateBuilder, CertificateHolder, ca_extension, element, extension, name, object_id, root_ca, sequence,
-    user_certificate,
+    CertificateBuilder, CertificateHolder, Criticality, ca_extension, element, extension, name, object_id, root_ca,
+    sequence, user_certificate,
 };
 
 fn rejection_reason(ca_dir: &TestCaDir, chain: &[CertificateDer<'_>]) -> &'static str {
@@ -21,11 +21,13 @@ fn oversized_chain_is_rejected_without_parsing() {
     assert_eq!(rejection_reason(&ca_dir, &vec![alice.der.clone(); 13]), "too_large");
     assert_eq!(rejection_reason(&ca_dir, &vec![alice.der.clone(); 100]), "too_large");
     let names = vec![element(0x82, &[b"a.example.org"]); 100_000].concat();
-    let many_names = ca.issue(user_certificate("/CN=Alice").with(extension("2.5.29.17", false, &sequence(&[&names]))));
+    let alt_names = extension("2.5.29.17", Criticality::NonCritical, &sequence(&[&names]));
+    let many_names = ca.issue(user_certificate("/CN=Alice").with(alt_names));
     assert_eq!(rejection_reason(&ca_dir, &[many_names.der]), "too_large");
     assert_eq!(rejection_reason(&ca_dir, &[vec![0x30; 1 << 20].into()]), "too_large");
-    let many_extensions =
-        (0..10_000).fold(user_certificate("/CN=Alice"), |draft, _| draft.with(extension("1.2.3", false, &[5, 0])));
+    let many_extensions = (0..10_000).fold(user_certificate("/CN=Alice"), |draft, _| {
+        draft.with(extension("1.2.3", Criticality::NonCritical, &[5, 0]))
+    });
     assert_eq!(rejection_reason(&ca_dir, &[ca.issue(many_extensions).der]), "too_large");
 }
 
@@ -41,7 +43,7 @@ fn malformed_certificates_are_rejected() {
         encode_key_info(&[&object_id("1.2.840.113549.1.1.1"), &[5, 0]], &numbers)
     };
     let explicit_curve = encode_key_info(&[&object_id("1.2.840.10045.2.1"), &sequence(&[&[2, 1, 1]])], &[4; 65]);
-    let alt_name_extension = || extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]));
+    let alt_name_extension = || extension("2.5.29.17", Criticality::NonCritical, &sequence(&[&element(0x82, &[b"a"])]));
     let valid_certificate = || user_certificate("/CN=Alice");
     for (case, draft, message) in [
         (
@@ -56,7 +58,11 @@ fn malformed_certificates_are_rejected() {
         ),
         ("a curve of its own", CertificateBuilder { key_info: explicit_curve, ..valid_certificate() }, "weak_key"),
         ("an extension twice", valid_certificate().with(alt_name_extension()).with(alt_name_extension()), "malformed"),
-        ("an extension that is none", valid_certificate().with(extension("2.5.29.19", true, &[1])), "malformed"),
+        (
+            "an extension that is none",
+            valid_certificate().with(extension("2.5.29.19", Criticality::Critical, &[1])),
+            "malformed",
+        ),
         ("the end before the beginning", valid_certificate().valid("20270201000000Z", "20260101000000Z"), "expired"),
         // These are unusual, but identify their holder unambiguously.
         ("an end in the year 9999", valid_certificate().valid("20260101000000Z", "99991231235959Z"), "in"),

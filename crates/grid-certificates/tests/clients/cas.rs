@@ -4,8 +4,8 @@ use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy, TrustedCas};
 
 use crate::ca_dir::{NOW, TestCaDir, certificates, seconds_after_now};
 use crate::pki::{
-    BMP, CertificateBuilder, CertificateHolder, INHERIT_ALL, PRINTABLE, UTF8, ca_extension, extended_key_usage, name,
-    name_with_tag, proxy_cert_info, root_ca, user_certificate,
+    BMP, CertificateBuilder, CertificateHolder, Criticality, INHERIT_ALL, PRINTABLE, UTF8, ca_extension,
+    extended_key_usage, name, name_with_tag, proxy_cert_info, root_ca, user_certificate,
 };
 
 const CLIENT: &str = "1.3.6.1.5.5.7.3.2";
@@ -229,15 +229,18 @@ fn certificate_signed_by_a_non_ca_is_rejected() {
 fn unknown_critical_extensions_are_rejected() {
     let ca = root_ca("/CN=CA");
     let ca_dir = TestCaDir::new(&[&ca]);
-    let issue_with_extension = |id, critical, value: &[u8]| {
-        ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension(id, critical, value)))
+    let issue_with_extension = |id, criticality, value: &[u8]| {
+        ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension(id, criticality, value)))
     };
     let policies = b"\x30\x05\x30\x03\x06\x01\x2a";
     assert!(
-        ca_dir.validate(&[&issue_with_extension("2.5.29.32", true, policies)]).is_ok(),
+        ca_dir.validate(&[&issue_with_extension("2.5.29.32", Criticality::Critical, policies)]).is_ok(),
         "a critical certificate policies extension is accepted, because grid CAs use it"
     );
-    assert!(ca_dir.validate(&[&issue_with_extension("1.2.3.4", false, b"\x05\x00")]).is_ok());
+    assert!(ca_dir.validate(&[&issue_with_extension("1.2.3.4", Criticality::NonCritical, b"\x05\x00")]).is_ok());
     let message = "the certificate has an unknown critical extension (1.2.3.4)";
-    assert_eq!(ca_dir.rejection_message(&[&issue_with_extension("1.2.3.4", true, b"\x05\x00")]), message);
+    assert_eq!(
+        ca_dir.rejection_message(&[&issue_with_extension("1.2.3.4", Criticality::Critical, b"\x05\x00")]),
+        message
+    );
 }

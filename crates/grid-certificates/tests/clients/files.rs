@@ -6,7 +6,7 @@ use std::os::unix::fs::symlink;
 use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy, TrustedCas};
 
 use crate::ca_dir::{NOW, TestCaDir, certificates, seconds_after_now};
-use crate::pki::{CertificateBuilder, CertificateHolder, name, root_ca, user_certificate};
+use crate::pki::{CertificateBuilder, CertificateHolder, Criticality, name, root_ca, user_certificate};
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/voms");
 
@@ -64,9 +64,13 @@ fn unusable_files_are_reported() {
             vec!["a certificate is ignored: its PEM is damaged".to_owned(), no_certificate_message.to_owned()],
         ),
         (
-            ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension("2.5.29.19", true, &[0x30, 0])))
-                .der
-                .to_vec(),
+            ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension(
+                "2.5.29.19",
+                Criticality::Critical,
+                &[0x30, 0],
+            )))
+            .der
+            .to_vec(),
             vec!["/CN=Alice is not a CA, so it is not used as a CA".to_owned()],
         ),
         (

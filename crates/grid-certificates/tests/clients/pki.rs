@@ -81,28 +81,35 @@ pub fn name(text: &str) -> Vec<u8> {
     name_with_tag(UTF8, text)
 }
 
+/// Whether an extension is marked as critical.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Criticality {
+    Critical,
+    NonCritical,
+}
+
 /// Encodes an extension with a DER value.
-pub fn extension(id: &str, critical: bool, value: &[u8]) -> Vec<u8> {
-    let critical: &[u8] = if critical { &[1, 1, 0xff] } else { &[] };
+pub fn extension(id: &str, criticality: Criticality, value: &[u8]) -> Vec<u8> {
+    let critical: &[u8] = if criticality == Criticality::Critical { &[1, 1, 0xff] } else { &[] };
     sequence(&[&object_id(id), critical, &element(4, &[value])])
 }
 
 /// Encodes the `basicConstraints` of a CA, with an optional path length.
 pub fn ca_extension(path_length: Option<u8>) -> Vec<u8> {
     let length = path_length.map_or(Vec::new(), |length| element(2, &[&[length]]));
-    extension("2.5.29.19", true, &sequence(&[&[1, 1, 0xff], &length]))
+    extension("2.5.29.19", Criticality::Critical, &sequence(&[&[1, 1, 0xff], &length]))
 }
 
 /// Encodes `extKeyUsage` with these purposes.
 pub fn extended_key_usage(ids: &[&str]) -> Vec<u8> {
     let ids: Vec<_> = ids.iter().map(|id| object_id(id)).collect();
-    extension("2.5.29.37", false, &sequence(&[&ids.concat()]))
+    extension("2.5.29.37", Criticality::NonCritical, &sequence(&[&ids.concat()]))
 }
 
 /// Encodes `proxyCertInfo` with a policy language and a path length.
 pub fn proxy_cert_info(language: &str, path_length: Option<u8>) -> Vec<u8> {
     let length = path_length.map_or(Vec::new(), |length| element(2, &[&[length]]));
-    extension("1.3.6.1.5.5.7.1.14", true, &sequence(&[&length, &sequence(&[&object_id(language)])]))
+    extension("1.3.6.1.5.5.7.1.14", Criticality::Critical, &sequence(&[&length, &sequence(&[&object_id(language)])]))
 }
 
 pub const INHERIT_ALL: &str = "1.3.6.1.5.5.7.21.1";
@@ -249,7 +256,7 @@ pub fn root_ca(subject: &str) -> CertificateHolder {
 
 /// Starts a user certificate.
 pub fn user_certificate(subject: &str) -> CertificateBuilder {
-    CertificateBuilder::new(name(subject)).with(extension("2.5.29.15", true, &[3, 2, 5, 0xa0]))
+    CertificateBuilder::new(name(subject)).with(extension("2.5.29.15", Criticality::Critical, &[3, 2, 5, 0xa0]))
 }
 
 pub fn new_key() -> Arc<EcdsaKeyPair> {

@@ -2,7 +2,7 @@
 
 use crate::ca_dir::TestCaDir;
 use crate::pki::{
-    CertificateBuilder, CertificateHolder, INHERIT_ALL, LIMITED, PRINTABLE, UTF8, ca_extension, element,
+    CertificateBuilder, CertificateHolder, Criticality, INHERIT_ALL, LIMITED, PRINTABLE, UTF8, ca_extension, element,
     extended_key_usage, extension, name, name_with_tag, object_id, proxy_cert_info, root_ca, sequence,
     user_certificate,
 };
@@ -68,18 +68,27 @@ fn path_lengths_limit_the_proxies_below() {
 #[test]
 fn invalid_proxy_is_rejected_with_a_reason() {
     let Fixture { ca, alice, ca_dir } = fixture();
-    let key_usage = |bits| extension("2.5.29.15", true, &[3, 2, 0, bits]);
-    let proxy_info_extension = |critical, value: &[u8]| extension("1.3.6.1.5.5.7.1.14", critical, value);
+    let key_usage = |bits| extension("2.5.29.15", Criticality::Critical, &[3, 2, 0, bits]);
+    let proxy_info_extension = |criticality, value: &[u8]| extension("1.3.6.1.5.5.7.1.14", criticality, value);
     let inherit_all = sequence(&[&object_id(INHERIT_ALL)]);
     let with_policy = sequence(&[&sequence(&[&object_id(INHERIT_ALL), &element(4, &[b"x"])])]);
     for (extensions, message) in [
-        (vec![proxy_info_extension(false, &sequence(&[&inherit_all]))], "the proxy information is not critical"),
         (
-            vec![full_proxy_info(), extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]))],
+            vec![proxy_info_extension(Criticality::NonCritical, &sequence(&[&inherit_all]))],
+            "the proxy information is not critical",
+        ),
+        (
+            vec![
+                full_proxy_info(),
+                extension("2.5.29.17", Criticality::NonCritical, &sequence(&[&element(0x82, &[b"a"])])),
+            ],
             "it has alternative names",
         ),
         (
-            vec![full_proxy_info(), extension("2.5.29.18", false, &sequence(&[&element(0x82, &[b"a"])]))],
+            vec![
+                full_proxy_info(),
+                extension("2.5.29.18", Criticality::NonCritical, &sequence(&[&element(0x82, &[b"a"])])),
+            ],
             "it has alternative names",
         ),
         (vec![full_proxy_info(), ca_extension(None)], "it is marked as a CA certificate"),
@@ -89,8 +98,14 @@ fn invalid_proxy_is_rejected_with_a_reason() {
             vec![full_proxy_info(), extended_key_usage(&["1.3.6.1.5.5.7.3.1"])],
             "it is not valid for client authentication",
         ),
-        (vec![full_proxy_info(), extension("1.2.3", true, &[5, 0])], "it has an unknown critical extension"),
-        (vec![proxy_info_extension(true, &with_policy)], "it has a policy although its policy language allows none"),
+        (
+            vec![full_proxy_info(), extension("1.2.3", Criticality::Critical, &[5, 0])],
+            "it has an unknown critical extension",
+        ),
+        (
+            vec![proxy_info_extension(Criticality::Critical, &with_policy)],
+            "it has a policy although its policy language allows none",
+        ),
         (
             vec![proxy_cert_info("1.3.6.1.5.5.7.21.2", None)],
             "it is an independent proxy, which has none of its issuer's permissions",
@@ -108,7 +123,8 @@ fn invalid_proxy_is_rejected_with_a_reason() {
     let ca_proxy = ca.proxy(&[full_proxy_info()]);
     assert!(ca_dir.rejection_message(&[&ca_proxy, &ca]).ends_with("it was signed by a CA"));
     for bad in [&b""[..], b"\x30\x00", b"\x30\x03\x02\x01\x05", b"\x30\x05\x02\x01\xff\x30\x00"] {
-        let message = ca_dir.rejection_message(&[&alice.proxy(&[proxy_info_extension(true, bad)]), &alice]);
+        let message =
+            ca_dir.rejection_message(&[&alice.proxy(&[proxy_info_extension(Criticality::Critical, bad)]), &alice]);
         assert_eq!(
             message,
             "certificate 1 of the presented chain cannot be parsed: its proxy information cannot be parsed"
@@ -168,7 +184,7 @@ fn a_proxy_is_named_after_its_issuer() {
 fn key_identifiers_may_be_missing_or_empty() {
     let Fixture { alice, ca_dir, .. } = fixture();
     // Older OpenSSL versions write an empty key identifier into proxies of proxies.
-    let empty = extension("2.5.29.35", false, &[0x30, 0]);
+    let empty = extension("2.5.29.35", Criticality::NonCritical, &[0x30, 0]);
     let first = alice.proxy(&[full_proxy_info()]);
     let second = first.proxy(&[full_proxy_info(), empty]);
     assert_eq!(ca_dir.validate(&[&second, &first, &alice]).unwrap().proxy_count, 2);
@@ -177,8 +193,9 @@ fn key_identifiers_may_be_missing_or_empty() {
 #[test]
 fn attribute_certificates_in_proxies_are_returned_unparsed() {
     let Fixture { alice, ca_dir, .. } = fixture();
-    let attributes_extension =
-        |certificates: &[&[u8]]| extension("1.3.6.1.4.1.8005.100.100.5", false, &sequence(&[&sequence(certificates)]));
+    let attributes_extension = |certificates: &[&[u8]]| {
+        extension("1.3.6.1.4.1.8005.100.100.5", Criticality::NonCritical, &sequence(&[&sequence(certificates)]))
+    };
     let first_ac = sequence(&[b"\x05\x00"]);
     let second_ac = sequence(&[b"\x02\x01\x02"]);
     let third_ac = sequence(&[b"\x02\x01\x03"]);

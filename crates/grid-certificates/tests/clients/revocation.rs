@@ -6,7 +6,8 @@ use woad_grid_certificates::{CaTrustStore, CrlStatus, ExpiredCrlPolicy};
 
 use crate::ca_dir::{NOW, TestCaDir, certificates, seconds_after_now};
 use crate::pki::{
-    CertificateBuilder, CertificateHolder, ca_extension, element, extension, name, root_ca, sequence, user_certificate,
+    CertificateBuilder, CertificateHolder, Criticality, ca_extension, element, extension, name, root_ca, sequence,
+    user_certificate,
 };
 
 const ISSUED: &str = "20270101000000Z";
@@ -112,8 +113,9 @@ fn unusable_crl_affects_only_its_own_ca() {
     let (alice, _) = alice_and_bob(&ca);
     let (also, _) = alice_and_bob(&other);
     let complete = ca.revocation_list(ISSUED, NEXT, &[vec![9]], &[]);
-    let scoped_crl =
-        |value: &[u8]| ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.28", true, &sequence(&[value]))]);
+    let scoped_crl = |value: &[u8]| {
+        ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.28", Criticality::Critical, &sequence(&[value]))])
+    };
     let namesake = root_ca("/CN=CA");
     for (list, expected) in [
         (complete[..complete.len() - 40].to_vec(), "it cannot be parsed or is truncated"),
@@ -123,7 +125,7 @@ fn unusable_crl_affects_only_its_own_ca() {
         (scoped_crl(&[0x82, 1, 0xff]), "it covers only some certificates"),
         (scoped_crl(&[0x84, 1, 0xff]), "it covers only some certificates"),
         (
-            ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.27", true, &[2, 1, 1])]),
+            ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.27", Criticality::Critical, &[2, 1, 1])]),
             "it covers only some certificates",
         ),
     ] {

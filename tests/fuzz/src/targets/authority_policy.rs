@@ -1,6 +1,6 @@
 //! Fuzzes the policy files that restrict the subjects for which a CA may issue certificates.
 
-use woad_grid_certificates::fuzz::permits;
+use woad_grid_certificates::fuzz::{PolicyFormat, permits};
 
 use crate::Target;
 
@@ -39,10 +39,13 @@ pub(super) const TARGET: Target = Target {
 /// permitting keyword.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::as_utf8(data) else { return };
-    assert!(permits(true, "", ALICE).is_some_and(|permits| !permits), "an empty policy must parse and permit no name");
+    assert!(
+        permits(PolicyFormat::SigningPolicy, "", ALICE).is_some_and(|permits| !permits),
+        "an empty policy must parse and permit no name"
+    );
     let lower = text.to_ascii_lowercase();
-    for (signing_policy, word) in [(true, "cond_subjects"), (false, "permit")] {
-        if permits(signing_policy, text, ALICE) == Some(true) {
+    for (format, word) in [(PolicyFormat::SigningPolicy, "cond_subjects"), (PolicyFormat::Namespaces, "permit")] {
+        if permits(format, text, ALICE) == Some(true) {
             assert!(lower.contains(word), "a policy without the permitting keyword permitted the name");
         }
     }
