@@ -203,20 +203,20 @@ impl Fixture {
         self.run_operation(|tx| group::add_member(tx, &vo(), user, group, None, Provenance::Administrator, &root()));
     }
 
-    pub(crate) fn define_role_as(
-        &self,
-        role: &str,
-        includes: &[&str],
-        needs_approval: bool,
-        caller: &Caller,
-    ) -> Result<(), String> {
+    /// Defines or redefines a role as one that needs no approval.
+    pub(crate) fn define_role_as(&self, role: &str, includes: &[&str], caller: &Caller) -> Result<(), String> {
         let includes = includes.iter().map(|&name| name.to_owned()).collect();
-        let fields = RoleSettings { description: String::new(), includes, needs_approval };
+        let fields = RoleSettings { description: String::new(), includes, needs_approval: false };
+        self.run(|tx| role::define(tx, &vo(), &role_name(role), &fields, caller))
+    }
+
+    pub(crate) fn define_role_needing_approval(&self, role: &str, caller: &Caller) -> Result<(), String> {
+        let fields = RoleSettings { needs_approval: true, ..RoleSettings::default() };
         self.run(|tx| role::define(tx, &vo(), &role_name(role), &fields, caller))
     }
 
     pub(crate) fn define_role(&self, role: &str, includes: &[&str]) {
-        self.define_role_as(role, includes, false, &root()).unwrap();
+        self.define_role_as(role, includes, &root()).unwrap();
     }
 
     pub(crate) fn grant_role(&self, role: &str, holder: RoleHolder) {

@@ -72,10 +72,11 @@ impl Fixture {
         let target = self.target().unwrap();
         let mut cursor = Some(ReconcileCursor::default());
         let mut sent = Vec::new();
+        let force = false;
         while let Some(current_cursor) = cursor {
             let (users, next) = self.memory_store.with_view(|view| target.next_users(view, current_cursor)).unwrap();
             for user in users {
-                let Some(task) = self.memory_store.with_view(|view| target.plan_task(view, user, false)).unwrap()
+                let Some(task) = self.memory_store.with_view(|view| target.plan_task(view, user, force)).unwrap()
                 else {
                     continue;
                 };
@@ -214,7 +215,8 @@ fn a_user_whose_deactivation_may_have_arrived_is_sent_again_when_resumed() {
     assert_eq!(fixture.provision(), [(MIRA, "active")]);
     fixture.run_operation(|tx| user::suspend(tx, &vo(), MIRA, &root()));
     let target = fixture.target().unwrap();
-    let task = fixture.memory_store.with_view(|view| target.plan_task(view, MIRA, false)).unwrap().unwrap();
+    let force = false;
+    let task = fixture.memory_store.with_view(|view| target.plan_task(view, MIRA, force)).unwrap().unwrap();
     // The leader exits before it can record the outcome.
     fixture.memory_store.run(|tx| target.record_outcome(tx, &task, &ProvisioningOutcome::Started)).unwrap();
     fixture.run_operation(|tx| user::resume(tx, &vo(), MIRA, &root()));

@@ -256,25 +256,27 @@ impl ScimSource {
         group::create(tx, &self.source.realm, &new, &self.actor)
     }
 
-    /// Adds one of the source's users to one of its groups, or removes them.
+    /// Adds one of the source's users to one of its groups.
     ///
     /// # Errors
     /// Inner error: see [`MembershipError`]; nothing is written in that case.
-    pub fn set_member(
-        &self,
-        tx: &mut Tx<'_>,
-        id: GroupId,
-        user: UserId,
-        is_member: bool,
-    ) -> TxResult<(), MembershipError> {
-        let realm = &self.source.realm;
+    pub fn add_member(&self, tx: &mut Tx<'_>, id: GroupId, user: UserId) -> TxResult<(), MembershipError> {
         let actor = self.authorize_group(tx, id)?;
         if self.source.find_user(tx, user)?.is_none() {
             return Ok(TxDecision::NoWrite(Err(MembershipError::UserNotFound)));
         }
-        if is_member {
-            return Ok(group::add_member(tx, realm, user, id, None, UPSTREAM, actor)?.map(|joined| joined.map(drop)));
+        Ok(group::add_member(tx, &self.source.realm, user, id, None, UPSTREAM, actor)?.map(|joined| joined.map(drop)))
+    }
+
+    /// Removes one of the source's users from one of its groups.
+    ///
+    /// # Errors
+    /// Inner error: see [`MembershipError`]; nothing is written in that case.
+    pub fn remove_member(&self, tx: &mut Tx<'_>, id: GroupId, user: UserId) -> TxResult<(), MembershipError> {
+        let actor = self.authorize_group(tx, id)?;
+        if self.source.find_user(tx, user)?.is_none() {
+            return Ok(TxDecision::NoWrite(Err(MembershipError::UserNotFound)));
         }
-        group::remove_member(tx, realm, user, id, actor)
+        group::remove_member(tx, &self.source.realm, user, id, actor)
     }
 }

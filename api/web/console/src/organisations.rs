@@ -131,8 +131,9 @@ async fn delete(request: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
     };
     let count = stranded.rows.len();
     if request.has_confirmed(&count.to_string()) {
+        let keep_source = false;
         let result =
-            panel::transact(request, |tx| organisation::delete(tx, request.realm(), id, false, &request.caller))
+            panel::transact(request, |tx| organisation::delete(tx, request.realm(), id, keep_source, &request.caller))
                 .await?;
         return request.redirect_with_outcome(PATH, panel::to_outcome(lang, result)).await;
     }

@@ -94,6 +94,11 @@ enum ValuePosition {
 struct UserMentions<'a>(BTreeMap<&'a str, bool>);
 
 impl<'a> UserMentions<'a> {
+    /// Adds users whose attributes or groups a policy may access.
+    fn add_with_attributes(&mut self, ids: impl IntoIterator<Item = &'a str>) {
+        self.0.extend(ids.into_iter().map(|id| (id, true)));
+    }
+
     fn add_record(&mut self, shape: &RecordShape, record: &'a Map<String, Value>, position: ValuePosition) {
         for (kind, value) in shape.iter().filter_map(|(name, kind)| Some((kind, record.get(name)?))) {
             self.add_value(kind, value, position);
@@ -135,18 +140,19 @@ impl ReferencedUsers {
         resource: &PolicyResource,
         context: &Map<String, Value>,
     ) -> Result<Self, AbortError> {
-        let mut mentions = UserMentions(engine.users_needing_attributes.iter().map(|id| (id.as_str(), true)).collect());
+        let mut mentions = UserMentions::default();
+        mentions.add_with_attributes(engine.users_needing_attributes.iter().map(String::as_str));
         if let (Some(action), Some((_, shape))) =
             (engine.schema.actions.get(action), engine.schema.entities.get(&resource.kind))
         {
             mentions.add_record(shape, &resource.properties, ValuePosition::Direct);
             mentions.add_record(&action.context, context, ValuePosition::Direct);
         }
-        mentions.0.extend((resource.kind == "User").then_some((resource.id.as_str(), true)));
+        mentions.add_with_attributes((resource.kind == "User").then_some(resource.id.as_str()));
         let parents =
             resource.properties.get(PARENTS).and_then(Value::as_array).into_iter().flatten().take(MAX_PARENTS);
         let parents = parents.filter(|parent| parent.get("type").is_some_and(|kind| kind == "User"));
-        mentions.0.extend(parents.filter_map(|parent| Some((parent.get("id")?.as_str()?, true))));
+        mentions.add_with_attributes(parents.filter_map(|parent| parent.get("id")?.as_str()));
         let mut users = Self::default();
         for (id, needs_attributes) in mentions.0 {
             match find_user(read, client, id)? {

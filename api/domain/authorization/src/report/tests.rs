@@ -195,12 +195,9 @@ fn try_change(fixture: &Fixture, now_ms: u64, operation: u8, first_index: u8, ot
         4..=7 => fixture.run(|tx| role::grant(tx, &vo(), &role, holder, validity, &root()).map(drop)),
         8 | 9 => fixture.run(|tx| role::revoke(tx, &vo(), &role, holder, &root())),
         10 => fixture.run(|tx| role::delete(tx, &vo(), &role, &root())),
-        11 | 12 => fixture.define_role_as(
-            ROLES[usize::from(other)],
-            &ROLES[..usize::from(first_index.min(other))],
-            false,
-            &root(),
-        ),
+        11 | 12 => {
+            fixture.define_role_as(ROLES[usize::from(other)], &ROLES[..usize::from(first_index.min(other))], &root())
+        }
         13 => fixture.run(|tx| {
             group::set_parent(tx, &vo(), group, (first_index != other).then(|| gid(first_index + 1)), &root())
                 .into_result()

@@ -16,6 +16,15 @@ use crate::role;
 const KEPT: &str = "kept";
 pub(super) const REVOKED: &str = "withdrawn";
 
+/// A reviewer's decision on one item.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReviewDecision {
+    /// Confirms the access.
+    Keep,
+    /// Revokes the access immediately.
+    Revoke,
+}
+
 /// Revokes an access as the caller would manually. Succeeds if the access no longer exists.
 pub(super) fn revoke_access(
     tx: &mut Tx<'_>,
@@ -70,7 +79,7 @@ pub fn submit_decision(
     review_id: u64,
     holder: RoleHolder,
     role: &str,
-    keep: bool,
+    decision: ReviewDecision,
     caller: &Caller,
 ) -> AuthorizationResult<()> {
     let review = load_for_reader(tx, realm, review_id, caller)?.row;
@@ -81,15 +90,17 @@ pub fn submit_decision(
     let item = tx
         .get::<ReviewItems>(&(realm.clone(), review_id, holder, role.to_owned()))?
         .ok_or(AuthorizationError::ReviewNotFound)?;
-    match (keep, item.row.decision.as_str()) {
-        (true, KEPT) | (false, REVOKED) => Ok(()),
-        (true, REVOKED) => {
+    match (decision, item.row.decision.as_str()) {
+        (ReviewDecision::Keep, KEPT) | (ReviewDecision::Revoke, REVOKED) => Ok(()),
+        (ReviewDecision::Keep, REVOKED) => {
             AuthorizationError::invalid_field("keep", "this access was already revoked: grant it again instead")
                 .into_result()
         }
-        (true, _) if !access::can_confirm_access(caller, holder) => AuthorizationError::ConfirmsOwnAccess.into_result(),
-        (true, _) => record_decision(tx, item, KEPT, caller),
-        (false, _) => {
+        (ReviewDecision::Keep, _) if !access::can_confirm_access(caller, holder) => {
+            AuthorizationError::ConfirmsOwnAccess.into_result()
+        }
+        (ReviewDecision::Keep, _) => record_decision(tx, item, KEPT, caller),
+        (ReviewDecision::Revoke, _) => {
             revoke_access(tx, &review, &item, caller)?;
             record_decision(tx, item, REVOKED, caller)
         }

@@ -17,6 +17,6 @@ mod tests;
 
 pub(crate) use campaign::load_for_reader;
 pub use campaign::{AccessReviewView, CreateAccessReviewRequest, create, list};
-pub use decision::submit_decision;
+pub use decision::{ReviewDecision, submit_decision};
 pub use extend_cancel_approve::{approve, cancel, extend};
 pub use job::{DueReviews, ReviewProgress, find_due, run_step};

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ReviewDecision::{Keep, Revoke};
 use RoleHolder::User;
 use raft_store_core::apply::ApplyPosition;
 use raft_store_core::memory::PlainSealer;
@@ -70,8 +71,14 @@ impl Fixture {
             .len()
     }
 
-    fn submit_decision(&self, user: UserId, role: &str, keep: bool, caller: &Caller) -> Result<(), String> {
-        self.run(|tx| submit_decision(tx, &vo(), 1, User(user), role, keep, caller))
+    fn submit_decision(
+        &self,
+        user: UserId,
+        role: &str,
+        decision: ReviewDecision,
+        caller: &Caller,
+    ) -> Result<(), String> {
+        self.run(|tx| submit_decision(tx, &vo(), 1, User(user), role, decision, caller))
     }
 }
 
@@ -86,13 +93,13 @@ fn review_opens_with_a_complete_list_and_revokes_unconfirmed_access() {
     fixture.create_review(Some("wiki"), None);
     let run_report = || fixture.report("review", &[("review", "1")]);
     assert!(!run_report().complete);
-    assert_rejected(fixture.submit_decision(MIRA, "wiki/editor", true, &ada), "review-not-open");
+    assert_rejected(fixture.submit_decision(MIRA, "wiki/editor", Keep, &ada), "review-not-open");
     fixture.run_review_job();
     assert_eq!((run_report().complete, run_report().rows.len()), (true, 213));
 
-    assert_rejected(fixture.submit_decision(ADA, "wiki/editor", true, &ada), "own-access");
-    fixture.submit_decision(MIRA, "wiki/editor", true, &ada).unwrap();
-    fixture.submit_decision(BEN, "wiki/editor", false, &ada).unwrap();
+    assert_rejected(fixture.submit_decision(ADA, "wiki/editor", Keep, &ada), "own-access");
+    fixture.submit_decision(MIRA, "wiki/editor", Keep, &ada).unwrap();
+    fixture.submit_decision(BEN, "wiki/editor", Revoke, &ada).unwrap();
     assert!(fixture.roles_of("ben").is_empty());
     fixture.advance_time(Duration::from_secs(3600));
     fixture.run_review_job();
@@ -112,9 +119,9 @@ fn managers_review_their_own_group() {
     fixture.create_review(None, Some("cms"));
     fixture.run_review_job();
     let ben = fixture.caller("ben");
-    assert_rejected(fixture.submit_decision(MIRA, "", false, &ben), DENIED);
+    assert_rejected(fixture.submit_decision(MIRA, "", Revoke, &ben), DENIED);
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), group, BEN, &root()));
-    fixture.submit_decision(MIRA, "", false, &ben).unwrap();
+    fixture.submit_decision(MIRA, "", Revoke, &ben).unwrap();
     assert!(fixture.report("access", &[("group", "cms")]).rows.is_empty());
 }
 
@@ -130,7 +137,7 @@ fn review_that_would_revoke_more_than_ten_is_held_until_it_is_extended() {
     assert_rejected(extend_to(hour(1)), "later than the current one");
     assert_rejected(extend_to(u64::MAX), "within the next 366 days");
     extend_to(hour(2)).unwrap();
-    fixture.submit_decision(members[0], "", true, &root()).unwrap();
+    fixture.submit_decision(members[0], "", Keep, &root()).unwrap();
     fixture.advance_to_review_end();
     assert_eq!((fixture.review_state(), fixture.member_count()), (("closed", 0), 1));
     assert_rejected(extend_to(hour(3)), "review-closed");
@@ -210,7 +217,7 @@ fn only_administrators_cancel_a_review_and_it_then_revokes_nothing() {
     assert_rejected(fixture.run(|tx| extend(tx, &vo(), 1, hour(2), &ben)), DENIED);
     assert_rejected(fixture.run(|tx| cancel(tx, &vo(), 2, &root())), "no-such-review");
     fixture.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
-    assert_rejected(fixture.submit_decision(members[0], "", false, &root()), "review-not-open");
+    assert_rejected(fixture.submit_decision(members[0], "", Revoke, &root()), "review-not-open");
     fixture.advance_to_review_end();
     assert_eq!((fixture.review_state(), fixture.member_count()), (("cancelled", 0), 2));
 }
@@ -238,7 +245,7 @@ fn review_from_before_a_restore_revokes_nothing_until_it_is_approved() {
     let (last, members) = Fixture::with_members(2);
     let restore_point_state = last.restore_point();
     for member in members {
-        last.submit_decision(member, "", true, &root()).unwrap();
+        last.submit_decision(member, "", Keep, &root()).unwrap();
     }
     let new = restore_point_state.restore(&last);
     new.advance_to_review_end();

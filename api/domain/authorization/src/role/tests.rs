@@ -39,9 +39,9 @@ fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
         fixture.run(|tx| grant(tx, &vo(), &parse_name("staff")?, User(BEN), period, &root())),
         "must be in the future",
     );
-    assert_rejected(fixture.define_role_as("wiki/reader", &["editor"], false, &root()), "cycle");
-    assert_rejected(fixture.define_role_as("wiki/reader", &["batch/submit"], false, &root()), "another application");
-    assert_rejected(fixture.define_role_as("unknown/reader", &[], false, &root()), "no-such-client");
+    assert_rejected(fixture.define_role_as("wiki/reader", &["editor"], &root()), "cycle");
+    assert_rejected(fixture.define_role_as("wiki/reader", &["batch/submit"], &root()), "another application");
+    assert_rejected(fixture.define_role_as("unknown/reader", &[], &root()), "no-such-client");
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn application_role_grants_no_woad_permission_regardless_of_its_name() {
     let fixture = Fixture::new();
     fixture.define_role("administrator", &[]);
     fixture.grant_role("administrator", User(MIRA));
-    assert_rejected(fixture.define_role_as("other", &[], false, &fixture.caller("mira")), DENIED);
+    assert_rejected(fixture.define_role_as("other", &[], &fixture.caller("mira")), DENIED);
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn user_administrator_cannot_confer_a_role_that_they_lack() {
         fixture.run(|tx| grant(tx, &vo(), &parse_name("wiki/owner")?, User(HELEN), UNLIMITED, &helen)),
         DENIED,
     );
-    assert_rejected(fixture.define_role_as("desk", &["wiki/owner"], false, &helen), DENIED);
+    assert_rejected(fixture.define_role_as("desk", &["wiki/owner"], &helen), DENIED);
     for (user, group) in [(HELEN, strong), (HELEN, subgroup), (BEN, strong)] {
         assert_rejected(join(user, group), DENIED);
     }
@@ -112,7 +112,7 @@ fn user_administrator_cannot_confer_a_role_that_they_lack() {
 #[test]
 fn user_administrator_cannot_take_over_a_privileged_account_by_any_operation() {
     let fixture = Fixture::new();
-    fixture.define_role_as("wiki/owner", &[], true, &root()).unwrap();
+    fixture.define_role_needing_approval("wiki/owner", &root()).unwrap();
     fixture.grant_role("wiki/owner", User(MIRA));
     let helen = fixture.caller("helen");
     let hash = cheap_password_hash();
@@ -148,7 +148,7 @@ fn role_that_needs_approval_always_requires_two_administrators() {
     let ada = fixture.caller("ada");
     let olaf = fixture.caller("olaf");
     let owner = testing::role_name("wiki/owner");
-    fixture.define_role_as("wiki/owner", &[], true, &ada).unwrap();
+    fixture.define_role_needing_approval("wiki/owner", &ada).unwrap();
     let propose = |holder| fixture.run(|tx| grant(tx, &vo(), &owner, holder, UNLIMITED, &ada));
     let approve_as = |user, by| fixture.run(|tx| approve(tx, &vo(), &owner, User(user), None, by));
     assert_eq!(propose(User(MIRA)), Ok(GrantOutcome::Proposed));
@@ -161,8 +161,9 @@ fn role_that_needs_approval_always_requires_two_administrators() {
     propose(User(testing::OLAF)).unwrap();
     assert_rejected(approve_as(testing::OLAF, &olaf), "needs-second-person");
     assert_rejected(propose(Group(fixture.create_group(1, "cms", None))), "needs-approval");
-    assert_rejected(fixture.define_role_as("staff", &["wiki/owner"], false, &ada), "needs-approval");
-    assert_rejected(fixture.define_role_as("wiki/owner", &[], false, &ada), "needs-approval");
+    assert_rejected(fixture.define_role_as("staff", &["wiki/owner"], &ada), "needs-approval");
+    // Redefining the role must not remove its need for approval.
+    assert_rejected(fixture.define_role_as("wiki/owner", &[], &ada), "needs-approval");
     assert_rejected(fixture.run(|tx| delete(tx, &vo(), &owner, &ada)), "needs-approval");
 
     propose(User(BEN)).unwrap();
@@ -189,7 +190,7 @@ fn an_administrator_cannot_extend_their_own_application_role() {
 #[test]
 fn only_an_operator_deletes_a_client_whose_roles_need_approval() {
     let fixture = Fixture::new();
-    fixture.define_role_as("wiki/admin", &[], true, &root()).unwrap();
+    fixture.define_role_needing_approval("wiki/admin", &root()).unwrap();
     let delete = |by| {
         fixture.run(|tx| woad_identity::clients::client::delete(tx, &vo(), &"wiki".parse().unwrap(), &by).into_result())
     };

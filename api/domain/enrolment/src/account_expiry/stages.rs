@@ -198,39 +198,41 @@ mod tests {
         expiry: None,
     };
 
-    const fn expiry_at(stage: ExpiryStage, cause: ExpiryCause, is_due: bool) -> ExpiryState {
-        ExpiryState { stage, cause, until_ms: NOW, is_due, is_late: false, approved: false }
+    const fn expiry_at(stage: ExpiryStage, cause: ExpiryCause) -> ExpiryState {
+        ExpiryState { stage, cause, until_ms: NOW, is_due: false, is_late: false, approved: false }
+    }
+
+    const fn due_expiry_at(stage: ExpiryStage, cause: ExpiryCause) -> ExpiryState {
+        ExpiryState { is_due: true, ..expiry_at(stage, cause) }
     }
 
     #[test]
     fn end_time_goes_through_all_stages() {
-        let build_state =
-            |expiry, is_usable| LifecycleState { end_time_ms: NOW - 1, is_usable, expiry, ..DEFAULT_STATE };
+        let ended = LifecycleState { end_time_ms: NOW - 1, ..DEFAULT_STATE };
         for (expiry, is_usable, action) in [
             (None, true, Some(LifecycleAction::Warn(EndTime))),
-            (Some(expiry_at(Announced, EndTime, false)), true, Some(LifecycleAction::Warn(EndTime))),
-            (Some(expiry_at(PendingSuspension, EndTime, false)), true, None),
-            (Some(expiry_at(PendingSuspension, EndTime, true)), true, Some(LifecycleAction::Suspend(EndTime))),
+            (Some(expiry_at(Announced, EndTime)), true, Some(LifecycleAction::Warn(EndTime))),
+            (Some(expiry_at(PendingSuspension, EndTime)), true, None),
+            (Some(due_expiry_at(PendingSuspension, EndTime)), true, Some(LifecycleAction::Suspend(EndTime))),
             // The user was suspended manually.
-            (
-                Some(expiry_at(PendingSuspension, EndTime, false)),
-                false,
-                Some(LifecycleAction::AnnounceRemoval(EndTime)),
-            ),
-            (Some(expiry_at(Suspended, EndTime, false)), false, Some(LifecycleAction::AnnounceRemoval(EndTime))),
-            (Some(expiry_at(PendingRemoval, EndTime, false)), false, None),
-            (Some(expiry_at(PendingRemoval, EndTime, true)), false, Some(LifecycleAction::Remove(EndTime))),
+            (Some(expiry_at(PendingSuspension, EndTime)), false, Some(LifecycleAction::AnnounceRemoval(EndTime))),
+            (Some(expiry_at(Suspended, EndTime)), false, Some(LifecycleAction::AnnounceRemoval(EndTime))),
+            (Some(expiry_at(PendingRemoval, EndTime)), false, None),
+            (Some(due_expiry_at(PendingRemoval, EndTime)), false, Some(LifecycleAction::Remove(EndTime))),
             // The user was resumed.
-            (Some(expiry_at(PendingRemoval, EndTime, true)), true, Some(LifecycleAction::Warn(EndTime))),
+            (Some(due_expiry_at(PendingRemoval, EndTime)), true, Some(LifecycleAction::Warn(EndTime))),
         ] {
-            assert_eq!(build_state(expiry, is_usable).next_action(), action, "{expiry:?} {is_usable}");
-            let exempt = LifecycleState { is_exempt: true, ..build_state(expiry, is_usable) };
+            let state = LifecycleState { is_usable, expiry, ..ended };
+            assert_eq!(state.next_action(), action, "{expiry:?} {is_usable}");
+            let exempt = LifecycleState { is_exempt: true, ..state };
             assert_eq!(exempt.next_action(), expiry.map(|_| LifecycleAction::Cancel));
         }
-        let late = ExpiryState { is_late: true, ..expiry_at(PendingRemoval, EndTime, false) };
-        assert_eq!(build_state(Some(late), false).next_action(), Some(LifecycleAction::Postpone));
-        let not_told = ExpiryState { until_ms: 0, ..expiry_at(PendingSuspension, EndTime, false) };
-        assert_eq!(build_state(Some(not_told), true).next_action(), Some(LifecycleAction::Warn(EndTime)));
+        let late = ExpiryState { is_late: true, ..expiry_at(PendingRemoval, EndTime) };
+        let suspended = LifecycleState { is_usable: false, expiry: Some(late), ..ended };
+        assert_eq!(suspended.next_action(), Some(LifecycleAction::Postpone));
+        let not_told = ExpiryState { until_ms: 0, ..expiry_at(PendingSuspension, EndTime) };
+        let usable = LifecycleState { is_usable: true, expiry: Some(not_told), ..ended };
+        assert_eq!(usable.next_action(), Some(LifecycleAction::Warn(EndTime)));
     }
 
     #[test]
@@ -240,9 +242,9 @@ mod tests {
         };
         assert_eq!(action_for(15, None), None);
         assert_eq!(action_for(14, None), Some(LifecycleAction::Announce));
-        assert_eq!(action_for(1, Some(expiry_at(Announced, EndTime, false))), None);
+        assert_eq!(action_for(1, Some(expiry_at(Announced, EndTime))), None);
         assert_eq!(
-            action_for(90, Some(expiry_at(Announced, EndTime, false))),
+            action_for(90, Some(expiry_at(Announced, EndTime))),
             Some(LifecycleAction::Cancel),
             "the end time was postponed"
         );
@@ -278,9 +280,9 @@ mod tests {
             days: LifecycleDays { removal: 0, ..DEFAULT_STATE.days },
             ..DEFAULT_STATE
         };
-        let pending = LifecycleState { expiry: Some(expiry_at(PendingRemoval, EndTime, true)), ..state };
+        let pending = LifecycleState { expiry: Some(due_expiry_at(PendingRemoval, EndTime)), ..state };
         assert_eq!(pending.next_action(), Some(LifecycleAction::KeepSuspended(EndTime)));
-        assert_eq!(LifecycleState { expiry: Some(expiry_at(Suspended, EndTime, false)), ..state }.next_action(), None);
+        assert_eq!(LifecycleState { expiry: Some(expiry_at(Suspended, EndTime)), ..state }.next_action(), None);
     }
 
     #[test]
@@ -299,21 +301,21 @@ mod tests {
         );
         for (expiry, works, expected_idle, expected_used) in [
             (
-                Some(expiry_at(PendingSuspension, Unused, true)),
+                Some(due_expiry_at(PendingSuspension, Unused)),
                 true,
                 Some(LifecycleAction::Suspend(Unused)),
                 Some(LifecycleAction::Cancel),
             ),
             // A suspension is also a status change, from which the days without use are counted.
-            (Some(expiry_at(PendingRemoval, Unused, false)), false, None, None),
+            (Some(expiry_at(PendingRemoval, Unused)), false, None, None),
             (
-                Some(expiry_at(PendingRemoval, Unused, true)),
+                Some(due_expiry_at(PendingRemoval, Unused)),
                 false,
                 Some(LifecycleAction::Remove(Unused)),
                 Some(LifecycleAction::Remove(Unused)),
             ),
             (
-                Some(expiry_at(PendingSuspension, Unused, true)),
+                Some(due_expiry_at(PendingSuspension, Unused)),
                 false,
                 Some(LifecycleAction::Cancel),
                 Some(LifecycleAction::Cancel),
@@ -323,7 +325,7 @@ mod tests {
             assert_eq!((action_for(idle), action_for(used)), (expected_idle, expected_used), "{expiry:?} {works}");
         }
         let ended =
-            LifecycleState { end_time_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };
+            LifecycleState { end_time_ms: NOW - 1, expiry: Some(due_expiry_at(PendingSuspension, Unused)), ..idle };
         assert_eq!(ended.next_action(), Some(LifecycleAction::Warn(EndTime)), "each cause has its own email");
     }
 }

@@ -249,17 +249,18 @@ impl EmailKind {
         Self::ALL.iter().copied().find(|kind| kind.name() == name)
     }
 
-    /// Returns the example values as template variables. Optional variables are null unless `include_optional` is set.
+    /// Returns the example values as template variables.
     #[must_use]
-    pub fn example_values(self, include_optional: bool) -> Map<String, Value> {
+    pub fn example_values(self) -> Map<String, Value> {
+        self.variables().into_iter().map(|variable| (variable.name.to_owned(), variable.example)).collect()
+    }
+
+    /// Returns the example values as template variables, with null for the optional ones.
+    #[must_use]
+    pub fn minimal_example_values(self) -> Map<String, Value> {
         let variables = self.variables().into_iter();
         variables
-            .map(|variable| {
-                (
-                    variable.name.to_owned(),
-                    if include_optional || !variable.optional { variable.example } else { Value::Null },
-                )
-            })
+            .map(|variable| (variable.name.to_owned(), if variable.optional { Value::Null } else { variable.example }))
             .collect()
     }
 }

@@ -150,8 +150,8 @@ pub(super) fn render_with_examples(
     kind: EmailKind,
     source: &str,
 ) -> Result<RenderedEmail, TemplateError> {
-    render(source, &complete_variables(kind, realm, "", &kind.example_values(false).into()))?;
-    render(source, &complete_variables(kind, realm, "Mira Vogt", &kind.example_values(true).into()))
+    render(source, &complete_variables(kind, realm, "", &kind.minimal_example_values().into()))?;
+    render(source, &complete_variables(kind, realm, "Mira Vogt", &kind.example_values().into()))
 }
 
 /// Overrides a template, or adds one in another language.

@@ -25,7 +25,7 @@ fn system_caller() -> Caller {
 fn send_example(fixture: &TestRealm, language: &str, kind: EmailKind) -> EmailContent {
     let recipient =
         EmailRecipient { email: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
-    let values = kind.example_values(true).into();
+    let values = kind.example_values().into();
     let email_request = EmailRequest { kind, recipient: &recipient, values, topic: "", valid_until: None };
     let random = fixture.revision().0.to_be_bytes();
     let id = fixture.run_operation(|tx| {
@@ -63,7 +63,7 @@ fn every_email_renders_in_every_language() {
     for kind in EmailKind::ALL {
         assert!(kind.description().ends_with('.'), "{kind:?}");
         // An invitation may have no groups.
-        let mut minimal = kind.example_values(false);
+        let mut minimal = kind.minimal_example_values();
         if let Some(groups) = minimal.get_mut("groups") {
             *groups = json!([]);
         }
@@ -138,8 +138,8 @@ fn template_that_does_not_render_is_rejected_with_its_line() {
 
 #[test]
 fn email_goes_to_the_primary_address() {
-    let email = |value: &str, primary| Email { value: value.into(), primary, ..Email::default() };
-    let emails = vec![email("old@example.org", false), email("new@example.org", true)];
+    let email = |value: &str| Email { value: value.into(), ..Email::default() };
+    let emails = vec![email("old@example.org"), Email { primary: true, ..email("new@example.org") }];
     let user = User { emails, display_name: "Mira".into(), locale: "de-DE".into(), ..User::default() };
     let expected = EmailRecipient { email: "new@example.org".into(), name: "Mira".into(), language: "de-DE".into() };
     assert_eq!(EmailRecipient::from_user(&user), Some(expected));

@@ -226,8 +226,8 @@ fn invalid_email_address_gets_no_invitation() {
 #[test]
 fn a_member_with_several_addresses_joins_by_any() {
     let fixture = new_fixture();
-    let email = |value: &str, primary| Email { value: value.into(), primary, ..Email::default() };
-    let emails = vec![email("mira@example.org", true), email("mv@lab.example", false)];
+    let email = |value: &str| Email { value: value.into(), ..Email::default() };
+    let emails = vec![Email { primary: true, ..email("mira@example.org") }, email("mv@lab.example")];
     let patch = UserPatch { emails: Some(emails), ..UserPatch::default() };
     let realm = fixture.realm_row();
     fixture

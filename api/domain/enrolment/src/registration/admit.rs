@@ -54,7 +54,8 @@ pub(crate) fn admit(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, AdmitError> {
-    let row = match new.build_record(tx, realm, user, false)? {
+    let keep_labels = false;
+    let row = match new.build_record(tx, realm, user, keep_labels)? {
         Ok(row) => RegistrationRequest { created_ms: tx.now().0, email_verified: true, ..row },
         Err(error) => return fail(error.into()),
     };

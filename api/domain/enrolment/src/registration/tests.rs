@@ -15,8 +15,8 @@ use super::testing::{LENA, anonymous_caller, lena_registration};
 use super::*;
 use crate::group_request::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, UNMANAGED};
 
-fn rejection(reason: &str, notify: bool) -> RegistrationDecision {
-    RegistrationDecision::Reject { reason: reason.into(), notify }
+fn rejection(reason: &str) -> RegistrationDecision {
+    RegistrationDecision::Reject { reason: reason.into(), notify: true }
 }
 
 /// Returns the status of a registration request.
@@ -152,7 +152,7 @@ fn confirming_after_approval_only_verifies_the_address() {
     }
     assert!(fixture.user_named("lena").unwrap().emails[0].verified);
     assert_eq!(fixture.queued_emails(), emails, "approvers are not notified again");
-    let again = fixture.decide_registration(request.id(), &rejection("", true), &fixture.session_caller(ADA)).unwrap();
+    let again = fixture.decide_registration(request.id(), &rejection(""), &fixture.session_caller(ADA)).unwrap();
     let from = RequestStatus::Approved;
     let to = RequestStatus::Rejected;
     assert_eq!(again.unwrap_err(), DecideRegistrationError::AlreadyDecided { from, to });
@@ -306,7 +306,8 @@ fn managers_decide_only_requests_for_their_group() {
         (vec![ours], vec![])
     );
     assert_eq!(pending_for(&fixture.session_caller(MIRA)), []);
-    let denied = fixture.decide_registration(others, &rejection("", false), &fixture.session_caller(MAX));
+    let silent_rejection = RegistrationDecision::Reject { reason: String::new(), notify: false };
+    let denied = fixture.decide_registration(others, &silent_rejection, &fixture.session_caller(MAX));
     assert!(matches!(denied, Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
     fixture.approve_registration(ours, &fixture.session_caller(MAX)).unwrap();
     let nora = fixture.read_as_system(|reader| reader.user_by_name("nora")).unwrap().key.1;
@@ -323,7 +324,7 @@ fn rejected_applicant_is_told_the_reason_if_the_address_is_verified() {
     let fixture = Fixture::with_registration();
     let (id, link) = fixture.confirmed_applicant(&lena_registration());
     fixture
-        .decide_registration(id, &rejection("Only for members of the institution.", true), &fixture.session_caller(ADA))
+        .decide_registration(id, &rejection("Only for members of the institution."), &fixture.session_caller(ADA))
         .unwrap()
         .unwrap();
     assert_eq!(status(&fixture, &link), Some(RequestStatus::Rejected));
@@ -331,7 +332,7 @@ fn rejected_applicant_is_told_the_reason_if_the_address_is_verified() {
     assert!(fixture.user_named("lena").is_none());
     let (request, _) = fixture.submit_registration(&lena_registration(), &anonymous_caller()).unwrap();
     let before = fixture.queued_emails().len();
-    fixture.decide_registration(request.id(), &rejection("No.", true), &fixture.session_caller(ADA)).unwrap().unwrap();
+    fixture.decide_registration(request.id(), &rejection("No."), &fixture.session_caller(ADA)).unwrap().unwrap();
     assert_eq!(fixture.queued_emails().len(), before);
     fixture.advance_time(RETENTION);
     assert_eq!(fixture.find_registration(&link), None, "the request is deleted after the retention period");

@@ -87,8 +87,16 @@ pub fn complete_login(
     Ok(decision.map(|result| result.map(Some)))
 }
 
-/// Records in the audit log that a provider sent no groups at a sign-in, and whether that was because there were too
-/// many.
+/// The reason that a provider sent no groups at a sign-in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MissingGroupsCause {
+    /// The user has more groups than the provider puts into a token.
+    TooManyGroups,
+    /// The groups claim is absent, and the provider gave no reason.
+    ClaimAbsent,
+}
+
+/// Records in the audit log that a provider sent no groups at a sign-in.
 ///
 /// # Errors
 /// When storage fails.
@@ -96,14 +104,17 @@ pub fn record_missing_groups(
     tx: &mut Tx<'_>,
     source: &SourceConfig,
     account: &LinkedIdentity,
-    too_many: bool,
+    cause: MissingGroupsCause,
     caller: &Caller,
 ) -> Result<TxDecision<()>, AbortError> {
     // Skip unknown users, who could otherwise flood the audit log.
     let Some(user) = unchecked::user::find_by_identity(tx, &source.realm, account.identity_key())? else {
         return Ok(TxDecision::NoWrite(()));
     };
-    let result = if too_many { "refused" } else { source.text(source_setting::GROUPS_ABSENT) };
+    let result = match cause {
+        MissingGroupsCause::TooManyGroups => "refused",
+        MissingGroupsCause::ClaimAbsent => source.text(source_setting::GROUPS_ABSENT),
+    };
     let actor = source.as_caller(caller);
     let changes = json!({ "user": user.id().to_string(), "result": result });
     unchecked::record_event(

@@ -13,7 +13,7 @@ mod metadata;
 mod unlinked_identity;
 
 pub use id_token::{UpstreamIdTokenError, UpstreamIdentity, verify_id_token};
-pub use login::{LoginDecision, complete_login, decide_login, record_missing_groups};
+pub use login::{LoginDecision, MissingGroupsCause, complete_login, decide_login, record_missing_groups};
 pub use login_state::{CallbackError, CallbackParams, INDIGO_CALLBACK_PATH, UpstreamLoginState, redirect_uri};
 pub use metadata::{ProviderMetadata, discovery_url, is_accepted_issuer};
 pub use unlinked_identity::{UnlinkedIdentity, link_to_caller};

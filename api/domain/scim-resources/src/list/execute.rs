@@ -166,7 +166,7 @@ fn resolve_query(kinds: &[&'static ResourceType], query: &ListQuery) -> Result<V
             None => None,
             Some(text) => match SortBy::resolve(kind, text, query.descending) {
                 Err(SortError::UnknownAttribute)
-                    if holds_for_any_type(&|kind| SortBy::resolve(kind, text, false).is_ok()) =>
+                    if holds_for_any_type(&|kind| SortBy::resolve(kind, text, query.descending).is_ok()) =>
                 {
                     None
                 }
@@ -260,7 +260,8 @@ impl ListExecutor<'_> {
                         }
                     }
                 }
-                Ok(Ok(ListPage::from_sorted(&entries, page, false)))
+                let descending = false;
+                Ok(Ok(ListPage::from_sorted(&entries, page, descending)))
             }
         }
     }

@@ -88,11 +88,15 @@ pub(super) fn page_range(
     let (start, count) = match page {
         Pagination::Index { start, count } => ((start - 1).min(total), *count),
         Pagination::Cursor { from: None, count } => (0, *count),
-        Pagination::Cursor { from: Some(cursor), count } if cursor.backward => {
-            let end = count_before(&cursor.into(), false);
-            return end.saturating_sub(*count)..end;
+        Pagination::Cursor { from: Some(cursor), count } => {
+            // A forward page starts after the cursor's position, and a backward page ends before it.
+            let inclusive = !cursor.backward;
+            let boundary = count_before(&cursor.into(), inclusive);
+            if cursor.backward {
+                return boundary.saturating_sub(*count)..boundary;
+            }
+            (boundary, *count)
         }
-        Pagination::Cursor { from: Some(cursor), count } => (count_before(&cursor.into(), true), *count),
     };
     start..start.saturating_add(count).min(total)
 }

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::EmptyBody;
 use woad_admin_api::access_review::{DecideReviewRequest, ExtendReviewRequest};
-use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest};
+use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest, ReviewDecision};
 use woad_authorization::{resolve_holder, role};
 use woad_http::Problem;
 
@@ -69,10 +69,11 @@ pub(super) async fn approve(call: AdminCall<EmptyBody, ReviewPath>) -> Result<()
 pub(super) async fn submit_decision(call: AdminCall<DecideReviewRequest, ReviewPath>) -> Result<(), Problem> {
     let review_id = parse_review_id(&call.path)?;
     let DecideReviewRequest { user, group, role, keep } = &call.body;
+    let decision = if *keep { ReviewDecision::Keep } else { ReviewDecision::Revoke };
     let result = call.write_in_realm(|tx, realm| {
         let holder = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), &call.caller)?;
         let role = role.as_deref().map(role::parse_name).transpose()?.map(|role| role.to_string()).unwrap_or_default();
-        review::submit_decision(tx, realm, review_id, holder, &role, *keep, &call.caller)
+        review::submit_decision(tx, realm, review_id, holder, &role, decision, &call.caller)
     });
     result.await
 }

@@ -188,7 +188,7 @@ impl<'c> MembershipWriter<'c> {
         let source = self.call.scim_source(tx)?;
         for user in users {
             let result = match &source {
-                Some(source) => source.set_member(tx, self.group, *user, true)?,
+                Some(source) => source.add_member(tx, self.group, *user)?,
                 None => group::add_member(tx, realm, *user, self.group, None, provenance, caller)?
                     .map(|result| result.map(drop)),
             };
@@ -204,7 +204,7 @@ impl<'c> MembershipWriter<'c> {
         let source = self.call.scim_source(tx)?;
         for user in users {
             let result = match &source {
-                Some(source) => source.set_member(tx, self.group, *user, false)?,
+                Some(source) => source.remove_member(tx, self.group, *user)?,
                 None => group::remove_member(tx, &self.call.realm, *user, self.group, &self.call.caller)?,
             };
             match result {

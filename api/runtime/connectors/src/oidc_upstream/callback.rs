@@ -4,8 +4,8 @@ use raft_store_core::{Freshness, Read as _, View};
 use woad_identity::realms::realm::Realm;
 use woad_identity::tokens::credential_holder::PresentedCredential;
 use woad_identity_sources::oidc_upstream::{
-    self, CallbackError, CallbackParams, LoginDecision, UnlinkedIdentity, UpstreamIdTokenError, UpstreamIdentity,
-    UpstreamLoginState,
+    self, CallbackError, CallbackParams, LoginDecision, MissingGroupsCause, UnlinkedIdentity, UpstreamIdTokenError,
+    UpstreamIdentity, UpstreamLoginState,
 };
 use woad_identity_sources::{AccountChange, Claims, MappingError, SourceAttributes};
 
@@ -60,16 +60,16 @@ pub(crate) async fn process_identity(
 ) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
     let source = connector.source();
     let account = &identity.account;
-    let record_missing_groups = |too_many| {
+    let record_missing_groups = |cause| {
         source_context.transact(source, WriteMode::Commit, move |tx, _| {
-            oidc_upstream::record_missing_groups(tx, source, account, too_many, &source_context.caller)
+            oidc_upstream::record_missing_groups(tx, source, account, cause, &source_context.caller)
         })
     };
     let mut user = match connector.mapping.map_user(&attributes) {
         Ok(user) => user,
         Err(error) => {
             if matches!(error, MappingError::GroupOverage(_)) {
-                record_missing_groups(true).await?;
+                record_missing_groups(MissingGroupsCause::TooManyGroups).await?;
             }
             return Err(error.into());
         }
@@ -92,7 +92,7 @@ pub(crate) async fn process_identity(
             tracing::info!(realm = %source.realm, manager = %source.id, reason = %error, "no account was created at a first sign-in");
             decision = LoginDecision::NoAccount;
         } else if connector.mapping.is_groups_claim_missing(&attributes) {
-            record_missing_groups(false).await?;
+            record_missing_groups(MissingGroupsCause::ClaimAbsent).await?;
         }
     }
     match decision {

@@ -4,7 +4,7 @@
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
 use serde_json::Value;
-use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest};
+use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest, ReviewDecision};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
@@ -260,8 +260,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         ("cancel" | "approve", Ok(number), _) => conclude(&request, number, action == "approve").await,
         ("keep" | "withdraw", Ok(number), Ok(holder)) => {
             let role = field_value(&request, "role");
+            let decision = if action == "keep" { ReviewDecision::Keep } else { ReviewDecision::Revoke };
             let result = panel::transact(&request, |tx| {
-                review::submit_decision(tx, request.realm(), number, holder, role, action == "keep", &request.caller)
+                review::submit_decision(tx, request.realm(), number, holder, role, decision, &request.caller)
             })
             .await?;
             request.redirect_with_outcome(&href(&number.to_string()), panel::to_outcome(request.lang(), result)).await
