@@ -89,7 +89,7 @@ pub use skip::skip_test;
 pub use slapd::Slapd;
 pub use small_disk::SmallDisk;
 pub use smtp_sink::{ReceivedEmail, SmtpSink};
-pub use test_size::quick_or_full;
+pub use test_size::{is_full_run, quick_or_full};
 pub use transport::{BrowserTransport, RoundRobinTransport};
 pub use user::{PASSWORD, TestUser};
 pub use vo::TestVo;

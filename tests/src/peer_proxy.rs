@@ -167,12 +167,15 @@ impl PeerProxy {
         self.corrupt(&[]);
     }
 
-    /// Starts or stops discarding responses. Stopping also closes all connections, since the discarded frames are lost.
-    pub fn discard_responses(&self, is_enabled: bool) {
-        self.faults.discard_responses.store(is_enabled, Ordering::Relaxed);
-        if !is_enabled {
-            self.reset_connections();
-        }
+    /// Starts discarding responses.
+    pub fn discard_responses(&self) {
+        self.faults.discard_responses.store(true, Ordering::Relaxed);
+    }
+
+    /// Undoes [`Self::discard_responses`] and closes all connections, since the discarded frames are lost.
+    pub fn stop_discarding_responses(&self) {
+        self.faults.discard_responses.store(false, Ordering::Relaxed);
+        self.reset_connections();
     }
 
     /// Returns the number of response frames that were discarded.

@@ -134,16 +134,21 @@ impl ScimClient {
         self.patch(&format!("/Users/{}", user.id), operation).await.map(drop)
     }
 
-    /// Adds a user to a group, or removes them from it.
+    /// Adds a user to a group.
     ///
     /// # Errors
     /// Same as [`Self::patch`].
-    pub async fn set_member(&self, group: &str, user: &TestUser, is_member: bool) -> Result<()> {
-        let operation = if is_member {
-            json!({"op": "add", "path": "members", "value": [{"value": user.id}]})
-        } else {
-            json!({"op": "remove", "path": format!("members[value eq \"{}\"]", user.id)})
-        };
+    pub async fn add_member(&self, group: &str, user: &TestUser) -> Result<()> {
+        let operation = json!({"op": "add", "path": "members", "value": [{"value": user.id}]});
+        self.patch(&format!("/Groups/{group}"), operation).await.map(drop)
+    }
+
+    /// Removes a user from a group.
+    ///
+    /// # Errors
+    /// Same as [`Self::patch`].
+    pub async fn remove_member(&self, group: &str, user: &TestUser) -> Result<()> {
+        let operation = json!({"op": "remove", "path": format!("members[value eq \"{}\"]", user.id)});
         self.patch(&format!("/Groups/{group}"), operation).await.map(drop)
     }
 

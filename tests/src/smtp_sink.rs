@@ -117,9 +117,14 @@ impl SmtpSink {
         self.emails.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// While this is on, no sender learns that its email has arrived.
-    pub fn hold_responses(&self, is_enabled: bool) {
-        self.responses_held.send_replace(is_enabled);
+    /// Holds back responses until [`Self::release_responses`], so that no sender learns that its email has arrived.
+    pub fn hold_responses(&self) {
+        self.responses_held.send_replace(true);
+    }
+
+    /// Undoes [`Self::hold_responses`].
+    pub fn release_responses(&self) {
+        self.responses_held.send_replace(false);
     }
 
     /// Returns the number of emails that were received but not yet acknowledged to their senders.

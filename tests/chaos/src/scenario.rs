@@ -26,6 +26,13 @@ const NO_RELEASED_BINARY: &str =
 /// The body of a scenario: injects the fault, verifies that it took effect, and removes it.
 pub(crate) type ScenarioFn = for<'a> fn(&'a mut ScenarioRun) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>;
 
+/// The role of the node that a fault is injected into.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NodeRole {
+    Leader,
+    Follower,
+}
+
 /// One row of the fault matrix.
 pub(crate) struct Scenario {
     /// The IDs of the faults that the scenario injects.

@@ -12,10 +12,10 @@ use crate::TestRealm;
 
 impl TestRealm {
     /// Returns the same state as seen by a replica that is cut off from the others. Local reads still succeed. If
-    /// `grace` is true, so do the reads for issuing tokens, with an age of one second. Everything else fails with
-    /// `error`.
-    pub fn isolated_store(&self, grace: bool, error: StoreError) -> Store {
-        Store::new(Arc::new(IsolatedBackend { memory_store: self.memory_store.clone(), is_within_grace: grace, error }))
+    /// `is_within_grace` is true, so do the reads for issuing tokens, with an age of one second. Everything else fails
+    /// with `error`.
+    pub fn isolated_store(&self, is_within_grace: bool, error: StoreError) -> Store {
+        Store::new(Arc::new(IsolatedBackend { memory_store: self.memory_store.clone(), is_within_grace, error }))
     }
 }
 

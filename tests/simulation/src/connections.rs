@@ -33,14 +33,22 @@ pub(crate) struct TrafficShaping {
     pub(crate) segment_gap: Duration,
 }
 
+/// The role of one end of a connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SocketRole {
+    /// The end that opened the connection, and therefore receives responses.
+    Client,
+    /// The end that accepted the connection.
+    Server,
+}
+
 /// The location of one end of a connection.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SocketEndpoints {
     /// The index of the host that owns the socket.
     pub(crate) host: usize,
     pub(crate) peer: IpAddr,
-    /// Whether this end opened the connection, and therefore receives responses.
-    pub(crate) is_client: bool,
+    pub(crate) role: SocketRole,
 }
 
 struct SocketState {
@@ -64,8 +72,8 @@ pub(crate) struct Connections(Arc<SyncCell<Sockets>>);
 
 impl Connections {
     /// Registers a stream of `host` until the result is dropped.
-    pub(crate) fn register(&self, stream: TcpStream, host: usize, is_client: bool) -> io::Result<ShapedStream> {
-        let ends = SocketEndpoints { host, peer: stream.peer_addr()?.ip(), is_client };
+    pub(crate) fn register(&self, stream: TcpStream, host: usize, role: SocketRole) -> io::Result<ShapedStream> {
+        let ends = SocketEndpoints { host, peer: stream.peer_addr()?.ip(), role };
         let state = SocketState {
             endpoints: ends,
             shaping: TrafficShaping::default(),

@@ -12,6 +12,13 @@ use crate::tables::{
     Registers, Row, Slots, Users, UsersByName, row,
 };
 
+/// Whether a successful call wrote to the store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum CallEffect {
+    Write,
+    ReadOnly,
+}
+
 /// Executes one operation and returns its outcome.
 pub(crate) async fn execute(store: &Store, call: ClientCall) -> CallOutcome {
     let request = StoreRequest { id: String::new(), timeout: call.timeout };
@@ -23,32 +30,34 @@ pub(crate) async fn execute(store: &Store, call: ClientCall) -> CallOutcome {
                 Ok(match run_transaction(tx, id, write)? {
                     TxDecision::Commit(value) => {
                         tx.put_blind::<Receipts>(&id, &row(value, now_ms))?;
-                        TxDecision::Commit((true, value, now_ms))
+                        TxDecision::Commit((CallEffect::Write, value, now_ms))
                     }
-                    TxDecision::NoWrite(value) => TxDecision::NoWrite((false, value, now_ms)),
+                    TxDecision::NoWrite(value) => TxDecision::NoWrite((CallEffect::ReadOnly, value, now_ms)),
                 })
             });
             to_outcome(response.await.map(|response| {
-                let (wrote, value, now_ms) = response.value;
-                (wrote, value, now_ms, response.revision, response.age)
+                let (effect, value, now_ms) = response.value;
+                (effect, value, now_ms, response.revision, response.age)
             }))
         }
         Operation::Read(read, freshness) => {
             let response = store.view(&request, freshness, |view| Ok((run_query(view, read)?, view.now().0)));
-            to_outcome(
-                response
-                    .await
-                    .map(|response| (false, response.value.0, response.value.1, response.revision, response.age)),
-            )
+            to_outcome(response.await.map(|response| {
+                (CallEffect::ReadOnly, response.value.0, response.value.1, response.revision, response.age)
+            }))
         }
     }
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "the result is not used afterwards")]
-fn to_outcome(result: Result<(bool, u64, u64, Revision, Duration), StoreError>) -> CallOutcome {
+fn to_outcome(result: Result<(CallEffect, u64, u64, Revision, Duration), StoreError>) -> CallOutcome {
     match result {
-        Ok((true, value, now_ms, revision, _)) => CallOutcome::Committed { revision, result: value, now_ms },
-        Ok((false, value, now_ms, revision, age)) => CallOutcome::ReadOnly { revision, result: value, now_ms, age },
+        Ok((CallEffect::Write, value, now_ms, revision, _)) => {
+            CallOutcome::Committed { revision, result: value, now_ms }
+        }
+        Ok((CallEffect::ReadOnly, value, now_ms, revision, age)) => {
+            CallOutcome::ReadOnly { revision, result: value, now_ms, age }
+        }
         Err(StoreError::OutcomeUnknown { .. }) => CallOutcome::Unknown,
         Err(_) => CallOutcome::NotApplied,
     }

@@ -12,7 +12,7 @@ use rand::{Rng, SeedableRng};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use turmoil::net::{TcpListener, TcpStream};
 
-use crate::connections::Connections;
+use crate::connections::{Connections, SocketRole};
 use crate::sync::SyncCell;
 
 /// The port of every member.
@@ -84,7 +84,7 @@ impl PeerDialer for SimulatedDialer {
         Box::pin(async move {
             let mut stream = TcpStream::connect(address).await?;
             stream.write_all(&self.node.to_be_bytes()).await?;
-            Ok(Box::new(self.connections.register(stream, self.host, true)?) as BoxedPeerIo)
+            Ok(Box::new(self.connections.register(stream, self.host, SocketRole::Client)?) as BoxedPeerIo)
         })
     }
 }
@@ -107,7 +107,7 @@ impl PeerAcceptor for SimulatedListener {
                 if let Ok(Ok(_)) =
                     tokio::time::timeout(Duration::from_millis(500), stream.read_exact(&mut preamble)).await
                 {
-                    let stream = self.connections.register(stream, self.host, false)?;
+                    let stream = self.connections.register(stream, self.host, SocketRole::Server)?;
                     return Ok((Box::new(stream) as BoxedPeerIo, u64::from_be_bytes(preamble)));
                 }
             }

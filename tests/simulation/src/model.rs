@@ -6,12 +6,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::operation::{FAMILY_REVOKED, NO_VALUE, ReadOperation, WriteOperation};
 use crate::tables::MAX_GROUP_MEMBERS;
 
+/// The state of a family of refresh tokens.
+#[derive(Clone, Copy)]
+struct FamilyState {
+    valid_secret: u64,
+    is_revoked: bool,
+}
+
 /// The state of the tables after some revision.
 #[derive(Default)]
 pub(crate) struct SequentialModel {
     codes: BTreeMap<u64, u64>,
-    /// The valid secret of each family, and whether the family is revoked.
-    families: BTreeMap<u64, (u64, bool)>,
+    families: BTreeMap<u64, FamilyState>,
     counters: BTreeMap<u64, u64>,
     slots: BTreeMap<u64, u64>,
     registers: BTreeMap<u64, u64>,
@@ -35,7 +41,7 @@ impl SequentialModel {
             WriteOperation::IssueCode { code } => self.codes.contains_key(&code).then_some(NO_VALUE),
             WriteOperation::ConsumeCode { code } => (!self.codes.contains_key(&code)).then_some(NO_VALUE),
             WriteOperation::Rotate { family, .. } => {
-                self.families.get(&family).and_then(|(_, is_revoked)| is_revoked.then_some(NO_VALUE))
+                self.families.get(&family).and_then(|state| state.is_revoked.then_some(NO_VALUE))
             }
             WriteOperation::TakeSlot { slot } => self.slots.get(&slot).copied(),
             WriteOperation::ReleaseSlot { slot } => (!self.slots.contains_key(&slot)).then_some(NO_VALUE),
@@ -79,12 +85,12 @@ impl SequentialModel {
             WriteOperation::Rotate { family, presented_secret } => {
                 let current = self.families.get(&family).copied();
                 match current {
-                    Some((valid, _)) if valid != presented_secret => {
-                        self.families.insert(family, (valid, true));
+                    Some(FamilyState { valid_secret, .. }) if valid_secret != presented_secret => {
+                        self.families.insert(family, FamilyState { valid_secret, is_revoked: true });
                         FAMILY_REVOKED
                     }
                     _ => {
-                        self.families.insert(family, (id, false));
+                        self.families.insert(family, FamilyState { valid_secret: id, is_revoked: false });
                         id
                     }
                 }

@@ -59,9 +59,19 @@ impl SamlResponseBuilder {
         self
     }
 
-    /// Renders the assertion, with a signature template if `is_signed` is set.
+    /// Renders the assertion without a signature.
     #[must_use]
-    pub fn render_assertion(&self, is_signed: bool) -> String {
+    pub fn render_unsigned_assertion(&self) -> String {
+        self.render_assertion("")
+    }
+
+    /// Renders the assertion with a signature template, which [`SamlKey::sign`](super::SamlKey::sign) fills in.
+    #[must_use]
+    pub fn render_signable_assertion(&self) -> String {
+        self.render_assertion(&signature_template(&self.id))
+    }
+
+    fn render_assertion(&self, signature: &str) -> String {
         let Self {
             id,
             issuer,
@@ -83,7 +93,6 @@ impl SamlResponseBuilder {
         let now = format_instant(*clock_skew_seconds);
         let expires = format_instant(clock_skew_seconds + 300);
         let authn_instant = format_instant(clock_skew_seconds - self.authn_age_seconds);
-        let signature = if is_signed { signature_template(id) } else { String::new() };
         format!(
             r#"<a:Assertion xmlns:a="urn:oasis:names:tc:SAML:2.0:assertion" xmlns:xsd="http://www.w3.org/2001/XMLSchema"
  xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" ID="{id}" IssueInstant="{now}" Version="2.0"><a:Issuer>{issuer}</a:Issuer>{signature}
@@ -97,12 +106,22 @@ impl SamlResponseBuilder {
         )
     }
 
-    /// Renders a response around `content`, with a signature template if `is_signed` is set.
+    /// Renders a response around `content`. The response itself has no signature.
     #[must_use]
-    pub fn render_response(&self, content: &str, is_signed: bool) -> String {
+    pub fn render_unsigned_response(&self, content: &str) -> String {
+        self.render_response(content, "")
+    }
+
+    /// Renders a response around `content` with a signature template, which [`SamlKey::sign`](super::SamlKey::sign)
+    /// fills in.
+    #[must_use]
+    pub fn render_signable_response(&self, content: &str) -> String {
+        self.render_response(content, &signature_template("_response"))
+    }
+
+    fn render_response(&self, content: &str, signature: &str) -> String {
         let Self { issuer, recipient, request_id, .. } = self;
         let now = format_instant(self.clock_skew_seconds);
-        let signature = if is_signed { signature_template("_response") } else { String::new() };
         format!(
             r#"<p:Response xmlns:p="urn:oasis:names:tc:SAML:2.0:protocol" xmlns:a="urn:oasis:names:tc:SAML:2.0:assertion" ID="_response"
  Destination="{recipient}" InResponseTo="{request_id}" IssueInstant="{now}" Version="2.0"><a:Issuer>{issuer}</a:Issuer>{signature}

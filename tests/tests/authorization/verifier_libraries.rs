@@ -33,6 +33,13 @@ fn with_verifier_wheel(fixture: &Fixture, program: ExternalProgram) -> Result<Ex
     Ok(program.env("PYTHONPATH", wheel).env("SSL_CERT_FILE", fixture.write_file("woad.pem", fixture.cluster.ca.pem())?))
 }
 
+/// The outcome of a verifier's refresh.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum RefreshOutcome {
+    Success,
+    Failure,
+}
+
 struct VerifierPair {
     default_verifier: Verifier,
     long_cache_verifier: Verifier,
@@ -68,7 +75,8 @@ impl VerifierPair {
         Ok(serde_json::from_str(&line)?)
     }
 
-    async fn refresh(&mut self, should_succeed: bool) -> Result<()> {
+    async fn refresh_expecting(&mut self, expected: RefreshOutcome) -> Result<()> {
+        let should_succeed = expected == RefreshOutcome::Success;
         let rust_result = self.default_verifier.refresh().await.and(self.long_cache_verifier.refresh().await);
         let python_result = self.query_python(&Value::Null).await?;
         ensure!(
@@ -118,10 +126,10 @@ impl VerifierPair {
         name: &str,
         revocation: impl Future<Output = Result<()>>,
     ) -> Result<()> {
-        self.refresh(true).await?;
+        self.refresh_expecting(RefreshOutcome::Success).await?;
         revocation.await.context(name.to_owned())?;
         self.assert_result(token, "passed", json!({ "name": name })).await?;
-        self.refresh(true).await?;
+        self.refresh_expecting(RefreshOutcome::Success).await?;
         self.assert_result(token, "revoked", json!({ "name": name })).await
     }
 }
@@ -196,7 +204,7 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
     }
     let mut fresh_verifiers = VerifierPair::new(fixture, &find_python().context("no Python")?)?;
     fresh_verifiers.assert_result(&first_token, "stale", json!({})).await?;
-    fresh_verifiers.refresh(true).await?;
+    fresh_verifiers.refresh_expecting(RefreshOutcome::Success).await?;
     for token in
         extra.iter().chain([&first_token, &second_token, &mira.access_token, &ben.access_token, &zoe.access_token])
     {
@@ -224,7 +232,7 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
     fixture.admin_request("PATCH", "", &lifetimes).await?.expect_status(200)?;
     let valid_token = obtain_client_token(&fixture, &fixture.todo_client).await?;
     let mut verifiers = VerifierPair::new(&fixture, &python)?;
-    verifiers.refresh(true).await?;
+    verifiers.refresh_expecting(RefreshOutcome::Success).await?;
     let cases = ExternalProgram::python(&python, "token_cases.py")
         .arg(fixture.write_file("keystore", &keystore)?)
         .arg(&valid_token)
@@ -252,7 +260,7 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
 
     // The verifiers refresh once while the next key is published but not yet in use, and never again.
     fixture.admin_request("POST", "/keys", &json!({ "alg": "ES256" })).await?.expect_status(200)?;
-    verifiers.refresh(true).await?;
+    verifiers.refresh_expecting(RefreshOutcome::Success).await?;
     fixture.admin_request("POST", "/keys", &json!({ "alg": "ES256", "at_once": true })).await?.expect_status(200)?;
     let next_key_token = obtain_client_token(&fixture, &fixture.todo_client).await?;
     ensure!(next_key_token.split('.').next() != valid_token.split('.').next());
@@ -260,7 +268,7 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
     for node in &mut fixture.cluster.nodes {
         node.kill().await?;
     }
-    verifiers.refresh(false).await?;
+    verifiers.refresh_expecting(RefreshOutcome::Failure).await?;
     for token in [&valid_token, &next_key_token] {
         verifiers.assert_result(token, "passed", json!({ "later": DAY_SECS, "patient": true })).await?;
         verifiers.assert_result(token, "stale", json!({ "later": DAY_SECS })).await?;

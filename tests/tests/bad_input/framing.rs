@@ -7,19 +7,32 @@ use anyhow::{Result, ensure};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
+use self::ConnectionOutcome::{MayStayOpen, MustClose};
 use crate::fixture::Fixture;
+
+/// The expected state of the connection after the response.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ConnectionOutcome {
+    MustClose,
+    MayStayOpen,
+}
 
 /// A raw request and its expected outcome.
 struct TestCase {
     name: &'static str,
     /// The acceptable status codes. 0 means that the connection is closed without a response.
     allowed_statuses: &'static [u16],
-    must_close: bool,
+    connection: ConnectionOutcome,
     request: Vec<u8>,
 }
 
-fn test_case(name: &'static str, status: &'static [u16], closes: bool, request: impl Into<Vec<u8>>) -> TestCase {
-    TestCase { name, allowed_statuses: status, must_close: closes, request: request.into() }
+fn test_case(
+    name: &'static str,
+    status: &'static [u16],
+    connection: ConnectionOutcome,
+    request: impl Into<Vec<u8>>,
+) -> TestCase {
+    TestCase { name, allowed_statuses: status, connection, request: request.into() }
 }
 
 const FORM_CONTENT_TYPE: &str = "content-type: application/x-www-form-urlencoded";
@@ -37,59 +50,74 @@ fn ambiguous_requests(host: &str) -> Vec<TestCase> {
     };
     let get = |headers: &str| format!("GET /jwk HTTP/1.1\r\n{headers}\r\n\r\n");
     vec![
-        test_case("no host", BAD_REQUEST, false, "GET /jwk HTTP/1.1\r\naccept: */*\r\n\r\n"),
-        test_case("two hosts", BAD_REQUEST, true, get(&format!("host: {host}\r\nhost: {host}"))),
-        test_case("two other hosts", BAD_REQUEST, true, get(&format!("host: {host}\r\nhost: evil.test"))),
+        test_case("no host", BAD_REQUEST, MayStayOpen, "GET /jwk HTTP/1.1\r\naccept: */*\r\n\r\n"),
+        test_case("two hosts", BAD_REQUEST, MustClose, get(&format!("host: {host}\r\nhost: {host}"))),
+        test_case("two other hosts", BAD_REQUEST, MustClose, get(&format!("host: {host}\r\nhost: evil.test"))),
         test_case(
             "absolute form with another host",
             BAD_REQUEST,
-            false,
+            MayStayOpen,
             format!("GET https://evil.test/jwk HTTP/1.1\r\nhost: {host}\r\n\r\n"),
         ),
-        test_case("two lengths", BAD_REQUEST, true, post("content-length: 3\r\ncontent-length: 4", "a=b")),
+        test_case("two lengths", BAD_REQUEST, MustClose, post("content-length: 3\r\ncontent-length: 4", "a=b")),
         test_case(
             "the same length twice",
             REJECTED_OR_NORMALISED,
-            false,
+            MayStayOpen,
             post("content-length: 3\r\ncontent-length: 3", "a=b"),
         ),
-        test_case("a list of lengths", BAD_REQUEST, true, post("content-length: 3, 3", "a=b")),
-        test_case("a length with a sign", BAD_REQUEST, true, post("content-length: +3", "a=b")),
-        test_case("a negative length", BAD_REQUEST, true, post("content-length: -3", "a=b")),
-        test_case("a length beyond numbers", BAD_REQUEST, true, post("content-length: 99999999999999999999999", "a=b")),
+        test_case("a list of lengths", BAD_REQUEST, MustClose, post("content-length: 3, 3", "a=b")),
+        test_case("a length with a sign", BAD_REQUEST, MustClose, post("content-length: +3", "a=b")),
+        test_case("a negative length", BAD_REQUEST, MustClose, post("content-length: -3", "a=b")),
+        test_case(
+            "a length beyond numbers",
+            BAD_REQUEST,
+            MustClose,
+            post("content-length: 99999999999999999999999", "a=b"),
+        ),
         test_case(
             "length and chunks",
             REJECTED_OR_NORMALISED,
-            true,
+            MustClose,
             post("content-length: 3\r\ntransfer-encoding: chunked", "0\r\n\r\n"),
         ),
         test_case(
             "chunks and length",
             REJECTED_OR_NORMALISED,
-            true,
+            MustClose,
             post("transfer-encoding: chunked\r\ncontent-length: 3", "0\r\n\r\n"),
         ),
-        test_case("an unknown transfer encoding", BAD_REQUEST, true, post("transfer-encoding: xchunked", "0\r\n\r\n")),
-        test_case("chunked, but not last", BAD_REQUEST, true, post("transfer-encoding: chunked, gzip", "0\r\n\r\n")),
-        test_case("a folded header", BAD_REQUEST, true, get(&format!("host: {host}\r\nx-a: b\r\n c"))),
-        test_case("space before the colon", BAD_REQUEST, true, get(&format!("host : {host}"))),
-        test_case("a header without a colon", BAD_REQUEST, true, get(&format!("host: {host}\r\nnothing"))),
-        test_case("NUL in a header", BAD_REQUEST, true, get(&format!("host: {host}\r\nx-a: b\0c"))),
-        test_case("a bare CR in a header", BAD_REQUEST, true, get(&format!("host: {host}\r\nx-a: b\rc"))),
-        test_case("bare LF", BARE_LF, false, format!("GET /jwk HTTP/1.1\nhost: {host}\n\n")),
+        test_case(
+            "an unknown transfer encoding",
+            BAD_REQUEST,
+            MustClose,
+            post("transfer-encoding: xchunked", "0\r\n\r\n"),
+        ),
+        test_case(
+            "chunked, but not last",
+            BAD_REQUEST,
+            MustClose,
+            post("transfer-encoding: chunked, gzip", "0\r\n\r\n"),
+        ),
+        test_case("a folded header", BAD_REQUEST, MustClose, get(&format!("host: {host}\r\nx-a: b\r\n c"))),
+        test_case("space before the colon", BAD_REQUEST, MustClose, get(&format!("host : {host}"))),
+        test_case("a header without a colon", BAD_REQUEST, MustClose, get(&format!("host: {host}\r\nnothing"))),
+        test_case("NUL in a header", BAD_REQUEST, MustClose, get(&format!("host: {host}\r\nx-a: b\0c"))),
+        test_case("a bare CR in a header", BAD_REQUEST, MustClose, get(&format!("host: {host}\r\nx-a: b\rc"))),
+        test_case("bare LF", BARE_LF, MayStayOpen, format!("GET /jwk HTTP/1.1\nhost: {host}\n\n")),
         test_case(
             "bare LF in the headers",
             BARE_LF,
-            false,
+            MayStayOpen,
             format!("GET /jwk HTTP/1.1\r\nhost: {host}\nx-a: b\r\n\r\n"),
         ),
-        test_case("no version", &[400, 0], true, "GET /jwk\r\n\r\n"),
-        test_case("an unknown version", &[400, 505], true, format!("GET /jwk HTTP/9.9\r\nhost: {host}\r\n\r\n")),
-        test_case("no request", &[400, 0], true, "\u{1}\u{2}\u{3}\r\n\r\n"),
+        test_case("no version", &[400, 0], MustClose, "GET /jwk\r\n\r\n"),
+        test_case("an unknown version", &[400, 505], MustClose, format!("GET /jwk HTTP/9.9\r\nhost: {host}\r\n\r\n")),
+        test_case("no request", &[400, 0], MustClose, "\u{1}\u{2}\u{3}\r\n\r\n"),
         test_case(
             "two Authorization headers",
             BAD_REQUEST,
-            false,
+            MayStayOpen,
             post("authorization: Basic YTpi\r\nauthorization: Basic YTpi\r\ncontent-length: 3", "a=b"),
         ),
     ]
@@ -104,38 +132,43 @@ fn oversized_requests(host: &str) -> Vec<TestCase> {
         test_case(
             "a URI of 9 KiB",
             &[414],
-            false,
+            MayStayOpen,
             format!("GET /{} HTTP/1.1\r\nhost: {host}\r\n\r\n", "a".repeat(9 * 1024)),
         ),
         test_case(
             "a URI of 80 KiB",
             &[414, 431],
-            true,
+            MustClose,
             format!("GET /{} HTTP/1.1\r\nhost: {host}\r\n\r\n", "a".repeat(80 * 1024)),
         ),
-        test_case("headers of 17 KiB", &[431], true, get(&format!("cookie: {}", "c".repeat(17 * 1024)))),
-        test_case("headers of 200 KiB", &[431], true, get(&format!("cookie: {}", "c".repeat(200 * 1024)))),
-        test_case("101 headers", &[431], true, get(&vec!["x-a: b"; 101].join("\r\n"))),
-        test_case("1000 cookies", &[431], true, get(&vec!["cookie: a=b"; 1000].join("\r\n"))),
+        test_case("headers of 17 KiB", &[431], MustClose, get(&format!("cookie: {}", "c".repeat(17 * 1024)))),
+        test_case("headers of 200 KiB", &[431], MustClose, get(&format!("cookie: {}", "c".repeat(200 * 1024)))),
+        test_case("101 headers", &[431], MustClose, get(&vec!["x-a: b"; 101].join("\r\n"))),
+        test_case("1000 cookies", &[431], MustClose, get(&vec!["cookie: a=b"; 1000].join("\r\n"))),
         test_case(
             "a body of 65 KiB",
             &[413],
-            true,
+            MustClose,
             post(&format!("content-length: {}", 65 * 1024)) + &"a".repeat(65 * 1024),
         ),
-        test_case("a body of 1 TiB announced", &[413], true, post("content-length: 1099511627776")),
+        test_case("a body of 1 TiB announced", &[413], MustClose, post("content-length: 1099511627776")),
         test_case(
             "100-continue for a body too large",
             &[413],
-            true,
+            MustClose,
             post("content-length: 1099511627776\r\nexpect: 100-continue"),
         ),
-        test_case("chunks beyond the limit", &[413], true, post("transfer-encoding: chunked") + &chunk.repeat(2)),
-        test_case("a chunk size that is none", &[400, 408], true, post("transfer-encoding: chunked") + "zz\r\n\r\n"),
+        test_case("chunks beyond the limit", &[413], MustClose, post("transfer-encoding: chunked") + &chunk.repeat(2)),
+        test_case(
+            "a chunk size that is none",
+            &[400, 408],
+            MustClose,
+            post("transfer-encoding: chunked") + "zz\r\n\r\n",
+        ),
         test_case(
             "a chunk size beyond numbers",
             &[400, 408, 413],
-            true,
+            MustClose,
             post("transfer-encoding: chunked") + "fffffffffffffffff\r\na",
         ),
     ]
@@ -150,7 +183,7 @@ pub(crate) async fn ambiguous_and_oversized_requests_are_rejected_and_the_connec
         let is_expected = row.allowed_statuses.contains(&response.status);
         let details = format!("{:?} expected: {} {}", row.allowed_statuses, response.status, response.body);
         fixture.check(row.name, is_expected, &details);
-        if is_expected && row.must_close {
+        if is_expected && row.connection == MustClose {
             let closes = connection.wait_for_close().await;
             fixture.check(row.name, closes, "the connection stays open");
         }

@@ -92,7 +92,7 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
             (sink.unacknowledged_count() == 0).then_some(())
         })
         .await?;
-        sink.hold_responses(true);
+        sink.hold_responses();
         enqueue_batch(&cluster, (leader + round) % 3, &hook_url).await?;
         eventually("an email is received but not yet acknowledged", TIMEOUT, async || {
             (sink.unacknowledged_count() > 0).then_some(())
@@ -100,7 +100,7 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
         .await?;
         let node = cluster.node_mut(leader)?;
         node.kill().await?;
-        sink.hold_responses(false);
+        sink.release_responses();
         node.start(None)?;
         node.wait_until_ready().await?;
     }

@@ -23,6 +23,11 @@ const ROUNDS: usize = 5;
 /// The memory that may be retained after all floods, for caches and allocator buffers.
 const MAX_MEMORY_GROWTH_BYTES: f64 = 32.0 * 1024.0 * 1024.0;
 
+/// `:method: GET` as a reference to HPACK's static table.
+const METHOD_GET: u8 = 0x82;
+/// `:method: POST` as a reference to HPACK's static table.
+const METHOD_POST: u8 = 0x83;
+
 fn encode_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     let length = u32::try_from(payload.len()).unwrap_or_default().to_be_bytes();
     let mut frame = vec![length[1], length[2], length[3], kind, flags];
@@ -31,11 +36,10 @@ fn encode_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     frame
 }
 
-/// Encodes the headers of `GET https://<host>/jwk` with HPACK's static table and literals, or those of `POST /token` if
-/// `post` is set.
-fn encode_headers(host: &str, post: bool) -> Vec<u8> {
-    let mut block = vec![if post { 0x83 } else { 0x82 }, 0x87];
-    for (index, value) in [(0x04, if post { "/token" } else { "/jwk" }), (0x01, host)] {
+/// Encodes the headers of a request for `https://<host><path>` with HPACK's static table and literals.
+fn encode_headers(method: u8, host: &str, path: &str) -> Vec<u8> {
+    let mut block = vec![method, 0x87];
+    for (index, value) in [(0x04, path), (0x01, host)] {
         block.push(index);
         block.push(u8::try_from(value.len()).unwrap_or_default());
         block.extend(value.bytes());
@@ -44,8 +48,8 @@ fn encode_headers(host: &str, post: bool) -> Vec<u8> {
 }
 
 fn build_floods(host: &str) -> Vec<(&'static str, Vec<u8>)> {
-    let get = encode_headers(host, false);
-    let post = encode_headers(host, true);
+    let get = encode_headers(METHOD_GET, host, "/jwk");
+    let post = encode_headers(METHOD_POST, host, "/token");
     let repeat_frames =
         |build_frame: &dyn Fn(u32) -> Vec<u8>| (0..FRAMES_PER_FLOOD).map(build_frame).collect::<Vec<_>>().concat();
     let first = encode_frame(HEADERS, END_HEADERS, 1, &post);

@@ -46,7 +46,7 @@ pub(crate) fn build_signed_form(key: &SamlKey, content: &SamlResponseBuilder) ->
     Ok(build_form(
         "/saml/SSO",
         "SAMLResponse",
-        &content.render_response(&key.sign(&content.render_assertion(true))?, false),
+        &content.render_unsigned_response(&key.sign(&content.render_signable_assertion())?),
     ))
 }
 

@@ -15,6 +15,13 @@ use crate::mock_saml_idp::{
 const SIRTFI: &str = "https://refeds.org/sirtfi";
 const DAY: i64 = raft_store_core::DAY_SECS.cast_signed();
 
+/// Whether users can select an IdP of the federation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum IdpVisibility {
+    Selectable,
+    Hidden,
+}
+
 /// A cluster and a federation whose IdPs all share one key.
 struct FederationFixture {
     fixture: Fixture,
@@ -67,10 +74,9 @@ impl FederationFixture {
         Ok(page.redirect_url().is_ok_and(|url| url.starts_with(&format!("{}/sign-in?SAMLRequest=", entity_id(idp)))))
     }
 
-    /// Waits until the IdP can be selected or, if `expected` is false, no longer can.
-    async fn wait_until_selectable(&self, idp: usize, expected: bool) -> Result<()> {
+    async fn wait_for_visibility(&self, idp: usize, expected: IdpVisibility) -> Result<()> {
         eventually("the identity provider is listed or hidden as expected", TIMEOUT, async || {
-            (self.can_select(idp).await.ok()? == expected).then_some(())
+            (self.can_select(idp).await.ok()? == (expected == IdpVisibility::Selectable)).then_some(())
         })
         .await
         .map(drop)
@@ -282,8 +288,8 @@ async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadat
         (federation.fixture.sync("fed").await.ok()?["fault"] == "").then_some(())
     };
     eventually("metadata that end soon are loaded", TIMEOUT, load_expiring).await?;
-    federation.wait_until_selectable(5, false).await?;
-    federation.wait_until_selectable(4, true).await?;
+    federation.wait_for_visibility(5, IdpVisibility::Hidden).await?;
+    federation.wait_for_visibility(4, IdpVisibility::Selectable).await?;
     let shows_warning = async || {
         federation.fixture.woadctl("source list").ok()?.contains("its metadata could not be loaded").then_some(())
     };

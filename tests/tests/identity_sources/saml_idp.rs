@@ -158,9 +158,13 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
         clock_skew_seconds: 30,
         ..content.with_attributes(&attributes)
     };
-    let sealed =
-        encrypt_element(&key.sign(&content.render_assertion(true))?, &certificate, "aes128-gcm", "rsa-oaep-mgf1p")?;
-    let response = content.render_response(&format!("<a:EncryptedAssertion>{sealed}</a:EncryptedAssertion>"), false);
+    let sealed = encrypt_element(
+        &key.sign(&content.render_signable_assertion())?,
+        &certificate,
+        "aes128-gcm",
+        "rsa-oaep-mgf1p",
+    )?;
+    let response = content.render_unsigned_response(&format!("<a:EncryptedAssertion>{sealed}</a:EncryptedAssertion>"));
     let page = post_cross_site(&fixture, &mut browser, &build_form("/saml/SSO", "SAMLResponse", &response)).await?;
     let tokens = fixture.finish_sign_in(&mut browser, page).await?;
     ensure!(
@@ -188,7 +192,7 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
     let error_form = build_form(
         "/saml/SSO",
         "SAMLResponse",
-        &content.render_response("", false).replace("status:Success", "status:Responder"),
+        &content.render_unsigned_response("").replace("status:Success", "status:Responder"),
     );
     ensure!(page_contains(&post_cross_site(&fixture, &mut browser, &error_form).await?, "was not completed"));
     fixture.cluster.finish().await

@@ -91,7 +91,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     let status = hosts.host(HOSTS)?.run("woadctl cluster status")?;
     ensure!(status.contains("2 voters"), "{status}");
 
-    if woad_tests::quick_or_full(false, true) {
+    if woad_tests::is_full_run() {
         let second_run = run_playbook()?;
         let log = String::from_utf8_lossy(&second_run.stdout);
         ensure!(second_run.status.success() && log.matches("changed=0").count() == HOSTS, "{log}");

@@ -20,6 +20,14 @@ const RECORDED_RESPONSES: [(&str, &str); 6] = [
     ("vos.json", "/vos"),
 ];
 
+/// The date on the clock of the node under test.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NodeDate {
+    /// The day on which the release's data was recorded.
+    RecordingDay,
+    Today,
+}
+
 pub(crate) struct ReleaseFacts {
     pub(crate) release: &'static str,
     pub(crate) values: Value,
@@ -102,12 +110,7 @@ impl ReleaseFacts {
 
     /// Checks that all records match the release's own responses. Dynamically registered clients exist only on [the day
     /// of the recording](Self::recording_day_offset).
-    pub(crate) async fn check_records(
-        &self,
-        node: &Node,
-        target: &HttpsEndpoint,
-        is_recording_day: bool,
-    ) -> Result<()> {
+    pub(crate) async fn check_records(&self, node: &Node, target: &HttpsEndpoint, date: NodeDate) -> Result<()> {
         let release = self.release;
         let realm = self.get_string("/realm")?;
         let parse_lines =
@@ -122,7 +125,7 @@ impl ReleaseFacts {
             // Release 0.1 recorded fewer responses.
             let Ok(mut recorded) = read_json(release, file) else { continue };
             if let Some(clients) =
-                recorded.get_mut("clients").and_then(Value::as_array_mut).filter(|_| !is_recording_day)
+                recorded.get_mut("clients").and_then(Value::as_array_mut).filter(|_| date != NodeDate::RecordingDay)
             {
                 clients.retain(|client| client.get("dynamically_registered") != Some(&Value::Bool(true)));
             }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 use woad_tests::{Cluster, FakeClock, HttpsEndpoint, Node, NodeSpec, skip_test};
 
-use crate::facts::ReleaseFacts;
+use crate::facts::{NodeDate, ReleaseFacts};
 use crate::{RELEASES, release_dir, woadctl};
 
 fn unpack(release: &str, archive: &str, to: &Path) -> Result<()> {
@@ -67,7 +67,7 @@ async fn released_data_directory_opens_intact_and_its_level_can_be_raised() -> R
         let endpoint = realm_endpoint(&cluster, &facts)?;
         cluster.node_mut(0)?.start(None)?;
         cluster.node_mut(0)?.wait_until_ready().await?;
-        facts.check_records(cluster.node(0)?, &endpoint, true).await.context(release)?;
+        facts.check_records(cluster.node(0)?, &endpoint, NodeDate::RecordingDay).await.context(release)?;
         facts.check_authentication(&endpoint).await.context(release)?;
         facts.check_expiring_credentials(&endpoint).await.context(release)?;
         facts.check_0_3_features(cluster.node(0)?, &endpoint, clock_offset).await.context(release)?;
@@ -80,7 +80,7 @@ async fn released_data_directory_opens_intact_and_its_level_can_be_raised() -> R
         cluster.node_mut(0)?.spec.use_real_clock();
         cluster.node_mut(0)?.start(None)?;
         cluster.node_mut(0)?.wait_until_ready().await?;
-        facts.check_records(cluster.node(0)?, &endpoint, false).await.context(release)?;
+        facts.check_records(cluster.node(0)?, &endpoint, NodeDate::Today).await.context(release)?;
         facts.check_authentication(&endpoint).await.context(release)?;
         cluster.finish().await?;
     }
@@ -119,7 +119,7 @@ async fn released_backup_restores_intact() -> Result<()> {
             held_end_times["held"].as_array().is_some_and(Vec::is_empty),
             "end times of a user with a role are held: {held_end_times}"
         );
-        facts.check_records(node, &endpoint, true).await.context(release)?;
+        facts.check_records(node, &endpoint, NodeDate::RecordingDay).await.context(release)?;
         facts.check_authentication(&endpoint).await.context(release)?;
         facts.check_expiring_credentials(&endpoint).await.context(release)?;
         facts.check_0_3_features(node, &endpoint, clock_offset).await.context(release)?;

@@ -57,7 +57,7 @@ async fn populate(cluster: &Cluster, dir: &Path) -> Result<InitialState> {
     let scim = ScimClient::connect(&node.https, &provisioner).await?;
     let user = TestUser::create(&node.admin, &realm, "anna").await?;
     let group = scim.create_group("physics").await?;
-    scim.set_member(&group, &user, true).await?;
+    scim.add_member(&group, &user).await?;
     let tokens = [node.https.obtain_token(&client).await?, node.https.obtain_token(&client).await?];
     let mut browser = Browser::new(&cluster.endpoints()[..3], &realm.issuer);
     let signed_in = sign_in_client.sign_in(&mut browser, &node.https, &user, "openid offline_access").await?;

@@ -61,14 +61,14 @@ fn replace_once(text: &str, old: &str, new: &str) -> Result<String> {
 impl Fixture {
     /// Builds a response with a signed assertion.
     fn signed_response(&self, content: &SamlResponseBuilder) -> Result<String> {
-        Ok(content.render_response(&self.idp_key.sign(&content.render_assertion(true))?, false))
+        Ok(content.render_unsigned_response(&self.idp_key.sign(&content.render_signable_assertion())?))
     }
 
     /// Builds a response whose assertion was edited before the IdP signed it.
     fn signed_response_with(&self, old: &str, new: &str) -> Result<String> {
         let content = response_about("mira");
-        Ok(content
-            .render_response(&self.idp_key.sign(&replace_once(&content.render_assertion(true), old, new)?)?, false))
+        let edited = replace_once(&content.render_signable_assertion(), old, new)?;
+        Ok(content.render_unsigned_response(&self.idp_key.sign(&edited)?))
     }
 
     fn verify(&self, response: impl AsRef<[u8]>) -> Result<Result<VerifiedAssertion, SamlError>> {

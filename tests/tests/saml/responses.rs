@@ -17,21 +17,21 @@ const OAEP: &str = "rsa-oaep-mgf1p";
 fn response_or_assertion_must_be_signed() -> Result<()> {
     with_fixture(|fixture| {
         let mira = response_about("mira");
-        let unsigned_assertion = mira.render_assertion(false);
-        let signed = fixture.idp_key.sign(&mira.render_assertion(true))?;
+        let unsigned_assertion = mira.render_unsigned_assertion();
+        let signed = fixture.idp_key.sign(&mira.render_signable_assertion())?;
         for response in [
             fixture.signed_response(&mira)?,
-            fixture.idp_key.sign(&mira.render_response(&unsigned_assertion, true))?,
-            fixture.idp_key.sign(&mira.render_response(&signed, true))?,
+            fixture.idp_key.sign(&mira.render_signable_response(&unsigned_assertion))?,
+            fixture.idp_key.sign(&mira.render_signable_response(&signed))?,
         ] {
             ensure!(fixture.assert_accepted(&response)? == "mira");
             fixture.assert_rejected(replace_once(&response, ">mira<", ">root<")?, "modified after")?;
         }
-        fixture.assert_rejected(mira.render_response(&unsigned_assertion, false), "not signed")?;
-        fixture.assert_rejected(mira.render_response(&mira.render_assertion(true), false), "known key")?;
+        fixture.assert_rejected(mira.render_unsigned_response(&unsigned_assertion), "not signed")?;
+        fixture.assert_rejected(mira.render_unsigned_response(&mira.render_signable_assertion()), "known key")?;
         // A valid signature on the response does not compensate for an invalid one on the assertion.
         fixture.assert_rejected(
-            fixture.idp_key.sign(&mira.render_response(&replace_once(&signed, ">mira<", ">root<")?, true))?,
+            fixture.idp_key.sign(&mira.render_signable_response(&replace_once(&signed, ">mira<", ">root<")?))?,
             "modified after",
         )
     })
@@ -133,10 +133,10 @@ fn exactly_the_metadata_keys_are_trusted_regardless_of_certificate_dates() -> Re
         let expired = SamlKey::generate(&rcgen::PKCS_RSA_SHA256, 2001)?;
         let curve = SamlKey::generate(&rcgen::PKCS_ECDSA_P256_SHA256, 2100)?;
         let mira = response_about("mira");
-        let by_curve = curve.sign(&replace_once(&mira.render_assertion(true), "rsa-sha256", "ecdsa-sha256")?)?;
+        let by_curve = curve.sign(&replace_once(&mira.render_signable_assertion(), "rsa-sha256", "ecdsa-sha256")?)?;
         let cases = [
-            mira.render_response(&expired.sign(&mira.render_assertion(true))?, false),
-            mira.render_response(&by_curve, false),
+            mira.render_unsigned_response(&expired.sign(&mira.render_signable_assertion())?),
+            mira.render_unsigned_response(&by_curve),
         ];
         // Each response carries the signer's certificate in its `KeyInfo`.
         cases.iter().try_for_each(|response| fixture.assert_rejected(response, "known key"))?;
@@ -174,46 +174,46 @@ fn weak_algorithms_and_other_transforms_are_rejected() -> Result<()> {
     })
 }
 
-fn encrypted_response(
-    fixture: &Fixture,
-    assertion: &str,
-    cipher: &str,
-    transport: &str,
-    is_signed: bool,
-) -> Result<String> {
-    let content = format!(
-        "<a:EncryptedAssertion>{}</a:EncryptedAssertion>",
-        encrypt_element(assertion, &fixture.sp_key.certificate, cipher, transport)?
-    );
-    let response = response_about("mira").render_response(&content, is_signed);
-    if is_signed { fixture.idp_key.sign(&response) } else { Ok(response) }
+fn encrypt_assertion(fixture: &Fixture, assertion: &str, cipher: &str, transport: &str) -> Result<String> {
+    let encrypted = encrypt_element(assertion, &fixture.sp_key.certificate, cipher, transport)?;
+    Ok(format!("<a:EncryptedAssertion>{encrypted}</a:EncryptedAssertion>"))
+}
+
+fn encrypt_in_unsigned_response(fixture: &Fixture, assertion: &str, cipher: &str, transport: &str) -> Result<String> {
+    let content = encrypt_assertion(fixture, assertion, cipher, transport)?;
+    Ok(response_about("mira").render_unsigned_response(&content))
+}
+
+fn encrypt_in_signed_response(fixture: &Fixture, assertion: &str, cipher: &str, transport: &str) -> Result<String> {
+    let content = encrypt_assertion(fixture, assertion, cipher, transport)?;
+    fixture.idp_key.sign(&response_about("mira").render_signable_response(&content))
 }
 
 #[test]
 fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
     with_fixture(|fixture| {
-        let unsigned_assertion = response_about("mira").render_assertion(false);
-        let signed = fixture.idp_key.sign(&response_about("mira").render_assertion(true))?;
+        let unsigned_assertion = response_about("mira").render_unsigned_assertion();
+        let signed = fixture.idp_key.sign(&response_about("mira").render_signable_assertion())?;
         for bits in [128, 256] {
             let gcm = format!("aes{bits}-gcm");
             let cbc = format!("aes{bits}-cbc");
-            ensure!(fixture.assert_accepted(&encrypted_response(fixture, &signed, &gcm, OAEP, false)?)? == "mira");
+            ensure!(fixture.assert_accepted(&encrypt_in_unsigned_response(fixture, &signed, &gcm, OAEP)?)? == "mira");
             ensure!(
-                fixture.assert_accepted(&encrypted_response(fixture, &unsigned_assertion, &cbc, OAEP, true)?)?
+                fixture.assert_accepted(&encrypt_in_signed_response(fixture, &unsigned_assertion, &cbc, OAEP)?)?
                     == "mira"
             );
             fixture.assert_rejected(
-                encrypted_response(fixture, &signed, &cbc, OAEP, false)?,
+                encrypt_in_unsigned_response(fixture, &signed, &cbc, OAEP)?,
                 "AES-CBC is accepted only in a signed response",
             )?;
         }
         // Encryption proves nothing about the sender, because anyone can encrypt to Woad's key.
         fixture.assert_rejected(
-            encrypted_response(fixture, &unsigned_assertion, "aes128-gcm", OAEP, false)?,
+            encrypt_in_unsigned_response(fixture, &unsigned_assertion, "aes128-gcm", OAEP)?,
             "not signed",
         )?;
-        fixture.assert_rejected(encrypted_response(fixture, &signed, "aes128-gcm", "rsa-1_5", true)?, "rsa-1_5")?;
-        let response = encrypted_response(fixture, &signed, "aes128-gcm", OAEP, false)?;
+        fixture.assert_rejected(encrypt_in_signed_response(fixture, &signed, "aes128-gcm", "rsa-1_5")?, "rsa-1_5")?;
+        let response = encrypt_in_unsigned_response(fixture, &signed, "aes128-gcm", OAEP)?;
         let next = SamlKey::new()?.combined_pem();
         fixture.decryption_keys = SamlKeyPairs::parse(&next)?;
         fixture.assert_rejected(&response, "one of our keys")?;
@@ -233,7 +233,7 @@ fn external_entity_is_rejected() -> Result<()> {
         )?;
         fixture.assert_rejected(&response, "invalid XML")?;
         let included = r#"<i:include xmlns:i="http://www.w3.org/2001/XInclude" href="file:///etc/passwd"/>"#;
-        fixture.assert_rejected(response_about("mira").render_response(included, false), "one Assertion")
+        fixture.assert_rejected(response_about("mira").render_unsigned_response(included), "one Assertion")
     })
 }
 

@@ -43,15 +43,15 @@ fn wrapping_variants(forged: &str, genuine: &str) -> Result<Vec<String>> {
 fn wrapped_assertions_and_responses_are_rejected() -> Result<()> {
     with_fixture(|fixture| {
         let mira = response_about("mira");
-        let assertion = fixture.idp_key.sign(&mira.render_assertion(true))?;
-        let response = fixture.idp_key.sign(&mira.render_response(&mira.render_assertion(false), true))?;
+        let assertion = fixture.idp_key.sign(&mira.render_signable_assertion())?;
+        let response = fixture.idp_key.sign(&mira.render_signable_response(&mira.render_unsigned_assertion()))?;
         ensure!(
-            fixture.assert_accepted(&mira.render_response(&assertion, false))? == "mira"
+            fixture.assert_accepted(&mira.render_unsigned_response(&assertion))? == "mira"
                 && fixture.assert_accepted(&response)? == "mira"
         );
         for (own_id, response_id) in [(mira.id.as_str(), "_response"), ("_forged", "_other")] {
             let forged =
-                SamlResponseBuilder { id: own_id.to_owned(), ..response_about("root") }.render_assertion(false);
+                SamlResponseBuilder { id: own_id.to_owned(), ..response_about("root") }.render_unsigned_assertion();
             let siblings = [
                 format!("{forged}{assertion}"),
                 format!("{assertion}{forged}"),
@@ -60,10 +60,10 @@ fn wrapped_assertions_and_responses_are_rejected() -> Result<()> {
             let mut variants: Vec<String> = wrapping_variants(&forged, &assertion)?
                 .iter()
                 .chain(&siblings)
-                .map(|variant| mira.render_response(variant, false))
+                .map(|variant| mira.render_unsigned_response(variant))
                 .collect();
             variants.extend(wrapping_variants(
-                &mira.render_response(&forged, false).replace("_response", response_id),
+                &mira.render_unsigned_response(&forged).replace("_response", response_id),
                 &response,
             )?);
             variants.push(replace_once(&response, "</p:Response>", &format!("{forged}</p:Response>"))?);
@@ -84,12 +84,14 @@ fn wrapped_assertions_and_responses_are_rejected() -> Result<()> {
 fn signature_is_valid_only_for_its_enclosing_element() -> Result<()> {
     with_fixture(|fixture| {
         let mira = response_about("mira");
-        let (signature, bare) = split_signature(&fixture.idp_key.sign(&mira.render_assertion(true))?)?;
-        fixture
-            .assert_rejected(insert_after_issuer(&mira.render_response(&bare, false), &signature)?, "does not refer")?;
+        let (signature, bare) = split_signature(&fixture.idp_key.sign(&mira.render_signable_assertion())?)?;
+        fixture.assert_rejected(
+            insert_after_issuer(&mira.render_unsigned_response(&bare), &signature)?,
+            "does not refer",
+        )?;
         // A signed response without an assertion, with an assertion inserted into the part that the signature does not
         // cover.
-        let empty_response = fixture.idp_key.sign(&mira.render_response("", true))?;
+        let empty_response = fixture.idp_key.sign(&mira.render_signable_response(""))?;
         fixture.assert_rejected(
             replace_once(&empty_response, SIGNATURE_END, &format!("<ds:Object>{bare}</ds:Object>{SIGNATURE_END}"))?,
             "one Assertion",

@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{
     Cluster, ClusterSetup, ExternalProgram, SmtpSink, create_artifacts_dir, eventually, find_node_modules,
-    free_address, quick_or_full, skip_test,
+    free_address, is_full_run, skip_test,
 };
 
 use crate::chromium::{find_chromium, realm_branding};
@@ -42,7 +42,7 @@ async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_kille
         "password": administrator.password,
         "certificate": cluster.ca.pem(),
         "ssh_key": SSH_KEY,
-        "whole": quick_or_full(false, true),
+        "whole": is_full_run(),
         "artifacts": create_artifacts_dir("console")?,
     });
     let conversation = ExternalProgram::node(&modules, "console.mjs").run_interactive(&input, &gate, TIMEOUT);

@@ -137,7 +137,8 @@ async fn tampered_request_gains_neither_another_acs_url_nor_weaker_authenticatio
     ensure!(unsolicited.contains("<saml:Audience>urn:shop<") && !unsolicited.contains("InResponseTo"), "{unsolicited}");
     ensure!(decode_response(&browser.open(&reply).await?).is_err());
 
-    let twin_body = || json!({ "saml_metadata": sp_metadata("shop", &key, false) });
+    let is_signing_requests = false;
+    let twin_body = || json!({ "saml_metadata": sp_metadata("shop", &key, is_signing_requests) });
     ensure!(
         create_client(&fixture, "twin", twin_body())
             .await?

@@ -12,7 +12,7 @@ use tempfile::TempDir;
 use woad_tests::raw_connection::RawConnection;
 use woad_tests::{
     BackgroundWriters, Browser, Client, Cluster, FakeClock, HOST, NodeSpec, Realm, SmallDisk, eventually, free_address,
-    quick_or_full, skip_test,
+    is_full_run, skip_test,
 };
 
 use crate::monitoring::schedule_backups;
@@ -263,7 +263,7 @@ fn copy_dir(from: &std::path::Path, to: &std::path::Path) -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_remaining_alert_fires_for_its_condition() -> Result<()> {
-    if !quick_or_full(false, true) {
+    if !is_full_run() {
         return Ok(());
     }
     let Some(mut fixture) = Fixture::new().await? else { return Ok(()) };

@@ -38,14 +38,14 @@ async fn removed_membership_is_gone_from_introspection_userinfo_and_refreshed_to
     let user = fixture.create_user(0, "alice").await?;
     let kept_group = fixture.scim_at(1).create_group("atlas").await?;
     let removed_group = fixture.scim_at(2).create_group("cms").await?;
-    fixture.scim_at(0).set_member(&kept_group, &user, true).await?;
+    fixture.scim_at(0).add_member(&kept_group, &user).await?;
     let application = &fixture.confidential_client;
     for round in 0..rounds() {
-        fixture.scim_at(round).set_member(&removed_group, &user, true).await?;
+        fixture.scim_at(round).add_member(&removed_group, &user).await?;
         let scope = "openid profile offline_access wlcg.groups";
         let tokens = application.sign_in(&mut fixture.browser(), fixture.https(round), &user, scope).await?;
         assert_groups(&fixture, &tokens, &["atlas", "cms"]).await?;
-        fixture.scim_at(round + 1).set_member(&removed_group, &user, false).await?;
+        fixture.scim_at(round + 1).remove_member(&removed_group, &user).await?;
         assert_groups(&fixture, &tokens, &["atlas"]).await?;
         let tokens =
             TokenSet::from_response(application.refresh(fixture.https(round + 2), &tokens.refresh_token).await?)?;

@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use tempfile::TempDir;
 use tokio::process::Command;
-use woad_tests::{TestVo, eventually, quick_or_full, skip_test};
+use woad_tests::{TestVo, eventually, is_full_run, quick_or_full, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -82,7 +82,7 @@ async fn the_clients_of_grid_sites_are_served_at_a_follower() -> Result<()> {
     let short_lived = [("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")];
     run_acceptance_script(followers[0], quick_or_full(CheckSet::Reduced, CheckSet::All), &short_lived, "at a follower")
         .await?;
-    if quick_or_full(false, true) {
+    if is_full_run() {
         run_acceptance_script(followers[1], CheckSet::All, &[], "at the other follower").await?;
         let settings = tempfile::NamedTempFile::new()?;
         fs::write(&settings, TLS_12_CONFIG)?;

@@ -200,7 +200,9 @@ async fn device_is_told_to_keep_polling_without_quorum() {
         (StoreError::Full, 507),
     ] {
         let metrics = Metrics::register(&Registry::new()).unwrap();
-        fixture.router = crate::router(Services::new(fixture.realm.isolated_store(true, error.clone()), metrics));
+        let is_within_grace = true;
+        let store = fixture.realm.isolated_store(is_within_grace, error.clone());
+        fixture.router = crate::router(Services::new(store, metrics));
         for codes in [&pending, &approved] {
             let response = fixture.poll("web", &string_field(codes, "device_code")).await;
             let expected = if status == 400 { "authorization_pending" } else { "temporarily_unavailable" };

@@ -19,8 +19,9 @@ async fn without_quorum_sign_in_fails_with_an_explanation() {
         (StoreError::Unavailable { retry_after: retry }, "Not possible right now"),
         (StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, "The outcome is not known"),
     ] {
+        let is_within_grace = false;
         let services =
-            Services::new(fixture.isolated_store(false, error), Metrics::register(&Registry::new()).unwrap());
+            Services::new(fixture.isolated_store(is_within_grace, error), Metrics::register(&Registry::new()).unwrap());
         fixture.router = crate::router(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
         let browser = fixture.browser();
         let response = browser.sign_in("/login", "alice", PASSWORD).await;

@@ -57,6 +57,9 @@ mod tests {
     use super::super::interval;
     use super::*;
 
+    const ACTIVE: bool = true;
+    const INACTIVE: bool = false;
+
     fn violated_invariant(
         revocations: &[(TimeInterval, WriteOutcome)],
         introspections: &[(TimeInterval, bool)],
@@ -72,15 +75,15 @@ mod tests {
         assert_eq!(
             violated_invariant(
                 &revocations,
-                &[(interval(0, 5), true), (interval(12, 25), true), (interval(12, 15), false)]
+                &[(interval(0, 5), ACTIVE), (interval(12, 25), ACTIVE), (interval(12, 15), INACTIVE)]
             ),
             None
         );
-        assert_eq!(violated_invariant(&revocations, &[(interval(21, 25), true)]), Some(invariant::REVOCATION_FINAL));
+        assert_eq!(violated_invariant(&revocations, &[(interval(21, 25), ACTIVE)]), Some(invariant::REVOCATION_FINAL));
         assert_eq!(
             violated_invariant(
                 &[(interval(10, 20), WriteOutcome::Unknown)],
-                &[(interval(21, 25), true), (interval(21, 25), false)]
+                &[(interval(21, 25), ACTIVE), (interval(21, 25), INACTIVE)]
             ),
             None
         );
@@ -89,9 +92,9 @@ mod tests {
     #[test]
     fn inactive_token_is_a_violation_before_any_revocation() {
         assert_eq!(
-            violated_invariant(&[(interval(10, 20), WriteOutcome::Succeeded)], &[(interval(0, 5), false)]),
+            violated_invariant(&[(interval(10, 20), WriteOutcome::Succeeded)], &[(interval(0, 5), INACTIVE)]),
             Some(invariant::LINEARIZABILITY)
         );
-        assert_eq!(violated_invariant(&[], &[(interval(0, 5), false)]), Some(invariant::LINEARIZABILITY));
+        assert_eq!(violated_invariant(&[], &[(interval(0, 5), INACTIVE)]), Some(invariant::LINEARIZABILITY));
     }
 }

@@ -38,9 +38,12 @@ mod tests {
     use super::super::interval;
     use super::*;
 
+    const ACCEPTED: bool = true;
+    const REJECTED: bool = false;
+
     #[test]
     fn success_after_an_acknowledged_suspension_is_a_violation() {
-        let attempts = |at| vec![(0, "a refresh", at, true), (1, "userinfo", interval(50, 60), false)];
+        let attempts = |at| vec![(0, "a refresh", at, ACCEPTED), (1, "userinfo", interval(50, 60), REJECTED)];
         let check =
             |outcome, at| Suspension { request: Some((interval(10, 20), outcome)), attempts: attempts(at) }.check();
         assert_eq!(check(WriteOutcome::Succeeded, interval(5, 30)), None);

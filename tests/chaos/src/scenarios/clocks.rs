@@ -10,7 +10,7 @@ use woad_tests::{FakeClock, eventually};
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
 use crate::invariant;
-use crate::scenario::Scenario;
+use crate::scenario::{NodeRole, Scenario};
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
 use woad_tests::tools::run_line;
@@ -31,14 +31,14 @@ pub(super) const SCENARIOS: &[Scenario] = &[
         name: "a follower's clock jumps three hours forward, then one hour back",
         profile: Profile::Quick,
         setup: ClusterSetup::ThreeNodes,
-        run: Ok(|ctx| Box::pin(clock_jump(ctx, false))),
+        run: Ok(|ctx| Box::pin(clock_jump(ctx, NodeRole::Follower))),
     },
     Scenario {
         fault_ids: &["F38"],
         name: "the leader's clock jumps three hours forward, then one hour back",
         profile: Profile::Full,
         setup: ClusterSetup::ThreeNodes,
-        run: Ok(|ctx| Box::pin(clock_jump(ctx, true))),
+        run: Ok(|ctx| Box::pin(clock_jump(ctx, NodeRole::Leader))),
     },
     Scenario {
         fault_ids: &["F39"],
@@ -143,10 +143,10 @@ impl ScenarioRun {
     }
 }
 
-async fn clock_jump(ctx: &mut ScenarioRun, at_leader: bool) -> Result<()> {
+async fn clock_jump(ctx: &mut ScenarioRun, role: NodeRole) -> Result<()> {
     let target = ctx.fixture.follower().await?;
     let file = ctx.restart_with_fake_clock(target).await?;
-    if at_leader {
+    if role == NodeRole::Leader {
         let id = ctx.node(target)?.status_number("node").await?;
         let response = ctx.node(target)?.admin.post("/v1/cluster/transfer", &serde_json::json!({"to": id})).await?;
         response.expect_status(200).or_violation(invariant::RECOVERY_IN_TIME, "transferring leadership to the node")?;

@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 use crate::cli::Profile;
 use crate::fixture::ClusterSetup;
 use crate::invariant;
-use crate::scenario::Scenario;
+use crate::scenario::{NodeRole, Scenario};
 use crate::scenario_run::{ScenarioRun, recovery_timeout};
 use crate::testbed::tracer::SyscallTracer;
 use crate::verdict::{OrViolation as _, Violation};
@@ -26,14 +26,14 @@ pub(super) const SCENARIOS: &[Scenario] = &[
         name: "each flush of the leader takes 300 ms longer",
         profile: Profile::Full,
         setup: ClusterSetup::ThreeNodes,
-        run: Ok(|ctx| Box::pin(slow_disk(ctx, true))),
+        run: Ok(|ctx| Box::pin(slow_disk(ctx, NodeRole::Leader))),
     },
     Scenario {
         fault_ids: &["F21"],
         name: "each flush of a follower takes 300 ms longer",
         profile: Profile::Full,
         setup: ClusterSetup::ThreeNodes,
-        run: Ok(|ctx| Box::pin(slow_disk(ctx, false))),
+        run: Ok(|ctx| Box::pin(slow_disk(ctx, NodeRole::Follower))),
     },
     Scenario {
         fault_ids: &["F22"],
@@ -73,10 +73,13 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     },
 ];
 
-async fn slow_disk(ctx: &mut ScenarioRun, at_leader: bool) -> Result<()> {
+async fn slow_disk(ctx: &mut ScenarioRun, role: NodeRole) -> Result<()> {
     let leader = ctx.fixture.leader().await?;
     let follower = ctx.fixture.follower().await?;
-    let index = if at_leader { leader } else { follower };
+    let index = match role {
+        NodeRole::Leader => leader,
+        NodeRole::Follower => follower,
+    };
     let tracer = SyscallTracer::attach(ctx.testbed.dir(), ctx.node(index)?.process_id()?, FLUSH_SYSCALLS, FLUSH_DELAY)?;
     let start = Instant::now();
     ctx.run_for(FAULT_DURATION).await;

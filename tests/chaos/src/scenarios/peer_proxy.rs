@@ -75,11 +75,11 @@ async fn dropped_responses(ctx: &mut ScenarioRun) -> Result<()> {
     let before = ctx.dedup_hits().await;
     for _ in 0..3 {
         let proxy = ctx.fixture.proxies.get(leader).context("no proxy in front of the node")?;
-        proxy.discard_responses(true);
+        proxy.discard_responses();
         ctx.run_for(Duration::from_millis(600)).await;
         let proxy = ctx.fixture.proxies.get(leader).context("no proxy in front of the node")?;
         let count = proxy.discarded_frames();
-        proxy.discard_responses(false);
+        proxy.stop_discarding_responses();
         ctx.record_activations(usize::from(count > 0));
         ctx.wait_for_writes().await.or_violation(invariant::RECOVERY_IN_TIME, "after responses were lost")?;
     }

@@ -21,6 +21,8 @@ use tokio_util::sync::CancellationToken;
 use woad_test_authenticator::AuthenticatorApp;
 use woad_tests::{Browser, Client, HttpsEndpoint, PrivateKeyJwtClient, Realm, ScimClient, TestApplication, TestUser};
 
+use crate::oracle::single_use::CredentialKind;
+
 pub(crate) use mfa::enrol_authenticator_app;
 pub(crate) use provisioning::build_scim_user;
 use recorder::RequestRecord;
@@ -128,7 +130,7 @@ impl Traffic {
                 participants.public_client.clone(),
                 user.clone(),
                 browser.clone(),
-                true,
+                CredentialKind::PublicRefreshToken,
             ));
         }
         if let Some((user, browser)) = users.next() {
@@ -136,7 +138,7 @@ impl Traffic {
                 participants.confidential_client.clone(),
                 user.clone(),
                 browser.clone(),
-                false,
+                CredentialKind::ConfidentialRefreshToken,
             ));
         }
         if let Some((user, browser)) = users.next() {

@@ -48,12 +48,10 @@ impl Worker {
         application: TestApplication,
         user: TestUser,
         mut browser: Browser,
-        is_strict: bool,
+        kind: CredentialKind,
     ) {
-        let kind =
-            if is_strict { CredentialKind::PublicRefreshToken } else { CredentialKind::ConfidentialRefreshToken };
         let mut token: Option<String> = None;
-        for number in usize::from(!is_strict).. {
+        for number in usize::from(kind == CredentialKind::ConfidentialRefreshToken).. {
             if !self.sleep_unless_stopped(PAUSE).await {
                 return;
             }

@@ -9,7 +9,7 @@ use rand::RngExt;
 
 use super::stranded::last_log_index;
 use super::{FaultInjector, ScheduledAction, ordered_pair};
-use crate::connections::{SocketId, TrafficShaping};
+use crate::connections::{SocketId, SocketRole, TrafficShaping};
 use crate::simulated_cluster::SimulatedCluster;
 
 /// Ticks that the backlog should take to drain: time for an election, and for writes under the new leader.
@@ -44,7 +44,7 @@ impl FaultInjector {
         }
         self.links_with_faults.extend(links.iter().map(|(a, b)| ordered_pair(*a, *b)));
         let gap = simulation.rng.random_range(80..200);
-        let sockets = simulation.connections.find(|ends| ends.host == leader && ends.is_client);
+        let sockets = simulation.connections.find(|ends| ends.host == leader && ends.role == SocketRole::Client);
         simulation
             .connections
             .shape(&sockets, TrafficShaping { segment_gap: Duration::from_millis(gap), ..TrafficShaping::default() });
