@@ -13,7 +13,8 @@ pub use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule};
 /// Returns the registered redirect URI that `sent` matches.
 #[must_use]
 pub fn match_redirect_uri<'a>(registered_uris: &'a [String], sent: &str) -> Option<&'a str> {
-    find_registered_uri(false, registered_uris, sent)
+    let allow_localhost = false;
+    find_registered_uri(allow_localhost, registered_uris, sent)
 }
 
 /// Builds a signing key from externally generated material.

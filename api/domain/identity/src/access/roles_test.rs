@@ -58,7 +58,7 @@ pub(super) fn setup() -> TokenFixture {
     for (number, name, parent) in
         [(4, "ours", None), (5, "below", Some(4)), (6, "theirs", None), (7, "staff", None), (8, "trainees", Some(7))]
     {
-        fixture.add_group(number, name, parent, false);
+        fixture.add_group(number, name, parent);
     }
     for (role, holder) in [
         (Role::Administrator, RoleHolder::User(ADA)),

@@ -211,7 +211,7 @@ fn setup() -> TokenFixture {
     for (n, name) in [(2, "ben"), (3, "ada"), (4, "robin"), (5, "pia"), (6, "cleo"), (7, "audrey")] {
         fixture.add_user(n, name);
     }
-    fixture.add_group(4, "atlas", None, false);
+    fixture.add_group(4, "atlas", None);
     fixture.transact(|tx| crate::users::group::add_manager(tx, &vo(), gid(1), ALICE, &root())).unwrap();
     let groups = format!("{}, atlas", gid(2));
     let settings = realm::SettingsPatch { registration_groups: Some(groups), ..realm::SettingsPatch::default() };

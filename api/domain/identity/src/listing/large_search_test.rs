@@ -83,6 +83,16 @@ fn expected_page<K: Ord>(
     }
 }
 
+/// Computes the expected page of matches in ascending order of user name.
+fn expected_page_by_user_name(
+    users: &UserMap,
+    is_match: impl Fn(&ResourceId, &User) -> bool,
+    positions: Range<usize>,
+) -> SearchResults {
+    let descending = false;
+    expected_page(users, is_match, |user| key(SearchOrder::UserName, user), descending, positions)
+}
+
 fn key(sort_order: SearchOrder, user: &User) -> (bool, String, String) {
     let name = user.name.as_ref().unwrap();
     match sort_order {
@@ -115,7 +125,7 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
         }
         let candidate_ids: Vec<ResourceId> = (0..3000).step_by(17).map(id).collect();
         let expected_by_name = |is_match: &dyn Fn(&ResourceId, &User) -> bool| {
-            expected_page(users, is_match, |user| key(SearchOrder::UserName, user), false, positions.clone())
+            expected_page_by_user_name(users, is_match, positions.clone())
         };
         let among = expected_by_name(&|id, user| candidate_ids.contains(id) && matches_text(user, text));
         prop_assert_eq!(lists.search_users_among(&candidate_ids, text, positions.clone()), among);
@@ -123,13 +133,7 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
         prop_assert_eq!(lists.search_users_excluding(&candidate_ids, text, positions.clone()), others);
     }
     let expected_users = |is_match: &dyn Fn(&User) -> bool| {
-        expected_page(
-            users,
-            |_, user| is_match(user),
-            |user| key(SearchOrder::UserName, user),
-            false,
-            positions.clone(),
-        )
+        expected_page_by_user_name(users, |_, user| is_match(user), positions.clone())
     };
     for value in [None, Some("CNAF"), Some("nowhere")] {
         let has_label = |user: &User| {
@@ -156,7 +160,7 @@ fn check_pages(lists: &RealmLists, users: &UserMap) -> Result<(), TestCaseError>
             let is_active = user.status == UserStatus::Active.to_stored();
             active.is_none_or(|active| active == is_active) && text.split(' ').all(|word| matches_text(user, word))
         };
-        let expected = expected_page(users, is_match, |user| key(SearchOrder::UserName, user), false, 0..14);
+        let expected = expected_page_by_user_name(users, is_match, 0..14);
         let query =
             UserListQuery { terms: UserListQuery::parse_terms(text), active, page_size: 7, ..UserListQuery::default() };
         let first = query.fetch_page(&lists.users);

@@ -10,7 +10,7 @@ use super::ngram_filter::SearchHints;
 use super::rows::{ChunkView, RowStore};
 use super::search_cache::{CachedSearch, SearchCache};
 use super::slots::{ChunkBitSet, RowSelection, Slot, split_slot};
-use super::sort_index::{SortFields, SortIndex, SortKey};
+use super::sort_index::{KeyInclusion, SortFields, SortIndex, SortKey};
 use super::sorted_view::SortedView;
 use super::{ResourceId, RowChanges};
 
@@ -110,7 +110,7 @@ impl ResourceList {
     /// Counts the suspended users. Returns `None` if the sort index for that is not built.
     #[must_use]
     pub fn count_suspended(&self) -> Option<usize> {
-        Some(self.sorted_by(ListField::Active)?.count_before(Some(ACTIVE), [0; 16], false))
+        Some(self.sorted_by(ListField::Active)?.count_before(Some(ACTIVE), [0; 16], KeyInclusion::Exclusive))
     }
 
     /// Returns the row of a user or group.

@@ -32,6 +32,7 @@ pub use fields::{ListField, RowFields, encode_timestamp, fold_text};
 pub use list::{ResourceList, RowFilter};
 pub use search::{SearchOrder, SearchResults, UserSearch};
 pub use slots::RowSelection;
+pub use sort_index::KeyInclusion;
 pub use sorted_view::SortedView;
 pub use sync::ListCache;
 

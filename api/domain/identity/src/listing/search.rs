@@ -8,6 +8,7 @@ use super::fields::{ListField, RowFields, encode_label, fold_text};
 use super::full_names;
 use super::list::{ResourceList, RowFilter};
 use super::slots::RowSelection;
+use super::sort_index::KeyInclusion;
 use super::sorted_view::SortedView;
 use super::{RealmLists, ResourceId};
 use crate::ids::UserId;
@@ -136,7 +137,9 @@ impl TextMatcher {
         let last = pad_id("ffffffff-ffff-ffff-ffff-ffffffffffff");
         if let (Some(first), Some(last)) = (first, last) {
             let order = list.by_id();
-            for slot in order.slots(order.count_before(None, first.0, false)..order.count_before(None, last.0, true)) {
+            let start = order.count_before(None, first.0, KeyInclusion::Exclusive);
+            let end = order.count_before(None, last.0, KeyInclusion::Inclusive);
+            for slot in order.slots(start..end) {
                 selection.set(slot, true);
             }
         }
@@ -252,7 +255,8 @@ impl RealmLists {
     fn page_by_user_name(&self, selection: &RowSelection, positions: Range<usize>) -> SearchResults {
         let order = self.users.sorted_by(ListField::UserName);
         order.map_or_else(SearchResults::default, |order| {
-            SearchResults::from_view(&order.restrict_to(selection), false, positions)
+            let descending = false;
+            SearchResults::from_view(&order.restrict_to(selection), descending, positions)
         })
     }
 

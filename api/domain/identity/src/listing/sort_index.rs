@@ -19,6 +19,23 @@ const PREFIX_BYTES: usize = 7;
 /// The one or two fields whose first values resources are sorted by. With no field, they are sorted only by ID.
 pub(super) type SortFields = &'static [ListField];
 
+/// Whether a count of the rows before a key includes the row that has the key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum KeyInclusion {
+    /// The row that has the key is not counted.
+    Exclusive,
+    /// The row that has the key is counted too.
+    Inclusive,
+}
+
+impl KeyInclusion {
+    /// Returns `Inclusive` if the condition holds, and `Exclusive` otherwise.
+    #[must_use]
+    pub const fn inclusive_if(condition: bool) -> Self {
+        if condition { Self::Inclusive } else { Self::Exclusive }
+    }
+}
+
 /// The values by which a resource is sorted. A resource without any sorts last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct SortValues<'a> {
@@ -168,7 +185,8 @@ impl SortIndex {
     }
 
     /// Returns the chunk that a key belongs to, and its position in that chunk.
-    fn find(&self, rows: &RowStore, key: &SortKey<'_>, inclusive: bool) -> (usize, usize) {
+    fn find(&self, rows: &RowStore, key: &SortKey<'_>, inclusion: KeyInclusion) -> (usize, usize) {
+        let inclusive = inclusion == KeyInclusion::Inclusive;
         let prefix = key.prefix(self.fields);
         let is_before = |slot: &Slot, inclusive| self.is_before(rows, *slot, key, inclusive);
         let starts_before = |chunk: &IndexChunk| match chunk.first_prefix.cmp(&prefix) {
@@ -184,15 +202,15 @@ impl SortIndex {
         (chunk_index, chunk.slots.partition_point(|slot| is_before(slot, inclusive)))
     }
 
-    /// Counts the slots that sort before `key`. With `inclusive`, a slot that has the key is counted too.
-    pub(super) fn count_before(&self, rows: &RowStore, key: &SortKey<'_>, inclusive: bool) -> usize {
-        let (chunk_index, index_in_chunk) = self.find(rows, key, inclusive);
+    /// Counts the slots that sort before `key`. With `Inclusive`, a slot that has the key is counted too.
+    pub(super) fn count_before(&self, rows: &RowStore, key: &SortKey<'_>, inclusion: KeyInclusion) -> usize {
+        let (chunk_index, index_in_chunk) = self.find(rows, key, inclusion);
         self.chunks.iter().take(chunk_index).map(|chunk| chunk.slots.len()).sum::<usize>() + index_in_chunk
     }
 
     /// Returns the slot of the resource that has this key.
     pub(super) fn get(&self, rows: &RowStore, key: &SortKey<'_>) -> Option<Slot> {
-        let (chunk_index, index_in_chunk) = self.find(rows, key, false);
+        let (chunk_index, index_in_chunk) = self.find(rows, key, KeyInclusion::Exclusive);
         let slot = *self.chunks.get(chunk_index)?.slots.get(index_in_chunk)?;
         (self.key(rows, slot)? == *key).then_some(slot)
     }
@@ -220,9 +238,8 @@ impl SortIndex {
 
     /// Removes a slot. `rows` must still hold its old row.
     pub(super) fn remove(&mut self, rows: &RowStore, slot: Slot) {
-        let Some((chunk_index, index_in_chunk)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else {
-            return;
-        };
+        let position = self.key(rows, slot).map(|key| self.find(rows, &key, KeyInclusion::Exclusive));
+        let Some((chunk_index, index_in_chunk)) = position else { return };
         if self.chunks.get(chunk_index).and_then(|chunk| chunk.slots.get(index_in_chunk)) != Some(&slot) {
             return;
         }
@@ -247,9 +264,8 @@ impl SortIndex {
 
     /// Inserts a slot. `rows` must already hold its new row.
     pub(super) fn insert(&mut self, rows: &RowStore, slot: Slot) {
-        let Some((chunk_index, index_in_chunk)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else {
-            return;
-        };
+        let position = self.key(rows, slot).map(|key| self.find(rows, &key, KeyInclusion::Exclusive));
+        let Some((chunk_index, index_in_chunk)) = position else { return };
         let is_last = chunk_index + 1 >= self.chunks.len();
         let free_slots =
             self.chunks.get(chunk_index).map_or(0, |chunk| MAX_CHUNK_SLOTS.saturating_sub(chunk.slots.len()));

@@ -6,7 +6,7 @@ use super::ResourceId;
 use super::fields::RowFields;
 use super::rows::RowStore;
 use super::slots::{RowSelection, Slot};
-use super::sort_index::{SortIndex, SortKey};
+use super::sort_index::{KeyInclusion, SortIndex, SortKey};
 
 /// A selection of less than one row in this many is sorted directly. For a larger one it is faster to scan the whole
 /// sort index.
@@ -96,17 +96,18 @@ impl<'a> SortedView<'a> {
         self.rows(positions).map(|(id, _)| id).collect()
     }
 
-    /// Counts the rows that sort before the one with this value and ID. With `inclusive`, that row is counted too.
+    /// Counts the rows that sort before the one with this value and ID. With `Inclusive`, that row is counted too.
     #[must_use]
-    pub fn count_before(&self, value: Option<&[u8]>, id: ResourceId, inclusive: bool) -> usize {
+    pub fn count_before(&self, value: Option<&[u8]>, id: ResourceId, inclusion: KeyInclusion) -> usize {
         let key = SortKey::from_value(value, id);
         match &self.subset {
-            RowSubset::All => self.order.count_before(self.rows, &key, inclusive),
+            RowSubset::All => self.order.count_before(self.rows, &key, inclusion),
             RowSubset::Sorted(slots) => slots.partition_point(|slot| {
-                self.key(*slot).is_some_and(|slot_key| slot_key < key || (inclusive && slot_key == key))
+                self.key(*slot)
+                    .is_some_and(|slot_key| slot_key < key || (inclusion == KeyInclusion::Inclusive && slot_key == key))
             }),
             RowSubset::Filtered(selection, _) => {
-                let end = self.order.count_before(self.rows, &key, inclusive);
+                let end = self.order.count_before(self.rows, &key, inclusion);
                 self.order.slots(0..end).filter(|slot| selection.contains(*slot)).count()
             }
         }

@@ -2,6 +2,7 @@ use proptest::prelude::*;
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::{Tx, TxDecision};
 
+use super::KeyInclusion::{Exclusive, Inclusive};
 use super::*;
 use crate::access::ReadAccess;
 use crate::ids::{GroupId, RealmId, UserId};
@@ -90,8 +91,8 @@ fn check(store: &MemoryStore, synced: &ListCache) {
         for position in (0..ids.len()).step_by(37) {
             let id = &ids[position];
             let end = (position + 5).min(ids.len());
-            let count_before = |inclusive| list.by_id().count_before(None, *id, inclusive);
-            assert_eq!((count_before(false), count_before(true)), (position, position + 1));
+            let count_before = |inclusion| list.by_id().count_before(None, *id, inclusion);
+            assert_eq!((count_before(Exclusive), count_before(Inclusive)), (position, position + 1));
             assert_eq!(list.by_id().ids(position..end), ids[position..end]);
         }
         for sort_field in RANGE_FILTER_FIELDS {
@@ -109,8 +110,8 @@ fn check_order(list: &ResourceList, sort_field: ListField, ids: &[ResourceId]) {
     for position in (0..ids.len()).step_by(37) {
         let id = &sorted[position];
         let end = (position + 5).min(ids.len());
-        let count_before = |inclusive| order.count_before(sort_value(id), *id, inclusive);
-        assert_eq!((count_before(false), count_before(true)), (position, position + 1), "{sort_field:?}");
+        let count_before = |inclusion| order.count_before(sort_value(id), *id, inclusion);
+        assert_eq!((count_before(Exclusive), count_before(Inclusive)), (position, position + 1), "{sort_field:?}");
         assert_eq!(order.ids(position..end), sorted[position..end], "{sort_field:?}");
     }
 }
@@ -144,13 +145,13 @@ proptest! {
 #[test]
 fn row_holds_names_emails_and_times_in_comparable_form() {
     let store = MemoryStore::new(START, crate::tables());
-    let email = |value: &str, primary| Email { value: value.into(), primary, ..Email::default() };
+    let email = |value: &str| Email { value: value.into(), ..Email::default() };
     let long = "x".repeat(300);
     let user = User {
         user_name: "Straße".into(),
         status: UserStatus::Suspended.to_stored(),
         name: Some(NameParts { family: long.clone(), given: "Zoë".into(), ..NameParts::default() }),
-        emails: vec![email("a@x.example", false), email("B@x.example", true)],
+        emails: vec![email("a@x.example"), Email { primary: true, ..email("B@x.example") }],
         created_ms: 5,
         modified_ms: 1_800_000_000_000,
         ..User::default()

@@ -11,6 +11,7 @@ use super::ResourceId;
 use super::fields::{ListField, RowFields, encode_timestamp, fold_text};
 use super::list::{ResourceList, RowFilter};
 use super::slots::RowSelection;
+use super::sort_index::KeyInclusion;
 use super::sorted_view::SortedView;
 use crate::users::user::Authority;
 
@@ -145,15 +146,15 @@ impl UserListQuery {
 
     /// Returns the range of positions in a sort order that can hold rows of this page and the following ones.
     fn position_range(&self, order: &SortedView<'_>) -> Range<usize> {
-        let time_position = |ms: u64| order.count_before(Some(&encode_timestamp(ms)), [0; 16], false);
+        let time_position = |ms: u64| order.count_before(Some(&encode_timestamp(ms)), [0; 16], KeyInclusion::Exclusive);
         let range = match &self.end_time_range {
             Some(within) if self.sort_by == ListField::EndTime => {
                 time_position(within.start)..time_position(within.end)
             }
             _ => 0..order.len(),
         };
-        let cursor_position =
-            |cursor: &PageCursor| order.count_before(cursor.value.as_deref(), cursor.id, !self.is_reverse);
+        let inclusion = KeyInclusion::inclusive_if(!self.is_reverse);
+        let cursor_position = |cursor: &PageCursor| order.count_before(cursor.value.as_deref(), cursor.id, inclusion);
         match (&self.after, self.is_reverse) {
             (Some(after), false) => cursor_position(after).max(range.start)..range.end,
             (Some(after), true) => range.start..cursor_position(after).min(range.end),

@@ -66,10 +66,10 @@ pub struct LaterRestriction {
 pub fn later_restrictions(restore_point: &View<'_>, plan: &RestorePlan) -> Result<Vec<LaterRestriction>, AbortError> {
     let mut changes = Vec::new();
     for revocation in plan.revocations.iter() {
-        changes.extend(describe_revocation(restore_point, revocation, true)?);
+        changes.extend(describe_revocation(restore_point, revocation, RevocationHandling::Reapplied)?);
     }
     for revocation in plan.revocations.excluded() {
-        changes.extend(describe_revocation(restore_point, revocation, false)?);
+        changes.extend(describe_revocation(restore_point, revocation, RevocationHandling::Excluded)?);
     }
     let unwritten = LIFECYCLES.iter().filter(|table| table.on_extract() != OnExtract::Written);
     let skipped: BTreeSet<&str> = unwritten.map(|table| table.name()).collect();
@@ -91,12 +91,20 @@ pub fn later_restrictions(restore_point: &View<'_>, plan: &RestorePlan) -> Resul
     Ok(changes)
 }
 
+/// Whether the restore plan reapplies a revocation or excludes it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum RevocationHandling {
+    Reapplied,
+    Excluded,
+}
+
 /// Returns the entries for a revocation: one for each of its groups, and none if it cannot affect an extract.
 fn describe_revocation(
     restore_point: &View<'_>,
     revocation: &Revocation,
-    reapplied: bool,
+    handling: RevocationHandling,
 ) -> Result<Vec<LaterRestriction>, AbortError> {
+    let reapplied = handling == RevocationHandling::Reapplied;
     let Ok(realm) = RealmId::parse(&revocation.realm) else { return Ok(Vec::new()) };
     let change = match revocation.kind {
         RevocationKind::Suspension => "suspended",

@@ -2,7 +2,9 @@
 
 use std::ops::Range;
 
-use woad_identity::listing::{ListField, RealmLists, ResourceList, RowFields, RowFilter, RowSelection, SortedView};
+use woad_identity::listing::{
+    KeyInclusion, ListField, RealmLists, ResourceList, RowFields, RowFilter, RowSelection, SortedView,
+};
 
 use super::execute::ResolvedQuery;
 use super::page::{ListEntry, ListPage, page_range};
@@ -141,7 +143,8 @@ fn page_by_id(orders: &[SortedView<'_>], page: &Pagination) -> ListPage {
     let total = orders.iter().map(SortedView::len).sum();
     let positions = page_range(total, page, |position, inclusive| {
         let preceding: usize = orders.iter().take(position.type_index).map(SortedView::len).sum();
-        preceding + orders.get(position.type_index).map_or(0, |order| order.count_before(None, position.id, inclusive))
+        let inclusion = KeyInclusion::inclusive_if(inclusive);
+        preceding + orders.get(position.type_index).map_or(0, |order| order.count_before(None, position.id, inclusion))
     });
     let mut entries = Vec::with_capacity(positions.len());
     let mut first = 0;
@@ -161,7 +164,7 @@ fn page_forward(lists: &[&ResourceList], plans: &[TypePlan], from: Option<&ListE
         let order = list.by_id();
         let start = match from {
             Some(from) if kind < from.type_index => continue,
-            Some(from) if kind == from.type_index => order.count_before(None, from.id, true),
+            Some(from) if kind == from.type_index => order.count_before(None, from.id, KeyInclusion::Inclusive),
             _ => 0,
         };
         let remaining = count + 1 - entries.len();
@@ -169,7 +172,8 @@ fn page_forward(lists: &[&ResourceList], plans: &[TypePlan], from: Option<&ListE
             None => order.ids(start..start + remaining),
             Some(prefilter) => {
                 let predicate = |row: RowFields<'_>| prefilter.matches(row);
-                list.find_first(&build_row_query(prefilter, &predicate), &order, start..list.len(), remaining, false)
+                let backward = false;
+                list.find_first(&build_row_query(prefilter, &predicate), &order, start..list.len(), remaining, backward)
             }
         };
         entries.extend(ids.into_iter().map(|id| ListEntry { sort_key: None, type_index: kind, id }));
@@ -185,7 +189,7 @@ fn page_forward(lists: &[&ResourceList], plans: &[TypePlan], from: Option<&ListE
 fn page_in_range(order: &SortedView<'_>, range: &KeyRange, page: &Pagination, descending: bool) -> ListPage {
     let bound_position = |bound: &KeyBound| {
         let id = if bound.is_after { [0xff; 16] } else { [0; 16] };
-        order.count_before(bound.value.as_deref(), id, bound.is_after)
+        order.count_before(bound.value.as_deref(), id, KeyInclusion::inclusive_if(bound.is_after))
     };
     page_by_field(order, bound_position(&range.start)..bound_position(&range.end), range.field, page, descending)
 }
@@ -203,7 +207,8 @@ fn page_by_field(
     let apply_direction = |position: usize| if descending { total - position } else { position };
     let positions = page_range(total, page, |position, inclusive| {
         let value = position.sort_key.as_deref().map(|text| to_row_key(Some(field), text));
-        let before = order.count_before(value.as_deref(), position.id, inclusive != descending);
+        let inclusion = KeyInclusion::inclusive_if(inclusive != descending);
+        let before = order.count_before(value.as_deref(), position.id, inclusion);
         apply_direction(before.clamp(matched.start, matched.end) - matched.start)
     });
     let first_bound = apply_direction(positions.start);

@@ -57,7 +57,7 @@ fn a_link_sets_the_password_once() {
     );
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     assert!(password::verify(&attempt.hash(), CORRECT_PASSWORD).matches);
-    assert!(complete_to_session(&fixture, &attempt, true, None).is_ok());
+    assert!(complete_to_session(&fixture, &attempt, None).is_ok());
     let events: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
     assert!(events.windows(2).any(|two| two == ["link.redeem", "user.set_password"]), "{events:?}");
     let event = fixture.events().into_iter().find(|event| event["what"] == "link.redeem").unwrap();
@@ -118,7 +118,7 @@ fn redeeming_a_link_terminates_the_users_sessions() {
     create_link(&fixture, "one", LIFETIME).unwrap();
     redeem_link(&fixture, "one").unwrap();
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
-    let session = complete_to_session(&fixture, &attempt, true, None).unwrap().session;
+    let session = complete_to_session(&fixture, &attempt, None).unwrap().session;
     create_link(&fixture, "two", LIFETIME).unwrap();
     redeem_link(&fixture, "two").unwrap();
     let live =

@@ -32,7 +32,7 @@ fn start_with_temporary_password() -> (TestRealm, TokenHash) {
     fixture.transact(|tx| password::set_temporary(tx, &vo(), ANNA, &correct_password_hash(), &root())).unwrap();
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     let token = TokenHash::digest(&fixture.revision().0.to_be_bytes());
-    let progress = complete_attempt(&fixture, &attempt, true, None).unwrap();
+    let progress = complete_attempt(&fixture, &attempt, None).unwrap();
     assert_eq!(progress, SignInProgress::ActionRequired(AccessBlocker::TemporaryPassword));
     (fixture, token)
 }
@@ -87,7 +87,7 @@ fn user_replaces_a_temporary_password_and_gets_a_session() {
     assert_eq!(live.record().created_ms, START.0 + 60_000);
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     assert!(password::verify(&attempt.hash(), NEW_PASSWORD).matches);
-    complete_to_session(&fixture, &attempt, true, None).unwrap();
+    complete_to_session(&fixture, &attempt, None).unwrap();
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn revoking_a_users_access_invalidates_their_pending_sign_in() {
         ("the same step in another browser", |fixture| {
             let attempt = begin_attempt(fixture, "anna", HOME_IP, None).unwrap();
             let token = TokenHash::digest(&fixture.revision().0.to_be_bytes());
-            complete_attempt(fixture, &attempt, true, None).unwrap();
+            complete_attempt(fixture, &attempt, None).unwrap();
             choose_new_password(fixture, &token, TokenHash::digest(b"other")).unwrap();
         }),
         ("all of the realm's tokens ended", |fixture| fixture.commit(|tx| tx.touch::<RealmNotBefore>(&vo()))),
@@ -170,7 +170,7 @@ fn a_field_that_became_mandatory_is_asked_for_at_the_next_sign_in() {
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     let token = TokenHash::digest(&fixture.revision().0.to_be_bytes());
     assert_eq!(
-        complete_attempt(&fixture, &attempt, true, None),
+        complete_attempt(&fixture, &attempt, None),
         Ok(SignInProgress::ActionRequired(AccessBlocker::ProfileIncomplete))
     );
     let pending = validate_pending(&fixture, &token).unwrap();

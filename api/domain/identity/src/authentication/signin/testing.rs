@@ -57,20 +57,37 @@ pub(crate) fn expect_signed_in(progress: SignInProgress) -> CompletedSignIn {
     }
 }
 
+/// Completes an attempt with a verified password. Panics if an action is required.
 pub(crate) fn complete_to_session(
     fixture: &TestRealm,
     attempt: &SignInAttempt,
-    verified: bool,
     old: Option<TokenHash>,
 ) -> Result<CompletedSignIn, PasswordSignInError> {
-    complete_attempt(fixture, attempt, verified, old).map(expect_signed_in)
+    complete_attempt(fixture, attempt, old).map(expect_signed_in)
 }
 
-/// Completes an attempt. The session or pending sign-in uses the hash of the current revision as its token.
+/// Completes an attempt with a verified password.
 pub(crate) fn complete_attempt(
     fixture: &TestRealm,
     attempt: &SignInAttempt,
-    verified: bool,
+    old: Option<TokenHash>,
+) -> Result<SignInProgress, PasswordSignInError> {
+    complete_with_proof(fixture, attempt, &PasswordProof { verified: true, rehash: None }, old)
+}
+
+/// Completes an attempt with a wrong password. Panics if an action is required.
+pub(crate) fn complete_with_wrong_password(
+    fixture: &TestRealm,
+    attempt: &SignInAttempt,
+) -> Result<CompletedSignIn, PasswordSignInError> {
+    complete_with_proof(fixture, attempt, &PasswordProof { verified: false, rehash: None }, None).map(expect_signed_in)
+}
+
+/// Completes an attempt. The session or pending sign-in uses the hash of the current revision as its token.
+fn complete_with_proof(
+    fixture: &TestRealm,
+    attempt: &SignInAttempt,
+    proof: &PasswordProof,
     old: Option<TokenHash>,
 ) -> Result<SignInProgress, PasswordSignInError> {
     let realm = fixture.realm();
@@ -83,12 +100,11 @@ pub(crate) fn complete_attempt(
     };
     let device = [random, random].concat().try_into().unwrap();
     let new = NewSession { params: seed, previous_session: old, new_device_id: device, return_to: "there".into() };
-    let proof = PasswordProof { verified, rehash: None };
-    fixture.transact(|tx| complete(tx, &realm, attempt, &proof, &new, &caller_from(HOME_IP)))
+    fixture.transact(|tx| complete(tx, &realm, attempt, proof, &new, &caller_from(HOME_IP)))
 }
 
 /// Signs Anna in and returns her device cookie.
 pub(crate) fn sign_in(fixture: &TestRealm, address: &str, device: Option<&str>) -> Result<String, ThrottledError> {
     let attempt = begin_attempt(fixture, "anna", address, device)?;
-    Ok(complete_to_session(fixture, &attempt, true, None).unwrap().device.as_str().to_owned())
+    Ok(complete_to_session(fixture, &attempt, None).unwrap().device.as_str().to_owned())
 }

@@ -3,8 +3,8 @@
 use raft_store_core::Timestamp;
 
 use super::testing::{
-    ANNA, CORRECT_PASSWORD, HOME_IP, begin_attempt, caller_from, complete_to_session, correct_password_hash, setup,
-    sign_in,
+    ANNA, CORRECT_PASSWORD, HOME_IP, begin_attempt, caller_from, complete_to_session, complete_with_wrong_password,
+    correct_password_hash, setup, sign_in,
 };
 use super::*;
 use crate::authentication::password;
@@ -24,11 +24,11 @@ fn correct_password_creates_a_session_and_terminates_the_previous_one() {
     for login in ["anna", "ANNA", "\u{ff41}nna", "anna@example.org", "Anna@Example.ORG"] {
         let attempt = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
         assert!(password::verify(&attempt.hash(), CORRECT_PASSWORD).matches, "{login}");
-        let first = complete_to_session(&fixture, &attempt, true, None).unwrap();
+        let first = complete_to_session(&fixture, &attempt, None).unwrap();
         assert_eq!(first.session.user().key.1, ANNA);
         assert_eq!(first.session.amr(), [Amr::Password]);
         let second_attempt = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
-        let second = complete_to_session(&fixture, &second_attempt, true, Some(*first.session.hash())).unwrap();
+        let second = complete_to_session(&fixture, &second_attempt, Some(*first.session.hash())).unwrap();
         assert!(!has_valid_session(&fixture, first.session.hash()));
         assert!(has_valid_session(&fixture, second.session.hash()));
     }
@@ -54,16 +54,16 @@ fn invalid_logins_are_rejected_at_the_same_hashing_cost() {
     ] {
         let attempt = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
         assert_eq!(attempt.hash(), dummy, "{login}");
-        assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(reason), "{login}");
-        assert_eq!(complete_to_session(&fixture, &attempt, false, None), Err(reason), "{login}");
+        assert_eq!(complete_to_session(&fixture, &attempt, None), Err(reason), "{login}");
+        assert_eq!(complete_with_wrong_password(&fixture, &attempt), Err(reason), "{login}");
     }
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
-    assert_eq!(complete_to_session(&fixture, &attempt, false, None), Err(PasswordSignInError::WrongPassword));
+    assert_eq!(complete_with_wrong_password(&fixture, &attempt), Err(PasswordSignInError::WrongPassword));
     set_active(&fixture, ANNA, false);
     let suspended = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     assert_eq!(suspended.hash(), dummy);
     assert_eq!(
-        complete_to_session(&fixture, &suspended, true, None),
+        complete_to_session(&fixture, &suspended, None),
         Err(PasswordSignInError::UserBlocked(AccessBlocker::Suspended))
     );
 }
@@ -74,21 +74,21 @@ fn changes_during_password_verification_take_effect() {
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     set_active(&fixture, ANNA, false);
     assert_eq!(
-        complete_to_session(&fixture, &attempt, true, None),
+        complete_to_session(&fixture, &attempt, None),
         Err(PasswordSignInError::UserBlocked(AccessBlocker::Suspended))
     );
     set_active(&fixture, ANNA, true);
     fixture.transact(|tx| password::set(tx, &vo(), ANNA, &correct_password_hash(), &root())).unwrap();
-    assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(PasswordSignInError::PasswordChanged));
+    assert_eq!(complete_to_session(&fixture, &attempt, None), Err(PasswordSignInError::PasswordChanged));
     fixture.transact(|tx| password::remove(tx, &vo(), ANNA, &root())).unwrap();
-    assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(PasswordSignInError::PasswordNotSet));
+    assert_eq!(complete_to_session(&fixture, &attempt, None), Err(PasswordSignInError::PasswordNotSet));
 }
 
 #[test]
 fn weak_hash_is_replaced_without_revoking_access() {
     let fixture = setup();
     let before = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
-    let session = complete_to_session(&fixture, &before, true, None).unwrap().session;
+    let session = complete_to_session(&fixture, &before, None).unwrap().session;
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     let stronger = password::dummy_hash();
     let realm = fixture.realm();
@@ -118,10 +118,7 @@ fn attempt_can_be_completed_only_in_its_own_realm() {
     let fixture = setup();
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     let other_realm_attempt = SignInAttempt { realm: crate::RealmId::parse("other").unwrap(), ..attempt };
-    assert_eq!(
-        complete_to_session(&fixture, &other_realm_attempt, true, None),
-        Err(PasswordSignInError::WrongPassword)
-    );
+    assert_eq!(complete_to_session(&fixture, &other_realm_attempt, None), Err(PasswordSignInError::WrongPassword));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::net::Ipv4Addr;
 
 use proptest::prelude::*;
 
-use super::testing::{ANNA, ATTACKER_IP, HOME_IP, begin_attempt, complete_to_session, setup, sign_in};
+use super::testing::{ANNA, ATTACKER_IP, HOME_IP, begin_attempt, complete_with_wrong_password, setup, sign_in};
 use super::throttle::FIRST_DELAY_MS;
 use super::*;
 use crate::authentication::signin;
@@ -16,7 +16,7 @@ const HOUR: u64 = 3600;
 /// Tries a wrong password, and returns whether the attempt was allowed.
 fn guess(fixture: &TestRealm, login: &str, address: &str) -> bool {
     match begin_attempt(fixture, login, address, None) {
-        Ok(attempt) => complete_to_session(fixture, &attempt, false, None).is_err(),
+        Ok(attempt) => complete_with_wrong_password(fixture, &attempt).is_err(),
         Err(_) => false,
     }
 }
@@ -37,7 +37,7 @@ fn attack(fixture: &TestRealm, networks: u8, seconds: u64, logins: &[&str]) -> u
                 loop {
                     match begin_attempt(fixture, login, &address, None) {
                         Ok(attempt) => {
-                            complete_to_session(fixture, &attempt, false, None).unwrap_err();
+                            complete_with_wrong_password(fixture, &attempt).unwrap_err();
                             accepted += 1;
                         }
                         Err(throttled) => {

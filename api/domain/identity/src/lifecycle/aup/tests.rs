@@ -245,7 +245,7 @@ fn login_leads_to_the_aup_and_continues_after_signing() {
     let aup = set_aup(fixture, &patch(SignatureRenewal::Immediately)).unwrap();
     let attempt = begin_attempt(fixture, "anna", "198.51.100.1", None).unwrap();
     let token = TokenHash::digest(&fixture.revision().0.to_be_bytes());
-    let progress = complete_attempt(fixture, &attempt, true, None).unwrap();
+    let progress = complete_attempt(fixture, &attempt, None).unwrap();
     assert_eq!(progress, SignInProgress::ActionRequired(access_blocker::AccessBlocker::AupUnsigned));
 
     let next = TokenHash::digest(b"next");

@@ -99,7 +99,7 @@ pub(super) fn setup() -> TestRealm {
     let provenance = Provenance::Administrator;
     fixture.transact(|tx| user::add_certificate(tx, &vo(), MIRA, &certificate(), provenance, &root())).unwrap();
     let attempt = begin_attempt(&fixture, "mvogt", HOME_IP, None).unwrap();
-    complete_to_session(&fixture, &attempt, true, None).unwrap();
+    complete_to_session(&fixture, &attempt, None).unwrap();
     // The details that a certificate sign-in leaves, and the author that an earlier restore records.
     let session_details = json!({ "certificate": { "subject": "CN=Mira Vogt,O=Lab" }, "session": "x" });
     let mira_caller = Caller::anonymous(HOME_IP.parse().ok(), "r2").as_user(MIRA);

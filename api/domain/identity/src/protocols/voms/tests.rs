@@ -201,6 +201,7 @@ fn proxy_gets_no_fqan_that_it_does_not_already_have() {
     let fixture = VoFixture::new();
     fixture.join(1, 5);
     let alice = CertificateIdentity::from_names("CN=Alice,O=Lab", "CN=CA").unwrap();
+    let (not_extendable, extendable) = (false, true);
     let fetch = |extendable, held_fqans: &[&str], fqans: &[&str], order: &[&str]| {
         let mut vo = fixture.vo();
         vo.row.short_fqans = true;
@@ -212,26 +213,24 @@ fn proxy_gets_no_fqan_that_it_does_not_already_have() {
         let issued = fixture.store.with_view(|view| resolve_attributes(view, &vo, &alice, &request)).unwrap();
         issued.map(|issued| (issued.fqans.join(" "), issued.omitted_count, issued.is_order_satisfied))
     };
-    let expected_fqans = |fqans: &str, left_out, in_order| Ok((fqans.to_owned(), left_out, in_order));
+    let in_order = |fqans: &str, left_out| Ok((fqans.to_owned(), left_out, true));
+    let out_of_order = |fqans: &str, left_out| Ok((fqans.to_owned(), left_out, false));
     let long_form_fqan = "/cms/prod/Role=pilot/Capability=NULL";
     let pilot = "/cms/prod/Role=pilot";
-    assert_eq!(fetch(false, &["/cms", "/cms/prod"], &[], &[]), expected_fqans("/cms /cms/prod", 0, true));
-    assert_eq!(fetch(false, &["/cms/Role=NULL/Capability=NULL"], &[], &[]), expected_fqans("/cms", 1, true));
-    assert_eq!(fetch(false, &["/cms"], &[pilot], &[pilot]), expected_fqans("/cms", 2, false));
+    assert_eq!(fetch(not_extendable, &["/cms", "/cms/prod"], &[], &[]), in_order("/cms /cms/prod", 0));
+    assert_eq!(fetch(not_extendable, &["/cms/Role=NULL/Capability=NULL"], &[], &[]), in_order("/cms", 1));
+    assert_eq!(fetch(not_extendable, &["/cms"], &[pilot], &[pilot]), out_of_order("/cms", 2));
     assert_eq!(
-        fetch(false, &["/cms", long_form_fqan], &[pilot], &[pilot]),
-        expected_fqans("/cms/prod/Role=pilot /cms", 1, true)
+        fetch(not_extendable, &["/cms", long_form_fqan], &[pilot], &[pilot]),
+        in_order("/cms/prod/Role=pilot /cms", 1)
     );
-    assert_eq!(fetch(false, &["/cms", "/cms/uscms"], &["/cms/uscms"], &[]), expected_fqans("/cms/uscms /cms", 1, true));
+    assert_eq!(fetch(not_extendable, &["/cms", "/cms/uscms"], &["/cms/uscms"], &[]), in_order("/cms/uscms /cms", 1));
     // An FQAN that the proxy contains, but that the user has lost, is not issued again.
     let lost = "/cms/Role=VO-Admin";
-    assert_eq!(fetch(false, &["/cms", lost], &[lost], &[]), Err(VomsDenial::FqanNotHeld(lost.to_owned())));
-    assert_eq!(fetch(false, &[lost], &[], &[]), Err(VomsDenial::NotInProxy));
-    assert_eq!(fetch(false, &[], &[pilot], &[]), Err(VomsDenial::NotInProxy));
-    assert_eq!(
-        fetch(true, &["/cms"], &[pilot], &[pilot]),
-        expected_fqans("/cms/prod/Role=pilot /cms /cms/prod", 0, true)
-    );
+    assert_eq!(fetch(not_extendable, &["/cms", lost], &[lost], &[]), Err(VomsDenial::FqanNotHeld(lost.to_owned())));
+    assert_eq!(fetch(not_extendable, &[lost], &[], &[]), Err(VomsDenial::NotInProxy));
+    assert_eq!(fetch(not_extendable, &[], &[pilot], &[]), Err(VomsDenial::NotInProxy));
+    assert_eq!(fetch(extendable, &["/cms"], &[pilot], &[pilot]), in_order("/cms/prod/Role=pilot /cms /cms/prod", 0));
 }
 
 #[test]
@@ -413,7 +412,8 @@ proptest! {
         text in prop_oneof![".{0,40}", "(/[a-zA-Z._-]{0,4}){0,3}(/Role=|:)?[a-zNUL]{0,4}(/Role=NULL)?(/Capability=NULL)?"],
     ) {
         if let Ok(fqan) = Fqan::parse(&text) {
-            for formatted in [fqan.to_string(), fqan.format(true), fqan.format(false)] {
+            let (short, long) = (true, false);
+            for formatted in [fqan.to_string(), fqan.format(short), fqan.format(long)] {
                 prop_assert_eq!(Fqan::parse(&formatted), Ok(fqan.clone()));
             }
         }

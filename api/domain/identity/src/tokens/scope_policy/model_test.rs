@@ -94,7 +94,7 @@ fn two_hundred_combinations_match_the_model() {
     for round in 0..200 {
         let fixture = TokenFixture::new(&new_realm("vo"), "openid profile compute.read storage.read:/");
         fixture.add_user(2, "bob");
-        fixture.add_group(4, "lhcb", None, false);
+        fixture.add_group(4, "lhcb", None);
         fixture.delete_policy(1);
         let mut policies: Vec<ModelPolicy> = Vec::new();
         for _ in 0..rng.pick(&[0, 1, 2, 3, 5, 8]) {

@@ -45,6 +45,7 @@ fn parent_directories_are_denied_only_with_block_parents() {
         assert_eq!(granted_scopes(&fixture, requested), format!("{parents}storage.read:/cms/sec storage.modify:/"));
         assert_eq!(deny_policy(block_parents).leaves_parents_open(), !block_parents);
     }
-    let permission = PolicyFields { rule: PolicyRule::Permit, ..deny_policy(true) };
+    let block_parents = true;
+    let permission = PolicyFields { rule: PolicyRule::Permit, ..deny_policy(block_parents) };
     assert_eq!(permission.validate(), Err(InvalidPolicyError::BlockParentsNotApplicable));
 }

@@ -141,7 +141,8 @@ impl TokenPreview {
         self.access_token = parse_object(&claims)?;
         // Every real token has a different ID.
         self.access_token.remove("jti");
-        if let Ok(claims) = id_token::build_claims(permit, false, ResponseBinding::default()) {
+        let auth_time_requested = false;
+        if let Ok(claims) = id_token::build_claims(permit, auth_time_requested, ResponseBinding::default()) {
             self.id_token = parse_object(&claims)?;
         }
         if let Some(login) = permit.login.as_ref().filter(|_| permit.scopes.has(OPENID)) {

@@ -49,9 +49,9 @@ impl TokenFixture {
     pub(crate) fn new(realm: &NewRealm, scope: &str) -> Self {
         let fixture = Self(TestRealm::from_realm(realm));
         fixture.add_user(1, "alice");
-        fixture.add_group(1, "cms", None, false);
-        fixture.add_group(2, "uscms", Some(1), true);
-        fixture.add_group(3, "ALARM", Some(1), true);
+        fixture.add_group(1, "cms", None);
+        fixture.add_optional_group(2, "uscms", Some(1));
+        fixture.add_optional_group(3, "ALARM", Some(1));
         fixture.join(1, 2);
         fixture.join(1, 3);
         fixture.add_interactive_client("app", scope);
@@ -99,15 +99,17 @@ impl TokenFixture {
         self.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
     }
 
-    pub(crate) fn add_group(&self, n: u8, name: &str, parent: Option<u8>, optional: bool) {
+    pub(crate) fn add_group(&self, n: u8, name: &str, parent: Option<u8>) {
+        self.add_group_with_labels(n, name, parent, Vec::new());
+    }
+
+    fn add_optional_group(&self, n: u8, name: &str, parent: Option<u8>) {
         let label = Label { name: "wlcg.optional-group".into(), ..Label::default() };
-        let new = NewGroup {
-            id: gid(n),
-            name: name.into(),
-            parent: parent.map(gid),
-            labels: if optional { vec![label] } else { Vec::new() },
-            ..NewGroup::default()
-        };
+        self.add_group_with_labels(n, name, parent, vec![label]);
+    }
+
+    fn add_group_with_labels(&self, n: u8, name: &str, parent: Option<u8>, labels: Vec<Label>) {
+        let new = NewGroup { id: gid(n), name: name.into(), parent: parent.map(gid), labels, ..NewGroup::default() };
         self.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
     }
 

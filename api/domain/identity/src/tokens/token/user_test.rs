@@ -104,7 +104,7 @@ fn group_that_the_user_left_disappears_from_issued_tokens() {
     let fixture = wlcg_fixture();
     let token = fixture.issue_access_token("openid wlcg.groups:/cms/uscms wlcg.groups:/cms/ALARM");
     fixture.remove_member(1, 2);
-    fixture.add_group(4, "atlas", None, false);
+    fixture.add_group(4, "atlas", None);
     fixture.join(1, 4);
     assert_eq!(fixture.introspect("storage", &token)["wlcg.groups"], json!(["/cms/ALARM", "/cms"]));
     assert_eq!(fixture.userinfo(&token).unwrap()["wlcg.groups"], json!(["/cms/ALARM", "/cms"]));

@@ -163,7 +163,7 @@ impl Fixture {
         match method {
             AccessMethod::Password => Box::new(|| {
                 let attempt = begin_attempt(fixture, "anna", HOME_IP, None).unwrap();
-                matches!(complete_attempt(fixture, &attempt, true, None), Ok(SignInProgress::SignedIn(_)))
+                matches!(complete_attempt(fixture, &attempt, None), Ok(SignInProgress::SignedIn(_)))
             }),
             AccessMethod::Certificate => Box::new(move || {
                 let realm = fixture.realm();

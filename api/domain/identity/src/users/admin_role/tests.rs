@@ -17,8 +17,8 @@ const TEAM: GroupId = gid(4);
 fn fixture() -> TokenFixture {
     let token_fixture = TokenFixture::with_default_realm("openid");
     token_fixture.add_user(2, "ben");
-    token_fixture.add_group(4, "team", None, false);
-    token_fixture.add_group(5, "night", Some(4), false);
+    token_fixture.add_group(4, "team", None);
+    token_fixture.add_group(5, "night", Some(4));
     token_fixture
 }
 
@@ -140,7 +140,7 @@ fn invalid_grants_are_rejected() {
     }
     for n in 0..MAX_ROLES_PER_HOLDER {
         let n = u8::try_from(100 + n).unwrap();
-        token_fixture.add_group(n, &format!("g{n}"), None, false);
+        token_fixture.add_group(n, &format!("g{n}"), None);
         grant_role(&token_fixture, Role::Manager(gid(n)), team, None).unwrap();
     }
     assert_eq!(grant_role(&token_fixture, Role::Auditor, team, None), Err(RoleError::TooManyHolderRoles));

@@ -63,7 +63,7 @@ fn export_has_all_records_and_audit_events_but_no_secrets_or_other_users() {
         password::put(tx, &vo(), MIRA, &correct_password_hash(), 5).unwrap();
     });
     let attempt = begin_attempt(&fixture, "mira", HOME_IP, None).unwrap();
-    let session = complete_to_session(&fixture, &attempt, true, None).unwrap().session;
+    let session = complete_to_session(&fixture, &attempt, None).unwrap().session;
     let mira = Caller::session(&session, HOME_IP.parse().ok(), "r1");
     let records = fixture.store.with_view(|view| export_records(view, &vo(), MIRA, &mira)).unwrap().unwrap();
     let sections: BTreeSet<&str> = records.as_object().unwrap().keys().map(String::as_str).collect();

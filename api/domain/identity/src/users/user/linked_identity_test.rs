@@ -13,9 +13,13 @@ fn fixture() -> TestRealm {
     fixture
 }
 
-fn certificate(subject: &str, label: &str, primary: bool) -> NewCertificate {
+fn certificate(subject: &str, label: &str) -> NewCertificate {
     let identity = CertificateIdentity::from_names(subject, "CN=CA,O=Example").unwrap();
-    NewCertificate { identity, label: label.into(), primary }
+    NewCertificate { identity, label: label.into(), primary: false }
+}
+
+fn primary_certificate(subject: &str, label: &str) -> NewCertificate {
+    NewCertificate { primary: true, ..certificate(subject, label) }
 }
 
 fn add(fixture: &TestRealm, n: u8, new: &NewCertificate) -> Result<Vec<(String, String, bool)>, LinkIdentityError> {
@@ -36,31 +40,38 @@ fn link_key(fixture: &TestRealm, n: u8, key: &str, primary: bool) -> Result<User
     added.map(|stored| stored.row)
 }
 
-fn entry(subject: &str, label: &str, primary: bool) -> (String, String, bool) {
-    (subject.into(), label.into(), primary)
+fn primary_entry(subject: &str, label: &str) -> (String, String, bool) {
+    (subject.into(), label.into(), true)
+}
+
+fn secondary_entry(subject: &str, label: &str) -> (String, String, bool) {
+    (subject.into(), label.into(), false)
 }
 
 #[test]
 fn one_certificate_is_primary_at_any_time() {
     let world = fixture();
-    assert_eq!(add(&world, 1, &certificate("CN=a", "one", false)).unwrap(), [entry("CN=a", "one", true)]);
-    let two_entries = add(&world, 1, &certificate("CN=b", "two", true)).unwrap();
+    assert_eq!(add(&world, 1, &certificate("CN=a", "one")).unwrap(), [primary_entry("CN=a", "one")]);
+    let two_entries = add(&world, 1, &primary_certificate("CN=b", "two")).unwrap();
     assert_eq!(
         two_entries,
-        [entry("CN=a", "one", false), entry("CN=b", "two", true)],
+        [secondary_entry("CN=a", "one"), primary_entry("CN=b", "two")],
         "a new primary certificate replaces the previous one as primary"
     );
-    let three_entries = add(&world, 1, &certificate("CN=c", "three", false)).unwrap();
+    let three_entries = add(&world, 1, &certificate("CN=c", "three")).unwrap();
     assert_eq!(three_entries.iter().filter(|one| one.2).count(), 1);
-    let updated_entries = add(&world, 1, &certificate("cn = a", "again", true)).unwrap();
+    let updated_entries = add(&world, 1, &primary_certificate("cn = a", "again")).unwrap();
     assert_eq!(
         updated_entries[0],
-        entry("CN=a", "again", true),
+        primary_entry("CN=a", "again"),
         "another spelling of the subject matches the same certificate"
     );
     let identity = CertificateIdentity::from_names("CN=a", "CN=CA, O=Example").unwrap();
     let updated_user = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root())).unwrap();
-    assert_eq!(certificate_entries(&updated_user.row), [entry("CN=b", "two", true), entry("CN=c", "three", false)]);
+    assert_eq!(
+        certificate_entries(&updated_user.row),
+        [primary_entry("CN=b", "two"), secondary_entry("CN=c", "three")]
+    );
     let second_removal = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root()));
     assert_eq!(second_removal, Err(UnlinkIdentityError::NotLinked));
 }
@@ -68,8 +79,8 @@ fn one_certificate_is_primary_at_any_time() {
 #[test]
 fn identity_belongs_to_one_user_and_the_error_does_not_name_them() {
     let world = fixture();
-    add(&world, 1, &certificate("CN=a", "", false)).unwrap();
-    let error = add(&world, 2, &certificate("CN=a", "", false)).unwrap_err();
+    add(&world, 1, &certificate("CN=a", "")).unwrap();
+    let error = add(&world, 2, &certificate("CN=a", "")).unwrap_err();
     assert_eq!(error, LinkIdentityError::Taken(IdentityKind::Certificate));
     assert_eq!(error.to_string(), "another account has this identity");
     let other_issuer = CertificateIdentity::from_names("CN=a", "CN=Other CA").unwrap();
@@ -112,7 +123,7 @@ fn identity_belongs_to_one_user_and_the_error_does_not_name_them() {
 fn only_one_of_two_concurrent_links_of_an_identity_succeeds() {
     let world = fixture();
     let link = |n, tx: &mut raft_store_core::Tx<'_>| {
-        add_certificate(tx, &vo(), uid(n), &certificate("CN=a", "", true), Provenance::Administrator, &root())
+        add_certificate(tx, &vo(), uid(n), &primary_certificate("CN=a", ""), Provenance::Administrator, &root())
     };
     assert!(world.has_conflict(|tx| link(1, tx), |tx| link(2, tx)));
 }
@@ -120,23 +131,23 @@ fn only_one_of_two_concurrent_links_of_an_identity_succeeds() {
 #[test]
 fn identities_of_a_deleted_user_can_be_linked_again() {
     let world = fixture();
-    add(&world, 1, &certificate("CN=a", "", false)).unwrap();
+    add(&world, 1, &certificate("CN=a", "")).unwrap();
     world.transact(|tx| delete(tx, &vo(), uid(1), &root())).unwrap();
-    add(&world, 2, &certificate("CN=a", "", false)).unwrap();
+    add(&world, 2, &certificate("CN=a", "")).unwrap();
 }
 
 #[test]
 fn keys_and_certificates_per_user_are_limited() {
     let world = fixture();
     for n in 0..limits::IDENTITIES {
-        add(&world, 1, &certificate(&format!("CN=a{n}"), "", false)).unwrap();
+        add(&world, 1, &certificate(&format!("CN=a{n}"), "")).unwrap();
     }
-    let over_limit_result = add(&world, 1, &certificate("CN=b", "", false));
+    let over_limit_result = add(&world, 1, &certificate("CN=b", ""));
     assert_eq!(over_limit_result, Err(LinkIdentityError::TooMany(IdentityKind::Certificate)));
-    add(&world, 1, &certificate("CN=a0", "again", false)).unwrap();
+    add(&world, 1, &certificate("CN=a0", "again")).unwrap();
     let label = "x".repeat(limits::IDENTITY_LABEL + 1);
-    assert!(matches!(add(&world, 2, &certificate("CN=c", &label, false)), Err(LinkIdentityError::Invalid(_))));
-    assert_eq!(add(&world, 9, &certificate("CN=c", "", false)), Err(LinkIdentityError::NotFound));
+    assert!(matches!(add(&world, 2, &certificate("CN=c", &label)), Err(LinkIdentityError::Invalid(_))));
+    assert_eq!(add(&world, 9, &certificate("CN=c", "")), Err(LinkIdentityError::NotFound));
 }
 
 #[test]
@@ -245,6 +256,6 @@ fn last_external_login_cannot_be_unlinked_without_another_sign_in_method() {
         world.transact(|tx| unlink_own_identity(tx, &vo(), uid(1), &oidc_identity(subject), &root())).map(drop)
     };
     assert_eq!((unlink("a"), unlink("b")), (Ok(()), Err(UnlinkOwnIdentityError::LastSignInMethod)));
-    add(&world, 1, &certificate("CN=a", "", false)).unwrap();
+    add(&world, 1, &certificate("CN=a", "")).unwrap();
     assert_eq!(unlink("b"), Ok(()));
 }

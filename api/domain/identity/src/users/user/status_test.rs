@@ -9,11 +9,11 @@ use crate::users::group::{self, NewGroup};
 
 fn create_administrator(fixture: &TestRealm, n: u8, end_ms: Option<u64>) {
     create_user(fixture, &new_user(n, &format!("admin{n}"), &[])).unwrap();
-    grant(fixture, n, true).unwrap();
+    set_administrator(fixture, n, true).unwrap();
     set_end(fixture, n, end_ms).unwrap();
 }
 
-fn grant(fixture: &TestRealm, n: u8, granted: bool) -> Result<User, UserStatusError> {
+fn set_administrator(fixture: &TestRealm, n: u8, granted: bool) -> Result<User, UserStatusError> {
     let role = Authority::Administrator;
     fixture.transact(|tx| set_authority(tx, &vo(), uid(n), role, granted, &root())).map(|stored| stored.row)
 }
@@ -140,7 +140,7 @@ fn revoking_an_authority_revokes_what_was_issued_under_it() {
     create_administrator(&fixture, 1, None);
     create_administrator(&fixture, 2, None);
     assert_eq!(last_revocation(&fixture, 2), None);
-    assert!(!grant(&fixture, 2, false).unwrap().administrator);
+    assert!(!set_administrator(&fixture, 2, false).unwrap().administrator);
     assert_eq!(last_revocation(&fixture, 2), Some(fixture.revision()));
     let read = fixture.transact(|tx| set_authority(tx, &vo(), uid(2), Authority::Reader, true, &root())).unwrap();
     assert!(read.row.reader);
@@ -153,7 +153,7 @@ fn a_realm_keeps_its_last_administrator() {
     create_user(&fixture, &new_user(2, "bob", &[])).unwrap();
     let before = fixture.revision();
     assert_eq!(suspend(&fixture, 1), Err(UserStatusError::LastAdministrator));
-    assert_eq!(grant(&fixture, 1, false), Err(UserStatusError::LastAdministrator));
+    assert_eq!(set_administrator(&fixture, 1, false), Err(UserStatusError::LastAdministrator));
     assert_eq!(set_end(&fixture, 1, Some(START.0)), Err(UserStatusError::LastAdministrator));
     assert_eq!(set_end(&fixture, 1, Some(START.0 + 1_000_000)), Err(UserStatusError::LastAdministrator));
     assert_eq!(delete_user(&fixture, 1), Err(DeleteUserError::LastAdministrator));
@@ -226,7 +226,7 @@ fn deleted_user_is_absent_immediately_and_leaves_no_personal_data() {
     // No operation applies to the deleted user.
     assert_eq!(suspend(&fixture, 1), Err(UserStatusError::NotFound));
     assert_eq!(set_end(&fixture, 1, None), Err(UserStatusError::NotFound));
-    assert_eq!(grant(&fixture, 1, true), Err(UserStatusError::NotFound));
+    assert_eq!(set_administrator(&fixture, 1, true), Err(UserStatusError::NotFound));
     assert_eq!(delete_user(&fixture, 1), Err(DeleteUserError::NotFound));
 }
 

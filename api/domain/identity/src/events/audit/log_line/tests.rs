@@ -112,7 +112,8 @@ fn names_are_read_without_guards() {
         assert!(!builds_lines || build_log_lines(EvaluatedTx::new(&tx)).len() == 1);
         tx.finish(AttemptId([0; 16]), START.plus_ms(1)).unwrap().guards
     };
-    assert_eq!(collect_guards(true), collect_guards(false));
+    let (with_lines, without_lines) = (true, false);
+    assert_eq!(collect_guards(with_lines), collect_guards(without_lines));
 }
 
 #[test]

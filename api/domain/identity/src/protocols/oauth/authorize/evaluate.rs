@@ -146,7 +146,8 @@ pub fn evaluate(
     realm: &StoredRecord<Realms>,
     context: &AuthorizeContext<'_>,
 ) -> Result<AuthorizeDecision, AbortError> {
-    evaluate_with(read, realm, context, false)
+    let just_consented = false;
+    evaluate_with(read, realm, context, just_consented)
 }
 
 /// Like [`evaluate`]. `just_consented` is `true` if the user has just given their consent.

@@ -141,7 +141,8 @@ mod tests {
     use super::*;
 
     fn matches(registered: &str, requested: &str) -> bool {
-        find_registered_uri(false, &[registered.to_owned()], requested).is_some()
+        let allow_localhost = false;
+        find_registered_uri(allow_localhost, &[registered.to_owned()], requested).is_some()
     }
 
     #[test]

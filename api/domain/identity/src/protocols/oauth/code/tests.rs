@@ -70,7 +70,7 @@ fn client_without_the_proofs_neither_redeems_nor_revokes() {
             assert_eq!(flow.redeem_with(client, code, change).unwrap_err(), *error);
             assert_eq!(flow.fixture.revision(), before, "nothing is written");
         };
-    let assert_mismatches_rejected = |used: bool| {
+    let assert_mismatches_rejected = || {
         assert_rejected("other", &plain_code, |_| {}, &RedeemCodeError::ClientMismatch);
         assert_rejected(
             "web",
@@ -84,12 +84,12 @@ fn client_without_the_proofs_neither_redeems_nor_revokes() {
         assert_rejected("web", &with_pkce, |_| {}, &RedeemCodeError::InvalidVerifier);
         assert_rejected("web", &with_pkce, |p| p.verifier = Some(&VERIFIER[1..]), &RedeemCodeError::InvalidVerifier);
         assert_rejected("web", &with_pkce, |p| p.verifier = Some("short"), &RedeemCodeError::InvalidVerifier);
-        assert!(!used || flow.redeem(&plain_code).unwrap_err() == RedeemCodeError::Reused);
     };
-    assert_mismatches_rejected(false);
+    assert_mismatches_rejected();
     assert!(flow.redeem_with("web", &with_pkce, |p| p.verifier = Some(VERIFIER)).is_ok());
     assert!(flow.redeem(&plain_code).is_ok());
-    assert_mismatches_rejected(true);
+    assert_mismatches_rejected();
+    assert_eq!(flow.redeem(&plain_code).unwrap_err(), RedeemCodeError::Reused);
 }
 
 fn pkce_parameters() -> String {

@@ -38,10 +38,20 @@ fn policy_for_any_client(rule: PolicyRule) -> ExchangePolicyFields {
     }
 }
 
+fn exchanging_client_fields() -> ClientPatch {
+    let grants = ["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token", "client_credentials"];
+    ClientPatch {
+        grant_types: Some(grants.map(str::to_owned).to_vec()),
+        up_scoping_enabled: Some(false),
+        allow_introspection: Some(true),
+        ..ClientPatch::default()
+    }
+}
+
 impl ExchangeFixture {
     fn new() -> Self {
         let fixture = Self(TokenFixture::with_default_realm("openid offline_access email storage.read:/"));
-        fixture.add_exchanging_client("fts", false);
+        fixture.add_exchanging_client("fts");
         fixture.add_client("rucio", ALL, ClientPatch::default());
         fixture
     }
@@ -52,15 +62,8 @@ impl ExchangeFixture {
         fixture
     }
 
-    fn add_exchanging_client(&self, name: &str, up_scoping: bool) {
-        let grants = ["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token", "client_credentials"];
-        let fields = ClientPatch {
-            grant_types: Some(grants.map(str::to_owned).to_vec()),
-            up_scoping_enabled: Some(up_scoping),
-            allow_introspection: Some(true),
-            ..ClientPatch::default()
-        };
-        self.add_client(name, ALL, fields);
+    fn add_exchanging_client(&self, name: &str) {
+        self.add_client(name, ALL, exchanging_client_fields());
     }
 
     fn add_policy(&self, fields: &ExchangePolicyFields) -> ExchangePolicyId {
@@ -184,7 +187,7 @@ fn unauthorized_exchanges_are_rejected() {
     assert!(matches!(rejection_for("fts", "a.b.c", "openid"), ExchangeError::InvalidSubjectToken(_)));
     let id_token = fixture.issue_id_token(&fixture.permit("openid"), None, false);
     assert!(matches!(rejection_for("fts", &id_token, "openid"), ExchangeError::InvalidSubjectToken(_)));
-    fixture.add_exchanging_client("portal", true);
+    fixture.add_client("portal", ALL, ClientPatch { up_scoping_enabled: Some(true), ..exchanging_client_fields() });
     assert_eq!(
         rejection_for("portal", &subject, "storage.modify:/"),
         ExchangeError::ScopeNotHeldByOrigin(scope("storage.modify:/")),
@@ -307,7 +310,7 @@ fn actor_chain_is_reported_and_limited() {
     let mut subject = fixture.issue_access_token("openid");
     for n in 0..token::MAX_ACTORS {
         let name = format!("s{n}");
-        fixture.add_exchanging_client(&name, false);
+        fixture.add_exchanging_client(&name);
         let exchanged = fixture.exchange_with(&name, &build_request(&subject, Some(&scope_list("openid")))).unwrap();
         subject = fixture.sign(&exchanged.permit);
     }
