@@ -39,12 +39,19 @@ pub enum LogInitError {
     Thread(#[from] io::Error),
 }
 
+/// Whether the log includes hints for application developers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum DevHints {
+    Omit,
+    Include,
+}
+
 /// Initialises logging. Warnings and errors are written immediately; other lines are buffered for a few milliseconds.
 ///
 /// # Errors
 /// When the level is invalid, a logger is already installed, or the writer thread cannot be spawned.
 pub fn init(config: &LogConfig) -> Result<FlushGuard, LogInitError> {
-    install(config, false)
+    install(config, DevHints::Omit)
 }
 
 /// Initialises logging like [`init`], and adds hints that tell application developers how to fix a rejected request.
@@ -52,12 +59,12 @@ pub fn init(config: &LogConfig) -> Result<FlushGuard, LogInitError> {
 /// # Errors
 /// As for [`init`].
 pub fn init_for_development(config: &LogConfig) -> Result<FlushGuard, LogInitError> {
-    install(config, true)
+    install(config, DevHints::Include)
 }
 
-fn install(config: &LogConfig, with_hints: bool) -> Result<FlushGuard, LogInitError> {
+fn install(config: &LogConfig, dev_hints: DevHints) -> Result<FlushGuard, LogInitError> {
     let (writer, guard) = BufferedWriter::new(io::stderr())?;
-    let hints = with_hints.then(|| DevHintsLayer(writer.clone()));
+    let hints = (dev_hints == DevHints::Include).then(|| DevHintsLayer(writer.clone()));
     let builder = tracing_subscriber::fmt().with_env_filter(parse_filter(&config.level)?).with_writer(writer);
     let installed = match config.format {
         LogFormat::Json => {

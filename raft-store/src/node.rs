@@ -22,7 +22,7 @@ pub(crate) use resources::{NodeResources, PeerListener};
 pub use start::{init, inspect_data_dir, join, start};
 
 pub(crate) use data_dir_owner::{check_owner, encode_owner, load_node_identity};
-pub(crate) use open_database::open_database;
+pub(crate) use open_database::{ExpectedDatabase, open_database};
 pub(crate) use start::{MEMBER_FILE, lock_data_dir, parse_advertised_address, read_member_file, write_member_file};
 
 use openraft::async_runtime::WatchReceiver;

@@ -30,6 +30,15 @@ impl fmt::Display for PeerNode {
     }
 }
 
+/// The phase of an election that a vote request belongs to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ElectionPhase {
+    /// The candidate asks whether it would get the vote. This changes nothing.
+    PreVote,
+    /// The candidate asks for the vote.
+    Vote,
+}
+
 /// The state machine's response to openraft, which is empty. The origin learns an outcome by applying the entry itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ApplyResponse;

@@ -12,14 +12,15 @@ use super::pack::{self, FrameReceiver, run_low_priority};
 use super::runner::{BackupWorker, BoxError};
 use super::status::wall_ms;
 use super::target;
-use super::timetable::{BackupStep, BackupTimetable};
+use super::timetable::{BackupStep, BackupTimetable, BackupUrgency};
 
 impl BackupWorker {
     pub(super) async fn run_full_backups(self: Arc<Self>, mut timetable: BackupTimetable<Backup>) {
         let mut log = self.log_end.subscribe();
         loop {
-            let immediately = log.borrow_and_update().has_gap;
-            let (due_at, step) = timetable.next_step(immediately);
+            let has_gap = log.borrow_and_update().has_gap;
+            let urgency = if has_gap { BackupUrgency::Immediate } else { BackupUrgency::Scheduled };
+            let (due_at, step) = timetable.next_step(urgency);
             tokio::select! {
                 () = tokio::time::sleep_until(due_at) => {}
                 Ok(()) = log.changed() => continue,

@@ -17,6 +17,15 @@ pub(super) enum BackupStep<B> {
     Verify(B),
 }
 
+/// How soon a new backup is needed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum BackupUrgency {
+    /// When it is due.
+    Scheduled,
+    /// Before it is due, as soon as the backoff allows.
+    Immediate,
+}
+
 /// The timing of full backups. `B` is the type that represents a backup.
 #[derive(Debug)]
 pub(super) struct BackupTimetable<B> {
@@ -36,8 +45,9 @@ impl<B: Clone> BackupTimetable<B> {
         Self { interval, due_at: first_due_at, not_before: now, unverified, failures: 0 }
     }
 
-    /// Returns the next step and its time. `immediately` requests a new backup before it is due.
-    pub(super) fn next_step(&self, immediately: bool) -> (Instant, BackupStep<B>) {
+    /// Returns the next step and its time.
+    pub(super) fn next_step(&self, urgency: BackupUrgency) -> (Instant, BackupStep<B>) {
+        let immediately = urgency == BackupUrgency::Immediate;
         let create_at = if immediately { self.not_before } else { self.due_at.max(self.not_before) };
         match &self.unverified {
             // The first verification attempt precedes a backup that is due, because old backups are pruned to make room
@@ -96,7 +106,7 @@ mod tests {
         let mut created = Vec::new();
         let mut checks = 0;
         loop {
-            let (due_at, step) = timetable.next_step(false);
+            let (due_at, step) = timetable.next_step(BackupUrgency::Scheduled);
             now = now.max(due_at);
             if now >= started + DAY {
                 return (created, checks);
@@ -137,12 +147,12 @@ mod tests {
     fn log_gap_triggers_an_immediate_backup_but_respects_backoff() {
         let now = Instant::now();
         let mut timetable = BackupTimetable::new(DAY, now + DAY, Some(1), now);
-        assert_eq!(timetable.next_step(false), (now, BackupStep::Verify(1)));
-        assert_eq!(timetable.next_step(true), (now, BackupStep::Create));
+        assert_eq!(timetable.next_step(BackupUrgency::Scheduled), (now, BackupStep::Verify(1)));
+        assert_eq!(timetable.next_step(BackupUrgency::Immediate), (now, BackupStep::Create));
         timetable.record_failure(now);
-        assert_eq!(timetable.next_step(true), (now + INITIAL_BACKOFF, BackupStep::Create));
+        assert_eq!(timetable.next_step(BackupUrgency::Immediate), (now + INITIAL_BACKOFF, BackupStep::Create));
         timetable.record_created(now + INITIAL_BACKOFF, 2);
         timetable.record_verified();
-        assert_eq!(timetable.next_step(false), (now + INITIAL_BACKOFF + DAY, BackupStep::Create));
+        assert_eq!(timetable.next_step(BackupUrgency::Scheduled), (now + INITIAL_BACKOFF + DAY, BackupStep::Create));
     }
 }

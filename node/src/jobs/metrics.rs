@@ -1,7 +1,5 @@
 //! Job metrics.
 
-use std::collections::BTreeMap;
-
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, Opts};
 
@@ -96,7 +94,7 @@ impl JobMetrics {
         self.expiries_awaiting_approval.set(0);
         self.reviews_held.set(0);
         self.source_warnings.set(0);
-        self.outbox.set_counts(&BTreeMap::new(), false);
+        self.outbox.reset_counts();
     }
 
     #[cfg(test)]

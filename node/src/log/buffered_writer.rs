@@ -161,16 +161,16 @@ mod tests {
         (writer, guard, receiver)
     }
 
-    fn line_writer(writer: &BufferedWriter<ChannelWriter>, flush_now: bool) -> BufferedLine<'_, ChannelWriter> {
-        BufferedLine { lines: &writer.0, flush_now }
+    fn deferred_line_writer(writer: &BufferedWriter<ChannelWriter>) -> BufferedLine<'_, ChannelWriter> {
+        BufferedLine { lines: &writer.0, flush_now: false }
     }
 
     #[test]
     fn buffered_line_is_flushed_in_the_background() {
         let (writer, _rest, written) = test_writer();
-        line_writer(&writer, false).write_all(b"one\n").unwrap();
+        deferred_line_writer(&writer).write_all(b"one\n").unwrap();
         assert_eq!(written.recv().unwrap(), b"one\n");
-        line_writer(&writer, false).write_all(b"two\n").unwrap();
+        deferred_line_writer(&writer).write_all(b"two\n").unwrap();
         assert_eq!(written.recv().unwrap(), b"two\n");
     }
 
@@ -191,7 +191,7 @@ mod tests {
     #[test]
     fn dropping_the_guard_flushes_buffered_lines() {
         let (writer, guard, written) = test_writer();
-        line_writer(&writer, false).write_all(b"last\n").unwrap();
+        deferred_line_writer(&writer).write_all(b"last\n").unwrap();
         drop(guard);
         assert_eq!(written.try_iter().flatten().collect::<Vec<u8>>(), b"last\n");
     }

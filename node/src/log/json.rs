@@ -158,7 +158,8 @@ pub struct JsonFields;
 
 impl<'writer> FormatFields<'writer> for JsonFields {
     fn format_fields<R: RecordFields>(&self, mut writer: Writer<'writer>, fields: R) -> fmt::Result {
-        let mut members = JsonMemberWriter::new(&mut writer, true);
+        let is_first_member = true;
+        let mut members = JsonMemberWriter::new(&mut writer, is_first_member);
         fields.record(&mut members);
         members.result
     }
@@ -208,7 +209,8 @@ where
         writer.write_str("\",\"level\":\"")?;
         writer.write_str(metadata.level().as_str())?;
         writer.write_char('"')?;
-        let mut members = JsonMemberWriter::new(&mut writer, false);
+        let is_first_member = false;
+        let mut members = JsonMemberWriter::new(&mut writer, is_first_member);
         event.record(&mut members);
         members.result?;
         for part in [",\"target\":\"", metadata.target(), "\""] {

@@ -6,7 +6,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use parking_lot::Mutex;
 use prometheus::core::Collector;
 use raft_store_core::cluster::{
-    ClusterControl, ClusterError, ClusterStatus, DiskSpace, IssuedJoinToken, JoinOptions, NodeHealth, TrustStatus,
+    ClusterControl, ClusterError, ClusterStatus, DiskSpace, IssuedJoinToken, JoinOptions, MemberData, NodeHealth,
+    TrustStatus,
 };
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{BoxFuture, StoreRequest};
@@ -150,7 +151,7 @@ impl ClusterControl for MemoryControl {
         &'a self,
         _: &'a StoreRequest,
         node: NodeId,
-        _: bool,
+        _: MemberData,
     ) -> BoxFuture<'a, Result<Option<BundleText>, ClusterError>> {
         Box::pin(async move { Err(ClusterError::MemberNotFound(node)) })
     }

@@ -105,9 +105,19 @@ fn voter_digests(participants: &[RoundParticipant]) -> Vec<[u8; 32]> {
         .collect()
 }
 
-/// Computes the outcome of a round. `is_over` means that missing hashes are no longer awaited.
+/// Whether a round still waits for hashes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RoundPhase {
+    /// Missing hashes may still arrive.
+    Open,
+    /// Missing hashes are no longer awaited.
+    Over,
+}
+
+/// Computes the outcome of a round.
 #[must_use]
-pub fn evaluate_round(participants: &[RoundParticipant], is_over: bool) -> AgreementOutcome {
+pub fn evaluate_round(participants: &[RoundParticipant], phase: RoundPhase) -> AgreementOutcome {
+    let is_over = phase == RoundPhase::Over;
     let verdicts = || participants.iter().map(|node| evaluate_replica(node, participants));
     if majority_digest(participants).is_some() {
         return if verdicts().any(|verdict| matches!(verdict, ReplicaVerdict::Differs | ReplicaVerdict::Damaged)) {
@@ -212,8 +222,8 @@ mod tests {
             (&[unreadable_hash()], NoMajority, NoMajority),
         ];
         for (findings, before, after) in cases {
-            assert_eq!(evaluate_round(&voters_with_hashes(findings), false), before, "{findings:?}");
-            assert_eq!(evaluate_round(&voters_with_hashes(findings), true), after, "{findings:?}, over");
+            assert_eq!(evaluate_round(&voters_with_hashes(findings), RoundPhase::Open), before, "{findings:?}");
+            assert_eq!(evaluate_round(&voters_with_hashes(findings), RoundPhase::Over), after, "{findings:?}, over");
         }
     }
 
@@ -221,10 +231,10 @@ mod tests {
     fn learner_is_compared_but_does_not_count_towards_the_majority() {
         let mut participants = voters_with_hashes(&[A, B, B]);
         participants[2].voter = false;
-        assert_eq!(evaluate_round(&participants, false), AgreementOutcome::NoMajority);
+        assert_eq!(evaluate_round(&participants, RoundPhase::Open), AgreementOutcome::NoMajority);
         let mut participants = voters_with_hashes(&[A, A, B]);
         participants[2].voter = false;
-        assert_eq!(evaluate_round(&participants, false), AgreementOutcome::Minority);
+        assert_eq!(evaluate_round(&participants, RoundPhase::Open), AgreementOutcome::Minority);
         assert_eq!(evaluate_replica(&participants[2], &participants), ReplicaVerdict::Differs);
         assert_eq!(evaluate_replica(&participants[0], &participants), ReplicaVerdict::Agrees);
     }

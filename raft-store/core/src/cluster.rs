@@ -172,6 +172,15 @@ pub struct IssuedJoinToken {
     pub expires_at: Timestamp,
 }
 
+/// The state of a removed member's data and keys.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MemberData {
+    /// They are known to be destroyed.
+    Destroyed,
+    /// They may still exist, so the cluster key and the CA must be rotated.
+    MayExist,
+}
+
 /// An error from a cluster operation.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ClusterError {
@@ -236,7 +245,7 @@ pub trait ClusterControl: Send + Sync {
         &'a self,
         cx: &'a StoreRequest,
         node: NodeId,
-        destroyed: bool,
+        member_data: MemberData,
     ) -> BoxFuture<'a, Result<Option<Zeroizing<String>>, ClusterError>>;
     /// Starts a rotation of the cluster key and returns the new recovery bundle, which is available only this once. The
     /// rotation continues in the background.

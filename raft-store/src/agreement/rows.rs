@@ -3,7 +3,7 @@
 use prost::Message;
 use raft_store_core::agreement::{
     AgreementOutcome, AgreementRound, AgreementStatus, ROUND_JOIN_WINDOW_MS, ROUND_TIMEOUT_MS, RoundParticipant,
-    StateHash, evaluate_round,
+    RoundPhase, StateHash, evaluate_round,
 };
 use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
 use raft_store_core::{
@@ -103,7 +103,8 @@ fn load_round(read: &impl Read, stored: &StoredRecord<Rounds>) -> Result<Agreeme
             participants.push(load_participant(read, *node, voter, stored.revision)?);
         }
     }
-    let outcome = evaluate_round(&participants, read.now() >= started_at.plus_ms(ROUND_TIMEOUT_MS));
+    let phase = if read.now() >= started_at.plus_ms(ROUND_TIMEOUT_MS) { RoundPhase::Over } else { RoundPhase::Open };
+    let outcome = evaluate_round(&participants, phase);
     Ok(AgreementRound { index: stored.revision.0, started_at, reason: row.reason.clone(), participants, outcome })
 }
 

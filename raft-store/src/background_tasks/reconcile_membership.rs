@@ -8,7 +8,7 @@ use openraft::async_runtime::WatchReceiver;
 use raft_store_core::{StoreRequest, TxDecision, View};
 
 use super::{BackgroundTasks, LOG_TARGET};
-use crate::cluster::{NodeState, list_nodes, mark_active};
+use crate::cluster::{FormerVoters, NodeState, list_nodes, mark_active};
 use crate::types::PeerNode;
 
 /// Interval between membership checks.
@@ -133,20 +133,23 @@ impl BackgroundTasks {
             }
             MembershipStep::UpdateAddress(id, address) => {
                 let moved = BTreeMap::from([(id, PeerNode { address })]);
-                self.cluster.change_membership(ChangeMembers::SetNodes(moved), false).await
+                self.cluster.change_membership(ChangeMembers::SetNodes(moved), FormerVoters::Remove).await
             }
             MembershipStep::Promote(id) => {
                 // A new voter that has just failed would raise the quorum without contributing to it.
                 if !self.cluster.find_responding_members().await.contains(&id) {
                     return Ok(());
                 }
-                self.cluster.change_membership(ChangeMembers::AddVoterIds(BTreeSet::from([id])), false).await
+                let change = ChangeMembers::AddVoterIds(BTreeSet::from([id]));
+                self.cluster.change_membership(change, FormerVoters::Remove).await
             }
             MembershipStep::Demote(id) => {
-                self.cluster.change_membership(ChangeMembers::RemoveVoters(BTreeSet::from([id])), true).await
+                let change = ChangeMembers::RemoveVoters(BTreeSet::from([id]));
+                self.cluster.change_membership(change, FormerVoters::KeepAsLearners).await
             }
             MembershipStep::LeaveJoint => {
-                self.cluster.change_membership(ChangeMembers::AddVoterIds(BTreeSet::new()), true).await
+                let change = ChangeMembers::AddVoterIds(BTreeSet::new());
+                self.cluster.change_membership(change, FormerVoters::KeepAsLearners).await
             }
             // The caller does this, because a transfer takes the lock that is held here.
             MembershipStep::TransferLeadership => Ok(()),

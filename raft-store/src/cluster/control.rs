@@ -9,7 +9,7 @@ use std::time::Duration;
 use openraft::ServerState;
 use raft_store_core::agreement::AgreementStatus;
 use raft_store_core::cluster::{
-    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, JoinOptions, MemberStatus, QueryHandler,
+    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, JoinOptions, MemberData, MemberStatus, QueryHandler,
     RejectedPeer, TrustStatus, UpgradePlan,
 };
 use raft_store_core::store::BoxFuture;
@@ -219,9 +219,10 @@ impl ClusterControl for Cluster {
         &'a self,
         _: &'a StoreRequest,
         node: NodeId,
-        destroyed: bool,
+        member_data: MemberData,
     ) -> BoxFuture<'a, Result<Option<RecoveryBundleText>, ClusterError>> {
-        Box::pin(self.remove_member(node, !destroyed))
+        let rotate = member_data != MemberData::Destroyed;
+        Box::pin(self.remove_member(node, rotate))
     }
 
     fn rotate_key<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<RecoveryBundleText, ClusterError>> {

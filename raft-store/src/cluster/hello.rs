@@ -7,6 +7,7 @@ use raft_store_core::ClusterLevel;
 
 use super::Cluster;
 use super::peer_status::PeerHello;
+use super::reachability::CallOutcome;
 use crate::convert::log_id_to_proto;
 use crate::fatal_error::FatalError;
 use crate::proto;
@@ -75,7 +76,8 @@ impl Cluster {
                 let responded = response
                     .as_ref()
                     .is_ok_and(|response| !response.as_ref().is_err_and(|rpc_error| rpc_error.source().is_some()));
-                self.reachability.record_call(id, sent, responded);
+                let outcome = if responded { CallOutcome::Responded } else { CallOutcome::Missed };
+                self.reachability.record_call(id, sent, outcome);
                 let response = match response {
                     Ok(Ok(response)) => response,
                     Ok(Err(status)) if crate::net::is_removed_status(&status) => {

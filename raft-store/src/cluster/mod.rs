@@ -32,6 +32,7 @@ pub(crate) use nodes::{
 };
 pub(crate) use peer_status::PeerDirectory;
 pub(crate) use reachability::Reachability;
+pub(crate) use remove::FormerVoters;
 pub(crate) use step_down::SYNC_STALL_THRESHOLD;
 
 use openraft::async_runtime::WatchReceiver;

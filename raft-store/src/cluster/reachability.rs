@@ -21,6 +21,13 @@ const LEADER_QUERY_TIMEOUT: Duration = Duration::from_millis(800);
 /// How long a follower's complaint stays valid.
 const UNREACHABLE_REPORT_TTL: Duration = Duration::from_secs(1);
 
+/// Whether a member responded to a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum CallOutcome {
+    Responded,
+    Missed,
+}
+
 /// Consecutive calls that a member did not respond to.
 struct MissedCalls {
     count: u32,
@@ -40,9 +47,9 @@ pub(crate) struct Reachability {
 
 impl Reachability {
     /// Records whether a member responded to the call that was sent at the boot time `sent`.
-    pub(crate) fn record_call(&self, node: u64, sent: Duration, responded: bool) {
+    pub(super) fn record_call(&self, node: u64, sent: Duration, outcome: CallOutcome) {
         let mut missed = self.missed_calls.lock();
-        if responded {
+        if outcome == CallOutcome::Responded {
             missed.remove(&node);
         } else {
             let calls = missed.entry(node).or_insert(MissedCalls { count: 0, first_sent_at: sent, last_sent_at: sent });
@@ -129,6 +136,7 @@ impl Cluster {
 
 #[cfg(test)]
 mod tests {
+    use super::CallOutcome::{Missed, Responded};
     use super::*;
 
     #[test]
@@ -136,8 +144,9 @@ mod tests {
         let now = Duration::from_secs(100);
         let is_unreachable = |voters: &[u64], reporters: &[u64]| {
             let reach = Reachability::default();
+            let cannot_reach_leader = true;
             for reporter in reporters {
-                reach.record_follower_report(*reporter, now, true);
+                reach.record_follower_report(*reporter, now, cannot_reach_leader);
             }
             let is_unreachable_later = reach.is_unreachable_by_quorum(voters, now + UNREACHABLE_REPORT_TTL);
             assert!(!is_unreachable_later, "there is no recent report of unreachability");
@@ -155,10 +164,10 @@ mod tests {
         for (interval_ms, calls) in [(1000, 5), (999, 5), (1001, 5), (100, 41)] {
             let reach = Reachability::default();
             for call in 0..calls {
-                reach.record_call(2, Duration::from_millis(60_000 + call * interval_ms), false);
+                reach.record_call(2, Duration::from_millis(60_000 + call * interval_ms), Missed);
             }
             assert_eq!(reach.silent_seconds(2), 5, "a call every {interval_ms} ms");
-            reach.record_call(2, Duration::from_secs(65), true);
+            reach.record_call(2, Duration::from_secs(65), Responded);
             assert_eq!(reach.silent_seconds(2), 0);
         }
     }
@@ -166,11 +175,11 @@ mod tests {
     #[test]
     fn member_is_unresponsive_after_consecutive_missed_calls() {
         let reach = Reachability::default();
-        for responded in [false, false, true, false, false] {
-            reach.record_call(2, Duration::ZERO, responded);
+        for outcome in [Missed, Missed, Responded, Missed, Missed] {
+            reach.record_call(2, Duration::ZERO, outcome);
             assert!(!reach.is_unresponsive(2));
         }
-        reach.record_call(2, Duration::ZERO, false);
+        reach.record_call(2, Duration::ZERO, Missed);
         assert!(reach.is_unresponsive(2) && !reach.is_unresponsive(3));
     }
 }

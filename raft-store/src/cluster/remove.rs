@@ -12,7 +12,7 @@ use tonic::Status;
 
 use super::disk_probe::describe_failure;
 use super::nodes::{self, NodeState};
-use super::rotate::{CA_ROTATION_IN_PROGRESS, RecoveryBundleText};
+use super::rotate::{CA_ROTATION_IN_PROGRESS, ClusterKeyChoice, RecoveryBundleText};
 use super::{Cluster, error_to_status};
 use crate::proto;
 use crate::trust::events;
@@ -23,6 +23,13 @@ use crate::types::members_until_removal;
 pub(super) const MEMBERSHIP_CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval between checks whether a change has taken effect.
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// The effect of a membership change on the voters that lose their vote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FormerVoters {
+    Remove,
+    KeepAsLearners,
+}
 
 impl Cluster {
     pub(super) fn is_member(&self, node: u64) -> bool {
@@ -93,7 +100,11 @@ impl Cluster {
         }
         let _change = self.lock_changes().await?;
         let request = StoreRequest { id: "cluster remove".to_owned(), timeout: MEMBERSHIP_CHANGE_TIMEOUT };
-        let material = if rotate { Some(self.generate_rotation_material(&request, true).await?) } else { None };
+        let material = if rotate {
+            Some(self.generate_rotation_material(&request, ClusterKeyChoice::GenerateNew).await?)
+        } else {
+            None
+        };
         let removed = self.store.transact(&request, |tx| {
             if !nodes::set_state(tx, node, NodeState::Removed)? {
                 return Ok(TxDecision::NoWrite(Ok(false)));
@@ -145,22 +156,22 @@ impl Cluster {
     pub(crate) async fn remove_from_membership(&self, node: u64) -> Result<(), ClusterError> {
         let node_ids = BTreeSet::from([node]);
         if self.voters().contains(&node) {
-            self.change_membership(ChangeMembers::RemoveVoters(node_ids.clone()), false).await?;
+            self.change_membership(ChangeMembers::RemoveVoters(node_ids.clone()), FormerVoters::Remove).await?;
         }
         if self.members().iter().any(|(id, _)| *id == node) {
-            self.change_membership(ChangeMembers::RemoveNodes(node_ids), false).await?;
+            self.change_membership(ChangeMembers::RemoveNodes(node_ids), FormerVoters::Remove).await?;
         }
         self.channels.remove_peer(node);
         Ok(())
     }
 
-    /// Makes one membership change and waits for its commit. With `retain`, voters that lose their vote stay as
-    /// learners.
+    /// Makes one membership change and waits for its commit.
     pub(crate) async fn change_membership(
         &self,
         change: ChangeMembers<u64, crate::types::PeerNode>,
-        retain: bool,
+        former_voters: FormerVoters,
     ) -> Result<(), ClusterError> {
+        let retain = former_voters == FormerVoters::KeepAsLearners;
         let changed =
             tokio::time::timeout(MEMBERSHIP_CHANGE_TIMEOUT, self.raft.change_membership(change, retain)).await;
         match changed {

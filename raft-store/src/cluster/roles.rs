@@ -14,6 +14,13 @@ use crate::trust::events;
 pub(super) const LEVEL_TOO_LOW_MESSAGE: &str = "members running an earlier version support neither read replicas nor replacements: \
     run `woadctl upgrade finalise` once all are upgraded";
 
+/// Whether a node votes in Raft's membership.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum VotingRole {
+    Voter,
+    NonVoter,
+}
+
 /// Returns how many failures this number of voters tolerates.
 const fn tolerated_failures(voters: usize) -> usize {
     voters.saturating_sub(1) / 2
@@ -44,7 +51,7 @@ impl Cluster {
         if !transaction.await?.value {
             return Err(ClusterError::MemberNotFound(node));
         }
-        Ok(self.wait_for_voter_status(node.0, true).await)
+        Ok(self.wait_for_role(node.0, VotingRole::Voter).await)
     }
 
     /// Demotes a voter to a read replica, and waits until it no longer votes.
@@ -100,16 +107,17 @@ impl Cluster {
         });
         transaction.await?.value?;
         // The record is authoritative: a change that takes longer continues in the background.
-        if self.wait_for_voter_status(node.0, false).await { Ok(()) } else { Err(self.outcome_unknown()) }
+        if self.wait_for_role(node.0, VotingRole::NonVoter).await { Ok(()) } else { Err(self.outcome_unknown()) }
     }
 
     /// Waits until the node is, or no longer is, a voter in the committed membership. Returns whether that happened in
     /// time.
-    async fn wait_for_voter_status(&self, node: u64, vote: bool) -> bool {
+    async fn wait_for_role(&self, node: u64, role: VotingRole) -> bool {
+        let should_vote = role == VotingRole::Voter;
         let since = self.env.boot_time();
         let metrics = self.raft.metrics();
         let is_voter = || metrics.borrow_watched().committed_membership_config.voter_ids().any(|voter| voter == node);
-        while is_voter() != vote {
+        while is_voter() != should_vote {
             if self.env.boot_time().saturating_sub(since) > MEMBERSHIP_CHANGE_TIMEOUT {
                 return false;
             }

@@ -75,6 +75,13 @@ impl RotationState {
     }
 }
 
+/// The cluster key that a rotation's material contains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ClusterKeyChoice {
+    GenerateNew,
+    KeepCurrent,
+}
+
 /// The key material for a new rotation, generated before its transaction.
 pub(super) struct RotationMaterial {
     /// The current cluster key.
@@ -298,8 +305,9 @@ impl Cluster {
     pub(super) async fn generate_rotation_material(
         &self,
         cx: &StoreRequest,
-        with_key: bool,
+        key_choice: ClusterKeyChoice,
     ) -> Result<RotationMaterial, ClusterError> {
+        let with_key = key_choice == ClusterKeyChoice::GenerateNew;
         let fill_random = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let current_key = self.sealer.cluster_key().ok_or(StoreError::Sealed)?;
         let now = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
@@ -380,7 +388,7 @@ impl Cluster {
     /// Starts a rotation of the cluster key.
     pub(super) async fn start_key_rotation(&self, cx: &StoreRequest) -> Result<RecoveryBundleText, ClusterError> {
         let _change_lock = self.lock_changes().await?;
-        let material = self.generate_rotation_material(cx, true).await?;
+        let material = self.generate_rotation_material(cx, ClusterKeyChoice::GenerateNew).await?;
         let started = self.store.transact(cx, |tx| {
             self.begin_key_rotation(tx, &material)?;
             Ok(TxDecision::Commit(rotation::load_final_ca(tx)?))
@@ -392,7 +400,7 @@ impl Cluster {
     /// Starts a rotation of the CA.
     pub(super) async fn start_ca_rotation(&self, cx: &StoreRequest) -> Result<RecoveryBundleText, ClusterError> {
         let _change_lock = self.lock_changes().await?;
-        let material = self.generate_rotation_material(cx, false).await?;
+        let material = self.generate_rotation_material(cx, ClusterKeyChoice::KeepCurrent).await?;
         let started = self.store.transact(cx, |tx| {
             let started = rotation::begin_ca_rotation(tx, &material.ca)?;
             Ok(if started.is_ok() { TxDecision::Commit(started) } else { TxDecision::NoWrite(started) })

@@ -43,6 +43,15 @@ pub(crate) trait EngineSnapshot: Send + Sync {
     }
 }
 
+/// Whether a write waits for the disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Durability {
+    /// The write and all earlier ones are durable when it returns.
+    Synced,
+    /// The write is durable after the next sync.
+    Unsynced,
+}
+
 /// Writes that take effect atomically, in order.
 pub(crate) trait EngineBatch {
     /// Sets a value.
@@ -53,17 +62,17 @@ pub(crate) trait EngineBatch {
     fn delete_range(&mut self, slot: FamilySlot, from: &[u8], to: &[u8]);
     /// Returns the encoded size of the batch.
     fn size_bytes(&self) -> usize;
-    /// Makes the batch readable. With `synced`, also makes it and all earlier writes durable.
-    fn commit(self: Box<Self>, synced: bool) -> io::Result<()>;
+    /// Makes the batch readable. With [`Durability::Synced`], also makes it and all earlier writes durable.
+    fn commit(self: Box<Self>, durability: Durability) -> io::Result<()>;
 
     /// Makes the batch readable, and makes it and all earlier writes durable.
     fn commit_synced(self: Box<Self>) -> io::Result<()> {
-        self.commit(true)
+        self.commit(Durability::Synced)
     }
 
     /// Makes the batch readable, without waiting for it to be durable.
     fn commit_unsynced(self: Box<Self>) -> io::Result<()> {
-        self.commit(false)
+        self.commit(Durability::Unsynced)
     }
 }
 

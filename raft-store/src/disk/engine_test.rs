@@ -7,14 +7,14 @@ use parking_lot::Mutex;
 use proptest::prelude::*;
 
 use super::database::{Database, Generation};
-use super::engine::{Engine as _, EngineReader, FamilySlot};
+use super::engine::{Durability, Engine as _, EngineReader, FamilySlot};
 use super::fake::FakeDisk;
 
 const FAMILIES: [&str; 2] = ["log", "data.1"];
 
 #[derive(Clone, Debug)]
 enum EngineOp {
-    Write(Vec<(bool, u8, Option<u8>)>, bool),
+    Write(Vec<(bool, u8, Option<u8>)>, Durability),
     DeleteRange(bool, u8, u8),
     Sync,
     Checkpoint,
@@ -24,8 +24,9 @@ enum EngineOp {
 
 fn engine_op() -> impl Strategy<Value = EngineOp> {
     let write = prop::collection::vec((any::<bool>(), 0..24u8, any::<Option<u8>>()), 0..6);
+    let durability = prop_oneof![Just(Durability::Unsynced), Just(Durability::Synced)];
     prop_oneof![
-        8 => (write, any::<bool>()).prop_map(|(writes, synced)| EngineOp::Write(writes, synced)),
+        8 => (write, durability).prop_map(|(writes, durability)| EngineOp::Write(writes, durability)),
         2 => (any::<bool>(), 0..24u8, 0..24u8).prop_map(|(of, a, b)| EngineOp::DeleteRange(of, a.min(b), a.max(b))),
         1 => Just(EngineOp::Sync),
         1 => Just(EngineOp::Checkpoint),
@@ -52,7 +53,7 @@ fn dump(reader: &dyn EngineReader) -> Vec<(bool, Vec<u8>, Vec<u8>)> {
 
 fn apply_op(database: &Database, step: &EngineOp) {
     match step {
-        EngineOp::Write(writes, synced) => {
+        EngineOp::Write(writes, durability) => {
             let mut batch = database.engine.batch(FAMILIES).unwrap();
             for (second, key, value) in writes {
                 match value {
@@ -60,7 +61,7 @@ fn apply_op(database: &Database, step: &EngineOp) {
                     None => batch.delete(family_slot(*second), &[*key]),
                 }
             }
-            batch.commit(*synced).unwrap();
+            batch.commit(*durability).unwrap();
         }
         EngineOp::DeleteRange(second, from, to) => {
             let mut batch = database.engine.batch(FAMILIES).unwrap();
@@ -157,22 +158,22 @@ fn column_families_of_a_generation_exist_before_the_wal_is_synced() {
 #[test]
 fn a_crash_leaves_what_was_synced_and_a_prefix_of_the_rest() {
     let disk = FakeDisk::default();
-    let put = |database: &Database, key: u8, synced: bool| {
+    let put = |database: &Database, key: u8, durability: Durability| {
         let mut batch = database.engine.batch(FAMILIES).unwrap();
         batch.put(FamilySlot::First, &[key], &[key]);
-        batch.commit(synced).unwrap();
+        batch.commit(durability).unwrap();
     };
     let database = open_fake(&disk);
-    put(&database, 1, false);
-    put(&database, 2, true);
+    put(&database, 1, Durability::Unsynced);
+    put(&database, 2, Durability::Synced);
     for key in 3..7 {
-        put(&database, key, false);
+        put(&database, key, Durability::Unsynced);
     }
     assert_eq!(disk.crash(|pending| pending - 3), 3);
     assert!(database.engine.last("log").is_err(), "a handle opened before the crash must no longer work");
     let database = open_fake(&disk);
     assert_eq!(dump(&*database.engine).len(), 3);
-    put(&database, 9, false);
+    put(&database, 9, Durability::Unsynced);
     disk.crash(|_| 0);
     assert_eq!(dump(&*open_fake(&disk).engine).len(), 3);
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use super::engine::{Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
+use super::engine::{Durability, Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
 
 mod volume;
 
@@ -214,12 +214,12 @@ impl EngineBatch for FakeBatch<'_> {
         self.bytes
     }
 
-    fn commit(self: Box<Self>, synced: bool) -> io::Result<()> {
+    fn commit(self: Box<Self>, durability: Durability) -> io::Result<()> {
         let writes = self.writes;
         self.engine.with_state(|inner| {
             apply(&mut inner.current, &writes);
             inner.pending.push_back(writes);
-            if synced {
+            if durability == Durability::Synced {
                 inner.sync();
             }
             Ok(())

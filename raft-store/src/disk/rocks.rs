@@ -12,7 +12,7 @@ use rocksdb::{
     MultiThreaded, Options, ReadOptions, SnapshotWithThreadMode, WriteBatch, WriteOptions,
 };
 
-use super::engine::{Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
+use super::engine::{Durability, Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
 use super::wal::WalTail;
 use super::{io_error, sorted_run};
 
@@ -232,8 +232,8 @@ impl EngineBatch for RocksBatch<'_> {
         self.batch.size_in_bytes()
     }
 
-    fn commit(self: Box<Self>, synced: bool) -> io::Result<()> {
-        if !synced {
+    fn commit(self: Box<Self>, durability: Durability) -> io::Result<()> {
+        if durability == Durability::Unsynced {
             return self.db.write(self.batch).map_err(io_error);
         }
         let mut options = WriteOptions::default();

@@ -10,19 +10,23 @@ fn log_id(term: u64, index: u64) -> LogId {
     LogId::new(LeaderId::new(term, 1), index)
 }
 
-fn vote(term: u64, committed: bool) -> Vote {
-    Vote { leader_id: LeaderId::new(term, 1), committed }
+fn committed_vote(term: u64) -> Vote {
+    Vote { leader_id: LeaderId::new(term, 1), committed: true }
+}
+
+fn uncommitted_vote(term: u64) -> Vote {
+    Vote { leader_id: LeaderId::new(term, 1), committed: false }
 }
 
 fn stored_state(term: u64, last: LogId) -> StoredRaftState {
-    StoredRaftState { generation: 1, vote: Some(vote(term, true)), last_log_id: Some(last) }
+    StoredRaftState { generation: 1, vote: Some(committed_vote(term)), last_log_id: Some(last) }
 }
 
 /// Creates a sentinel that has recorded a vote and a synced log ID.
 fn populated_sentinel() -> (TempDir, StoredRaftState) {
     let dir = tempfile::tempdir().unwrap();
     let sentinel = Sentinel::create(dir.path(), "c", 3).unwrap();
-    sentinel.record_vote(&vote(4, true)).unwrap();
+    sentinel.record_vote(&committed_vote(4)).unwrap();
     let mark = sentinel.begin_sync(1, || Some(log_id(4, 100))).unwrap();
     sentinel.record_sync(mark).unwrap();
     (dir, stored_state(4, log_id(4, 100)))
@@ -43,7 +47,7 @@ fn flip_bit(dir: &TempDir, offset: usize) {
 fn database_at_or_ahead_of_the_sentinel_is_accepted() {
     let (dir, stored) = populated_sentinel();
     open_and_verify(&dir, &stored).unwrap();
-    open_and_verify(&dir, &StoredRaftState { vote: Some(vote(5, false)), ..stored.clone() }).unwrap();
+    open_and_verify(&dir, &StoredRaftState { vote: Some(uncommitted_vote(5)), ..stored.clone() }).unwrap();
     open_and_verify(&dir, &StoredRaftState { last_log_id: Some(log_id(4, 101)), ..stored.clone() }).unwrap();
     open_and_verify(&dir, &StoredRaftState { last_log_id: Some(log_id(5, 99)), ..stored.clone() }).unwrap();
     open_and_verify(&dir, &StoredRaftState { generation: 2, ..stored }).unwrap();
@@ -54,8 +58,8 @@ fn database_behind_the_sentinel_is_rejected_and_the_loss_is_reported() {
     let (dir, stored) = populated_sentinel();
     for (behind, expected) in [
         (StoredRaftState { vote: None, ..stored.clone() }, "none is stored"),
-        (StoredRaftState { vote: Some(vote(3, true)), ..stored.clone() }, "was promised"),
-        (StoredRaftState { vote: Some(vote(4, false)), ..stored.clone() }, "was promised"),
+        (StoredRaftState { vote: Some(committed_vote(3)), ..stored.clone() }, "was promised"),
+        (StoredRaftState { vote: Some(uncommitted_vote(4)), ..stored.clone() }, "was promised"),
         (StoredRaftState { last_log_id: None, ..stored.clone() }, "the log ends with nothing"),
         (StoredRaftState { last_log_id: Some(log_id(4, 99)), ..stored.clone() }, "was flushed"),
         (StoredRaftState { last_log_id: Some(log_id(3, 200)), ..stored.clone() }, "was flushed"),
@@ -72,13 +76,13 @@ fn one_corrupt_slot_is_tolerated_and_overwritten_next() {
         let (dir, mut stored) = populated_sentinel();
         flip_bit(&dir, slot * SLOT_BYTES + 30);
         open_and_verify(&dir, &stored).unwrap();
-        Sentinel::open(dir.path()).unwrap().record_vote(&vote(9, true)).unwrap();
+        Sentinel::open(dir.path()).unwrap().record_vote(&committed_vote(9)).unwrap();
         flip_bit(&dir, (1 - slot) * SLOT_BYTES + 30);
         assert!(
             matches!(open_and_verify(&dir, &stored), Err(SentinelError::DatabaseBehind { .. })),
             "slot {slot} must be intact again"
         );
-        stored.vote = Some(vote(9, true));
+        stored.vote = Some(committed_vote(9));
         open_and_verify(&dir, &stored).unwrap();
     }
 }
@@ -134,7 +138,7 @@ fn unchanged_record_is_not_rewritten() {
     let (dir, _) = populated_sentinel();
     let sentinel = Sentinel::open(dir.path()).unwrap();
     let before = fs::read(dir.path().join(FILE_NAME)).unwrap();
-    sentinel.record_vote(&vote(4, true)).unwrap();
+    sentinel.record_vote(&committed_vote(4)).unwrap();
     let mark = sentinel.begin_sync(1, || Some(log_id(4, 100))).unwrap();
     sentinel.record_sync(mark).unwrap();
     assert_eq!(before, fs::read(dir.path().join(FILE_NAME)).unwrap());

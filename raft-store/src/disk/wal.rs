@@ -112,8 +112,7 @@ const fn mask_checksum(checksum: u32) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::super::database::Database;
-    use super::super::engine::FamilySlot;
-    use super::super::engine::SortedRunWriter as _;
+    use super::super::engine::{Durability, FamilySlot, SortedRunWriter as _};
     use super::super::rocks::{self, Db, RocksEngine};
     use super::super::sorted_run::{self, SstRunWriter};
     use super::*;
@@ -135,7 +134,7 @@ mod tests {
 
     /// Opens a database with several WAL files, as there are while memtables wait to be flushed. Here they are never
     /// flushed.
-    fn open_with_several_wals(dir: &Path, synced: bool) -> Db {
+    fn open_with_several_wals(dir: &Path, durability: Durability) -> Db {
         let mut options = rocks::db_options(WalTail::Intact);
         options.set_atomic_flush(false);
         options.set_max_write_buffer_number(16);
@@ -144,7 +143,7 @@ mod tests {
         let database = Db::open(&options, dir).unwrap();
         for number in 0..2_000_u32 {
             database.put(number.to_be_bytes(), [7; 100]).unwrap();
-            if synced && number % 10 == 9 {
+            if durability == Durability::Synced && number % 10 == 9 {
                 database.flush_wal(true).unwrap();
             }
         }
@@ -174,7 +173,7 @@ mod tests {
     #[test]
     fn truncated_older_wal_is_rejected() {
         let dir = tempfile::tempdir().unwrap();
-        let _database = open_with_several_wals(dir.path(), true);
+        let _database = open_with_several_wals(dir.path(), Durability::Synced);
         for end in [WalTail::Intact, WalTail::Torn] {
             let message = open_error_after_truncating_an_older_wal(dir.path(), end);
             assert!(message.contains("Size mismatch"), "{message}");
@@ -185,7 +184,7 @@ mod tests {
     #[test]
     fn family_filled_before_older_wals_were_synced_is_rejected_after_a_power_failure() {
         let dir = tempfile::tempdir().unwrap();
-        let database = open_with_several_wals(dir.path(), false);
+        let database = open_with_several_wals(dir.path(), Durability::Unsynced);
         database.create_cf("data.2", &rocksdb::Options::default()).unwrap();
         let runs = tempfile::tempdir().unwrap();
         let run = runs.path().join("run");

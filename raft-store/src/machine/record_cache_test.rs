@@ -188,7 +188,8 @@ fn views_opened_while_entries_are_applied_see_their_own_revision() {
     const ENTRIES: u64 = 1_500;
     let mut replica = TestReplica::new(64 * 1024);
     let database = Arc::clone(&replica.machine.0.database);
-    let entries = (1..=ENTRIES).map(|index| entry(index, &[], &[TestMutation::Put(0, 1, false)]));
+    let expires = false;
+    let entries = (1..=ENTRIES).map(|index| entry(index, &[], &[TestMutation::Put(0, 1, expires)]));
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     std::thread::scope(|scope| {
         let check_reads = || {

@@ -36,7 +36,7 @@ use crate::machine::{Snapshot, SnapshotSource};
 use crate::metrics::PeerFailureCounter;
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{self, append_response, transfer_response};
-use crate::types::{LogId, PeerNode, TypeConfig, Vote};
+use crate::types::{ElectionPhase, LogId, PeerNode, TypeConfig, Vote};
 
 /// Creates openraft's network clients.
 #[derive(Clone)]
@@ -293,7 +293,7 @@ impl RemotePeer {
         &self,
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
-        is_pre_vote: bool,
+        phase: ElectionPhase,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
         let request = proto::VoteRequest {
             vote: Some(vote_to_proto(&rpc.vote)),
@@ -302,7 +302,12 @@ impl RemotePeer {
             transfer_from: rpc.leadership_transfer_from.as_ref().map(vote_to_proto),
         };
         let mut client = self.client.clone();
-        let call = async move { if is_pre_vote { client.pre_vote(request).await } else { client.vote(request).await } };
+        let call = async move {
+            match phase {
+                ElectionPhase::PreVote => client.pre_vote(request).await,
+                ElectionPhase::Vote => client.vote(request).await,
+            }
+        };
         let response = self.call(RPCTypes::Vote, option.soft_ttl(), call).await?;
         let parse = || -> io::Result<VoteResponse<TypeConfig>> {
             let last = optional_log_id_from_proto(response.last)?;
@@ -392,7 +397,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
-        self.peer.request_vote(rpc, option, false).await
+        self.peer.request_vote(rpc, option, ElectionPhase::Vote).await
     }
 
     async fn pre_vote(
@@ -400,7 +405,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
-        self.peer.request_vote(rpc, option, true).await
+        self.peer.request_vote(rpc, option, ElectionPhase::PreVote).await
     }
 
     async fn full_snapshot(

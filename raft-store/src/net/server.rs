@@ -24,7 +24,7 @@ use crate::convert::{entry_from_proto, log_id_to_proto, optional_log_id_from_pro
 use crate::machine::{Raft, Snapshot};
 use crate::origin::{IncomingProposal, ProposalRejection, Proposer};
 use crate::proto::{self, append_response, transfer_response};
-use crate::types::{TypeConfig, Vote};
+use crate::types::{ElectionPhase, TypeConfig, Vote};
 
 /// Handles calls from peers.
 #[derive(Clone)]
@@ -97,15 +97,18 @@ impl PeerService {
     async fn handle_vote(
         &self,
         request: Request<proto::VoteRequest>,
-        is_pre_vote: bool,
+        phase: ElectionPhase,
     ) -> Result<Response<proto::VoteResponse>, Status> {
         let node = self.authenticate_member(&request)?;
         let rpc = self.parse_vote_request(request.into_inner()).map_err(|error| invalid_argument_status(&error))?;
         Self::check_vote_owner(node, &rpc.vote)?;
-        let response = if is_pre_vote { self.raft.pre_vote(rpc).await } else { self.raft.vote(rpc).await };
+        let response = match phase {
+            ElectionPhase::PreVote => self.raft.pre_vote(rpc).await,
+            ElectionPhase::Vote => self.raft.vote(rpc).await,
+        };
         let response = response.map_err(|error| raft_unavailable_status(&error))?;
         #[cfg(feature = "simulation")]
-        if !is_pre_vote && response.vote_granted {
+        if phase == ElectionPhase::Vote && response.vote_granted {
             let mut granted_vote = self.cluster.granted_vote.lock();
             if granted_vote.is_none_or(|current_vote| current_vote < response.vote) {
                 *granted_vote = Some(response.vote);
@@ -204,11 +207,11 @@ impl proto::peer_server::Peer for PeerService {
     }
 
     async fn vote(&self, request: Request<proto::VoteRequest>) -> Result<Response<proto::VoteResponse>, Status> {
-        self.handle_vote(request, false).await
+        self.handle_vote(request, ElectionPhase::Vote).await
     }
 
     async fn pre_vote(&self, request: Request<proto::VoteRequest>) -> Result<Response<proto::VoteResponse>, Status> {
-        self.handle_vote(request, true).await
+        self.handle_vote(request, ElectionPhase::PreVote).await
     }
 
     async fn transfer(

@@ -9,7 +9,7 @@ use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
 use super::data_dir_owner::{check_owner, load_node_identity};
-use super::open_database::open_database;
+use super::open_database::{ExpectedDatabase, open_database};
 use super::options::{NodeOptions, StartError, trust_error};
 use super::raft_config::build_raft_config;
 use super::resources::{NodeResources, PeerListener};
@@ -68,6 +68,15 @@ pub(crate) enum StartMode {
     Restart,
 }
 
+impl StartMode {
+    const fn expected_database(self) -> ExpectedDatabase {
+        match self {
+            Self::Init | Self::Join => ExpectedDatabase::New,
+            Self::Restart => ExpectedDatabase::Existing,
+        }
+    }
+}
+
 /// Returns the reason Raft did not start: the first fatal error that was reported, or else the given error.
 fn classify_start_failure(database: &Database, error: &impl std::fmt::Display) -> StartError {
     match database.fatal_errors.first() {
@@ -112,12 +121,12 @@ impl NodeBuilder {
 
     /// Opens the database; see [`open_database`].
     fn open_database(&self) -> Result<Database, StartError> {
-        open_database(&self.options.data_dir, self.mode != StartMode::Restart)
+        open_database(&self.options.data_dir, self.mode.expected_database())
     }
 
     /// Checks that the database belongs to this node; see [`check_owner`].
     pub(crate) fn check_owner(&self, database: &Database) -> Result<(), StartError> {
-        check_owner(database, self.node, self.cluster, self.mode != StartMode::Restart)
+        check_owner(database, self.node, self.cluster, self.mode.expected_database())
     }
 
     /// Creates the sentinel for a new member, or verifies an existing member's database against its sentinel

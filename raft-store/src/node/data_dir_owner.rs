@@ -1,5 +1,6 @@
 //! Checks that the certificate and the database in a data directory belong to this node and cluster.
 
+use super::open_database::ExpectedDatabase;
 use super::options::StartError;
 use crate::cluster::NodeFiles;
 use crate::disk::Database;
@@ -23,11 +24,16 @@ pub(crate) fn encode_owner(node: u64, cluster: ClusterId) -> Vec<u8> {
 }
 
 /// Checks that the database belongs to this node. A new database is marked as this node's.
-pub(crate) fn check_owner(database: &Database, node: u64, cluster: ClusterId, is_new: bool) -> Result<(), StartError> {
+pub(crate) fn check_owner(
+    database: &Database,
+    node: u64,
+    cluster: ClusterId,
+    expected: ExpectedDatabase,
+) -> Result<(), StartError> {
     let owner = encode_owner(node, cluster);
     match database.meta("owner")? {
         // With an empty database and its old ID, the node could vote a second time in a term that it has forgotten.
-        None if !is_new => {
+        None if expected == ExpectedDatabase::Existing => {
             Err(StartError::Damaged { reason: "the database is empty and has no recorded owner".to_owned() })
         }
         None => Ok(database.set_meta("owner", &owner)?),

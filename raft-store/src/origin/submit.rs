@@ -83,7 +83,8 @@ impl<S: ProposalSender> AttemptSubmitter<S> {
                 },
                 status = self.wait_for_send_status(rejection_receiver, leader) => status,
                 () = sleep_until(deadline) => {
-                    return outcome_at_deadline(&mut outcome, entry, true);
+                    in_doubt = true;
+                    return outcome_at_deadline(&mut outcome, entry, in_doubt);
                 }
             };
             match status {

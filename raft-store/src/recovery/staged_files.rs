@@ -9,7 +9,7 @@ use rustls_pki_types::CertificateDer;
 
 use crate::cluster::NodeFiles;
 use crate::disk::Sentinel;
-use crate::node::{self, NodeOptions, StartError};
+use crate::node::{self, ExpectedDatabase, NodeOptions, StartError};
 use crate::trust::{ClusterId, NodeIdentity};
 
 /// The log target of released versions, which operators' log filters may name.
@@ -86,7 +86,7 @@ pub(super) fn finish_interrupted(options: &NodeOptions) -> Result<(), StartError
     }
     // If the staging directory is incomplete, the recovery cannot have gone any further.
     let owner = node::read_member_file(&staged.0).ok().map(|(node, cluster)| node::encode_owner(node, cluster));
-    let database = node::open_database(&options.data_dir, false)?;
+    let database = node::open_database(&options.data_dir, ExpectedDatabase::Existing)?;
     let stored_owner = database.meta("owner");
     database.close();
     drop(database);

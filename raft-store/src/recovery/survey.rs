@@ -15,7 +15,7 @@ use crate::disk::{DataDirLock, Database, LogStore, Sentinel, SyncThread};
 use crate::env::SharedEnv;
 use crate::machine::StateMachine;
 use crate::net::{ChannelPurpose, PeerChannels, TlsDialer};
-use crate::node::{self, NodeOptions, StartError};
+use crate::node::{self, ExpectedDatabase, NodeOptions, StartError};
 use crate::proto;
 use crate::trust::{ClusterId, KeyringSealer, NodeIdentity, PeerTls, WallClock};
 use crate::types::{Entry, LogId, Membership, Vote};
@@ -88,8 +88,8 @@ impl SurvivorData {
         let (node, cluster) = node::read_member_file(&options.data_dir)?;
         let files = NodeFiles::new(&options.data_dir, options.cluster_key_file.as_deref());
         let identity = node::load_node_identity(&files, node, cluster)?;
-        let database = Arc::new(node::open_database(&options.data_dir, false)?);
-        node::check_owner(&database, node, cluster, false)?;
+        let database = Arc::new(node::open_database(&options.data_dir, ExpectedDatabase::Existing)?);
+        node::check_owner(&database, node, cluster, ExpectedDatabase::Existing)?;
         // A node that has lost data that it had synced cannot serve as the survivor.
         let sentinel = Sentinel::open(&options.data_dir).map_err(StartError::from)?;
         sentinel

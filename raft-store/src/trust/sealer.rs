@@ -72,7 +72,8 @@ impl KeyringSealer {
     /// # Errors
     /// [`KeyringError::Damaged`] when the crypto provider fails.
     pub fn init_with_first_key(&self, cluster_key: ClusterKey, first: &DataKey) -> Result<(), KeyringError> {
-        let ring = OpenKeyring::from_keys(Revision(0), std::iter::once((first, true)))?;
+        let is_active = true;
+        let ring = OpenKeyring::from_keys(Revision(0), std::iter::once((first, is_active)))?;
         self.keyring.store(Some(Arc::new(ring)));
         self.cluster_key.store(Some(Arc::new(cluster_key)));
         Ok(())

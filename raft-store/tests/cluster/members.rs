@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use crate::fixture::{
     Item, Items, get, init_member, insert, join_member, new_item, start_cluster, wait_for_leader, wait_until,
 };
+use raft_store_core::cluster::MemberData;
 use raft_store_core::{Freshness, Read, StoreError, StoreRequest, TxDecision};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -248,7 +249,7 @@ async fn removed_member_is_rejected_by_the_others() {
     let removed_index = (leader + 1) % 3;
     let id = members[removed_index].node.as_ref().unwrap().control().status().node;
     let control = members[leader].node.as_ref().unwrap().control();
-    control.remove(&StoreRequest::new("test"), id, true).await.unwrap();
+    control.remove(&StoreRequest::new("test"), id, MemberData::Destroyed).await.unwrap();
     assert_eq!(control.status().members.len(), 2);
     let error = insert(&members[removed_index].store(), 5, new_item(5)).await;
     assert!(error.is_err(), "{error:?}");

@@ -11,6 +11,7 @@ use raft_store::proto::{
     TransferRequest, Vote, VoteRequest, log_record, snapshot_chunk,
 };
 use raft_store::trust::{NodeIdentity, PeerTls, WallClock};
+use raft_store_core::cluster::MemberData;
 use raft_store_core::{Freshness, NodeId, Read, StoreRequest, Table, layout, wire};
 use rustls_pki_types::{CertificateDer, ServerName};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -317,8 +318,9 @@ async fn attempt_resent_through_two_leaders_takes_effect_once() {
     let leader = wait_for_leader(&members).await;
     let mut client = connect_peer(&members[(leader + 1) % 3], &members[leader]).await;
     let attempt = insert_entry(&members[leader], 7, 700);
-    let send = |is_resend| Proposal { entry: attempt.encode_to_vec(), is_resend };
-    assert_eq!(propose(&mut client, vec![send(false), send(true), send(true)]).await, []);
+    let first_send = Proposal { entry: attempt.encode_to_vec(), is_resend: false };
+    let resend = || Proposal { entry: attempt.encode_to_vec(), is_resend: true };
+    assert_eq!(propose(&mut client, vec![first_send, resend(), resend()]).await, []);
     let read = async |store: raft_store_core::Store| {
         let request = StoreRequest::new("test");
         let stored_item = store.view(&request, Freshness::Linearizable, |view| view.get::<Items>(&700)).await;
@@ -342,7 +344,7 @@ async fn attempt_resent_through_two_leaders_takes_effect_once() {
     let next = wait_for_leader(&members).await;
     let mut client = connect_peer(&members[leader], &members[next]).await;
     let applied = members[next].node().control().status().applied_index;
-    assert_eq!(propose(&mut client, vec![send(true), send(true)]).await, []);
+    assert_eq!(propose(&mut client, vec![resend(), resend()]).await, []);
     wait_until("both are in the log", || members[next].node().control().status().applied_index >= applied + 2).await;
     for member in &members {
         assert_eq!(read(member.store()).await, first, "the attempt was applied twice");
@@ -366,7 +368,12 @@ async fn certificate_of_a_removed_member_is_rejected() {
         request_sender.send(ReadIndexRequest {}).await.unwrap();
         assert!(responses.message().await.unwrap().is_some());
     }
-    members[leader].node().control().remove(&StoreRequest::new("test"), NodeId(id), true).await.unwrap();
+    members[leader]
+        .node()
+        .control()
+        .remove(&StoreRequest::new("test"), NodeId(id), MemberData::Destroyed)
+        .await
+        .unwrap();
     let other = (leader + 2) % 3;
     wait_until("the other knows", || members[other].node().control().status().members.len() == 2).await;
 

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use raft_store_core::cluster::{ClusterError, JoinOptions};
+use raft_store_core::cluster::{ClusterError, JoinOptions, MemberData};
 use raft_store_core::{Freshness, NodeId, StoreRequest};
 
 use crate::fixture::{
@@ -15,7 +15,7 @@ fn node_id(member: &TestMember) -> NodeId {
 }
 
 async fn remove(via_member: &TestMember, node: NodeId) -> Result<(), ClusterError> {
-    via_member.node().control().remove(&StoreRequest::new("test"), node, true).await.map(drop)
+    via_member.node().control().remove(&StoreRequest::new("test"), node, MemberData::Destroyed).await.map(drop)
 }
 
 fn voter_count(via_member: &TestMember) -> usize {
@@ -159,7 +159,8 @@ async fn a_voter_that_has_just_failed_does_not_count_towards_the_remaining_quoru
     let failed = (leader + 1) % 3;
     let other = node_id(&members[(leader + 2) % 3]);
     members[failed].stop().await;
-    let demoted = members[leader].node().control().demote(&StoreRequest::new("test"), other, true).await;
+    let force = true;
+    let demoted = members[leader].node().control().demote(&StoreRequest::new("test"), other, force).await;
     for result in [demoted, remove(&members[leader], other).await] {
         assert!(matches!(result, Err(ClusterError::Unsafe(_))), "{result:?}");
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use raft_store::proto::HelloRequest;
 use raft_store::trust::ca::{CertificateRequest, NODE_LIFETIME_MS};
 use raft_store::trust::{CaPin, ClusterKey, NodeIdentity, NodeKey, PeerIdentity, RecoveryBundle};
-use raft_store_core::cluster::{ClusterControl, JoinOptions};
+use raft_store_core::cluster::{ClusterControl, JoinOptions, MemberData};
 use raft_store_core::{Freshness, NodeId, Store, StoreRequest, Timestamp};
 
 use crate::fixture::{
@@ -249,7 +249,11 @@ async fn secrets_of_a_removed_node_are_useless() {
     let mut before = connect_peer_as(&forged, first.ca.certificate(), &members[leader]).await.unwrap();
     assert!(before.hello(hello.clone()).await.is_ok(), "the old certificate is accepted until the rotation");
 
-    let text = control(&members[remaining_index]).remove(&StoreRequest::new("test"), id, false).await.unwrap().unwrap();
+    let text = control(&members[remaining_index])
+        .remove(&StoreRequest::new("test"), id, MemberData::MayExist)
+        .await
+        .unwrap()
+        .unwrap();
     let bundle = RecoveryBundle::from_text(&text).unwrap();
     members[removed_index].stop().await;
     wait_until_finished(&members).await;

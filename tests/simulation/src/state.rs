@@ -10,6 +10,7 @@ use raft_store::Node;
 use raft_store::simulation::{self, FakeDisk};
 use raft_store_core::NodeId;
 use raft_store_core::StoreRequest;
+use raft_store_core::cluster::MemberData;
 use tempfile::TempDir;
 use tokio::sync::mpsc;
 
@@ -188,7 +189,7 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, host_index: us
                 state.hosts[host].is_leaving = true;
                 state.hosts[host].id
             };
-            let removed = node.control().remove(&cx, NodeId(id), true).await.map(drop);
+            let removed = node.control().remove(&cx, NodeId(id), MemberData::Destroyed).await.map(drop);
             let mut state = shared.borrow_mut();
             state.trace_line(&format!("remove n{}: {removed:?}", host + 1));
             if removed.is_ok() {

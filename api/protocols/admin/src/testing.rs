@@ -11,7 +11,7 @@ use http_body_util::BodyExt;
 use parking_lot::Mutex;
 use prometheus::Registry;
 use raft_store_core::cluster::{
-    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, JoinOptions, MemberStatus, TrustStatus,
+    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, JoinOptions, MemberData, MemberStatus, TrustStatus,
 };
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::BoxFuture;
@@ -87,11 +87,11 @@ impl ClusterControl for FakeCluster {
         &'a self,
         _: &'a raft_store_core::StoreRequest,
         node: NodeId,
-        destroyed: bool,
+        member_data: MemberData,
     ) -> BoxFuture<'a, Result<Option<Zeroizing<String>>, ClusterError>> {
         Box::pin(async move {
             match node {
-                NodeId(1) => Ok((!destroyed).then(fake_recovery_bundle)),
+                NodeId(1) => Ok((member_data == MemberData::MayExist).then(fake_recovery_bundle)),
                 NodeId(2) => Err(ClusterError::Unsafe("no quorum would be left".to_owned())),
                 other => Err(ClusterError::MemberNotFound(other)),
             }

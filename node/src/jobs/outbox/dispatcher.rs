@@ -13,7 +13,7 @@ use woad_identity::events::outbox::{self, DeliveryOutcome, MessageKey, Queue, Se
 use woad_outgoing::{OutgoingClient, RequestPurpose, SmtpClient};
 
 use super::deliver::DeliveryAttempt;
-use super::lanes::DeliveryLanes;
+use super::lanes::{ConnectionOutcome, DeliveryLanes};
 use crate::jobs::JobContext;
 use crate::jobs::fence::Egress;
 
@@ -71,9 +71,12 @@ impl MessageDispatcher {
         self.attempts.spawn(async move {
             let outcome = DeliveryAttempt { dispatcher: &dispatcher, ctx: &ctx, key: &message.key, kind }.run().await;
             ctx.metrics.outbox.record_attempt(kind, &outcome);
-            let failure = if let DeliveryOutcome::Unreachable(reason) = &outcome { Some(reason) } else { None };
-            let reached = (!matches!(outcome, DeliveryOutcome::NotAttempted)).then_some(failure.is_none());
-            let is_first_failure = dispatcher.lanes.lock().release(&queue, &message.key, reached);
+            let (connection, failure) = match &outcome {
+                DeliveryOutcome::NotAttempted => (ConnectionOutcome::NotAttempted, None),
+                DeliveryOutcome::Unreachable(reason) => (ConnectionOutcome::Unreachable, Some(reason)),
+                _ => (ConnectionOutcome::Reached, None),
+            };
+            let is_first_failure = dispatcher.lanes.lock().release(&queue, &message.key, connection);
             if let Some(failure) = failure.filter(|_| is_first_failure) {
                 tracing::warn!(
                     target: LOG_TARGET, kind = kind.name(),

@@ -72,6 +72,15 @@ impl DeliveryLane {
     }
 }
 
+/// Whether an attempt reached its destination.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ConnectionOutcome {
+    Reached,
+    Unreachable,
+    /// Nothing was sent, which leaves the backoff unchanged.
+    NotAttempted,
+}
+
 /// The destinations that have attempts in progress or could not be reached.
 pub(super) struct DeliveryLanes {
     by_queue: BTreeMap<Queue, DeliveryLane>,
@@ -130,19 +139,18 @@ impl DeliveryLanes {
         }
     }
 
-    /// Releases the connection. Returns whether the destination has just become unreachable. `reached` is `None` if
-    /// nothing was sent, which leaves the backoff unchanged.
-    pub(super) fn release(&mut self, queue: &Queue, message: &MessageKey, reached: Option<bool>) -> bool {
+    /// Releases the connection. Returns whether the destination has just become unreachable.
+    pub(super) fn release(&mut self, queue: &Queue, message: &MessageKey, outcome: ConnectionOutcome) -> bool {
         let Some((key, mut lane)) = self.by_queue.remove_entry(&lane_key(queue)) else { return false };
         // An SMTP server that is serving other connections is not down, but only limits their number.
         let is_serving = lane.attempts.values().any(|attempt| attempt.smtp_reached_at.is_some());
-        let is_first_failure = reached == Some(false) && lane.failures == 0 && !is_serving;
+        let is_first_failure = outcome == ConnectionOutcome::Unreachable && lane.failures == 0 && !is_serving;
         if let Some(LaneConnection { class, started, .. }) = lane.attempts.remove(message) {
             self.pool(queue.kind).release(class);
-            match reached {
-                Some(true) => lane.record_success(),
-                Some(false) => lane.record_failure(started),
-                None => {}
+            match outcome {
+                ConnectionOutcome::Reached => lane.record_success(),
+                ConnectionOutcome::Unreachable => lane.record_failure(started),
+                ConnectionOutcome::NotAttempted => {}
             }
         }
         if lane.failures > 0 || !lane.attempts.is_empty() {
@@ -185,10 +193,10 @@ mod tests {
         let mut lanes = DeliveryLanes::new(32);
         let down_queue = webhooks("cms", "a");
         assert_eq!(fill(&mut lanes, &down_queue), 2);
-        assert!(lanes.release(&down_queue, &message(&down_queue, 0), Some(false)));
+        assert!(lanes.release(&down_queue, &message(&down_queue, 0), ConnectionOutcome::Unreachable));
         let queues = [down_queue.clone(), webhooks("cms", "b"), webhooks("atlas", "a"), emails("cms")];
         assert_eq!(queues.map(|queue| fill(&mut lanes, &queue)), [0, 2, 2, 4]);
-        assert!(!lanes.release(&down_queue, &message(&down_queue, 1), Some(true)));
+        assert!(!lanes.release(&down_queue, &message(&down_queue, 1), ConnectionOutcome::Reached));
         assert_eq!(fill(&mut lanes, &down_queue), 2, "a success ends the backoff");
     }
 
@@ -198,8 +206,8 @@ mod tests {
         let down_queue = webhooks("cms", "a");
         fill(&mut lanes, &down_queue);
         assert!(
-            lanes.release(&down_queue, &message(&down_queue, 0), Some(false))
-                && !lanes.release(&down_queue, &message(&down_queue, 1), None)
+            lanes.release(&down_queue, &message(&down_queue, 0), ConnectionOutcome::Unreachable)
+                && !lanes.release(&down_queue, &message(&down_queue, 1), ConnectionOutcome::NotAttempted)
         );
         assert!(fill(&mut lanes, &down_queue) == 0 && lanes.is_empty());
         advance(MIN_BACKOFF).await;
@@ -226,7 +234,9 @@ mod tests {
             assert_eq!(fill(&mut lanes, &queue), started);
             advance(STALLED_AFTER).await;
         }
-        assert_eq!((0..4).filter(|number| lanes.release(&queue, &message(&queue, *number), Some(false))).count(), 1);
+        let first_failures =
+            (0..4).filter(|number| lanes.release(&queue, &message(&queue, *number), ConnectionOutcome::Unreachable));
+        assert_eq!(first_failures.count(), 1);
         advance(MIN_BACKOFF).await;
         assert_eq!(fill(&mut lanes, &queue), 4);
     }
@@ -237,7 +247,7 @@ mod tests {
         let queue = emails("cms");
         fill(&mut lanes, &queue);
         lanes.record_smtp_reached(&message(&queue, 0));
-        assert!(!lanes.release(&queue, &message(&queue, 3), Some(false)));
+        assert!(!lanes.release(&queue, &message(&queue, 3), ConnectionOutcome::Unreachable));
         assert_eq!(fill(&mut lanes, &queue), 0, "the backoff applies");
         lanes.record_smtp_reached(&message(&queue, 1));
         assert_eq!(fill(&mut lanes, &queue), 1);

@@ -43,7 +43,7 @@ impl OutboxMetrics {
             )?,
             attempts: IntCounterVec::new(attempts, &["kind", "outcome"])?,
         };
-        metrics.set_counts(&BTreeMap::new(), false);
+        metrics.reset_counts();
         for kind in MessageKind::ALL {
             for outcome in OUTCOMES {
                 metrics.attempts.with_label_values(&[kind.name(), outcome]);
@@ -73,6 +73,12 @@ impl OutboxMetrics {
             self.waiting.with_label_values(&[kind.name()]).set(to_i64(counts.waiting));
             self.in_doubt.with_label_values(&[kind.name()]).set(to_i64(counts.in_doubt));
         }
+    }
+
+    /// Sets the message counts to zero, and reports that email delivery is not stuck.
+    pub(in crate::jobs) fn reset_counts(&self) {
+        let email_stuck = false;
+        self.set_counts(&BTreeMap::new(), email_stuck);
     }
 
     pub(super) fn record_attempt(&self, kind: MessageKind, outcome: &DeliveryOutcome) {

@@ -56,8 +56,8 @@ impl ConnectionPool {
 mod tests {
     use super::*;
 
-    fn class(realm: u8, priority: Priority, is_retry: bool) -> TrafficClass {
-        TrafficClass { realm: realm.to_string(), priority, is_retry }
+    fn urgent_class(realm: u8) -> TrafficClass {
+        TrafficClass { realm: realm.to_string(), priority: Priority::Urgent, is_retry: false }
     }
 
     fn take_all(pool: &mut ConnectionPool, class: &TrafficClass) -> usize {
@@ -67,7 +67,7 @@ mod tests {
     #[test]
     fn each_realm_leaves_half_of_the_free_connections() {
         let mut pool = ConnectionPool::new(16);
-        let classes = [1, 2, 3].map(|realm| class(realm, Priority::Urgent, false));
+        let classes = [1, 2, 3].map(urgent_class);
         let taken_counts = classes.each_ref().map(|class| take_all(&mut pool, class));
         assert_eq!(taken_counts, [8, 4, 2]);
         for (class, count) in classes.iter().zip(taken_counts) {
@@ -80,8 +80,9 @@ mod tests {
     fn reminders_and_retries_of_any_number_of_realms_leave_the_reserve() {
         for (priority, is_retry) in [(Priority::Bulk, false), (Priority::Revocation, true)] {
             let mut pool = ConnectionPool::new(16);
-            let taken_count: usize = (0..50).map(|realm| take_all(&mut pool, &class(realm, priority, is_retry))).sum();
-            assert_eq!([taken_count, take_all(&mut pool, &class(0, Priority::Urgent, false))], [12, 2]);
+            let class = |realm: u8| TrafficClass { realm: realm.to_string(), priority, is_retry };
+            let taken_count: usize = (0..50).map(|realm| take_all(&mut pool, &class(realm))).sum();
+            assert_eq!([taken_count, take_all(&mut pool, &urgent_class(0))], [12, 2]);
         }
     }
 }

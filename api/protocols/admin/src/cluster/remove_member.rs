@@ -1,5 +1,6 @@
 //! The handler that removes a node from the cluster.
 
+use raft_store_core::cluster::MemberData;
 use woad_admin_api::EmptyBody;
 use woad_http::Problem;
 
@@ -15,7 +16,8 @@ pub(crate) async fn remove(
 ) -> Result<OptionalResponse<RecoveryBundleResponse<200>>, Problem> {
     let node = parse_node_id(&call.path)?;
     let destroyed = parse_flag(&call, "destroyed")?;
-    let bundle = call.node.control.remove(&call.request, node, destroyed).await.map_err(to_problem)?;
+    let member_data = if destroyed { MemberData::Destroyed } else { MemberData::MayExist };
+    let bundle = call.node.control.remove(&call.request, node, member_data).await.map_err(to_problem)?;
     tracing::info!(node = node.0, destroyed, by = call.caller.name(), "member removed");
     Ok(OptionalResponse(bundle.map(RecoveryBundleResponse)))
 }
