@@ -10,7 +10,7 @@ use raft_store_core::{StoreError, StoreRequest};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
-use woad_identity::events::rejection::{self, ProcessRun, RejectionKind};
+use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionKind};
 
 use crate::foreign_peers::ForeignPeers;
 use crate::store::ClusterMember;
@@ -110,10 +110,10 @@ impl RejectionRecorderTask {
             let recorder =
                 RejectionRecorder { services, member, foreign_peers: callers, metrics, run: ProcessRun { node, id } };
             while tokio::time::timeout(interval, stopped.cancelled()).await.is_err() {
-                recorder.flush(false).await;
+                recorder.flush(FlushKind::Periodic).await;
                 recorder.foreign_peers.fetch_from_peers(&*recorder.member.control()).await;
             }
-            recorder.flush(true).await;
+            recorder.flush(FlushKind::Final).await;
         });
         Self { stop, task }
     }
@@ -133,13 +133,13 @@ impl RejectionRecorderTask {
 }
 
 impl RejectionRecorder {
-    async fn flush(&self, is_last: bool) {
+    async fn flush(&self, kind: FlushKind) {
         let rejections = &self.services.rejections;
         for peer in self.member.control().take_rejected_peers() {
             self.foreign_peers.record(&peer);
             rejections.record_many(None, RejectionKind::Peer, peer.kind, peer.ip, peer.count);
         }
-        for (chain, batch) in rejections.pending_batches(is_last) {
+        for (chain, batch) in rejections.pending_batches(kind) {
             let request = StoreRequest::new("refusals");
             let run = &self.run;
             let result =

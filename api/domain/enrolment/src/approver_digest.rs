@@ -183,7 +183,7 @@ mod tests {
     use woad_identity::events::outbox::{self, MessageKind, MessageState, OutboxMessage};
     use woad_identity::lifecycle::registration::RegistrationRequests;
     use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
-    use woad_identity::users::user::{Authority, set_authority};
+    use woad_identity::users::user::{Authority, grant_authority};
     use woad_identity::{Caller, RequestId, UserId};
     use woad_test_realm::{TestRealm, vo};
 
@@ -196,7 +196,7 @@ mod tests {
         let fixture = TestRealm::new(woad_identity::tables());
         for (id, name) in [(ADA, "ada"), (BEA, "bea")] {
             fixture.insert_user(id, name, name, None);
-            fixture.run_operation(|tx| set_authority(tx, &vo(), id, Authority::Administrator, true, &Caller::system()));
+            fixture.run_operation(|tx| grant_authority(tx, &vo(), id, Authority::Administrator, &Caller::system()));
         }
         fixture
     }

@@ -213,7 +213,7 @@ fn users_move_by_exact_name_and_keep_their_id() {
         fixture.insert_user(UserId([number; 16]), name, name, None);
     }
     let root = UserId([3; 16]);
-    fixture.run_operation(|tx| user::set_authority(tx, &vo(), root, Authority::Administrator, true, &Caller::system()));
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), root, Authority::Administrator, &Caller::system()));
     fixture.set(&[("move_from", "local")]);
     let attributes_of = |name: &str| json!({"entryUUID": format!("id-{name}"), "uid": name, "groups": ["atlas"]});
     let anna = fixture.upsert(&attributes_of("anna"));

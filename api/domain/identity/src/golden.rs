@@ -87,7 +87,7 @@ fn tokens_of_a_user() {
         realm.settings.include_authn_info = include_authn_info;
         let fixture = TokenFixture::new(&realm, &format!("{base_scopes} wlcg.groups {aarc}"));
         let permit = fixture.permit(scopes);
-        let id_token = fixture.issue_id_token(&permit, Some("a nonce"), true);
+        let id_token = fixture.issue_id_token_with_nonce_and_auth_time(&permit, "a nonce");
         let id_claims = BASE64_URL_SAFE_NO_PAD.decode(id_token.split('.').nth(1).unwrap()).unwrap();
         let lines = [
             fixture.claims_text(&permit),

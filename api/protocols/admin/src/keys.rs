@@ -10,7 +10,7 @@ use woad_admin_api::signing_key::{ImportKeysRequest, RotateKeyRequest};
 use woad_http::services::RandomError;
 use woad_http::{Problem, UnavailableError};
 use woad_identity::Kid;
-use woad_identity::tokens::keys::{self, GeneratedKey, SigningAlg, generate};
+use woad_identity::tokens::keys::{self, GeneratedKey, KeyActivation, SigningAlg, generate};
 use woad_identity::transaction_step::TransactionStep;
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
@@ -82,10 +82,11 @@ pub(crate) async fn rotate_key(call: AdminCall<RotateKeyRequest>) -> Result<Json
         .ok_or_else(|| bad_request("alg must be ES256 or RS256").with_kind("invalid-realm"))?;
     let realm = call.realm_id()?;
     let new_keys = generate_keys(&call, &[alg]).await?;
+    let activation = if call.body.immediate { KeyActivation::Immediate } else { KeyActivation::Delayed };
     let rotated = call.transact(|tx| {
         call.load_realm(tx)?;
         for key in &new_keys {
-            keys::rotate(tx, &realm, key, call.body.immediate, &call.caller).into_result()?;
+            keys::rotate(tx, &realm, key, activation, &call.caller).into_result()?;
         }
         Ok(())
     });

@@ -81,7 +81,7 @@ impl Fixture {
         }
         let system = Caller::system();
         for (id, authority) in [(ADMIN, Authority::Administrator), (READER, Authority::Reader)] {
-            realm.run_operation(|tx| user::set_authority(tx, &vo(), id, authority, true, &system));
+            realm.run_operation(|tx| user::grant_authority(tx, &vo(), id, authority, &system));
         }
         for (id, name, parent) in [(CMS, "cms", None), (PROD, "prod", Some(CMS))] {
             let new = NewGroup { id, name: name.into(), parent, ..NewGroup::default() };

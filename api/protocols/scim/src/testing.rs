@@ -72,9 +72,8 @@ impl Fixture {
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
         let fixture = Self { realm, router: crate::router(services), token, base: "/scim/v2".to_owned(), registry };
         fixture.insert_user(ADMIN, "admin");
-        fixture.run_operation(|tx| {
-            user::set_authority(tx, &vo(), ADMIN, Authority::Administrator, true, &Caller::system())
-        });
+        fixture
+            .run_operation(|tx| user::grant_authority(tx, &vo(), ADMIN, Authority::Administrator, &Caller::system()));
         fixture
     }
 

@@ -46,8 +46,7 @@ impl ConsoleFixture {
         fixture.create_user("ada", ADA);
         fixture.create_user("mira", MIRA);
         fixture.create_user("ben", BEN);
-        fixture
-            .run_operation(|tx| user::set_authority(tx, &vo(), ADA, Authority::Administrator, true, &Caller::system()));
+        fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ADA, Authority::Administrator, &Caller::system()));
         fixture
     }
 

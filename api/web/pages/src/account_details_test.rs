@@ -33,7 +33,7 @@ async fn user_sees_own_groups_with_expiry_dates() {
     let top = create_and_join_group(&fixture, 1, "river", None, 0);
     create_and_join_group(&fixture, 2, "<b>production", Some(top), NOW_MS + 30 * DAY_MS);
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), top, ALICE, &Caller::system()));
-    fixture.run_operation(|tx| user::set_authority(tx, &vo(), ALICE, Authority::Reader, true, &Caller::system()));
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ALICE, Authority::Reader, &Caller::system()));
     let browser = fixture.signed_in("alice").await;
     let page = browser.get("/account/groups").await;
     let managed = format!("<a href=\"/groups/{top}\" dir=\"auto\">river</a> <span class=\"tag\">You manage it</span>");

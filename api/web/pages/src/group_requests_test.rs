@@ -94,7 +94,7 @@ async fn administrator_requests_membership_like_any_user() {
     let fixture = fixture_with_groups();
     fixture.create_user("ada", 3);
     let ada = UserId([3; 16]);
-    fixture.run_operation(|tx| user::set_authority(tx, &vo(), ada, Authority::Administrator, true, &Caller::system()));
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ada, Authority::Administrator, &Caller::system()));
     let alice = fixture.signed_in("alice").await;
     let ada = fixture.signed_in("ada").await;
     let bob = fixture.signed_in("bob").await;

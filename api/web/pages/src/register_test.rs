@@ -25,7 +25,7 @@ pub(crate) fn registration_fixture(settings: SettingsPatch) -> Fixture {
     let patch = RealmPatch { settings: SettingsPatch { registration, ..settings }, ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     fixture.run_operation(|tx| {
-        user::set_authority(tx, &vo(), UserId([1; 16]), Authority::Administrator, true, &Caller::system())
+        user::grant_authority(tx, &vo(), UserId([1; 16]), Authority::Administrator, &Caller::system())
     });
     fixture
 }

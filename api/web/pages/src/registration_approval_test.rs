@@ -33,7 +33,7 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
     let chosen = checkbox_names(&page);
     // Another approver rejects one of them in the meantime.
     fixture.run_operation(|tx| {
-        user::set_authority(tx, &vo(), UserId([2; 16]), Authority::Administrator, true, &Caller::system())
+        user::grant_authority(tx, &vo(), UserId([2; 16]), Authority::Administrator, &Caller::system())
     });
     let bob = fixture.signed_in("bob").await;
     let other = bob.get("/requests").await.field_value("csrf");
@@ -138,7 +138,10 @@ async fn undelivered_email_is_shown_and_can_be_resent_to_corrected_address() {
     });
     let outbox_key = waiting.unwrap().remove(0).key;
     let error = outbox::DeliveryOutcome::Rejected("550 no such mailbox".into());
-    fixture.memory_store.run(|tx| outbox::record_outcome(tx, &outbox_key, &sender, false, &error)).unwrap();
+    fixture
+        .memory_store
+        .run(|tx| outbox::record_outcome(tx, &outbox_key, &sender, outbox::ClaimStatus::Unclaimed, &error))
+        .unwrap();
     let alice = fixture.signed_in("alice").await;
     let page = alice.get("/requests").await;
     assert!(page.contains_text("The mail did not arrive: 550 no such mailbox"), "{}", page.text);

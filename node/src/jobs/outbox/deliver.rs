@@ -9,8 +9,8 @@ use raft_store_core::StoreError;
 use raft_store_core::limits::DEFAULT_DEADLINE;
 use tokio::time::{sleep, timeout};
 use woad_identity::events::outbox::{
-    self, DeliveryOutcome, EmailContent, MessageContent, MessageKey, MessageKind, MessageState, OutboxEntryView,
-    WebhookContent,
+    self, ClaimStatus, DeliveryOutcome, EmailContent, MessageContent, MessageKey, MessageKind, MessageState,
+    OutboxEntryView, WebhookContent,
 };
 use woad_outgoing::{EmailDeliveryError, FetchError, OutgoingEmail, sign_webhook};
 
@@ -36,11 +36,7 @@ pub(super) struct DeliveryAttempt<'a> {
 /// How far a delivery attempt got.
 pub(super) enum AttemptProgress {
     /// The attempt has an outcome that is not recorded yet.
-    Finished {
-        outcome: DeliveryOutcome,
-        /// Whether the message was marked as in progress.
-        claimed: bool,
-    },
+    Finished { outcome: DeliveryOutcome, claim_status: ClaimStatus },
     /// The message must not be sent now.
     Skipped,
 }
@@ -65,12 +61,14 @@ impl DeliveryAttempt<'_> {
             Some(Some(MessageContent::Logout(logout))) => self.send_logout(&logout).await,
             Some(None) => AttemptProgress::Finished {
                 outcome: DeliveryOutcome::Rejected("the message's content has been deleted".to_owned()),
-                claimed: false,
+                claim_status: ClaimStatus::Unclaimed,
             },
             None => AttemptProgress::Skipped,
         };
-        let AttemptProgress::Finished { outcome, claimed } = progress else { return DeliveryOutcome::NotAttempted };
-        self.record_outcome(&outcome, claimed).await;
+        let AttemptProgress::Finished { outcome, claim_status } = progress else {
+            return DeliveryOutcome::NotAttempted;
+        };
+        self.record_outcome(&outcome, claim_status).await;
         if matches!(outcome, DeliveryOutcome::Rejected(_) | DeliveryOutcome::Unknown(_)) {
             // The response is not logged, because it often contains the recipient's address.
             let kind = self.kind.name();
@@ -83,7 +81,10 @@ impl DeliveryAttempt<'_> {
     async fn send_email(&self, email: &EmailContent, permit: SendPermit<'_>) -> AttemptProgress {
         let Some(server) = permit.into_smtp_server() else {
             let reason = format!("node {} has no mail server: set mail.host on every node", self.ctx.node);
-            return AttemptProgress::Finished { outcome: DeliveryOutcome::Unreachable(reason), claimed: false };
+            return AttemptProgress::Finished {
+                outcome: DeliveryOutcome::Unreachable(reason),
+                claim_status: ClaimStatus::Unclaimed,
+            };
         };
         let id = self.key.1.to_string();
         let message =
@@ -93,12 +94,14 @@ impl DeliveryAttempt<'_> {
             () = self.dispatcher.stop.cancelled() => return AttemptProgress::Skipped,
         };
         match offered {
-            Err(error) => AttemptProgress::Finished { outcome: email_outcome(error), claimed: false },
+            Err(error) => {
+                AttemptProgress::Finished { outcome: email_outcome(error), claim_status: ClaimStatus::Unclaimed }
+            }
             Ok(offered) if self.claim().await.is_some() => {
                 let delivered = offered.deliver().await;
                 AttemptProgress::Finished {
                     outcome: delivered.map_or_else(email_outcome, DeliveryOutcome::Sent),
-                    claimed: true,
+                    claim_status: ClaimStatus::Claimed,
                 }
             }
             Ok(_) => AttemptProgress::Skipped,
@@ -109,7 +112,7 @@ impl DeliveryAttempt<'_> {
         let Some(headers) = webhook_headers(&self.key.1.to_string(), webhook) else {
             return AttemptProgress::Finished {
                 outcome: DeliveryOutcome::Rejected("the webhook cannot be signed".to_owned()),
-                claimed: false,
+                claim_status: ClaimStatus::Unclaimed,
             };
         };
         self.post(&webhook.url, headers, webhook.body.clone()).await
@@ -118,7 +121,7 @@ impl DeliveryAttempt<'_> {
     pub(super) async fn post(&self, url: &str, headers: HeaderMap, body: String) -> AttemptProgress {
         let Some(permit) = self.claim().await else { return AttemptProgress::Skipped };
         let result = permit.post(&self.key.0, url, headers, Bytes::from(body)).await;
-        AttemptProgress::Finished { outcome: webhook_outcome(result), claimed: true }
+        AttemptProgress::Finished { outcome: webhook_outcome(result), claim_status: ClaimStatus::Claimed }
     }
 
     /// Marks the message as in progress. Returns `None` if it must not be sent.
@@ -133,7 +136,7 @@ impl DeliveryAttempt<'_> {
             Err(StoreError::OutcomeUnknown { .. }) => {
                 // The transaction may still commit until its deadline.
                 sleep(DEFAULT_DEADLINE).await;
-                self.record_outcome(&DeliveryOutcome::NotAttempted, true).await;
+                self.record_outcome(&DeliveryOutcome::NotAttempted, ClaimStatus::Claimed).await;
                 None
             }
             Err(_) => {
@@ -150,14 +153,14 @@ impl DeliveryAttempt<'_> {
     }
 
     /// Records the message's outcome, retrying for as long as necessary.
-    async fn record_outcome(&self, outcome: &DeliveryOutcome, claimed: bool) {
+    async fn record_outcome(&self, outcome: &DeliveryOutcome, claim_status: ClaimStatus) {
         let sender = self.dispatcher.sender(self.ctx.node);
         let request = self.ctx.request();
         loop {
             let record = self
                 .ctx
                 .store()
-                .transact(&request, |tx| outbox::record_outcome(tx, self.key, &sender, claimed, outcome));
+                .transact(&request, |tx| outbox::record_outcome(tx, self.key, &sender, claim_status, outcome));
             match self.dispatcher.throttled(record).await {
                 Ok(_) => return self.ctx.record_success(),
                 // This node is stopping. Its next process resolves the message.

@@ -4,7 +4,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::http::{HeaderMap, HeaderValue};
 use raft_store_core::Freshness;
 use woad_identity::authentication::backchannel_logout;
-use woad_identity::events::outbox::{DeliveryOutcome, LogoutContent};
+use woad_identity::events::outbox::{ClaimStatus, DeliveryOutcome, LogoutContent};
 use woad_identity::protocols::saml_idp;
 
 use super::deliver::{AttemptProgress, DeliveryAttempt};
@@ -32,7 +32,10 @@ impl DeliveryAttempt<'_> {
             Ok(None) => {
                 let reason =
                     "the client was deleted, has a different logout URI now, or has no key that signs its tokens";
-                AttemptProgress::Finished { outcome: DeliveryOutcome::Rejected(reason.to_owned()), claimed: false }
+                AttemptProgress::Finished {
+                    outcome: DeliveryOutcome::Rejected(reason.to_owned()),
+                    claim_status: ClaimStatus::Unclaimed,
+                }
             }
             Err(_) => {
                 self.back_off().await;

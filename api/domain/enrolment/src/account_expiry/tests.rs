@@ -2,7 +2,7 @@
 
 use raft_store_core::{DAY, DAY_MS};
 use woad_identity::clients::client::{ClientPatch, NewClient};
-use woad_identity::events::outbox::{self, DeliveryOutcome, MessageKind, MessageState, SenderProcess};
+use woad_identity::events::outbox::{self, ClaimStatus, DeliveryOutcome, MessageKind, MessageState, SenderProcess};
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::users::user::{self, Authority, Label, User, UserStatus};
@@ -140,7 +140,10 @@ fn removal_is_postponed_by_the_delay_of_its_email() {
     let sender = SenderProcess { node: 1, process: 1 };
     let sent = DeliveryOutcome::Sent("250 queued".into());
     for email in fixture.memory_store.with_view(list_emails).unwrap() {
-        fixture.memory_store.run(|tx| outbox::record_outcome(tx, &email.key, &sender, false, &sent)).unwrap();
+        fixture
+            .memory_store
+            .run(|tx| outbox::record_outcome(tx, &email.key, &sender, ClaimStatus::Unclaimed, &sent))
+            .unwrap();
     }
     assert!(run_job(&fixture).is_empty());
     // By now the outbox no longer has the email.
@@ -229,7 +232,7 @@ fn single_action_exempts_a_user() {
 #[test]
 fn last_administrator_does_not_expire() {
     let fixture = new_fixture(SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
-    fixture.run_operation(|tx| user::set_authority(tx, &vo(), MIRA, Authority::Administrator, true, &job_caller()));
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), MIRA, Authority::Administrator, &job_caller()));
     fixture.run_operation(|tx| user::delete(tx, &vo(), BERT, &job_caller()));
     fixture.advance_time(DAY * 100);
     assert_eq!(run_job(&fixture), ["mira@example.org account-unused"]);
@@ -290,7 +293,7 @@ fn contacts_of_an_unused_client_are_warned_and_a_use_keeps_it() {
 fn administrators_are_asked_weekly_until_nothing_awaits_approval() {
     let fixture = new_fixture(SettingsPatch::default());
     fixture.insert_anna();
-    fixture.run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &job_caller()));
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ANNA, Authority::Administrator, &job_caller()));
     let realm = realm_row(&fixture);
     let large_tally = ExpiryTally { total: 1_000, affected: 300 };
     let queue_request = || {

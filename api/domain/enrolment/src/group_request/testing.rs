@@ -56,7 +56,7 @@ impl Fixture {
         for (id, name) in USERS {
             realm.insert_user(id, name, "", Some(&cheap_password_hash()));
         }
-        realm.run_operation(|tx| user::set_authority(tx, &vo(), ADA, Authority::Administrator, true, &system));
+        realm.run_operation(|tx| user::grant_authority(tx, &vo(), ADA, Authority::Administrator, &system));
         for (id, name, parent) in [(CMS, "cms", None), (PROD, "prod", Some(CMS)), (UNMANAGED, "free", None)] {
             let new = NewGroup { id, name: name.into(), parent, ..NewGroup::default() };
             realm.run_operation(|tx| group::create(tx, &vo(), &new, &system));

@@ -2,7 +2,7 @@
 
 use raft_store_core::{DAY, DAY_MS, PermissionDenial, StoreError};
 use woad_identity::access::Caller;
-use woad_identity::events::outbox::{self, DeliveryOutcome, SenderProcess};
+use woad_identity::events::outbox::{self, ClaimStatus, DeliveryOutcome, SenderProcess};
 use woad_identity::lifecycle::erasure::{self, ErasureScan, ScanOutcome, StepOutcome};
 use woad_identity::lifecycle::registration::RequestStatus;
 use woad_identity::realms::realm::SettingsPatch;
@@ -226,7 +226,10 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     let message_key = (vo().to_string(), request.row.message_id().unwrap().unwrap());
     let error = DeliveryOutcome::Rejected("550 no such domain".into());
     fixture.memory_store.run(|tx| outbox::claim(tx, &message_key, &sender)).unwrap().unwrap();
-    fixture.memory_store.run(|tx| outbox::record_outcome(tx, &message_key, &sender, true, &error)).unwrap();
+    fixture
+        .memory_store
+        .run(|tx| outbox::record_outcome(tx, &message_key, &sender, ClaimStatus::Claimed, &error))
+        .unwrap();
     let realm = fixture.realm_row();
     let ada = fixture.session_caller(ADA);
     let request_view =

@@ -62,7 +62,7 @@ fn a_temporary_administrator_cannot_take_a_role_that_outlasts_their_own() {
             grant_action(Role::UserAdministrator, RoleHolder::User(BEN), None),
             grant_action(Role::Reader, RoleHolder::Group(OTHER_GROUP), None),
             Box::new(|tx, caller| {
-                user::set_authority(tx, &vo(), BEN, Authority::Administrator, true, caller).into_result().map(drop)
+                user::grant_authority(tx, &vo(), BEN, Authority::Administrator, caller).into_result().map(drop)
             }),
             Box::new(|tx, caller| group::add_manager(tx, &vo(), MANAGED_GROUP, BEN, caller).into_result()),
             join_action(BEN, STAFF),

@@ -312,7 +312,7 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
         ("+ - - - - - -   - - - -", "grant one's own role to a user", grant_role_action(Role::UserAdministrator, RoleHolder::User(BEN))),
         ("+ - - - - - -   - - - -", "grant a role to a group", grant_role_action(Role::Manager(MANAGED_GROUP), RoleHolder::Group(OTHER_GROUP))),
         ("+ - - - - - -   - - - -", "make a user a manager", Box::new(|tx, by| group::add_manager(tx, &vo(), MANAGED_GROUP, BEN, by).into_result())),
-        ("+ - - - - - -   - - - -", "make a user an administrator", Box::new(|tx, by| user::set_authority(tx, &vo(), BEN, Authority::Administrator, true, by).into_result().map(drop))),
+        ("+ - - - - - -   - - - -", "make a user an administrator", Box::new(|tx, by| user::grant_authority(tx, &vo(), BEN, Authority::Administrator, by).into_result().map(drop))),
         ("+ + - + + - -   + - - -", "read users", authorize_action(Permission::ReadUsers)),
         ("+ + - + + - -   + - - -", "read registration requests", authorize_action(Permission::ReadRegistrations)),
         ("+ - + + + - -   - + - +", "read clients", authorize_action(Permission::ReadClients)),
@@ -361,7 +361,7 @@ fn a_token_grants_no_more_than_its_scopes() {
 #[test]
 fn a_user_administrator_cannot_take_over_an_administrator() {
     let fixture = setup();
-    fixture.transact(|tx| user::set_authority(tx, &vo(), uid(1), Authority::Administrator, true, &root())).unwrap();
+    fixture.transact(|tx| user::grant_authority(tx, &vo(), uid(1), Authority::Administrator, &root())).unwrap();
     for caller in [session_caller(&fixture, PIA), user_token_caller(&fixture, PIA, "openid scim:write")] {
         for (user, expected) in [(ADA, '-'), (BEN, '+')] {
             for (description, action) in &takeover_actions(user) {
@@ -436,6 +436,6 @@ fn losing_a_role_conflicts_with_using_it() {
     let leave = |tx: &mut Tx<'_>| group::remove_member(tx, &vo(), GRETA, STAFF, &root());
     assert!(fixture.has_conflict(leave, suspend(greta)), "a membership");
     // An action on a user also conflicts with that user's concurrent promotion.
-    let promote = |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), BEN, Authority::Administrator, true, &root());
+    let promote = |tx: &mut Tx<'_>| user::grant_authority(tx, &vo(), BEN, Authority::Administrator, &root());
     assert!(fixture.has_conflict(promote, suspend(pia)), "promoting the target user conflicts");
 }

@@ -218,7 +218,7 @@ fn setup() -> TokenFixture {
     let patch = realm::RealmPatch { settings, ..realm::RealmPatch::default() };
     fixture.transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
     for (user, authority) in [(ADA, Authority::Administrator), (ROBIN, Authority::Reader)] {
-        fixture.transact(|tx| user::set_authority(tx, &vo(), user, authority, true, &root())).unwrap();
+        fixture.transact(|tx| user::grant_authority(tx, &vo(), user, authority, &root())).unwrap();
     }
     for (n, role) in [(5, Role::UserAdministrator), (6, Role::ClientAdministrator), (7, Role::Auditor)] {
         fixture.transact(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(uid(n)), None, &root())).unwrap();
@@ -385,7 +385,7 @@ fn an_invalidated_credential_grants_no_permission() {
     let ada = session_caller(&fixture, ADA);
     let ops = client_token_caller(&fixture, "ops", "iam:admin.write");
     fixture.add_user(9, "eve");
-    fixture.transact(|tx| user::set_authority(tx, &vo(), uid(9), Authority::Administrator, true, &root())).unwrap();
+    fixture.transact(|tx| user::grant_authority(tx, &vo(), uid(9), Authority::Administrator, &root())).unwrap();
     fixture.transact(|tx| user::suspend(tx, &vo(), ADA, &root())).unwrap();
     fixture.disable_client("ops");
     for caller in [ada, ops] {
@@ -401,7 +401,7 @@ fn an_invalidated_credential_grants_no_permission() {
 fn losing_a_permission_conflicts_with_using_it() {
     let fixture = setup();
     fixture.add_user(9, "eve");
-    fixture.transact(|tx| user::set_authority(tx, &vo(), uid(9), Authority::Administrator, true, &root())).unwrap();
+    fixture.transact(|tx| user::grant_authority(tx, &vo(), uid(9), Authority::Administrator, &root())).unwrap();
     let ada = session_caller(&fixture, ADA);
     let alice = session_caller(&fixture, ALICE);
     let ops = client_token_caller(&fixture, "ops", "scim:write");
@@ -410,8 +410,7 @@ fn losing_a_permission_conflicts_with_using_it() {
         let provenance = user::Provenance::Administrator;
         crate::users::group::add_member(tx, &vo(), BEN, gid(2), None, provenance, &alice)
     };
-    let revoke_authority =
-        |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), ADA, Authority::Administrator, false, &root());
+    let revoke_authority = |tx: &mut Tx<'_>| user::revoke_authority(tx, &vo(), ADA, Authority::Administrator, &root());
     assert!(fixture.has_conflict(revoke_authority, suspend(ada)), "revoking the caller's authority conflicts");
     let disable = |tx: &mut Tx<'_>| client::set_active(tx, &vo(), &id("ops"), false, &root());
     assert!(fixture.has_conflict(disable, suspend(ops)), "a client");

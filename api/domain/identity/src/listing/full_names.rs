@@ -49,7 +49,7 @@ impl GroupNameIndex {
         while let Some(position) = self.text.get(from..).and_then(|rest| finder.find(rest)) {
             let index = self.end_offsets.partition_point(|end| *end <= from + position);
             let (Some(slot), Some(end)) = (self.slots.get(index), self.end_offsets.get(index)) else { break };
-            found.set(*slot, true);
+            found.insert(*slot);
             from = *end;
         }
         found

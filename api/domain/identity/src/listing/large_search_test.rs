@@ -164,7 +164,7 @@ fn check_pages(lists: &RealmLists, users: &UserMap) -> Result<(), TestCaseError>
         let query =
             UserListQuery { terms: UserListQuery::parse_terms(text), active, page_size: 7, ..UserListQuery::default() };
         let first = query.fetch_page(&lists.users);
-        let after = first.next.as_ref().and_then(|next| PageCursor::parse(query.sort_by, false, next));
+        let after = first.next.as_ref().and_then(|next| PageCursor::parse(query.sort_by, query.is_reverse, next));
         let second =
             after.map(|after| UserListQuery { after: Some(after), ..query.clone() }.fetch_page(&lists.users).ids);
         prop_assert_eq!([first.ids, second.unwrap_or_default()].concat(), expected.ids, "{:?}", query);

@@ -161,7 +161,7 @@ impl ResourceList {
                 chunk.narrow(matched, &hints);
                 for row_index in matched.iter() {
                     if !chunk.row(row_index).is_some_and(filter.predicate) {
-                        matched.set(row_index, false);
+                        matched.remove(row_index);
                     }
                 }
             }

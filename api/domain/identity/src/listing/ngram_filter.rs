@@ -80,7 +80,7 @@ impl SearchHints {
         while let Some(offset) = bytes.get(from..).and_then(|rest| short_text_finder.find(rest)) {
             let row_index = ends.partition_point(|end| *end as usize <= from + offset);
             let Some(end) = ends.get(row_index) else { break };
-            matching.set(row_index, true);
+            matching.insert(row_index);
             from = *end as usize;
         }
         candidates.retain(&matching);
@@ -146,7 +146,7 @@ impl ChunkSignature {
     fn add(sets: &mut [ChunkBitSet], row_index: usize, row: RowFields<'_>) {
         for_each_bucket(row, |bucket| {
             if let Some(set) = sets.get_mut(bucket) {
-                set.set(row_index, true);
+                set.insert(row_index);
             }
         });
     }
@@ -156,7 +156,7 @@ impl ChunkSignature {
         debug_assert!(row_index < CHUNK_SIZE);
         let sets = Arc::make_mut(&mut self.0);
         for set in sets.iter_mut() {
-            set.set(row_index, false);
+            set.remove(row_index);
         }
         Self::add(sets, row_index, row);
     }

@@ -27,7 +27,7 @@ impl RowChunk {
     }
 
     fn push(&mut self, id: ResourceId, row: &[u8]) {
-        self.occupied.set(self.ids.len(), true);
+        self.occupied.insert(self.ids.len());
         self.ids.push(id);
         self.bytes.extend_from_slice(row);
         // A chunk stays far below 4 GiB: a record holds at most 1 MiB, which bounds the names in it.

@@ -140,7 +140,7 @@ impl TextMatcher {
             let start = order.count_before(None, first.0, KeyInclusion::Exclusive);
             let end = order.count_before(None, last.0, KeyInclusion::Inclusive);
             for slot in order.slots(start..end) {
-                selection.set(slot, true);
+                selection.insert(slot);
             }
         }
     }
@@ -206,7 +206,7 @@ impl RealmLists {
             if let Some((slot, row)) = self.users.slot_and_row(id)
                 && text.matches_user(row, SearchedFields::Emails)
             {
-                found.set(slot, true);
+                found.insert(slot);
             }
         }
         self.page_by_user_name(&found, positions)
@@ -218,7 +218,7 @@ impl RealmLists {
     pub fn search_users_excluding(&self, ids: &[ResourceId], text: &str, positions: Range<usize>) -> SearchResults {
         let mut selection = TextMatcher::new(text).select(&self.users, SearchedFields::Emails);
         for slot in ids.iter().filter_map(|id| self.users.slot(id)) {
-            selection.set(slot, false);
+            selection.remove(slot);
         }
         self.page_by_user_name(&selection, positions)
     }

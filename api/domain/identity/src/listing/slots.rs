@@ -21,9 +21,23 @@ impl ChunkBitSet {
         self.0.get(bit_index / 64).is_some_and(|bits| bits >> (bit_index % 64) & 1 == 1)
     }
 
-    pub(super) fn set(&mut self, bit_index: usize, is_set: bool) {
+    pub(super) fn insert(&mut self, bit_index: usize) {
         if let Some(bits) = self.0.get_mut(bit_index / 64) {
-            *bits = *bits & !(1 << (bit_index % 64)) | u64::from(is_set) << (bit_index % 64);
+            *bits |= 1 << (bit_index % 64);
+        }
+    }
+
+    pub(super) fn remove(&mut self, bit_index: usize) {
+        if let Some(bits) = self.0.get_mut(bit_index / 64) {
+            *bits &= !(1 << (bit_index % 64));
+        }
+    }
+
+    pub(super) fn set(&mut self, bit_index: usize, is_set: bool) {
+        if is_set {
+            self.insert(bit_index);
+        } else {
+            self.remove(bit_index);
         }
     }
 
@@ -77,13 +91,20 @@ impl RowSelection {
         self.chunks.get(chunk).is_some_and(|chunk| chunk.contains(bit_index))
     }
 
-    pub(super) fn set(&mut self, slot: Slot, is_set: bool) {
+    pub(super) fn insert(&mut self, slot: Slot) {
         let (chunk, bit_index) = split_slot(slot);
-        if is_set && chunk >= self.chunks.len() {
+        if chunk >= self.chunks.len() {
             self.chunks.resize(chunk + 1, ChunkBitSet::default());
         }
         if let Some(chunk) = self.chunks.get_mut(chunk) {
-            chunk.set(bit_index, is_set);
+            chunk.insert(bit_index);
+        }
+    }
+
+    pub(super) fn remove(&mut self, slot: Slot) {
+        let (chunk, bit_index) = split_slot(slot);
+        if let Some(chunk) = self.chunks.get_mut(chunk) {
+            chunk.remove(bit_index);
         }
     }
 

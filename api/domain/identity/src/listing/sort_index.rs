@@ -190,7 +190,10 @@ impl SortIndex {
         let prefix = key.prefix(self.fields);
         let is_before = |slot: &Slot, inclusive| self.is_before(rows, *slot, key, inclusive);
         let starts_before = |chunk: &IndexChunk| match chunk.first_prefix.cmp(&prefix) {
-            Ordering::Equal => chunk.slots.first().is_some_and(|slot| is_before(slot, true)),
+            Ordering::Equal => {
+                let includes_key = true;
+                chunk.slots.first().is_some_and(|slot| is_before(slot, includes_key))
+            }
             order => order.is_lt(),
         };
         let chunk_index = self.chunks.partition_point(starts_before).saturating_sub(1);

@@ -237,7 +237,7 @@ impl ResourceList {
     fn select_ids<'a>(&self, ids: impl Iterator<Item = &'a ResourceId>) -> RowSelection {
         let mut matched = RowSelection::default();
         for slot in ids.filter_map(|id| self.slot(id)) {
-            matched.set(slot, true);
+            matched.insert(slot);
         }
         matched
     }

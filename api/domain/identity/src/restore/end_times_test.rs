@@ -298,11 +298,11 @@ fn held_date_of_the_last_administrator_is_not_applied() {
     let last = TestRealm::new();
     create_user(&last, ANNA, "anna", None);
     set_account_end(&last, Some(day_ms(10)));
-    last.transact(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &root())).unwrap();
+    last.transact(|tx| user::grant_authority(tx, &vo(), ANNA, Authority::Administrator, &root())).unwrap();
     let new = restore_and_hold(&fork_restore_point(&last), 20);
     let other = UserId([2; 16]);
     create_user(&new, other, "ben", None);
-    new.transact(|tx| user::set_authority(tx, &vo(), other, Authority::Administrator, true, &root())).unwrap();
+    new.transact(|tx| user::grant_authority(tx, &vo(), other, Authority::Administrator, &root())).unwrap();
     new.transact(|tx| user::set_end_time(tx, &vo(), other, Some(day_ms(90)), &root())).unwrap();
     assert_eq!(apply(&new, ACCOUNT), Err(HeldEndTimeError::Account(UserStatusError::LastAdministrator)));
     assert_eq!(held_dates(&new).len(), 1);

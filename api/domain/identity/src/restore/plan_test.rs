@@ -193,12 +193,8 @@ fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_excluded()
 #[test]
 fn tokens_stay_revoked_whatever_revoked_them() {
     let revoke_by_later_role = |last: &TestRealm| {
-        for granted in [true, false] {
-            last.transact(|tx| {
-                user::set_authority(tx, &vo(), ANNA, user::Authority::Reader, granted, &sync_operator())
-            })
-            .unwrap();
-        }
+        last.transact(|tx| user::grant_authority(tx, &vo(), ANNA, user::Authority::Reader, &sync_operator())).unwrap();
+        last.transact(|tx| user::revoke_authority(tx, &vo(), ANNA, user::Authority::Reader, &sync_operator())).unwrap();
     };
     let revoke_without_event = |last: &TestRealm| last.commit(|tx| tx.touch::<user::UserNotBefore>(&(vo(), ANNA)));
     for (revoke, author) in

@@ -74,7 +74,7 @@ const CASES: &[RevocationCase] = &[
     (
         |last| {
             let fixture = &last.flow.fixture;
-            fixture.transact(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, false, &root())).unwrap();
+            fixture.transact(|tx| user::revoke_authority(tx, &vo(), BEN, Authority::Reader, &root())).unwrap();
         },
         RevocationKind::Reader,
         |new| !load_user(&new.flow.fixture, BEN).reader,
@@ -186,7 +186,7 @@ fn each_revocation_is_found_and_reapplied() {
     for (action, kind, is_in_effect) in CASES {
         let last = FlowFixture::new();
         let fixture = &last.fixture;
-        fixture.transact(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, true, &root())).unwrap();
+        fixture.transact(|tx| user::grant_authority(tx, &vo(), BEN, Authority::Reader, &root())).unwrap();
         fixture
             .transact(|tx| admin_role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(BEN), None, &root()))
             .unwrap();

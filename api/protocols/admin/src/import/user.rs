@@ -279,7 +279,7 @@ impl Importer<'_, '_, '_> {
     pub(super) fn import_authority(&mut self, user: &str, authority: Authority) -> Result<ImportedRecord, ImportError> {
         let id = self.resolve_user(user)?;
         ImportedRecord::from_create_result(
-            user::set_authority(self.tx, &self.realm.key, id, authority, true, self.caller).into_result(),
+            user::grant_authority(self.tx, &self.realm.key, id, authority, self.caller).into_result(),
         )
     }
 

@@ -27,7 +27,8 @@ async fn set_authority(call: &ClusterCall, path: &UserAuthorityPath, granted: bo
         _ => return Err(not_found("authority: expected administrator or reader", "no-such-authority")),
     };
     let changed = change_and_show(call, &path.user, |tx, realm, id| {
-        Ok(user::set_authority(tx, &realm.key, id, authority, granted, &call.caller).into_result()?)
+        let change = if granted { user::grant_authority } else { user::revoke_authority };
+        Ok(change(tx, &realm.key, id, authority, &call.caller).into_result()?)
     });
     changed.await
 }

@@ -144,7 +144,7 @@ impl UserCreationPlan {
         let id = self.new_user.id;
         let caller = &call.caller;
         for authority in &self.authorities {
-            user::set_authority(tx, &realm.key, id, *authority, true, caller).into_result()?;
+            user::grant_authority(tx, &realm.key, id, *authority, caller).into_result()?;
         }
         if let Some(end) = self.end_time_ms {
             user::set_end_time(tx, &realm.key, id, Some(end), caller).into_result()?;
@@ -255,7 +255,7 @@ fn create_administrator_in_tx(
     }
     let new = NewUser { id, fields: build_administrator_patch(&call.body), provenance: PROVENANCE };
     user::create(tx, &realm, &new, None, caller).into_result()?;
-    user::set_authority(tx, &realm.key, id, Authority::Administrator, true, caller).into_result()?;
+    user::grant_authority(tx, &realm.key, id, Authority::Administrator, caller).into_result()?;
     PasswordLinkView::create(tx, &realm, id, LinkKind::FirstAdministrator, token, MAX_LIFETIME, caller)
 }
 

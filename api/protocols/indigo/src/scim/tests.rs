@@ -386,7 +386,7 @@ async fn users_change_only_their_own_editable_fields() {
     fixture.realm.insert_user(ANNA, "anna", "", Some(&cheap_password_hash()));
     fixture
         .realm
-        .run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &Caller::system()));
+        .run_operation(|tx| user::grant_authority(tx, &vo(), ANNA, Authority::Administrator, &Caller::system()));
     let cookie = format!("__Host-woad={}", fixture.realm.sign_in_user("anna").reveal());
     let call_me = async |body: Value| {
         let method = if body.is_null() { "GET" } else { "PATCH" };

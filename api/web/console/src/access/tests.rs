@@ -350,7 +350,7 @@ async fn exchange_policy_is_described_and_its_deletion_can_be_undone() {
 async fn readers_see_all_data_but_no_edit_controls() {
     let fixture = setup();
     fixture.browser("ada").open_and_submit("/access/rules/new", &DENY_FORM).await;
-    fixture.run_operation(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, true, &Caller::system()));
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), BEN, Authority::Reader, &Caller::system()));
     let ben = fixture.browser("ben");
     let mira = fixture.browser("mira");
     for path in ["/access", "/access/scopes", "/access/exchange", "/access/why", "/access/rules/2"] {

@@ -100,7 +100,8 @@ impl MemberQuery<'_> {
     /// Builds the query for users, ordered by username.
     fn user_query(&self, reader: ReadAccess<'_, View<'_>>) -> UserListQuery {
         let after = Some(self.after).filter(|after| !after.is_empty());
-        let after = after.and_then(|after| PageCursor::parse(ListField::UserName, false, after));
+        let is_reverse = false;
+        let after = after.and_then(|after| PageCursor::parse(ListField::UserName, is_reverse, after));
         UserListQuery {
             terms: UserListQuery::parse_terms(self.text),
             summary_only: reader.is_summary_only(),

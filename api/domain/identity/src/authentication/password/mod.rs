@@ -14,7 +14,7 @@ pub use hash::{
 };
 pub use policy::{PasswordError, check_policy};
 pub use record::{PasswordRecord, Passwords, load_temporary_hash};
-pub(crate) use record::{is_temporary, load_hash, purge, put, put_with_temporary_flag, rehash};
+pub(crate) use record::{is_temporary, load_hash, purge, put, put_temporary, rehash};
 pub(crate) use set::change;
 pub use set::{RemovePasswordError, SetPasswordError, remove, set, set_temporary};
 pub use source_restriction::{LocalPasswordError, find_forbidding_source};

@@ -94,11 +94,23 @@ pub(crate) fn put(
     hash: &PasswordHash,
     changed_ms: u64,
 ) -> Result<(), AbortError> {
-    put_with_temporary_flag(tx, realm, user, hash, changed_ms, false)
+    let temporary = false;
+    put_with_temporary_flag(tx, realm, user, hash, changed_ms, temporary)
 }
 
-/// Like [`put`]. If `temporary` is `true`, the user must replace the password.
-pub(crate) fn put_with_temporary_flag(
+/// Like [`put`], for a password that the user must replace.
+pub(crate) fn put_temporary(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    user: UserId,
+    hash: &PasswordHash,
+    changed_ms: u64,
+) -> Result<(), AbortError> {
+    let temporary = true;
+    put_with_temporary_flag(tx, realm, user, hash, changed_ms, temporary)
+}
+
+fn put_with_temporary_flag(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, ClusterLevel, Read, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::hash::PasswordHash;
-use super::record::{Passwords, put, put_with_temporary_flag};
+use super::record::{Passwords, put, put_temporary};
 use super::source_restriction::{LocalPasswordError, find_forbidding_source};
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
@@ -101,7 +101,7 @@ pub fn set_temporary(
         return fail(error);
     }
     let now = tx.now().0;
-    put_with_temporary_flag(tx, realm, user, hash, now, true)?;
+    put_temporary(tx, realm, user, hash, now)?;
     user::revoke_access(tx, &(realm.clone(), user))?;
     write_access.record_event(tx, "user.set_password", &user.to_string(), json!({"temporary": true}))?;
     Ok(TxDecision::Commit(Ok(())))

@@ -2,7 +2,7 @@ use raft_store_core::StoreError;
 
 use super::*;
 use crate::access::{self, Permission};
-use crate::events::rejection::{self, ProcessRun, RejectionCounter, RejectionKind};
+use crate::events::rejection::{self, FlushKind, ProcessRun, RejectionCounter, RejectionKind};
 use crate::ids::GroupId;
 use crate::testing::{START, TestRealm, root, vo};
 use crate::users::group::{self, NewGroup};
@@ -107,7 +107,7 @@ fn rejections_are_found_by_subject_and_ip_address() {
     let rejections = RejectionCounter::default();
     let address = "192.0.2.9".parse::<IpAddr>().unwrap();
     rejections.record(Some(&vo()), RejectionKind::SignIn, &ALICE.to_string(), Some(address));
-    for (chain, batch) in rejections.pending_batches(false) {
+    for (chain, batch) in rejections.pending_batches(FlushKind::Periodic) {
         fixture
             .store
             .run(|tx| rejection::write_batch(tx, &ProcessRun { node: 1, id: [0; 8] }, &chain, &batch))

@@ -29,6 +29,15 @@ pub struct SenderProcess {
     pub process: u64,
 }
 
+/// Whether a delivery attempt marked its message as in flight.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClaimStatus {
+    /// The attempt called [`claim`].
+    Claimed,
+    /// The attempt ended before it claimed the message.
+    Unclaimed,
+}
+
 /// The outcome of a delivery attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DeliveryOutcome {
@@ -75,8 +84,7 @@ pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxRes
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Records the outcome of an attempt. `claimed` is whether the message was marked as in flight. Does nothing if the
-/// message was settled elsewhere in the meantime.
+/// Records the outcome of an attempt. Does nothing if the message was settled elsewhere in the meantime.
 ///
 /// # Errors
 /// When storage fails.
@@ -84,13 +92,14 @@ pub fn record_outcome(
     tx: &mut Tx<'_>,
     key: &MessageKey,
     sender: &SenderProcess,
-    claimed: bool,
+    claim_status: ClaimStatus,
     outcome: &DeliveryOutcome,
 ) -> Result<TxDecision<()>, AbortError> {
     let Some(mut stored) = tx.get::<Outbox>(key)? else { return Ok(TxDecision::NoWrite(())) };
     let is_own = (stored.row.node, stored.row.process) == (sender.node, sender.process);
     // A sender that was presumed dead, because it hung or was cut off, still knows the outcome.
     let is_unsettled = stored.row.has_state(MessageState::InFlight) || stored.row.has_state(MessageState::InDoubt);
+    let claimed = claim_status == ClaimStatus::Claimed;
     let is_open = if claimed { is_unsettled && is_own } else { stored.row.has_state(MessageState::Waiting) };
     if !is_open || (!claimed && *outcome == DeliveryOutcome::NotAttempted) {
         return Ok(TxDecision::NoWrite(()));

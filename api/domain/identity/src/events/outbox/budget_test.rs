@@ -101,7 +101,9 @@ fn messages_in_doubt_hold_back_no_job() {
     fixture.transact(|tx| claim(tx, &first, &sender)).unwrap();
     fixture
         .store
-        .run(|tx| record_outcome(tx, &first, &sender, true, &DeliveryOutcome::Unknown("no response".into())))
+        .run(|tx| {
+            record_outcome(tx, &first, &sender, ClaimStatus::Claimed, &DeliveryOutcome::Unknown("no response".into()))
+        })
         .unwrap();
     store_copies(&fixture, &first, 1..2_500);
     assert_eq!(

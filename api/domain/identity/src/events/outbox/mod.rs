@@ -32,7 +32,7 @@ mod budget_test;
 mod tests;
 
 pub use attempt::{
-    DeliveryOutcome, NotDueError, SenderProcess, claim, mark_expired, record_outcome, resolve_interrupted,
+    ClaimStatus, DeliveryOutcome, NotDueError, SenderProcess, claim, mark_expired, record_outcome, resolve_interrupted,
 };
 pub use budget::{
     LimitChange, MAX_WAITING, QueueLimit, QueueLimits, apply_limit_change, compute_limit_changes, has_room_for_email,

@@ -46,7 +46,7 @@ fn try_claim(fixture: &TestRealm, key: &MessageKey, sender: &SenderProcess) -> b
 }
 
 fn finish_attempt(fixture: &TestRealm, key: &MessageKey, sender: &SenderProcess, outcome: &DeliveryOutcome) {
-    fixture.store.run(|tx| record_outcome(tx, key, sender, true, outcome)).unwrap();
+    fixture.store.run(|tx| record_outcome(tx, key, sender, ClaimStatus::Claimed, outcome)).unwrap();
 }
 
 fn state_and_content(fixture: &TestRealm, key: &MessageKey) -> (MessageState, Option<MessageContent>) {
@@ -70,7 +70,7 @@ fn a_message_is_sent_once_and_its_content_is_deleted() {
     assert!(!fixture.state_contains(b"s3cret"), "the content is stored encrypted");
     assert!(try_claim(&fixture, &key, &FIRST) && !try_claim(&fixture, &key, &OTHER));
     assert!(fixture.has_conflict(
-        |tx| record_outcome(tx, &key, &FIRST, true, &DeliveryOutcome::Sent("a".into())),
+        |tx| record_outcome(tx, &key, &FIRST, ClaimStatus::Claimed, &DeliveryOutcome::Sent("a".into())),
         |tx| resolve_late(tx, &key)
     ));
     finish_attempt(&fixture, &key, &OTHER, &DeliveryOutcome::Deferred("not its attempt".into()));
@@ -89,7 +89,7 @@ fn resolve_late(
     tx: &mut raft_store_core::Tx<'_>,
     key: &MessageKey,
 ) -> Result<raft_store_core::TxDecision<()>, raft_store_core::AbortError> {
-    record_outcome(tx, key, &FIRST, true, &DeliveryOutcome::Unknown("late".into()))
+    record_outcome(tx, key, &FIRST, ClaimStatus::Claimed, &DeliveryOutcome::Unknown("late".into()))
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn an_smtp_outage_does_not_increase_the_backoff() {
     let fixture = TestRealm::new();
     let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
     let finish_with = |outcome: &DeliveryOutcome| {
-        fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, false, outcome)).unwrap();
+        fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, ClaimStatus::Unclaimed, outcome)).unwrap();
         let row = fixture.store.with_view(|view| load_entry(view, &key, &root())).unwrap().unwrap().message.row;
         (row.attempts, row.next_ms - row.since_ms)
     };
@@ -224,8 +224,9 @@ fn stuck_emails_are_detected() {
     fixture.advance_seconds(3_600);
     assert!(!is_stuck(), "one unreachable webhook endpoint does not make the outbox stuck");
     let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
-    let finish_with =
-        |outcome: DeliveryOutcome| fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, false, &outcome)).unwrap();
+    let finish_with = |outcome: DeliveryOutcome| {
+        fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, ClaimStatus::Unclaimed, &outcome)).unwrap()
+    };
     fixture.advance_seconds(299);
     finish_with(DeliveryOutcome::Unreachable("no connection".into()));
     assert!(!is_stuck());
@@ -300,10 +301,8 @@ fn messages_waiting_in_a_backup_are_in_doubt_after_a_restore() {
     assert!(try_claim(&fixture, &under_way, &FIRST));
     let restored = begin_restore(&fork_restore_point(&fixture), 1);
     assert!(!try_claim(&restored, &waits, &OTHER) && !try_claim(&restored, &webhook, &OTHER));
-    restored
-        .store
-        .run(|tx| record_outcome(tx, &tried, &OTHER, false, &DeliveryOutcome::Unreachable("no mail server".into())))
-        .unwrap();
+    let unreachable = DeliveryOutcome::Unreachable("no mail server".into());
+    restored.store.run(|tx| record_outcome(tx, &tried, &OTHER, ClaimStatus::Unclaimed, &unreachable)).unwrap();
     restored.advance_seconds(180);
     restored.store.run(|tx| resolve_interrupted(tx, &under_way, &OTHER)).unwrap();
     for key in [&waits, &tried, &webhook, &under_way] {

@@ -68,6 +68,15 @@ impl RejectionBatch {
     }
 }
 
+/// The occasion on which batches are written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FlushKind {
+    /// An interval has ended.
+    Periodic,
+    /// The node is stopping: every chain that had a batch gets a last one, marked as such.
+    Final,
+}
+
 #[derive(Default)]
 struct ChainCounter {
     /// The batch that is being counted.
@@ -132,9 +141,9 @@ impl RejectionCounter {
     }
 
     /// Returns the batches to write now, by chain. The same batch is returned again until
-    /// [`RejectionCounter::confirm_written`] confirms it. Set `is_last` when the node is stopping: every chain that had a
-    /// batch then gets a final one, marked as such.
-    pub fn pending_batches(&self, is_last: bool) -> Vec<(AuditChain, RejectionBatch)> {
+    /// [`RejectionCounter::confirm_written`] confirms it.
+    pub fn pending_batches(&self, flush: FlushKind) -> Vec<(AuditChain, RejectionBatch)> {
+        let is_last = flush == FlushKind::Final;
         let mut chains = self.chains.lock();
         let mut out = Vec::new();
         for (name, counter) in chains.iter_mut() {
@@ -184,7 +193,7 @@ mod tests {
             let ip = IpAddr::from((index % 5_000).to_be_bytes());
             rejections.record(Some(&realm()), RejectionKind::Client, "robot", Some(ip));
         }
-        let batches = rejections.pending_batches(false);
+        let batches = rejections.pending_batches(FlushKind::Periodic);
         let [(chain, batch)] = batches.as_slice() else { panic!("{batches:?}") };
         assert_eq!((chain, batch.number, batch.total()), (&AuditChain::Realm("vo".to_owned()), 1, 10_000));
         assert_eq!(batch.by_origin.len(), MAX_ORIGINS);
@@ -196,15 +205,19 @@ mod tests {
         let rejections = RejectionCounter::default();
         let reject = || rejections.record(None, RejectionKind::Operator, "", None);
         reject();
-        let first = rejections.pending_batches(false);
+        let first = rejections.pending_batches(FlushKind::Periodic);
         reject();
-        assert_eq!(rejections.pending_batches(false), first, "the batch stays pending until its write is confirmed");
+        assert_eq!(
+            rejections.pending_batches(FlushKind::Periodic),
+            first,
+            "the batch stays pending until its write is confirmed"
+        );
         rejections.confirm_written(&AuditChain::Cluster, 1);
-        let second = rejections.pending_batches(false);
+        let second = rejections.pending_batches(FlushKind::Periodic);
         assert_eq!((second[0].1.number, second[0].1.total()), (2, 1));
         rejections.confirm_written(&AuditChain::Cluster, 2);
-        assert!(rejections.pending_batches(false).is_empty());
-        let end = rejections.pending_batches(true);
+        assert!(rejections.pending_batches(FlushKind::Periodic).is_empty());
+        let end = rejections.pending_batches(FlushKind::Final);
         assert_eq!((end[0].1.number, end[0].1.total(), end[0].1.is_last), (3, 0, true));
     }
 
@@ -215,7 +228,7 @@ mod tests {
             let subject = "x\n".repeat(100);
             rejections.record(None, RejectionKind::SignIn, &subject, Some(ip.parse().unwrap()));
         }
-        let batches = rejections.pending_batches(false);
+        let batches = rejections.pending_batches(FlushKind::Periodic);
         let counted = &batches[0].1.by_origin;
         let networks: Vec<_> = counted.iter().map(|(origin, count)| (origin.network.unwrap(), *count)).collect();
         let parse_ip = |text: &str| text.parse::<IpAddr>().unwrap();

@@ -12,7 +12,8 @@ mod write;
 
 pub(crate) use counter::source_network;
 pub use counter::{
-    MAX_CHAINS, MAX_ORIGINS, MAX_SUBJECT_CHARS, ProcessRun, RejectionBatch, RejectionCounter, RejectionOrigin,
+    FlushKind, MAX_CHAINS, MAX_ORIGINS, MAX_SUBJECT_CHARS, ProcessRun, RejectionBatch, RejectionCounter,
+    RejectionOrigin,
 };
 pub use kind::RejectionKind;
 pub use write::{RejectionBatches, write_batch};

@@ -103,7 +103,7 @@ mod tests {
     use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
 
-    use super::super::{MAX_ORIGINS, RejectionCounter, RejectionKind};
+    use super::super::{FlushKind, MAX_ORIGINS, RejectionCounter, RejectionKind};
     use super::*;
     use crate::RealmId;
 
@@ -122,7 +122,7 @@ mod tests {
         for _ in 0..3 {
             rejections.record(Some(&realm), RejectionKind::Client, "robot", address);
         }
-        for (chain, batch) in rejections.pending_batches(false) {
+        for (chain, batch) in rejections.pending_batches(FlushKind::Periodic) {
             put(&store, &chain, &batch);
             put(&store, &chain, &batch);
         }
@@ -148,7 +148,7 @@ mod tests {
                 rejections.record(None, kind, &format!("{index:064}"), network);
             }
         }
-        let [(chain, batch)] = &rejections.pending_batches(false)[..] else { panic!() };
+        let [(chain, batch)] = &rejections.pending_batches(FlushKind::Periodic)[..] else { panic!() };
         assert_eq!(batch.by_origin.len(), MAX_ORIGINS);
         let store = MemoryStore::new(Timestamp(1_000), crate::tables());
         put(&store, chain, batch);

@@ -16,7 +16,7 @@ use crate::authentication::signin::testing::{
 use crate::clients::client::{Client, Clients};
 use crate::events::audit::{self, AuditFilter, RedactedEvent};
 use crate::events::outbox::{EmailContent, MessageContent, NewMessage, Outbox, Priority};
-use crate::events::rejection::{self, ProcessRun, RejectionCounter, RejectionKind};
+use crate::events::rejection::{self, FlushKind, ProcessRun, RejectionCounter, RejectionKind};
 use crate::events::{event, outbox};
 use crate::golden::{compare, hex};
 use crate::ids::{RequestId, UserId};
@@ -144,7 +144,7 @@ pub(super) fn setup() -> TestRealm {
     for (subject, ip) in [(MIRA.to_string(), HOME_IP), (String::new(), HOME_IP), (BERT.to_string(), ATTACKER_IP)] {
         rejections.record(Some(&vo()), RejectionKind::SignIn, &subject, ip.parse().ok());
     }
-    for (chain, batch) in rejections.pending_batches(false) {
+    for (chain, batch) in rejections.pending_batches(FlushKind::Periodic) {
         fixture
             .store
             .run(|tx| rejection::write_batch(tx, &ProcessRun { node: 1, id: [7; 8] }, &chain, &batch))
@@ -200,7 +200,7 @@ fn an_erased_users_ip_and_user_agent_are_removed_and_the_administrators_are_kept
         create_user(&fixture, user_id, name, None);
         sign_in_from(&fixture, user_id, ip, browser);
     }
-    fixture.transact(|tx| user::set_authority(tx, &vo(), BERT, Authority::Administrator, true, &root())).unwrap();
+    fixture.transact(|tx| user::grant_authority(tx, &vo(), BERT, Authority::Administrator, &root())).unwrap();
     let remaining_origins = || {
         mira_origin
             .into_iter()
@@ -257,7 +257,7 @@ fn rejections_recorded_after_an_erasure_do_not_name_the_user() {
         rejections.record(Some(&vo()), RejectionKind::SignIn, &user_id.to_string(), ip.parse().ok());
     }
     erase_completely(&fixture, MIRA, PSEUDONYM);
-    for (chain, batch) in rejections.pending_batches(false) {
+    for (chain, batch) in rejections.pending_batches(FlushKind::Periodic) {
         fixture
             .store
             .run(|tx| rejection::write_batch(tx, &ProcessRun { node: 2, id: [8; 8] }, &chain, &batch))

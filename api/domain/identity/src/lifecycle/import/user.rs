@@ -84,7 +84,7 @@ pub fn create_user(
     };
     let now = tx.now().0;
     if let Some(hash) = imported.password.as_ref().filter(|_| imported.is_password_temporary) {
-        password::put_with_temporary_flag(tx, &realm.key, imported.id, hash, now, true)?;
+        password::put_temporary(tx, &realm.key, imported.id, hash, now)?;
     }
     if !factors.is_empty() {
         factors.write(tx, &realm, imported.id)?;

@@ -91,8 +91,8 @@ fn token_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTre
 /// Returns the same two sets from an attribute certificate, with roles under the names of their groups.
 fn certificate_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTreeSet<String>)> {
     let subject = format!("CN=User {user}");
-    let issued_groups = |all| {
-        let reported = fixture.request_attributes(&subject, &FqanRequest { all, ..FqanRequest::default() });
+    let issued_groups = |request: &FqanRequest| {
+        let reported = fixture.request_attributes(&subject, request);
         let reported = match reported {
             Ok(reported) => reported.fqans,
             Err(VomsDenial::Suspended { .. }) => return None,
@@ -101,8 +101,8 @@ fn certificate_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>
         let full_names = reported.iter().map(|fqan| format!("/{}", Fqan::parse(fqan).unwrap().full_name().unwrap()));
         Some(full_names.collect::<BTreeSet<_>>())
     };
-    let default_groups = issued_groups(false)?;
-    let all_groups = issued_groups(true)?;
+    let default_groups = issued_groups(&FqanRequest::default())?;
+    let all_groups = issued_groups(&FqanRequest { all: true, ..FqanRequest::default() })?;
     Some((default_groups.clone(), all_groups.difference(&default_groups).cloned().collect()))
 }
 

@@ -80,12 +80,8 @@ impl VoFixture {
     }
 
     /// Returns Alice's FQANs in the short form on one line, or the denial message.
-    fn issued_fqans(&self, fqans: &str, requests_all: bool, order: &str) -> String {
-        let split = |text: &str| text.split_whitespace().map(str::to_owned).collect();
-        match self.request_attributes(
-            "CN=Alice,O=Lab",
-            &FqanRequest { fqans: split(fqans), all: requests_all, order: split(order), proxy_fqans: None },
-        ) {
+    fn issued_fqans(&self, request: &FqanRequest) -> String {
+        match self.request_attributes("CN=Alice,O=Lab", request) {
             Ok(issued) => issued.fqans.join(" ").replace("/Role=NULL", "").replace("/Capability=NULL", ""),
             Err(denial) => denial.to_string(),
         }
@@ -98,6 +94,7 @@ fn requested_fqans_come_first_and_compulsory_groups_are_always_included() {
     for group in [5, 6] {
         fixture.join(1, group);
     }
+    let split = |text: &str| text.split_whitespace().map(str::to_owned).collect();
     for (fqans, requests_all, order, issued) in [
         ("", false, "", "/cms /cms/prod"),
         ("/cms", false, "", "/cms /cms/prod"),
@@ -121,11 +118,8 @@ fn requested_fqans_come_first_and_compulsory_groups_are_always_included() {
         ),
         ("/cms/prod/Role=pilot /cms", false, "/cms /cms/prod:pilot", "/cms /cms/prod/Role=pilot /cms/prod"),
     ] {
-        assert_eq!(
-            fixture.issued_fqans(fqans, requests_all, order),
-            issued,
-            "{fqans} all={requests_all} order={order}"
-        );
+        let request = FqanRequest { fqans: split(fqans), all: requests_all, order: split(order), proxy_fqans: None };
+        assert_eq!(fixture.issued_fqans(&request), issued, "{fqans} all={requests_all} order={order}");
     }
 }
 
@@ -163,7 +157,8 @@ fn fqan_that_the_user_lacks_fails_the_whole_request() {
         let denial = fixture.request_attributes("CN=Alice,O=Lab", &request);
         assert_eq!(denial, Err(VomsDenial::FqanNotHeld(text.to_owned())), "{text}");
     }
-    assert_eq!(fixture.issued_fqans("", true, ""), "/cms /cms/prod /cms/ALARM /cms/uscms");
+    let request = FqanRequest { all: true, ..FqanRequest::default() };
+    assert_eq!(fixture.issued_fqans(&request), "/cms /cms/prod /cms/ALARM /cms/uscms");
 }
 
 #[test]
@@ -171,7 +166,7 @@ fn role_is_not_issued_under_the_name_of_its_group() {
     let fixture = VoFixture::new();
     fixture.join(1, 5);
     assert_eq!(
-        fixture.issued_fqans("/cms/prod/pilot", false, ""),
+        fixture.issued_fqans(&FqanRequest { fqans: vec!["/cms/prod/pilot".into()], ..FqanRequest::default() }),
         "User is not authorized to request attribute '/cms/prod/pilot' or attribute does not exist."
     );
 }
@@ -268,7 +263,7 @@ fn memberships_apply_from_start_to_expiry() {
     let period = MembershipPeriod { starts_ms: START.0 + 10_000, expires_ms: START.0 + 20_000 };
     fixture.transact(|tx| group::add_member(tx, &realm(), uid(1), gid(4), Some(period), provenance, &root())).unwrap();
     for issued in ["/cms", "/cms /cms/prod", "/cms"] {
-        assert_eq!(fixture.issued_fqans("", false, ""), issued);
+        assert_eq!(fixture.issued_fqans(&FqanRequest::default()), issued);
         fixture.advance_seconds(10);
     }
 }

@@ -41,7 +41,8 @@ pub(super) use group::removals_to_reapply;
 /// # Errors
 /// When storage fails.
 pub fn reapply_revocation(tx: &mut Tx<'_>, last: &impl Read, revocation: &Revocation) -> Result<bool, AbortError> {
-    reapply_revocation_with(tx, last, revocation, true)
+    let copies_credentials = true;
+    reapply_revocation_with(tx, last, revocation, copies_credentials)
 }
 
 /// Like [`reapply_revocation`]. If `copies_credentials` is `false`, a replaced password or client credential is

@@ -38,7 +38,8 @@ pub use keystore::{KeystoreError, read_keystore, read_private_key};
 pub use record::{ActiveKey, InvalidTransitionError, KeyState, RealmKeys, SigningAlg, SigningKey, SigningKeys};
 pub use revoke::{RevokeKeyError, revoke};
 pub use rotation::{
-    LIFETIME_MS, PUBLISHED_AHEAD_MS, RETENTION_MS, RotateError, apply_due_rotation, find_due_algorithms, rotate,
+    KeyActivation, LIFETIME_MS, PUBLISHED_AHEAD_MS, RETENTION_MS, RotateError, apply_due_rotation, find_due_algorithms,
+    rotate,
 };
 pub use signer::{JwtType, SignError, Signer};
 pub use verifier::{MAX_TOKEN_BYTES, TokenVerificationError, Verifier};

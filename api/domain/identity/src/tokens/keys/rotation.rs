@@ -160,9 +160,17 @@ impl ClassifiedError for RotateError {
     }
 }
 
-/// Publishes the next key ahead of schedule; it signs [`PUBLISHED_AHEAD_MS`] later. With `immediately`, meant for
-/// emergencies, it signs from now on, and services that cache the key set reject its tokens until they fetch the set
-/// again. The previous key continues to verify.
+/// When the next key starts to sign.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum KeyActivation {
+    /// [`PUBLISHED_AHEAD_MS`] after its publication.
+    Delayed,
+    /// Now, which is meant for emergencies: services that cache the key set reject the key's tokens until they fetch
+    /// the set again.
+    Immediate,
+}
+
+/// Publishes the next key ahead of schedule. The previous key continues to verify.
 ///
 /// # Errors
 /// Inner error: see [`RotateError`]. Outer error: when the caller lacks the permission, storage fails, or this node is
@@ -171,7 +179,7 @@ pub fn rotate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     generated: &GeneratedKey,
-    immediately: bool,
+    activation: KeyActivation,
     caller: &Caller,
 ) -> TxResult<(), RotateError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
@@ -184,7 +192,7 @@ pub fn rotate(
     let Some(old) = find(KeyState::Active) else { return fail(RotateError::NoActiveKey) };
     // Some services already know a pending key, so it is the better choice even in an emergency.
     let next = match find(KeyState::Published) {
-        Some(_) if !immediately => return fail(RotateError::NextKeyPending),
+        Some(_) if activation == KeyActivation::Delayed => return fail(RotateError::NextKeyPending),
         Some(pending) => pending,
         None => {
             publish(tx, &write_access, realm, generated)?;
@@ -192,7 +200,7 @@ pub fn rotate(
                 .ok_or_else(|| AbortError::corrupt("new key"))?
         }
     };
-    if immediately {
+    if activation == KeyActivation::Immediate {
         replace(tx, &write_access, old, next)?;
     }
     Ok(TxDecision::Commit(Ok(())))

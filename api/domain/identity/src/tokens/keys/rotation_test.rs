@@ -69,7 +69,7 @@ fn emergency_key_signs_immediately_and_the_old_one_can_be_revoked() {
     let revoke_old_key = || fixture.transact(|tx| revoke(tx, &vo(), &old, &root()));
     assert_eq!(revoke_old_key(), Err(RevokeKeyError::StillActive));
     let key = generate_keys(0).remove(0);
-    fixture.transact(|tx| rotate(tx, &vo(), &key, true, &root())).unwrap();
+    fixture.transact(|tx| rotate(tx, &vo(), &key, KeyActivation::Immediate, &root())).unwrap();
     assert_eq!(token_kid(&fixture.issue_token("robot")), "next-0");
     assert_eq!(fixture.introspect("robot", &before)["active"], true);
     revoke_old_key().unwrap();
@@ -84,13 +84,13 @@ fn emergency_key_signs_immediately_and_the_old_one_can_be_revoked() {
 fn pending_key_is_used_for_an_emergency_rotation() {
     let fixture = TestRealm::new();
     fixture.add_client("robot", "openid", ClientPatch::default());
-    let rotate_key = |n: u64, immediately: bool| {
+    let rotate_key = |n: u64, activation: KeyActivation| {
         let key = generate_keys(n).remove(0);
-        fixture.transact(|tx| rotate(tx, &vo(), &key, immediately, &root()))
+        fixture.transact(|tx| rotate(tx, &vo(), &key, activation, &root()))
     };
-    assert_eq!(rotate_key(0, false), Ok(()));
+    assert_eq!(rotate_key(0, KeyActivation::Delayed), Ok(()));
     assert_eq!(token_kid(&fixture.issue_token("robot")), "es1", "the new key becomes active only after two days");
-    assert_eq!(rotate_key(1, false), Err(RotateError::NextKeyPending));
-    assert_eq!(rotate_key(2, true), Ok(()));
+    assert_eq!(rotate_key(1, KeyActivation::Delayed), Err(RotateError::NextKeyPending));
+    assert_eq!(rotate_key(2, KeyActivation::Immediate), Ok(()));
     assert_eq!(token_kid(&fixture.issue_token("robot")), "next-0");
 }

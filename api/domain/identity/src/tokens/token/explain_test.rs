@@ -84,7 +84,7 @@ fn random_fixture(rng: &mut TestRng) -> TokenFixture {
     fixture.add_user(3, "carol");
     fixture.add_client("robot", &sample_scopes(rng), ClientPatch::default());
     let authority = user::Authority::Administrator;
-    fixture.transact(|tx| user::set_authority(tx, &vo(), uid(2), authority, true, &root())).unwrap();
+    fixture.transact(|tx| user::grant_authority(tx, &vo(), uid(2), authority, &root())).unwrap();
     if rng.below(4) == 0 {
         fixture.transact(|tx| user::suspend(tx, &vo(), uid(3), &root())).unwrap();
     }

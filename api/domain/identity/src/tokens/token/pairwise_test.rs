@@ -26,7 +26,7 @@ fn each_sector_has_one_consistent_subject_that_is_not_the_user_id() {
         let access = fixture.issue_access_token(SCOPES);
         let claim_sets = [
             decode_claims(&access),
-            decode_claims(&fixture.issue_id_token(&fixture.permit(SCOPES), None, false)),
+            decode_claims(&fixture.issue_id_token(&fixture.permit(SCOPES))),
             fixture.userinfo(&access).unwrap(),
             fixture.introspect("storage", &access),
         ];

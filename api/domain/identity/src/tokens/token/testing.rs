@@ -224,8 +224,13 @@ impl TokenFixture {
         token::issue(&self.permit(scopes), &self.signer(), [3; 16], None).unwrap().sign(&self.signer()).unwrap()
     }
 
-    pub(crate) fn issue_id_token(&self, permit: &TokenPermit, nonce: Option<&str>, auth_time: bool) -> String {
-        let request = IdTokenRequest { nonce, auth_time_requested: auth_time, access_token: "an access token" };
+    pub(crate) fn issue_id_token(&self, permit: &TokenPermit) -> String {
+        let request = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: "an access token" };
+        token::issue_id_token(permit, &request, &self.id_token_signer(), [4; 16]).unwrap()
+    }
+
+    pub(crate) fn issue_id_token_with_nonce_and_auth_time(&self, permit: &TokenPermit, nonce: &str) -> String {
+        let request = IdTokenRequest { nonce: Some(nonce), auth_time_requested: true, access_token: "an access token" };
         token::issue_id_token(permit, &request, &self.id_token_signer(), [4; 16]).unwrap()
     }
 

@@ -88,7 +88,7 @@ fn groups_keep_the_requested_order() {
         let displayed = [
             fixture.claims(&permit),
             fixture.claims(&refreshed),
-            decode_claims(&fixture.issue_id_token(&permit, None, false)),
+            decode_claims(&fixture.issue_id_token(&permit)),
             fixture.introspect("storage", &access),
             fixture.userinfo(&access).unwrap(),
         ];
@@ -271,12 +271,10 @@ fn privileged_scopes_last_only_while_the_user_is_an_administrator() {
     fixture.add_user(2, "root");
     let requested = "openid scim:read iam:admin.read";
     assert_eq!(fixture.permit(requested).scopes().to_string(), "openid");
-    let set_administrator = |user, on| {
-        let authority = user::Authority::Administrator;
-        fixture.transact(|tx| user::set_authority(tx, &vo(), uid(user), authority, on, &root())).unwrap();
-    };
-    set_administrator(1, true);
-    set_administrator(2, true);
+    let authority = user::Authority::Administrator;
+    for id in [uid(1), uid(2)] {
+        fixture.transact(|tx| user::grant_authority(tx, &vo(), id, authority, &root())).unwrap();
+    }
     assert_eq!(fixture.permit(requested).scopes().to_string(), requested);
     assert_eq!(
         fixture.explain("app", 1, "").outcome.unwrap().to_string(),
@@ -293,7 +291,7 @@ fn privileged_scopes_last_only_while_the_user_is_an_administrator() {
         present.unwrap().map(|scopes| scopes.to_string())
     };
     assert_eq!(current_scopes(&fixture).as_deref(), Some(requested));
-    set_administrator(1, false);
+    fixture.transact(|tx| user::revoke_authority(tx, &vo(), uid(1), authority, &root())).unwrap();
     assert!(matches!(current_scopes(&fixture).as_deref(), None | Some("openid")));
 }
 
@@ -328,7 +326,7 @@ fn userinfo_releases_claims_only_by_scope() {
 fn id_token_has_the_user_auth_time_and_methods() {
     let fixture = TokenFixture::with_default_realm(ALL);
     let permit = fixture.permit("openid profile");
-    let claims = decode_claims(&fixture.issue_id_token(&permit, Some("n-0S6_WzA2Mj\"\\"), true));
+    let claims = decode_claims(&fixture.issue_id_token_with_nonce_and_auth_time(&permit, "n-0S6_WzA2Mj\"\\"));
     assert_eq!(claims["aud"], "app");
     assert_eq!(claims["nonce"], "n-0S6_WzA2Mj\"\\");
     assert_eq!(claims["auth_time"], START.0 / 1000 - 5);
@@ -337,14 +335,14 @@ fn id_token_has_the_user_auth_time_and_methods() {
     assert_eq!(claims["kid"], "es1");
     assert_eq!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap(), 600);
     assert_eq!(claims["groups"], json!(["cms", "cms/ALARM", "cms/uscms"]));
-    let plain_claims = decode_claims(&fixture.issue_id_token(&permit, None, false));
+    let plain_claims = decode_claims(&fixture.issue_id_token(&permit));
     for absent in ["nonce", "auth_time", "azp", "scope", "client_id", "email"] {
         assert_eq!(plain_claims[absent], Value::Null, "{absent}");
     }
     let realm = fixture.realm();
     let patch = ClientPatch { require_auth_time: Some(true), ..ClientPatch::default() };
     fixture.transact(|tx| client::update(tx, &realm, &id("app"), &patch, &root())).unwrap();
-    let requested = decode_claims(&fixture.issue_id_token(&fixture.permit("openid"), None, false));
+    let requested = decode_claims(&fixture.issue_id_token(&fixture.permit("openid")));
     assert_eq!(requested["auth_time"], START.0 / 1000 - 5);
 
     let request = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: "x" };
@@ -370,7 +368,7 @@ fn at_hash_is_the_left_half_of_the_tokens_hash() {
 fn id_token_and_access_token_are_not_interchangeable() {
     for fixture in [TokenFixture::with_default_realm(ALL), wlcg_fixture(), fixture_with_authn_info(JwtProfile::Iam)] {
         let permit = fixture.permit("openid profile email wlcg.groups");
-        let id_token = fixture.issue_id_token(&permit, Some("n"), true);
+        let id_token = fixture.issue_id_token_with_nonce_and_auth_time(&permit, "n");
         let access = fixture.issue_access_token("openid profile");
         let realm = fixture.realm();
         let access_token_error =
@@ -475,7 +473,7 @@ fn user_with_the_maximum_number_of_groups_can_sign_in() {
         fixture.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
         fixture.transact(|tx| group::add_member(tx, &vo(), uid(1), id, None, provenance, &root())).unwrap();
     }
-    let token = fixture.issue_id_token(&fixture.permit("openid profile"), None, false);
+    let token = fixture.issue_id_token(&fixture.permit("openid profile"));
     assert!(token.len() > crate::tokens::keys::MAX_TOKEN_BYTES);
     assert_eq!(decode_claims(&token)["groups"].as_array().unwrap().len(), group::MAX_MEMBERSHIPS);
     let hinted =
@@ -547,7 +545,7 @@ fn an_unverified_email_address_is_marked_wherever_it_appears() {
     let realm = fixture.realm();
     fixture.transact(|tx| user::update(tx, &realm, uid(1), &patch, None, Provenance::Administrator, &root())).unwrap();
     let permit = fixture.permit("openid email");
-    let id_token = fixture.issue_id_token(&permit, None, false);
+    let id_token = fixture.issue_id_token(&permit);
     let access_token = fixture.issue_access_token("openid email");
     for claims in [
         crate::protocols::oauth::authorize::testing::decode_claims(&id_token),

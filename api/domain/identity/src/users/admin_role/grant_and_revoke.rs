@@ -163,7 +163,7 @@ pub fn grant(
     if let (RoleHolder::User(user), Some(storage)) = (holder, role.legacy_storage()) {
         match (storage, expires_ms) {
             (LegacyStorage::UserRecord(authority), None) => {
-                return into_role_result(user::set_authority(tx, realm, user, authority, true, caller));
+                return into_role_result(user::grant_authority(tx, realm, user, authority, caller));
             }
             (LegacyStorage::GroupManagers(group), None) => {
                 return into_role_result(group::add_manager(tx, realm, group, user, caller));
@@ -206,7 +206,7 @@ pub fn grant(
 }
 
 /// Revokes a role, immediately on all nodes. Revoking a user's own role also revokes everything issued to them, as
-/// [`user::set_authority`] does. Members of a group keep their sessions and tokens, which then allow only what their
+/// [`user::revoke_authority`] does. Members of a group keep their sessions and tokens, which then allow only what their
 /// remaining roles permit.
 ///
 /// # Errors
@@ -234,7 +234,7 @@ pub fn revoke(
         // These calls also revoke a temporary grant of the role.
         match role.legacy_storage() {
             Some(LegacyStorage::UserRecord(authority)) => {
-                return into_role_result(user::set_authority(tx, realm, user, authority, false, caller));
+                return into_role_result(user::revoke_authority(tx, realm, user, authority, caller));
             }
             Some(LegacyStorage::GroupManagers(group)) => {
                 return into_role_result(group::remove_manager(tx, realm, group, user, caller));

@@ -99,7 +99,7 @@ fn revoking_a_permanent_role_also_revokes_a_temporary_one() {
     }
     assert_eq!(count_grants(&token_fixture), 2);
     let revoke_administrator =
-        |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), BEN, Authority::Administrator, false, &root());
+        |tx: &mut Tx<'_>| user::revoke_authority(tx, &vo(), BEN, Authority::Administrator, &root());
     token_fixture.transact(revoke_administrator).unwrap();
     token_fixture.transact(|tx| group::remove_manager(tx, &vo(), TEAM, BEN, &root())).unwrap();
     assert_eq!(count_grants(&token_fixture), 0);

@@ -34,9 +34,12 @@ fn certificate_entries(row: &User) -> Vec<(String, String, bool)> {
         .collect()
 }
 
-fn link_key(fixture: &TestRealm, n: u8, key: &str, primary: bool) -> Result<User, LinkIdentityError> {
-    let new = NewSshKey { key: SshPublicKey::parse(key).unwrap(), label: "laptop".into(), primary };
-    let added = fixture.transact(|tx| add_ssh_key(tx, &vo(), uid(n), &new, Provenance::SelfService, &root()));
+fn new_ssh_key(key: &str) -> NewSshKey {
+    NewSshKey { key: SshPublicKey::parse(key).unwrap(), label: "laptop".into(), primary: false }
+}
+
+fn link_key(fixture: &TestRealm, n: u8, new: &NewSshKey) -> Result<User, LinkIdentityError> {
+    let added = fixture.transact(|tx| add_ssh_key(tx, &vo(), uid(n), new, Provenance::SelfService, &root()));
     added.map(|stored| stored.row)
 }
 
@@ -86,8 +89,8 @@ fn identity_belongs_to_one_user_and_the_error_does_not_name_them() {
     let other_issuer = CertificateIdentity::from_names("CN=a", "CN=Other CA").unwrap();
     add(&world, 2, &NewCertificate { identity: other_issuer, label: String::new(), primary: false }).unwrap();
 
-    link_key(&world, 1, ED25519, false).unwrap();
-    assert_eq!(link_key(&world, 2, ED25519, false), Err(LinkIdentityError::Taken(IdentityKind::SshKey)));
+    link_key(&world, 1, &new_ssh_key(ED25519)).unwrap();
+    assert_eq!(link_key(&world, 2, &new_ssh_key(ED25519)), Err(LinkIdentityError::Taken(IdentityKind::SshKey)));
     let build_identity = |kind, issuer: &str, subject: &str| LinkedIdentity {
         kind,
         issuer: issuer.into(),
@@ -153,8 +156,8 @@ fn keys_and_certificates_per_user_are_limited() {
 #[test]
 fn one_ssh_key_is_primary_at_any_time() {
     let world = fixture();
-    assert!(link_key(&world, 1, ED25519, false).unwrap().ssh_keys[0].primary);
-    let row = link_key(&world, 1, OTHER, true).unwrap();
+    assert!(link_key(&world, 1, &new_ssh_key(ED25519)).unwrap().ssh_keys[0].primary);
+    let row = link_key(&world, 1, &NewSshKey { primary: true, ..new_ssh_key(OTHER) }).unwrap();
     assert_eq!(row.ssh_keys.iter().map(|key| key.primary).collect::<Vec<_>>(), [false, true]);
     let fingerprint = row.ssh_keys[1].fingerprint.clone();
     let row = world.transact(|tx| remove_ssh_key(tx, &vo(), uid(1), &fingerprint, &root())).unwrap().row;

@@ -44,7 +44,7 @@ mod status_test;
 mod tests;
 
 pub(crate) use administrators::active_administrators;
-pub use authority::{Authority, set_authority};
+pub use authority::{Authority, grant_authority, revoke_authority};
 pub use certificate::{NewCertificate, add_certificate, remove_certificate};
 pub use certificate_identity::{CertificateError, CertificateIdentity};
 pub use create::{CreateUserError, NewUser, create};

@@ -47,7 +47,8 @@ pub fn suspend(
     id: UserId,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
-    set_status(tx, realm, id, false, caller)
+    let active = false;
+    set_status(tx, realm, id, active, caller)
 }
 
 /// Resumes a suspended user.
@@ -60,7 +61,8 @@ pub fn resume(
     id: UserId,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UserStatusError> {
-    set_status(tx, realm, id, true, caller)
+    let active = true;
+    set_status(tx, realm, id, active, caller)
 }
 
 /// Suspends or resumes a user. Suspension revokes all their sessions, refresh token families and tokens, on every

@@ -15,7 +15,8 @@ fn create_administrator(fixture: &TestRealm, n: u8, end_ms: Option<u64>) {
 
 fn set_administrator(fixture: &TestRealm, n: u8, granted: bool) -> Result<User, UserStatusError> {
     let role = Authority::Administrator;
-    fixture.transact(|tx| set_authority(tx, &vo(), uid(n), role, granted, &root())).map(|stored| stored.row)
+    let change = if granted { grant_authority } else { revoke_authority };
+    fixture.transact(|tx| change(tx, &vo(), uid(n), role, &root())).map(|stored| stored.row)
 }
 
 fn suspend(fixture: &TestRealm, n: u8) -> Result<User, UserStatusError> {
@@ -142,7 +143,7 @@ fn revoking_an_authority_revokes_what_was_issued_under_it() {
     assert_eq!(last_revocation(&fixture, 2), None);
     assert!(!set_administrator(&fixture, 2, false).unwrap().administrator);
     assert_eq!(last_revocation(&fixture, 2), Some(fixture.revision()));
-    let read = fixture.transact(|tx| set_authority(tx, &vo(), uid(2), Authority::Reader, true, &root())).unwrap();
+    let read = fixture.transact(|tx| grant_authority(tx, &vo(), uid(2), Authority::Reader, &root())).unwrap();
     assert!(read.row.reader);
 }
 
@@ -193,7 +194,7 @@ fn of_two_administrators_who_remove_each_other_one_stays() {
                 0 => super::suspend(tx, &vo(), uid(2), &root()).map(discard_value),
                 1 => delete(tx, &vo(), uid(2), &root()).map(discard_value),
                 2 => set_end_time(tx, &vo(), uid(2), Some(START.0 + 9), &root()).map(discard_value),
-                _ => set_authority(tx, &vo(), uid(2), Authority::Administrator, false, &root()).map(discard_value),
+                _ => revoke_authority(tx, &vo(), uid(2), Authority::Administrator, &root()).map(discard_value),
             },
         );
         assert!(conflicts, "{case_index}");

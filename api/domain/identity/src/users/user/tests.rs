@@ -193,7 +193,7 @@ fn invalid_fields_are_rejected_by_name() {
     let attribute = |name: &str, value: &str| Attribute { name: name.into(), value: value.into(), provenance: 0 };
     let label =
         |prefix: &str, name: &str, value: &str| Label { prefix: prefix.into(), name: name.into(), value: value.into() };
-    let phone = |value: &str, primary| Phone { value: value.into(), primary, ..Phone::default() };
+    let primary_phone = |value: &str| Phone { value: value.into(), primary: true, ..Phone::default() };
     let primary_email = |value: &str| Email { primary: true, ..email(value) };
     let role = |value: &str| ExternalRole { value: value.into(), ..ExternalRole::default() };
     let department = |name: &str| EnterpriseAttributes { department: name.into(), ..EnterpriseAttributes::default() };
@@ -226,8 +226,8 @@ fn invalid_fields_are_rejected_by_name() {
         ("emails", emails_patch(&["a@b.example", "A@B.example"])),
         ("emails", emails_patch(&(0..11).map(|_| "a@b").collect::<Vec<_>>())),
         ("emails", UserPatch { emails: Some(vec![primary_email("a@b"), primary_email("c@d")]), ..patch() }),
-        ("phoneNumbers.value", UserPatch { phones: Some(vec![phone("", false)]), ..patch() }),
-        ("phoneNumbers", UserPatch { phones: Some(vec![phone("1", true), phone("2", true)]), ..patch() }),
+        ("phoneNumbers.value", UserPatch { phones: Some(vec![Phone::default()]), ..patch() }),
+        ("phoneNumbers", UserPatch { phones: Some(vec![primary_phone("1"), primary_phone("2")]), ..patch() }),
         ("photos.value", UserPatch { photos: Some(vec![Photo { value: "x".into(), ..Photo::default() }]), ..patch() }),
         ("roles.value", UserPatch { roles: Some(vec![role("")]), ..patch() }),
         ("roles", UserPatch { roles: Some(vec![role("a"), role("a")]), ..patch() }),

@@ -68,7 +68,8 @@ fn apply_metadata(
 ) -> Result<Result<Client, RegistrationError>, AbortError> {
     let known_scopes = realm_scope::list_known(tx, &realm.key)?;
     let mut row = old.cloned().unwrap_or_default();
-    let mut fields = match member.metadata.to_patch(&realm.row, &known_scopes, &row, false, tx.level())? {
+    let by_user = false;
+    let mut fields = match member.metadata.to_patch(&realm.row, &known_scopes, &row, by_user, tx.level())? {
         Ok((fields, _)) => fields,
         Err(error) => return Ok(Err(error)),
     };

@@ -149,12 +149,14 @@ mod tests {
     fn port_of_localhost_may_differ_if_localhost_is_allowed() {
         let registered = ["http://localhost/cb".to_owned()];
         let is_registered = |localhost, requested| find_registered_uri(localhost, &registered, requested).is_some();
-        assert!(is_registered(true, "http://localhost:3000/cb"));
-        assert!(!is_registered(false, "http://localhost:3000/cb"));
+        let allow_localhost = false;
+        assert!(!is_registered(allow_localhost, "http://localhost:3000/cb"));
+        let allow_localhost = true;
+        assert!(is_registered(allow_localhost, "http://localhost:3000/cb"));
         for requested in
             ["http://localhost.evil.example/cb", "http://localhost:3000@evil.example/cb", "http://localhost:3000/"]
         {
-            assert!(!is_registered(true, requested), "{requested}");
+            assert!(!is_registered(allow_localhost, requested), "{requested}");
         }
     }
 

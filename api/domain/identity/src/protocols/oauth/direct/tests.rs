@@ -14,6 +14,8 @@ use crate::users::user::{self, CertificateIdentity, NewCertificate, Provenance};
 
 const PEM: &str = include_str!("../../../../testdata/user.pem");
 const SCOPES: &str = "openid profile offline_access storage.read:/";
+const CORRECT: &PasswordProof = &PasswordProof { verified: true, rehash: None };
+const WRONG: &PasswordProof = &PasswordProof { verified: false, rehash: None };
 
 fn add_client(fixture: &TestRealm, id: &str, grants: &[&str]) {
     let grant_types = Some(grants.iter().map(|grant| (*grant).to_owned()).collect());
@@ -31,7 +33,7 @@ fn build_request<'a>(
 fn redeem_with_password(
     fixture: &TestRealm,
     client: &str,
-    verified: bool,
+    proof: &PasswordProof,
     scope: &str,
 ) -> Result<RedeemedGrant, PasswordGrantError> {
     let realm = fixture.realm();
@@ -41,9 +43,8 @@ fn redeem_with_password(
     assert_eq!(attempt.hash(), correct_password_hash());
     let scopes = ScopeList::parse(scope).unwrap();
     let audience = Audience::default();
-    let proof = PasswordProof { verified, rehash: None };
     let presented =
-        PresentedPassword { attempt: &attempt, proof: &proof, request: build_request(Some(&scopes), &audience, None) };
+        PresentedPassword { attempt: &attempt, proof, request: build_request(Some(&scopes), &audience, None) };
     fixture.transact(|tx| redeem_password(tx, &realm, &client, &presented))
 }
 
@@ -52,13 +53,13 @@ fn password_yields_tokens_for_a_client_with_the_grant_type() {
     let fixture = setup();
     add_client(&fixture, "cli", &["password", "refresh_token"]);
     add_client(&fixture, "short", &["password"]);
-    let issued = redeem_with_password(&fixture, "cli", true, "").unwrap();
+    let issued = redeem_with_password(&fixture, "cli", CORRECT, "").unwrap();
     assert_eq!(issued.permit.scopes().to_string(), SCOPES);
     assert_eq!((issued.user.id(), issued.refresh_token.is_some()), (ANNA, true));
-    assert!(redeem_with_password(&fixture, "short", true, "openid offline_access").unwrap().refresh_token.is_none());
-    let error = redeem_with_password(&fixture, "cli", false, "").unwrap_err();
+    assert!(redeem_with_password(&fixture, "short", CORRECT, "openid offline_access").unwrap().refresh_token.is_none());
+    let error = redeem_with_password(&fixture, "cli", WRONG, "").unwrap_err();
     assert_eq!(error, PasswordSignInError::WrongPassword.into());
-    let scope = redeem_with_password(&fixture, "cli", true, "email").unwrap_err();
+    let scope = redeem_with_password(&fixture, "cli", CORRECT, "email").unwrap_err();
     assert!(matches!(scope, PasswordGrantError::Grant(GrantError::Issue(IssueTokenError::Scope(_)))), "{scope}");
 }
 
@@ -79,7 +80,7 @@ fn correct_password_is_not_throttled_even_if_no_token_is_issued() {
     let fixture = setup();
     add_client(&fixture, "cli", &["password"]);
     for _ in 0..200 {
-        redeem_with_password(&fixture, "cli", true, "email").unwrap_err();
+        redeem_with_password(&fixture, "cli", CORRECT, "email").unwrap_err();
     }
 }
 

@@ -185,7 +185,7 @@ fn unauthorized_exchanges_are_rejected() {
     );
     assert_eq!(rejection_for("fts", &subject, "scim:read"), ExchangeError::ScopeNotHeldByClient(scope("scim:read")));
     assert!(matches!(rejection_for("fts", "a.b.c", "openid"), ExchangeError::InvalidSubjectToken(_)));
-    let id_token = fixture.issue_id_token(&fixture.permit("openid"), None, false);
+    let id_token = fixture.issue_id_token(&fixture.permit("openid"));
     assert!(matches!(rejection_for("fts", &id_token, "openid"), ExchangeError::InvalidSubjectToken(_)));
     fixture.add_client("portal", ALL, ClientPatch { up_scoping_enabled: Some(true), ..exchanging_client_fields() });
     assert_eq!(
