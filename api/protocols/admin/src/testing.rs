@@ -34,11 +34,11 @@ struct FakeCluster;
 
 impl ClusterControl for FakeCluster {
     fn status(&self) -> ClusterStatus {
-        let member_status = |id, leader| MemberStatus {
+        let member_status = |id| MemberStatus {
             id: NodeId(id),
             peer_address: format!("127.0.0.{id}:7000"),
             voter: true,
-            leader,
+            leader: id == 1,
             matched_index: None,
             last_ack_ms: None,
             missed_calls: 0,
@@ -68,7 +68,7 @@ impl ClusterControl for FakeCluster {
             disk: raft_store_core::cluster::DiskSpace::Ample,
             disk_free: 9,
             fatal_error: None,
-            members: vec![member_status(1, true), member_status(2, false)],
+            members: vec![member_status(1), member_status(2)],
             health: raft_store_core::health::ClusterHealth::default(),
         }
     }

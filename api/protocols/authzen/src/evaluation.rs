@@ -86,8 +86,10 @@ async fn evaluate_all(
         Ok(decisions)
     });
     // Anyone may register a client, so a client without policies must learn nothing, not even which users exist.
-    let deny_all =
-        || vec![Err(DenialReason::NoPolicies.into()); if semantic.stops_at(false) { 1 } else { evaluations.len() }];
+    let deny_all = || {
+        let permitted = false;
+        vec![Err(DenialReason::NoPolicies.into()); if semantic.stops_at(permitted) { 1 } else { evaluations.len() }]
+    };
     Ok(outcome.await?.unwrap_or_else(deny_all).into_iter().map(|outcome| decision_json(outcome, contact)).collect())
 }
 

@@ -25,6 +25,13 @@ fn string_field(body: &Value, name: &str) -> String {
     body[name].as_str().unwrap_or_else(|| panic!("no {name} in {body}")).to_owned()
 }
 
+/// The user's response to a device's request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Decision {
+    Approve,
+    Deny,
+}
+
 impl Fixture {
     /// Like [`Fixture::with_user`], with the device code grant enabled for `web` and `app`.
     fn with_devices() -> Self {
@@ -50,7 +57,7 @@ impl Fixture {
     }
 
     /// Approves or denies, as Anna, the user code that a device displays.
-    fn decide_device_request(&self, codes: &Value, is_approved: bool) {
+    fn decide_device_request(&self, codes: &Value, decision: Decision) {
         let code = UserCode::parse(&string_field(codes, "user_code")).unwrap();
         let hash = TokenHash::from_presented(self.sign_in().split_once('=').unwrap().1).unwrap();
         let scopes = ScopeList::parse(SCOPES).unwrap();
@@ -60,10 +67,9 @@ impl Fixture {
             let realm = realm::get(tx, &vo())?.unwrap();
             let session = session::validate(tx, &vo(), &hash)?.unwrap();
             let caller = Caller::session(&session, None, "r");
-            if is_approved {
-                approve(tx, &realm, &session, code, &scopes, &id, &caller)
-            } else {
-                deny(tx, &realm, &session, code, &caller)
+            match decision {
+                Decision::Approve => approve(tx, &realm, &session, code, &scopes, &id, &caller),
+                Decision::Deny => deny(tx, &realm, &session, code, &caller),
             }
         });
     }
@@ -96,7 +102,7 @@ async fn approved_device_gets_tokens() {
         let code = string_field(&codes, "device_code");
         assert_eq!(fixture.poll(client, &code).await.error(), (400, "authorization_pending".to_owned()));
         assert_eq!(fixture.poll(client, &code).await.error(), (400, "slow_down".to_owned()));
-        fixture.decide_device_request(&codes, true);
+        fixture.decide_device_request(&codes, Decision::Approve);
         let response = fixture.poll(client, &code).await;
         assert_eq!(
             response.status, 200,
@@ -125,7 +131,7 @@ async fn each_poll_error_has_its_error_code() {
     let fixture = Fixture::with_devices();
     let pending = fixture.request_device_codes("web").await;
     let denied = fixture.request_device_codes("web").await;
-    fixture.decide_device_request(&denied, false);
+    fixture.decide_device_request(&denied, Decision::Deny);
     let pending = string_field(&pending, "device_code");
     let denied = string_field(&denied, "device_code");
     let device_form = |code: &str| format!("grant_type={DEVICE}{code}");
@@ -190,8 +196,8 @@ async fn device_is_told_to_keep_polling_without_quorum() {
     let pending = fixture.request_device_codes("web").await;
     let approved = fixture.request_device_codes("web").await;
     let denied = fixture.request_device_codes("web").await;
-    fixture.decide_device_request(&approved, true);
-    fixture.decide_device_request(&denied, false);
+    fixture.decide_device_request(&approved, Decision::Approve);
+    fixture.decide_device_request(&denied, Decision::Deny);
     let router = fixture.router.clone();
     for (error, status) in [
         (StoreError::Unavailable { retry_after: Duration::from_millis(300) }, 400),

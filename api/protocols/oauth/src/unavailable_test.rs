@@ -9,9 +9,17 @@ use woad_http::{Metrics, Services};
 use crate::testing::{FORM_CONTENT_TYPE, Fixture, OAuthErrorExt, basic};
 use crate::user_testing::{WEB, WEB_SCOPES};
 
-fn lose_quorum(fixture: &mut Fixture, grace: bool, error: StoreError) {
+/// The state of the grace period, in which a node without a quorum still issues tokens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum GracePeriod {
+    Running,
+    Expired,
+}
+
+fn lose_quorum(fixture: &mut Fixture, grace_period: GracePeriod, error: StoreError) {
+    let is_within_grace = grace_period == GracePeriod::Running;
     let metrics = Metrics::register(&Registry::new()).unwrap();
-    fixture.router = crate::router(Services::new(fixture.realm.isolated_store(grace, error), metrics));
+    fixture.router = crate::router(Services::new(fixture.realm.isolated_store(is_within_grace, error), metrics));
 }
 
 const STORE_UNAVAILABLE: StoreError = StoreError::Unavailable { retry_after: Duration::from_millis(300) };
@@ -21,7 +29,7 @@ const GRANT: &str = "grant_type=client_credentials";
 async fn within_grace_period_tokens_are_issued_but_none_is_reported_active() {
     let mut fixture = Fixture::new();
     let token = fixture.obtain_client_token("reader", "").await;
-    lose_quorum(&mut fixture, true, STORE_UNAVAILABLE);
+    lose_quorum(&mut fixture, GracePeriod::Running, STORE_UNAVAILABLE);
     assert_eq!(fixture.post_form("/token", "reader", GRANT).await.status, 200);
     for path in ["/jwk", "/.well-known/openid-configuration"] {
         assert_eq!(fixture.get(path).await.status, 200, "{path}");
@@ -36,7 +44,7 @@ async fn within_grace_period_tokens_are_issued_but_none_is_reported_active() {
 #[tokio::test]
 async fn after_grace_period_no_token_is_issued() {
     let mut fixture = Fixture::new();
-    lose_quorum(&mut fixture, false, STORE_UNAVAILABLE);
+    lose_quorum(&mut fixture, GracePeriod::Expired, STORE_UNAVAILABLE);
     let response = fixture.post_form("/token", "reader", GRANT).await;
     assert_eq!(response.error(), (503, "temporarily_unavailable".to_owned()));
     assert_eq!(response.headers["retry-after"], "1");
@@ -56,7 +64,7 @@ async fn revocation_with_unknown_outcome_is_neither_success_nor_failure() {
         (StoreError::Stopped, 503),
         (StoreError::Full, 507),
     ] {
-        lose_quorum(&mut fixture, true, error.clone());
+        lose_quorum(&mut fixture, GracePeriod::Running, error.clone());
         let response = fixture.post_form("/revoke", "reader", &format!("token={token}")).await;
         assert_eq!(response.error(), (status, "temporarily_unavailable".to_owned()), "{error}");
     }
@@ -69,7 +77,7 @@ async fn revocation_with_unknown_outcome_is_neither_success_nor_failure() {
 async fn within_grace_period_no_rejection_is_final_and_disabled_clients_get_no_token() {
     let mut fixture = Fixture::new();
     fixture.set_client_active("idle", false);
-    lose_quorum(&mut fixture, true, STORE_UNAVAILABLE);
+    lose_quorum(&mut fixture, GracePeriod::Running, STORE_UNAVAILABLE);
     for (client, form) in [
         ("idle", GRANT),
         ("made-elsewhere", GRANT),
@@ -101,7 +109,7 @@ async fn sign_in_fails_without_quorum() {
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     for error in [STORE_UNAVAILABLE, StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, StoreError::Contended]
     {
-        lose_quorum(&mut fixture, true, error);
+        lose_quorum(&mut fixture, GracePeriod::Running, error);
         for response in [fixture.redeem(&code, "").await, fixture.refresh("web", refresh, "").await] {
             assert_eq!(response.error(), (503, "temporarily_unavailable".to_owned()));
             assert_eq!(response.headers["retry-after"], "1");

@@ -4,9 +4,12 @@ use serde_json::{Value, json};
 use woad_identity::UserId;
 use woad_identity::listing::{ListCache, RealmLists};
 use woad_scim_resources::list::{ListContext, ListError, ListQuery, execute_query_with_limit};
-use woad_scim_resources::schema::{RESOURCE_TYPES, USERS};
+use woad_scim_resources::schema::{RESOURCE_TYPES, ResourceType, USERS};
 
 use crate::testing::{Fixture, SEARCH, ScimResponse};
+
+const USERS_ONLY: &[&ResourceType] = &[&USERS];
+const ALL_TYPES: &[&ResourceType] = &RESOURCE_TYPES;
 
 /// Builds the realm's in-memory lists.
 fn build_lists(fixture: &Fixture) -> RealmLists {
@@ -15,19 +18,17 @@ fn build_lists(fixture: &Fixture) -> RealmLists {
     fixture.read_as_system(|read_access| Ok(lists.for_realm(read_access)))
 }
 
-/// Lists users (if `users` is set) or all resource types, with or without the in-memory lists. At most `limit` records
-/// may be scanned.
+/// Lists resources of these types, with or without the in-memory lists. At most `limit` records may be scanned.
 fn run_query(
     fixture: &Fixture,
     lists: Option<&RealmLists>,
     limit: usize,
-    users: bool,
+    kinds: &[&'static ResourceType],
     extra: &Value,
 ) -> Result<Value, ListError> {
     let mut body = json!({ "schemas": [SEARCH] });
     body.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap());
     let query = ListQuery::from_body(body.as_object().cloned().unwrap()).unwrap();
-    let kinds = if users { &[&USERS][..] } else { &RESOURCE_TYPES };
     fixture.read_as_system(|read_access| {
         execute_query_with_limit(
             limit,
@@ -39,14 +40,19 @@ fn run_query(
 }
 
 /// Follows the cursors from the first page to the last, three resources at a time, and returns their IDs.
-fn collect_ids_by_cursor(fixture: &Fixture, lists: Option<&RealmLists>, users: bool, extra: &Value) -> Vec<String> {
+fn collect_ids_by_cursor(
+    fixture: &Fixture,
+    lists: Option<&RealmLists>,
+    kinds: &[&'static ResourceType],
+    extra: &Value,
+) -> Vec<String> {
     let mut cursor = Value::from("");
     let mut ids = Vec::new();
     let mut pages = 0;
     while let Some(position) = cursor.as_str() {
         let mut query = json!({ "cursor": position, "count": 3 });
         query.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap());
-        let page = run_query(fixture, lists, 5, users, &query).unwrap();
+        let page = run_query(fixture, lists, 5, kinds, &query).unwrap();
         let returned = page["Resources"].as_array().unwrap().clone();
         assert!(returned.len() <= 3 && page["itemsPerPage"] == returned.len(), "{page}");
         ids.extend(returned.into_iter().map(|resource| resource["id"].to_string()));
@@ -68,29 +74,30 @@ async fn cursor_pages_through_more_records_than_the_scan_limit() {
         fixture.create_group("g", json!({ "members": (10..22).map(member_value).collect::<Vec<_>>() })).await.id();
     let in_group = format!("groups.value eq \"{group}\"");
     let in_memory = build_lists(&fixture);
-    for (users, filter, expected_count, without_lists) in [
-        (true, "userName ew \"9\"", 2, ListError::ListsNotReady),
-        (true, "userName sw \"user\"", 20, ListError::ListsNotReady),
-        (true, "title pr", 0, ListError::TooManyToScan),
-        (true, in_group.as_str(), 12, ListError::TooManyToScan),
-        (true, "groups pr and active eq true", 12, ListError::ListsNotReady),
-        (false, "displayName eq \"g\" or userName ew \"9\"", 3, ListError::ListsNotReady),
+    for (kinds, filter, expected_count, without_lists) in [
+        (USERS_ONLY, "userName ew \"9\"", 2, ListError::ListsNotReady),
+        (USERS_ONLY, "userName sw \"user\"", 20, ListError::ListsNotReady),
+        (USERS_ONLY, "title pr", 0, ListError::TooManyToScan),
+        (USERS_ONLY, in_group.as_str(), 12, ListError::TooManyToScan),
+        (USERS_ONLY, "groups pr and active eq true", 12, ListError::ListsNotReady),
+        (ALL_TYPES, "displayName eq \"g\" or userName ew \"9\"", 3, ListError::ListsNotReady),
     ] {
         let filter = json!({ "filter": filter });
-        assert_eq!(run_query(&fixture, None, 5, users, &filter), Err(without_lists), "{filter}");
+        assert_eq!(run_query(&fixture, None, 5, kinds, &filter), Err(without_lists), "{filter}");
         for lists in [None, Some(&in_memory)] {
-            let mut ids = collect_ids_by_cursor(&fixture, lists, users, &filter);
+            let mut ids = collect_ids_by_cursor(&fixture, lists, kinds, &filter);
             let total = ids.len();
             ids.sort();
             ids.dedup();
             assert_eq!((ids.len(), total), (expected_count, expected_count), "{filter}");
         }
     }
-    let list_sorted_by =
-        |sort_by: &str| run_query(&fixture, Some(&in_memory), 5, true, &json!({ "cursor": "", "sortBy": sort_by }));
+    let list_sorted_by = |sort_by: &str| {
+        run_query(&fixture, Some(&in_memory), 5, USERS_ONLY, &json!({ "cursor": "", "sortBy": sort_by }))
+    };
     assert_eq!(list_sorted_by("title"), Err(ListError::TooManyToScan));
     assert_eq!(list_sorted_by("userName").unwrap()["totalResults"], 21);
-    let filtered_page = run_query(&fixture, None, 5, true, &json!({ "filter": "userName eq \"user10\"" }));
+    let filtered_page = run_query(&fixture, None, 5, USERS_ONLY, &json!({ "filter": "userName eq \"user10\"" }));
     assert_eq!(filtered_page.unwrap()["totalResults"], 1);
 }
 
@@ -112,7 +119,7 @@ async fn in_memory_lists_report_totals_beyond_the_scan_limit() {
         (json!({ "filter": "meta.lastModified gt \"2020-01-01T00:00:00Z\"", "count": 0 }), 21, 0),
         (json!({ "filter": "userName co \"19\" and not (title pr)" }), 1, 1),
     ] {
-        let response = run_query(&fixture, Some(&in_memory), 5, true, &query).unwrap();
+        let response = run_query(&fixture, Some(&in_memory), 5, USERS_ONLY, &query).unwrap();
         assert_eq!(
             (&response["totalResults"], &response["itemsPerPage"]),
             (&json!(total), &json!(returned)),
@@ -185,12 +192,12 @@ async fn in_memory_lists_return_the_same_pages_as_records() {
         .chain(["userName", "displayName", "name.familyName", "meta.created", "active", "title"].map(descending_query));
     let orders: Vec<Value> = orders.collect();
     let in_memory = build_lists(&fixture);
-    let assert_same_results = |users: bool, query: &Value| {
-        let [records, lists] = [None, Some(&in_memory)].map(|lists| run_query(&fixture, lists, 100, users, query));
+    let assert_same_results = |kinds: &[&'static ResourceType], query: &Value| {
+        let [records, lists] = [None, Some(&in_memory)].map(|lists| run_query(&fixture, lists, 100, kinds, query));
         assert_eq!(records, lists, "{query}");
         lists.unwrap()
     };
-    for users in [true, false] {
+    for kinds in [USERS_ONLY, ALL_TYPES] {
         for filter in filters {
             for order in &orders {
                 let mut query = order.clone();
@@ -200,18 +207,18 @@ async fn in_memory_lists_return_the_same_pages_as_records() {
                 }
                 fields.insert("count".into(), 2.into());
                 fields.insert("startIndex".into(), 2.into());
-                assert_same_results(users, &query);
+                assert_same_results(kinds, &query);
                 query.as_object_mut().unwrap().remove("startIndex");
                 query["cursor"] = "".into();
-                let mut pages = vec![assert_same_results(users, &query)];
+                let mut pages = vec![assert_same_results(kinds, &query)];
                 while let Some(next) = pages.last().unwrap()["nextCursor"].as_str().map(str::to_owned) {
                     query["cursor"] = next.into();
-                    pages.push(assert_same_results(users, &query));
+                    pages.push(assert_same_results(kinds, &query));
                     assert!(pages.len() < 10, "{query}");
                 }
                 if let Some(previous) = pages.last().unwrap()["previousCursor"].as_str() {
                     query["cursor"] = previous.into();
-                    assert_same_results(users, &query);
+                    assert_same_results(kinds, &query);
                 }
             }
         }

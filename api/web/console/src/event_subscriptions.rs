@@ -90,7 +90,7 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
         Some(secret),
         subscription
             .filter(|subscription| subscription.kind == SubscriptionKind::Webhook)
-            .map(|_| checkbox_input(lang, "new-key", ["subscriptions-new-key", ""], false)),
+            .map(|_| checkbox_input(lang, "new-key", ["subscriptions-new-key", ""])),
     ];
     form_inputs.into_iter().flatten().collect()
 }
@@ -164,7 +164,7 @@ fn detail_panel(request: &AuthenticatedRequest, subscription: &SubscriptionView,
     }
     if can_manage {
         let reconcile = (subscription.kind == SubscriptionKind::Scim)
-            .then(|| checkbox_input(lang, "reconcile", ["subscriptions-reconcile", ""], false));
+            .then(|| checkbox_input(lang, "reconcile", ["subscriptions-reconcile", ""]));
         let resume = [optional_input(lang, "after", ["subscriptions-after", "subscriptions-after-hint"], "")]
             .into_iter()
             .chain(reconcile)

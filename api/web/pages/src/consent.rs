@@ -73,7 +73,10 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     page_request.set_language(pending.request.ui_locales());
     let next = page_request.view(Freshness::Linearizable, |view| next_step(&page_request, view, &pending)).await?;
     Ok(match next {
-        ConsentStep::Show(template) => page::render_redirecting(StatusCode::OK, template.as_ref(), true),
+        ConsentStep::Show(template) => {
+            let redirects_to_client = true;
+            page::render_redirecting(StatusCode::OK, template.as_ref(), redirects_to_client)
+        }
         ConsentStep::Login => page::see_other(&pending.login_url()),
         ConsentStep::SecondFactor => page::see_other(&factor::step_up_url(&pending.text)),
         ConsentStep::Aup => page::see_other(&aup::page_url(Some(&pending.text))),

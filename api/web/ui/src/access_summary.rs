@@ -250,7 +250,9 @@ mod tests {
 
     #[test]
     fn custom_scopes_keep_their_descriptions() {
-        let custom = CustomScopeDescriptions(vec![("profile".into(), false, "know your badge".into())]);
+        let profile =
+            scopes::CustomScope { name: "profile".into(), has_path: false, description: "know your badge".into() };
+        let custom = CustomScopeDescriptions(vec![profile]);
         let summary = AccessSummary::new(Lang::En, &custom, &ScopeList::parse("profile").unwrap(), JwtProfile::Wlcg);
         assert!(summary.disclosures.is_empty());
         assert_eq!(summary.permissions[0].text.0, "It can <bdi dir=\"auto\">know your badge</bdi>.");

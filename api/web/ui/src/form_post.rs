@@ -18,5 +18,6 @@ struct FormPostPage<'a> {
 
 pub(crate) fn render(call: &PageCall, form: &FormPostResponse) -> Response {
     let layout = PageLayout::minimal(locale::negotiate(&call.parts.headers, None), Some(&call.realm));
-    page::render_with_script(StatusCode::OK, &FormPostPage { layout, form }, true)
+    let redirects_to_client = true;
+    page::render_with_script(StatusCode::OK, &FormPostPage { layout, form }, redirects_to_client)
 }

@@ -75,10 +75,17 @@ const READ_ONLY_MESSAGES: [&str; 21] = [
     "scope-profile-choice",
 ];
 
-/// The realm's custom scopes that have a description. Each entry has the name, whether a path follows, and the
-/// description.
+/// A custom scope and its description.
+pub(crate) struct CustomScope {
+    pub(crate) name: String,
+    /// Whether a path follows the name.
+    pub(crate) has_path: bool,
+    pub(crate) description: String,
+}
+
+/// The realm's custom scopes that have a description.
 #[derive(Default)]
-pub struct CustomScopeDescriptions(pub Vec<(String, bool, String)>);
+pub struct CustomScopeDescriptions(pub(crate) Vec<CustomScope>);
 
 impl CustomScopeDescriptions {
     /// Loads a realm's custom scope descriptions.
@@ -88,7 +95,12 @@ impl CustomScopeDescriptions {
     pub fn load(read: &impl Read, realm: &RealmId) -> Result<Self, AbortError> {
         let custom = realm_scope::list(read, realm)?.into_iter().map(|scope| scope.row);
         let described = custom.filter(|scope| !scope.description.is_empty());
-        Ok(Self(described.map(|scope| (scope.value, scope.path, scope.description)).collect()))
+        let scopes = described.map(|scope| CustomScope {
+            name: scope.value,
+            has_path: scope.path,
+            description: scope.description,
+        });
+        Ok(Self(scopes.collect()))
     }
 
     /// Returns whether the scope has a custom description.
@@ -100,12 +112,11 @@ impl CustomScopeDescriptions {
     /// Renders the scope's custom description, which exists in only one language.
     fn render(&self, scope: &str) -> Option<Safe<String>> {
         let (name, path) = scope.split_once(":/").map_or((scope, None), |(name, path)| (name, Some(path)));
-        let custom = self.0.iter().find(
-            |(value, has_path, _)| {
-                if *has_path { path.is_some() && value == name } else { value == scope }
-            },
-        );
-        let (_, has_path, description) = custom?;
+        let custom = self
+            .0
+            .iter()
+            .find(|custom| if custom.has_path { path.is_some() && custom.name == name } else { custom.name == scope });
+        let CustomScope { has_path, description, .. } = custom?;
         let path_suffix = path.filter(|path| *has_path && !path.is_empty()).map(|path| format!(" (/{path})"));
         let text = escape_text(&format!("{description}{}", path_suffix.unwrap_or_default()));
         Some(Safe(format!("<bdi dir=\"auto\">{text}</bdi>")))
@@ -225,9 +236,9 @@ mod tests {
     #[test]
     fn custom_scopes_use_the_realms_descriptions() {
         let custom = CustomScopeDescriptions(vec![
-            ("beam".into(), false, "move the <beam>".into()),
-            ("jobs".into(), true, "see jobs".into()),
-            ("profile".into(), false, "know your badge".into()),
+            CustomScope { name: "beam".into(), has_path: false, description: "move the <beam>".into() },
+            CustomScope { name: "jobs".into(), has_path: true, description: "see jobs".into() },
+            CustomScope { name: "profile".into(), has_path: false, description: "know your badge".into() },
         ]);
         for (scope, html) in [
             ("beam", "<bdi dir=\"auto\">move the &#60;beam&#62;</bdi>"),

@@ -156,6 +156,13 @@ fn parse_cases() -> Vec<RestrictionCase> {
     CHANGES.trim().lines().map(parse_case).collect()
 }
 
+/// Whether the audit log still has the events since the restore point.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum AuditLog {
+    Complete,
+    Pruned,
+}
+
 impl TestNode {
     async fn has_access(&self, change: &RestrictionCase) -> bool {
         let (path, text) = change.probe.split_once(' ').unwrap();
@@ -165,14 +172,13 @@ impl TestNode {
     }
 
     /// Restores this state, with or without the audit events that lead to the `last` one.
-    async fn restore(&self, last: &Self, has_events: bool) -> Self {
+    async fn restore(&self, last: &Self, audit_log: AuditLog) -> Self {
         let new = self.fork(Some(Revision(1 << 44))).await;
         let run = |restore_point_view: &View<'_>, last: &View<'_>| {
             let pruned = RawAuditEvent::pruned("vo", last);
-            let revocations = if has_events {
-                restore::revocations_since(restore_point_view, last)?
-            } else {
-                restore::collect_revocations(restore_point_view, last, [pruned])?
+            let revocations = match audit_log {
+                AuditLog::Complete => restore::revocations_since(restore_point_view, last)?,
+                AuditLog::Pruned => restore::collect_revocations(restore_point_view, last, [pruned])?,
             };
             let restored = RestoreInfo {
                 incarnation: 1,
@@ -231,7 +237,7 @@ async fn each_change_that_restricts_access_is_reapplied_or_listed() {
         let events = last.request("GET /audit/search?count=3").await.text;
         assert!(events.contains(&format!("\"{}\"", change.event)), "{change:?}: {events}");
 
-        let new = restore_point.restore(&last, true).await;
+        let new = restore_point.restore(&last, AuditLog::Complete).await;
         new.assert_reapplied_or_listed(&change, "alone").await;
         let reverted = new.list_reverted().await;
         assert_eq!(reverted.is_empty(), change.expected_reverted_text.is_empty(), "{change:?}: {reverted:?}");
@@ -244,16 +250,20 @@ async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
     let cases = parse_cases();
     // No stride divides the number of changes, so each visits all changes in a different order. Some changes then fail,
     // which is a valid sequence too.
-    for (stride, length, has_events) in
-        [(1, 100, true), (7, 100, false), (11, 30, true), (13, 30, false), (97, 100, true)]
-    {
+    for (stride, length, audit_log) in [
+        (1, 100, AuditLog::Complete),
+        (7, 100, AuditLog::Pruned),
+        (11, 30, AuditLog::Complete),
+        (13, 30, AuditLog::Pruned),
+        (97, 100, AuditLog::Complete),
+    ] {
         let last = restore_point.fork(None).await;
         let sequence: Vec<&RestrictionCase> =
             (0..cases.len().min(length)).map(|index| &cases[index * stride % cases.len()]).collect();
         for change in &sequence {
             last.request(change.request).await;
         }
-        let new = restore_point.restore(&last, has_events).await;
+        let new = restore_point.restore(&last, audit_log).await;
         for change in sequence {
             if !last.has_access(change).await {
                 new.assert_reapplied_or_listed(change, &format!("stride {stride}")).await;
@@ -273,7 +283,7 @@ async fn reverted_restrictions_are_listed_in_pages_and_counted_until_they_are_ac
     restore_point.run("PUT /groups/name:a/members/name:ann").await;
     let last = restore_point.fork(None).await;
     last.run("DELETE /groups/name:a/members/name:ann\nDELETE /groups/name:b").await;
-    let new = restore_point.restore(&last, true).await;
+    let new = restore_point.restore(&last, AuditLog::Complete).await;
 
     let count_reverted = async || new.get("/v1/cluster").await.json()["reverted_restrictions"].clone();
     assert_eq!(count_reverted().await, 2);
@@ -310,7 +320,7 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
     last.run(&grant_requests(END + 9_000)).await;
 
     for (decision, keeps_roles) in [("apply", false), ("drop", true)] {
-        let new = restore_point.restore(&last, true).await;
+        let new = restore_point.restore(&last, AuditLog::Complete).await;
         new.store.set_now(raft_store_core::Timestamp(END + 1));
         let held_roles = async || {
             let text = new.request("GET /reports/access?user=ann").await.text;
@@ -355,7 +365,7 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
     let last = restore_point.fork(None).await;
     last.run(&expiry_requests("bob", LATER)).await;
 
-    let new = restore_point.restore(&last, true).await;
+    let new = restore_point.restore(&last, AuditLog::Complete).await;
     let role_and_end_time = async |user: &str| {
         let roles = new.request(&format!("GET /reports/access?user={user}")).await.text;
         let account = new.request(&format!("GET /users/name:{user}")).await.json();
@@ -391,7 +401,7 @@ async fn a_reapplied_removal_of_a_deleted_user_is_not_listed_as_reverted() {
     let last = restore_point.fork(None).await;
     last.run("DELETE /groups/name:desk/members/name:ann\nDELETE /groups/name:choir/members/name:ann").await;
     last.run("DELETE /users/name:ann").await;
-    let reverted = json!(restore_point.restore(&last, true).await.list_reverted().await).to_string();
+    let reverted = json!(restore_point.restore(&last, AuditLog::Complete).await.list_reverted().await).to_string();
     assert!(reverted.contains("removed from choir") && !reverted.contains("desk"), "{reverted}");
 }
 
@@ -405,7 +415,7 @@ async fn a_denial_that_was_brought_forward_is_listed() {
     let last = restore_point.fork(None).await;
     last.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1850000000000}").await;
     last.run(r#"POST /application-roles/assignments {"role":"wiki/muted","user":"ann"}"#).await;
-    let reverted = json!(restore_point.restore(&last, true).await.list_reverted().await).to_string();
+    let reverted = json!(restore_point.restore(&last, AuditLog::Complete).await.list_reverted().await).to_string();
     for change in ["a longer membership in banned", "granted wiki/muted for longer"] {
         assert!(reverted.contains(change), "{change}: {reverted}");
     }
@@ -433,7 +443,7 @@ DELETE /groups/name:gone
 "#,
     )
     .await;
-    let reverted = restore_point.restore(&last, true).await.list_reverted().await;
+    let reverted = restore_point.restore(&last, AuditLog::Complete).await.list_reverted().await;
     let is_listed = |user: Option<&str>, parts: &[&str]| {
         let mut changes = reverted.iter().filter(|change| change["user_name"].as_str() == user);
         changes.any(|change| parts.iter().all(|part| change["change"].as_str().unwrap().contains(part)))

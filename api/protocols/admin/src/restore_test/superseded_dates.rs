@@ -2,6 +2,7 @@
 
 use serde_json::json;
 
+use super::AuditLog;
 use crate::testing::TestNode;
 
 const END: u64 = 1_800_000_001_000;
@@ -28,7 +29,7 @@ async fn the_list_marks_the_dates_that_apply_drops() {
     for user in ["ann", "bob"] {
         last.run(&set_dates(user, EXTENDED)).await;
     }
-    let restored = restore_point.restore(&last, true).await;
+    let restored = restore_point.restore(&last, AuditLog::Complete).await;
     restored.run(&set_dates("bob", RENEWED)).await;
 
     let held_dates =

@@ -12,15 +12,19 @@ use crate::path::UserAuthorityPath;
 
 /// Handles `PUT /v1/realms/{realm}/users/{user}/authorities/{authority}`.
 pub(crate) async fn grant_authority(call: AdminCall<EmptyBody, UserAuthorityPath>) -> Result<Json<UserView>, Problem> {
-    set_authority(&call, &call.path, true).await
+    set_authority_granted(&call, &call.path, true).await
 }
 
 /// Handles `DELETE /v1/realms/{realm}/users/{user}/authorities/{authority}`.
 pub(crate) async fn revoke_authority(call: AdminCall<EmptyBody, UserAuthorityPath>) -> Result<Json<UserView>, Problem> {
-    set_authority(&call, &call.path, false).await
+    set_authority_granted(&call, &call.path, false).await
 }
 
-async fn set_authority(call: &ClusterCall, path: &UserAuthorityPath, granted: bool) -> Result<Json<UserView>, Problem> {
+async fn set_authority_granted(
+    call: &ClusterCall,
+    path: &UserAuthorityPath,
+    granted: bool,
+) -> Result<Json<UserView>, Problem> {
     let authority = match path.authority.as_str() {
         "administrator" => Authority::Administrator,
         "reader" => Authority::Reader,

@@ -73,7 +73,18 @@ fn parse_role(call: &AuthenticatedCall) -> Result<(Option<Role>, &str), IamError
     Ok((role, text))
 }
 
-async fn set_authority(call: &AuthenticatedCall, path: &IdPath, grant: bool) -> Result<EmptyResponse<200>, IamError> {
+/// Whether a request grants or revokes a role.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RoleChange {
+    Grant,
+    Revoke,
+}
+
+async fn change_authority(
+    call: &AuthenticatedCall,
+    path: &IdPath,
+    change: RoleChange,
+) -> Result<EmptyResponse<200>, IamError> {
     let id = parse_account_id(&path.id)?;
     let requested = parse_role(call);
     let result = call.transact(|tx| {
@@ -85,10 +96,13 @@ async fn set_authority(call: &AuthenticatedCall, path: &IdPath, grant: bool) -> 
         };
         let Some(role) = role else {
             // `ROLE_USER` is implied by the account, and cannot be granted or revoked.
-            return if grant { Err(already_granted().into()) } else { Ok(()) };
+            return if change == RoleChange::Grant { Err(already_granted().into()) } else { Ok(()) };
         };
-        let change = if grant { admin_role::grant_permanently } else { admin_role::revoke_if_held };
-        let changed = change(tx, call.realm_id(), role, id, &call.caller)?.into_inner();
+        let apply = match change {
+            RoleChange::Grant => admin_role::grant_permanently,
+            RoleChange::Revoke => admin_role::revoke_if_held,
+        };
+        let changed = apply(tx, call.realm_id(), role, id, &call.caller)?.into_inner();
         Ok(changed.map_err(|error| match error {
             RoleError::HeldPermanently => already_granted(),
             RoleError::GroupNotFound => IamError::bad_request(format!("Invalid authority: '{text}'")),
@@ -99,9 +113,9 @@ async fn set_authority(call: &AuthenticatedCall, path: &IdPath, grant: bool) -> 
 }
 
 async fn add(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {
-    set_authority(&call, &call.path, true).await
+    change_authority(&call, &call.path, RoleChange::Grant).await
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {
-    set_authority(&call, &call.path, false).await
+    change_authority(&call, &call.path, RoleChange::Revoke).await
 }

@@ -8,6 +8,7 @@ use woad_identity::access::Permission;
 use woad_identity::users::admin_role::{self, Role, RoleError};
 use woad_identity::{DomainError, GroupId, UserId};
 
+use super::authorities::RoleChange;
 use super::groups::not_found_to_bad_request;
 use crate::labels_and_attributes::parse_account_id;
 use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
@@ -68,7 +69,7 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<ManagedGroups>, IamError
     result.await.map(Json)
 }
 
-async fn set_manager(call: &AuthenticatedCall, path: &AccountGroupPath, grant: bool) -> Result<(), IamError> {
+async fn change_manager(call: &AuthenticatedCall, path: &AccountGroupPath, change: RoleChange) -> Result<(), IamError> {
     let user = parse_account_id(&path.account).map_err(not_found_to_bad_request);
     let result = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Administer)?;
@@ -78,8 +79,11 @@ async fn set_manager(call: &AuthenticatedCall, path: &AccountGroupPath, grant: b
         let text = path.group.as_str();
         let group_not_found = || IamError::bad_request(format!("Group '{text}' not found"));
         let group = GroupId::parse(text).map_err(|_| group_not_found())?;
-        let change = if grant { admin_role::grant_permanently } else { admin_role::revoke_if_held };
-        let changed = change(tx, call.realm_id(), Role::Manager(group), user, &call.caller)?.into_inner();
+        let apply = match change {
+            RoleChange::Grant => admin_role::grant_permanently,
+            RoleChange::Revoke => admin_role::revoke_if_held,
+        };
+        let changed = apply(tx, call.realm_id(), Role::Manager(group), user, &call.caller)?.into_inner();
         Ok(changed.map_err(|error| match error {
             RoleError::HeldPermanently => {
                 let name = &user_id.row.user_name;
@@ -93,9 +97,9 @@ async fn set_manager(call: &AuthenticatedCall, path: &AccountGroupPath, grant: b
 }
 
 async fn add(call: IamCall<(), AccountGroupPath>) -> Result<EmptyResponse<201>, IamError> {
-    set_manager(&call, &call.path, true).await.map(|()| EmptyResponse)
+    change_manager(&call, &call.path, RoleChange::Grant).await.map(|()| EmptyResponse)
 }
 
 async fn remove(call: IamCall<(), AccountGroupPath>) -> Result<(), IamError> {
-    set_manager(&call, &call.path, false).await
+    change_manager(&call, &call.path, RoleChange::Revoke).await
 }

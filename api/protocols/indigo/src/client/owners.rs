@@ -56,7 +56,14 @@ async fn list(call: IamCall<(), ClientPath>) -> Result<Json<ListResponse<UserObj
     owners.await.map(Json)
 }
 
-async fn set_owner(call: &AuthenticatedCall, path: &ClientOwnerPath, is_owner: bool) -> Result<(), IamError> {
+/// Whether a request adds or removes an owner.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum OwnerChange {
+    Add,
+    Remove,
+}
+
+async fn change_owner(call: &AuthenticatedCall, path: &ClientOwnerPath, change: OwnerChange) -> Result<(), IamError> {
     let result = call.transact(|tx| {
         let id = load_client(call, &path.client, tx, Permission::ManageClients)?.key.1;
         let text = path.account.as_str();
@@ -65,7 +72,7 @@ async fn set_owner(call: &AuthenticatedCall, path: &ClientOwnerPath, is_owner: b
             return Err(account_not_found(text).into());
         }
         let realm = call.realm_id();
-        if is_owner {
+        if change == OwnerChange::Add {
             registration::add_owner(tx, realm, &id, user, &call.caller).into_result()?;
         } else {
             registration::remove_owner(tx, realm, &id, user, &call.caller).into_result()?;
@@ -76,9 +83,9 @@ async fn set_owner(call: &AuthenticatedCall, path: &ClientOwnerPath, is_owner: b
 }
 
 async fn add(call: IamCall<(), ClientOwnerPath>) -> Result<EmptyResponse<201>, IamError> {
-    set_owner(&call, &call.path, true).await.map(|()| EmptyResponse)
+    change_owner(&call, &call.path, OwnerChange::Add).await.map(|()| EmptyResponse)
 }
 
 async fn remove(call: IamCall<(), ClientOwnerPath>) -> Result<(), IamError> {
-    set_owner(&call, &call.path, false).await
+    change_owner(&call, &call.path, OwnerChange::Remove).await
 }

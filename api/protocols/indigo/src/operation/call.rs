@@ -49,7 +49,7 @@ impl RouteRequirement<Services> for AuthenticatedCall {
     const KIND: RequirementKind = RequirementKind::TokenOrSession;
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        Self::authenticate(services, incoming, false).await
+        Self::authenticate(services, incoming, AnonymousAccess::Denied).await
     }
 }
 
@@ -60,15 +60,22 @@ impl RouteRequirement<Services> for MaybeAuthenticatedCall {
     const KIND: RequirementKind = RequirementKind::OptionalAuth;
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        AuthenticatedCall::authenticate(services, incoming, true).await.map(Self)
+        AuthenticatedCall::authenticate(services, incoming, AnonymousAccess::Allowed).await.map(Self)
     }
+}
+
+/// Whether a request without credentials is admitted, with an anonymous caller.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum AnonymousAccess {
+    Allowed,
+    Denied,
 }
 
 impl AuthenticatedCall {
     async fn authenticate(
         services: &Services,
         incoming: IncomingRequest,
-        allow_anonymous: bool,
+        anonymous_access: AnonymousAccess,
     ) -> Result<Self, Rejection> {
         let reject = |error: IamError| Rejection::from(error.respond(ErrorFormat::Iam));
         let presented = token_from_header(&incoming.parts.headers).map_err(|error| reject(error.into()))?;
@@ -85,6 +92,7 @@ impl AuthenticatedCall {
             let caller = find_session_caller(services, &incoming.context, &incoming.parts, &realm).await;
             let caller = caller.map_err(|error| reject(error.into()))?;
             let context = &incoming.context;
+            let allow_anonymous = anonymous_access == AnonymousAccess::Allowed;
             let caller =
                 caller.or_else(|| allow_anonymous.then(|| Caller::anonymous(context.client_ip(), context.id.as_ref())));
             (incoming, realm, caller.ok_or_else(|| reject(BearerError::Missing.into()))?, None)

@@ -57,7 +57,8 @@ pub(super) fn for_new_client(
     registered: &RegisteredClient,
     credentials: &NewCredentials,
 ) -> Json<Value> {
-    let Json(response) = with_new_secrets(realm, registered, credentials, true);
+    let with_token = true;
+    let Json(response) = with_new_secrets(realm, registered, credentials, with_token);
     // Strings, numbers and lists of them always serialise to JSON.
     let mut response = serde_json::to_value(response).unwrap_or_default();
     if let Value::Object(fields) = &mut response {

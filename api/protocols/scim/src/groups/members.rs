@@ -149,7 +149,7 @@ impl<'c> MembershipWriter<'c> {
             let may_match =
                 filter.matches(&self.member_resource(EvaluatedTx::new(tx).before(), user, uses_display_name)?);
             if may_match
-                && (!uses_display_name || filter.matches(&self.member_resource(tx, user, true)?))
+                && (!uses_display_name || filter.matches(&self.member_resource(tx, user, uses_display_name)?))
                 && is_member()?
             {
                 out.push(user);

@@ -37,8 +37,13 @@ fn to_strings(items: &[&str]) -> Vec<String> {
 }
 
 /// Builds a request for groups and roles in a given order.
-fn fqan_request(fqans: &[&str], all: bool, order: &[&str]) -> FqanRequest {
-    FqanRequest { fqans: to_strings(fqans), all, order: to_strings(order), ..FqanRequest::default() }
+fn fqan_request(fqans: &[&str], order: &[&str]) -> FqanRequest {
+    FqanRequest { fqans: to_strings(fqans), order: to_strings(order), ..FqanRequest::default() }
+}
+
+/// Builds a request for all groups and roles.
+fn all_fqans_request() -> FqanRequest {
+    FqanRequest { all: true, ..FqanRequest::default() }
 }
 
 /// Builds an HTTP GET request for this target.
@@ -49,7 +54,7 @@ fn http_get(target: &str) -> Vec<u8> {
 #[test]
 fn requests_of_real_clients_are_parsed() {
     let build_request = |fqans: &[&str], lifetime, dialect| AttributeRequest {
-        fqans: fqan_request(fqans, false, &[]),
+        fqans: fqan_request(fqans, &[]),
         lifetime_seconds: lifetime,
         ..AttributeRequest::empty(dialect)
     };
@@ -71,13 +76,13 @@ fn requests_of_real_clients_are_parsed() {
         (
             "legacy_bad_order_warning.request.xml",
             AttributeRequest {
-                fqans: fqan_request(&["/test.vo"], false, &["/test.vo/production:production"]),
+                fqans: fqan_request(&["/test.vo"], &["/test.vo/production:production"]),
                 ..build_request(&[], day, XML)
             },
         ),
         (
             "legacy_list_N.request.xml",
-            AttributeRequest { list_only: true, fqans: fqan_request(&[], true, &[]), ..build_request(&[], day, XML) },
+            AttributeRequest { list_only: true, fqans: all_fqans_request(), ..build_request(&[], day, XML) },
         ),
         (
             "legacy_no_base64_flag.request.xml",
@@ -103,7 +108,7 @@ fn arc_uses_the_legacy_protocol_without_a_version() {
     assert_eq!(
         parse_attribute_request(request),
         AttributeRequest {
-            fqans: fqan_request(&["/Role=pilot"], false, &[]),
+            fqans: fqan_request(&["/Role=pilot"], &[]),
             lifetime_seconds: Some(43_200),
             ..AttributeRequest::empty(dialect)
         }
@@ -115,21 +120,18 @@ fn parameters_are_parsed_in_every_spelling() {
     for (query, expected) in [
         ("", AttributeRequest::empty(Dialect::Rest)),
         ("?principal=x&unknown", AttributeRequest::empty(Dialect::Rest)),
-        (
-            "?fqans=ALL",
-            AttributeRequest { fqans: fqan_request(&[], true, &[]), ..AttributeRequest::empty(Dialect::Rest) },
-        ),
+        ("?fqans=ALL", AttributeRequest { fqans: all_fqans_request(), ..AttributeRequest::empty(Dialect::Rest) }),
         (
             "?fqans=/lab,,/lab/a/Role=x/Capability=NULL&fqans=%2Flab%2Fb",
             AttributeRequest {
-                fqans: fqan_request(&["/lab", "/lab/a/Role=x/Capability=NULL", "/lab/b"], false, &[]),
+                fqans: fqan_request(&["/lab", "/lab/a/Role=x/Capability=NULL", "/lab/b"], &[]),
                 ..AttributeRequest::empty(Dialect::Rest)
             },
         ),
         (
             "?order=/lab/a:x,/lab&targets=se.lab.example,",
             AttributeRequest {
-                fqans: fqan_request(&[], false, &["/lab/a:x", "/lab"]),
+                fqans: fqan_request(&[], &["/lab/a:x", "/lab"]),
                 targets: to_strings(&["se.lab.example"]),
                 ..AttributeRequest::empty(Dialect::Rest)
             },

@@ -17,8 +17,8 @@ use woad_ui::{time_format, urls};
 
 use super::tabs::{AccessTab, tabs};
 use crate::panel::{
-    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, checkbox_input, field_value,
-    optional_input, required_input,
+    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, field_value, optional_input,
+    prefilled_checkbox_input, required_input,
 };
 
 pub(super) const LIST_PATH: &str = "/access/roles";
@@ -38,7 +38,12 @@ pub(super) fn build_inputs(lang: Lang, fields: &RoleSettings) -> Vec<FormInput> 
             ["app-roles-includes", "app-roles-includes-hint"],
             fields.includes.join("\n"),
         ),
-        checkbox_input(lang, "approval", ["app-roles-approval", "app-roles-approval-hint"], fields.needs_approval),
+        prefilled_checkbox_input(
+            lang,
+            "approval",
+            ["app-roles-approval", "app-roles-approval-hint"],
+            fields.needs_approval,
+        ),
     ]
 }
 

@@ -114,7 +114,7 @@ async fn render(
             optional_input(lang, field, keys, find_file(&stored, suffix).map_or("", |(_, text)| text))
         });
         let form_inputs =
-            texts.into_iter().chain([checkbox_input(lang, "dry-run", ["app-policies-dry-run", ""], false)]).collect();
+            texts.into_iter().chain([checkbox_input(lang, "dry-run", ["app-policies-dry-run", ""])]).collect();
         parts.push(PanelPart::Form(
             PanelForm::post(request, "save", form_inputs, "panel-save")
                 .with_hidden("name", id)

@@ -234,15 +234,18 @@ async fn parse_query(request: &AuthenticatedRequest) -> Result<QueryResult, Page
 
 fn build_inputs(request: &AuthenticatedRequest, [users, clients]: CandidateLists) -> Vec<FormInput> {
     let lang = request.lang();
-    let text_input = |id: &str, label_key: &str, hint_key: &str, required: bool| FormInput {
+    let optional_input = |id: &str, label_key: &str, hint_key: &str| FormInput {
         value: lookup::submitted_name(&request.page.call.query, id).to_owned(),
         hint: lang.text(hint_key),
-        required,
+        required: false,
         ..FormInput::single_line(id, lang.text(label_key), "off")
     };
-    let user = text_input(USER, "policy-explain-user", "policy-explain-user-hint", false);
-    let client = text_input(CLIENT, "policy-explain-application", "policy-explain-application-hint", true);
-    let scopes = text_input(SCOPES, "policy-explain-scopes", "policy-explain-scopes-hint", false);
+    let user = optional_input(USER, "policy-explain-user", "policy-explain-user-hint");
+    let client = FormInput {
+        required: true,
+        ..optional_input(CLIENT, "policy-explain-application", "policy-explain-application-hint")
+    };
+    let scopes = optional_input(SCOPES, "policy-explain-scopes", "policy-explain-scopes-hint");
     let user = with_candidates(lang, user, users);
     let client = with_candidates(lang, client, clients);
     user.into_iter().chain(client).chain([FormInput { max_length: 4096, ..scopes }]).collect()

@@ -81,12 +81,19 @@ async fn render_new(request: &AuthenticatedRequest, invalid: PolicyFormError) ->
     detail::render(request, errors, build_detail).await
 }
 
+/// Whether a form keeps the revision on which it is based, or is rebased on the stored one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum FormRevision {
+    Keep,
+    Rebase,
+}
+
 /// Renders a policy's page. After an edit conflict, the form is rebased on the stored revision.
 async fn render_existing(
     request: &AuthenticatedRequest,
     id: PolicyId,
     invalid: PolicyFormError,
-    conflict: bool,
+    form_revision: FormRevision,
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let form = submitted_form(request);
@@ -118,14 +125,15 @@ async fn render_existing(
             Some((&fields, selector_input_value(reader, fields.selector)?)),
             &choices,
         );
-        if conflict && let Some(note) = detail.inputs.iter_mut().find(|input| input.id == NOTE) {
+        let is_rebased = form_revision == FormRevision::Rebase;
+        if is_rebased && let Some(note) = detail.inputs.iter_mut().find(|input| input.id == NOTE) {
             if FieldChange::from_form(&form, NOTE, description) == FieldChange::Unchanged {
                 note.value.clone_from(description);
             }
             note.original_value = Some(description.clone());
         }
         let revision =
-            form.get(REVISION).filter(|_| !conflict).map_or_else(|| stored.revision.0.to_string(), str::to_owned);
+            form.get(REVISION).filter(|_| !is_rebased).map_or_else(|| stored.revision.0.to_string(), str::to_owned);
         detail.hidden_fields = vec![(REVISION, revision)];
         detail.delete_label = Some("policy-delete");
         Ok(Some(detail))
@@ -188,7 +196,7 @@ pub(super) async fn show(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
-    render_existing(&request, path_id(&request, &path)?, PolicyFormError::default(), false).await
+    render_existing(&request, path_id(&request, &path)?, PolicyFormError::default(), FormRevision::Keep).await
 }
 
 pub(super) async fn update(
@@ -198,14 +206,14 @@ pub(super) async fn update(
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let id = path_id(&request, &path)?;
     if request.is_redisplay() {
-        return render_existing(&request, id, PolicyFormError::default(), false).await;
+        return render_existing(&request, id, PolicyFormError::default(), FormRevision::Keep).await;
     }
     if request.form().get(ACTION_FIELD) == Some("delete") {
         return scope_policy_delete::delete(&request, id).await;
     }
     match scope_policy_form::parse(&request).await? {
         Ok(fields) => save(&request, id, fields).await,
-        Err(invalid) => render_existing(&request, id, invalid, false).await,
+        Err(invalid) => render_existing(&request, id, invalid, FormRevision::Keep).await,
     }
 }
 
@@ -241,10 +249,11 @@ async fn save(request: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields
         Err(UpdatePolicyError::NotFound) => redirect_not_found(request).await,
         Err(UpdatePolicyError::RevisionMismatch) => {
             let errors = FormErrors::single(RULE, lang.with("policy-clash", "rule", sentence));
-            render_existing(request, id, errors.into(), true).await
+            render_existing(request, id, errors.into(), FormRevision::Rebase).await
         }
         Err(UpdatePolicyError::Invalid(error)) => {
-            render_existing(request, id, scope_policy_form::to_form_errors(lang, &fields, &error).into(), false).await
+            let errors = scope_policy_form::to_form_errors(lang, &fields, &error);
+            render_existing(request, id, errors.into(), FormRevision::Keep).await
         }
     }
 }

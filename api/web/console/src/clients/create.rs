@@ -122,7 +122,8 @@ fn build_page(
 /// Parses the new client's fields from the form.
 fn parse_fields(form: &Form, profile: JwtProfile) -> ClientJson {
     let mut fields = client_form::parse_client_fields(form);
-    let (disclosure_settings, advanced_settings) = extra_settings(profile, true);
+    let can_preapprove = true;
+    let (disclosure_settings, advanced_settings) = extra_settings(profile, can_preapprove);
     let has_users = fields.contains_key("scope");
     for setting in disclosure_settings.into_iter().chain(advanced_settings) {
         let entered_text = form.get(&setting.id()).unwrap_or_default();

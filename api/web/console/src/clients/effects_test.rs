@@ -292,7 +292,8 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
     for part in
         [SettingsSection::General, SettingsSection::Access, SettingsSection::Tokens, SettingsSection::Authentication]
     {
-        let (first, advanced_settings) = part.settings(JwtProfile::Iam, true);
+        let can_preapprove = true;
+        let (first, advanced_settings) = part.settings(JwtProfile::Iam, can_preapprove);
         for setting in first
             .into_iter()
             .chain(advanced_settings)

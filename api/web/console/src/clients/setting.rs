@@ -76,7 +76,7 @@ fn scopes(fields: &ClientJson) -> Vec<&str> {
     fields.get("scope").and_then(Value::as_str).unwrap_or_default().split_whitespace().collect()
 }
 
-fn set_grant(grant: GrantType, enabled: bool, to: &mut ClientJson, current: &ClientJson) {
+fn set_grant_enabled(grant: GrantType, enabled: bool, to: &mut ClientJson, current: &ClientJson) {
     let grant_types = string_items(to.get("grant_types").or_else(|| current.get("grant_types")));
     let mut grant_types: Vec<&str> = grant_types.into_iter().filter(|grant_type| *grant_type != grant.name()).collect();
     if enabled {
@@ -170,10 +170,10 @@ impl ClientSetting {
                 let scope_names = scope_names.join(" ");
                 to.insert("scope".to_owned(), scope_names.into());
                 if is_set && self.target == Scope(OFFLINE) {
-                    set_grant(GrantType::RefreshToken, true, to, current);
+                    set_grant_enabled(GrantType::RefreshToken, true, to, current);
                 }
             }
-            SettingTarget::Grant(grant) => set_grant(grant, is_set, to, current),
+            SettingTarget::Grant(grant) => set_grant_enabled(grant, is_set, to, current),
             Field(name) => {
                 let value = match self.kind {
                     Checkbox => json!(is_set),

@@ -118,10 +118,17 @@ fn fingerprint(entries: &[ExpiryListEntry]) -> String {
     format!("{} {:x}", entries.len(), hasher.finish())
 }
 
+/// The notice above the list: none, or that the list has changed since the page was last shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Notice {
+    None,
+    ListChanged,
+}
+
 async fn render(
     request: &AuthenticatedRequest,
     entries: &[ExpiryListEntry],
-    changed: bool,
+    notice: Notice,
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let layout = request.read(|view| request.layout(view, MenuSection::Overview)).await?;
@@ -131,7 +138,7 @@ async fn render(
         layout,
         title: lang.with("overview-ends-title", "count", entries.len()),
         fingerprint: fingerprint(entries),
-        changed,
+        changed: notice == Notice::ListChanged,
         rows: entries.iter().take(MAX_LISTED).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
         overflow_text: if hidden_count == 0 {
             String::new()
@@ -145,20 +152,20 @@ async fn render(
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let entries = list_pending(&request).await?;
-    render(&request, &entries, false).await
+    render(&request, &entries, Notice::None).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let entries = list_pending(&request).await?;
     if request.is_redisplay() {
-        return render(&request, &entries, false).await;
+        return render(&request, &entries, Notice::None).await;
     }
     if let Some(subject) = request.form().get(EXEMPT_FIELD).and_then(parse_subject) {
         return exempt(&request, &entries, &subject).await;
     }
     if !request.has_confirmed(&fingerprint(&entries)) {
-        return render(&request, &entries, true).await;
+        return render(&request, &entries, Notice::ListChanged).await;
     }
     let expiries: Vec<(LifecycleSubject, ExpiryStage)> =
         entries.into_iter().map(|entry| (entry.subject, entry.stage)).collect();

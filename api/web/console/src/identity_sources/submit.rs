@@ -8,6 +8,7 @@ use woad_ui::error::PageError;
 use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::page;
 
+use super::sync::SyncMode;
 use super::{delete, href, load_source, mapping_preview, scim_keys, sync};
 use crate::path::IdPath;
 
@@ -19,8 +20,8 @@ pub(super) async fn submit(
     let (id, source) = load_source(&request, &path).await?;
     let action = if request.is_redisplay() { "" } else { request.form().get(ACTION_FIELD).unwrap_or_default() };
     match action {
-        "sync" => sync::request_sync(&request, &id, false, 0).await,
-        "dry-run" => sync::request_sync(&request, &id, true, 0).await,
+        "sync" => sync::request_sync(&request, &id, SyncMode::Apply, 0).await,
+        "dry-run" => sync::request_sync(&request, &id, SyncMode::DryRun, 0).await,
         "agree" => sync::approve_suspensions(&request, &id, &source).await,
         "preview" => mapping_preview::show(&request, &id, source).await,
         "add-key" => scim_keys::add(&request, &id, &path).await,

@@ -10,13 +10,21 @@ use woad_ui::flash::FlashMessage;
 use super::confirm::confirm;
 use super::href;
 
+/// Whether a sync applies its changes or only reports them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SyncMode {
+    Apply,
+    DryRun,
+}
+
 /// Requests a sync, which runs in the background.
 pub(super) async fn request_sync(
     request: &AuthenticatedRequest,
     id: &SourceId,
-    dry_run: bool,
+    mode: SyncMode,
     approved_suspensions: u64,
 ) -> Result<Response, PageError> {
+    let dry_run = mode == SyncMode::DryRun;
     let requested = request
         .transact(|tx| sync_runs::request_sync(tx, request.realm(), id, dry_run, approved_suspensions, &request.caller))
         .await?;
@@ -37,7 +45,7 @@ pub(super) async fn approve_suspensions(
     let lang = request.lang();
     let waiting = source.sync.as_ref().map_or(0, |sync| sync.pending_suspensions);
     if request.has_confirmed(&waiting.to_string()) {
-        return request_sync(request, id, false, waiting).await;
+        return request_sync(request, id, SyncMode::Apply, waiting).await;
     }
     let texts =
         [lang.with("source-agree-title", "count", waiting), lang.text("source-agree-text"), lang.text("source-agree")];

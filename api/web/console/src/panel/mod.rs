@@ -115,8 +115,13 @@ pub(crate) fn required_input(lang: Lang, id: &str, texts: [&str; 2], value: impl
     FormInput { required: true, ..optional_input(lang, id, texts, value) }
 }
 
-/// Builds a checkbox.
-pub(crate) fn checkbox_input(lang: Lang, id: &str, texts: [&str; 2], is_checked: bool) -> FormInput {
+/// Builds a checkbox that is not checked.
+pub(crate) fn checkbox_input(lang: Lang, id: &str, texts: [&str; 2]) -> FormInput {
+    FormInput { kind: InputKind::Checkbox, ..optional_input(lang, id, texts, "") }
+}
+
+/// Builds a checkbox that shows a current value.
+pub(crate) fn prefilled_checkbox_input(lang: Lang, id: &str, texts: [&str; 2], is_checked: bool) -> FormInput {
     FormInput { kind: InputKind::Checkbox, ..optional_input(lang, id, texts, if is_checked { "true" } else { "" }) }
 }
 

@@ -63,7 +63,7 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
             optional_input(lang, "application", ["panel-application", "reviews-about-hint"], ""),
             optional_input(lang, "group", ["panel-group", ""], ""),
             required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], ""),
-            checkbox_input(lang, "withdraw", ["reviews-revoke-unanswered", ""], false),
+            checkbox_input(lang, "withdraw", ["reviews-revoke-unanswered", ""]),
         ];
         parts.extend([
             PanelPart::Heading(lang.text("reviews-new")),

@@ -8,10 +8,10 @@ use serde_json::{Value, json};
 use super::{ENTERPRISE, UserScenario};
 use crate::testing::USER;
 
-fn user_body(department: &str, active: bool) -> Value {
+fn user_body(department: &str) -> Value {
     json!({
         "schemas": [USER, ENTERPRISE],
-        "externalId": "5f1", "userName": "katherine", "active": active, "displayName": "Katherine Johnson",
+        "externalId": "5f1", "userName": "katherine", "active": true, "displayName": "Katherine Johnson",
         "name": { "givenName": "Katherine", "familyName": "Johnson", "middleName": "", "formatted": "Katherine Johnson" },
         "emails": [{ "value": "katherine@jumpcloud.example", "type": "work", "primary": true }],
         "title": "Mathematician",
@@ -22,9 +22,15 @@ fn user_body(department: &str, active: bool) -> Value {
     })
 }
 
+fn inactive_user_body(department: &str) -> Value {
+    let mut body = user_body(department);
+    body["active"] = json!(false);
+    body
+}
+
 pub(super) fn user_scenario(_: &str) -> UserScenario {
     UserScenario {
-        create: user_body("Guidance", true),
+        create: user_body("Guidance"),
         expected_created: json!({
             "externalId": "5f1", "userName": "katherine", "active": true, "displayName": "Katherine Johnson",
             "name": { "givenName": "Katherine", "familyName": "Johnson", "formatted": "Katherine Johnson" },
@@ -35,7 +41,7 @@ pub(super) fn user_scenario(_: &str) -> UserScenario {
                             "type": "work", "primary": false }],
             ENTERPRISE: { "costCenter": "5", "organization": "NASA", "department": "Guidance" },
         }),
-        updates: vec![("PUT", |_| user_body("Flight Research", false))],
+        updates: vec![("PUT", |_| inactive_user_body("Flight Research"))],
         expected_changes: json!({
             "active": false,
             ENTERPRISE: { "costCenter": "5", "organization": "NASA", "department": "Flight Research" },
