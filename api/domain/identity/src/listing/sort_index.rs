@@ -170,39 +170,35 @@ impl SortIndex {
         IndexChunk { first_prefix: first.map_or(u64::MAX, |key| key.prefix(self.fields)), slots: Arc::new(slots) }
     }
 
-    /// Returns whether a slot sorts before `key` or, with `inclusive`, has that key. Fetching rows from memory
+    /// Returns whether a slot sorts before `key` or, if the key is included, has that key. Fetching rows from memory
     /// dominates the cost, so nothing unnecessary is read.
-    fn is_before(&self, rows: &RowStore, slot: Slot, key: &SortKey<'_>, inclusive: bool) -> bool {
+    fn is_before(&self, rows: &RowStore, slot: Slot, key: &SortKey<'_>, inclusion: KeyInclusion) -> bool {
         let order = match rows.row(slot) {
             Some(row) if !self.fields.is_empty() => SortValues::from_row(self.fields, row).cmp(&key.values),
             _ => Ordering::Equal,
         };
         match order.then_with(|| rows.id(slot).cmp(&Some(&key.id))) {
             Ordering::Less => true,
-            Ordering::Equal => inclusive,
+            Ordering::Equal => inclusion == KeyInclusion::Inclusive,
             Ordering::Greater => false,
         }
     }
 
     /// Returns the chunk that a key belongs to, and its position in that chunk.
     fn find(&self, rows: &RowStore, key: &SortKey<'_>, inclusion: KeyInclusion) -> (usize, usize) {
-        let inclusive = inclusion == KeyInclusion::Inclusive;
         let prefix = key.prefix(self.fields);
-        let is_before = |slot: &Slot, inclusive| self.is_before(rows, *slot, key, inclusive);
+        let is_before = |slot: &Slot, inclusion| self.is_before(rows, *slot, key, inclusion);
         let starts_before = |chunk: &IndexChunk| match chunk.first_prefix.cmp(&prefix) {
-            Ordering::Equal => {
-                let includes_key = true;
-                chunk.slots.first().is_some_and(|slot| is_before(slot, includes_key))
-            }
+            Ordering::Equal => chunk.slots.first().is_some_and(|slot| is_before(slot, KeyInclusion::Inclusive)),
             order => order.is_lt(),
         };
         let chunk_index = self.chunks.partition_point(starts_before).saturating_sub(1);
         let Some(chunk) = self.chunks.get(chunk_index) else { return (chunk_index, 0) };
         // New users go at the end of some indexes, as do all rows while the tables are loaded.
-        if chunk.slots.last().is_some_and(|slot| is_before(slot, inclusive)) {
+        if chunk.slots.last().is_some_and(|slot| is_before(slot, inclusion)) {
             return (chunk_index, chunk.slots.len());
         }
-        (chunk_index, chunk.slots.partition_point(|slot| is_before(slot, inclusive)))
+        (chunk_index, chunk.slots.partition_point(|slot| is_before(slot, inclusion)))
     }
 
     /// Counts the slots that sort before `key`. With `Inclusive`, a slot that has the key is counted too.

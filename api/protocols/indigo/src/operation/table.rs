@@ -134,7 +134,8 @@ impl OperationTable {
 
     fn describe<B: JsonSchema + 'static, A: OperationResponse>(&mut self, operation: &Operation) {
         let media = if operation.is_scim { "application/scim+json" } else { "application/json" };
-        let body = (TypeId::of::<B>() != TypeId::of::<()>()).then_some((media, true));
+        let is_required = true;
+        let body = (TypeId::of::<B>() != TypeId::of::<()>()).then_some((media, is_required));
         let Operation { method, path, summary, query_params: query, .. } = operation;
         self.document.add::<B, A>(&OperationSpec { method, path, summary, query, body });
     }
