@@ -202,7 +202,7 @@ fn held_end_times_are_listed_applied_and_dropped() {
 #[test]
 fn superseded_commands_behave_like_their_replacements() {
     let observe = |line: &str| {
-        let node = FakeNode::with_response(200, r#"{"url":"https://iam.example.org/link/t0ken"}"#);
+        let node = FakeNode::with_response(200, r#"{"url":"https://iam.example.org/link/t0ken","acknowledged":0}"#);
         let output = run(node.socket(), line);
         (exit_code(&output), node.requests(), node.bodies(), stdout_of(&output))
     };
@@ -222,6 +222,10 @@ fn superseded_commands_behave_like_their_replacements() {
         ("idm people vo corp", "source user list vo corp"),
         ("app-role assignments vo --application wiki", "app-role assignment list vo --client wiki"),
         ("app-role proposals vo", "app-role proposal list vo"),
+        ("app-role approve vo wiki/admin --user alice", "app-role proposal approve vo wiki/admin --user alice"),
+        ("app-role turn-down vo wiki/admin --user alice", "app-role proposal reject vo wiki/admin --user alice"),
+        ("cluster reverted", "cluster reverted-restriction list"),
+        ("cluster reverted --acknowledge --yes", "cluster reverted-restriction acknowledge --yes"),
         ("receiver refused vo crm", "subscription rejection list vo crm"),
         ("voms members vo cms --fqan /cms/a", "voms member list vo cms --fqan /cms/a"),
     ] {

@@ -9,7 +9,7 @@ use woad_admin_api::role::RoleName;
 use super::realm_arg::match_args;
 use super::tree::build_command;
 
-/// Command lines with an alias, each with the same line in the current words.
+/// Command lines with an alias, each with the same line without the alias.
 const ALIASES: &[(&str, &str)] = &[
     ("idm list vo", "source list vo"),
     ("identity-managers list vo", "source list vo"),

@@ -43,16 +43,17 @@ pub(crate) enum AppRoleCommand {
     /// Superseded by `app-role assignment list`.
     #[command(hide = true)]
     Assignments(ListAssignmentsArgs),
-    /// Inspect the proposed assignments.
+    /// Decide the assignments that need a second administrator's approval.
     #[command(subcommand)]
     Proposal(ProposalCommand),
     /// Superseded by `app-role proposal list`.
     #[command(hide = true)]
     Proposals(ListProposalsArgs),
-    /// Approve a proposed assignment.
+    /// Superseded by `app-role proposal approve`.
+    #[command(hide = true)]
     Approve(DecideProposalArgs),
-    /// Reject a proposed assignment.
-    #[command(alias = "turn-down")]
+    /// Superseded by `app-role proposal reject`.
+    #[command(hide = true, alias = "turn-down")]
     Reject(DecideProposalArgs),
 }
 
@@ -66,6 +67,10 @@ pub(crate) enum AssignmentCommand {
 pub(crate) enum ProposalCommand {
     /// List the proposed assignments that await a second administrator's approval.
     List(ListProposalsArgs),
+    /// Approve a proposed assignment.
+    Approve(DecideProposalArgs),
+    /// Reject a proposed assignment.
+    Reject(DecideProposalArgs),
 }
 
 #[derive(Args)]
@@ -281,11 +286,13 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             };
             operator.call_and_show(ApiCall::new(&PROPOSALS, &[&args.realm]), render_table).await
         }
-        AppRoleCommand::Approve(DecideProposalArgs { role: AppRoleArgs { realm, role }, user }) => {
+        AppRoleCommand::Proposal(ProposalCommand::Approve(args)) | AppRoleCommand::Approve(args) => {
+            let DecideProposalArgs { role: AppRoleArgs { realm, role }, user } = args;
             let call = ApiCall::new(&APPROVE_PROPOSAL, &[&realm]).query("role", &role).query("user", &user);
             operator.call_and_report(call, format!("{role} granted to {user}")).await
         }
-        AppRoleCommand::Reject(DecideProposalArgs { role: AppRoleArgs { realm, role }, user }) => {
+        AppRoleCommand::Proposal(ProposalCommand::Reject(args)) | AppRoleCommand::Reject(args) => {
+            let DecideProposalArgs { role: AppRoleArgs { realm, role }, user } = args;
             let call = ApiCall::new(&REJECT_PROPOSAL, &[&realm]).query("role", &role).query("user", &user);
             operator.call_and_report(call, format!("proposal of {role} for {user} rejected")).await
         }

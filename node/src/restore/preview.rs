@@ -70,7 +70,7 @@ fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) 
     writeln!(
         out,
         "\nThese later changes may have restricted access and are NOT reapplied, so that access returns. After the restore, \
-         woadctl cluster reverted lists them:"
+         woadctl cluster reverted-restriction list shows them:"
     )?;
     for table_changes in reverted.chunk_by(|one, other| one.table == other.table) {
         writeln!(out, "{:>8}  {}", table_changes.len(), table_changes.first().map_or("", |first| first.table))?;

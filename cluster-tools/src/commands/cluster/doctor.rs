@@ -134,7 +134,7 @@ fn check_reverted_restrictions(status: &Value) -> Option<String> {
     let count = format_count(status, "reverted_restrictions")?;
     Some(format!(
         "{count} changes that may have restricted access were reverted by a restore: list them with `woadctl \
-         cluster reverted`, reapply those that should stay, then clear the list with --acknowledge"
+         cluster reverted-restriction list`, reapply those that should stay, then clear the list with `acknowledge`"
     ))
 }
 
@@ -225,7 +225,7 @@ mod tests {
         assert!(reverted_findings(0).is_empty());
         assert!(
             reverted_findings(2)[0].starts_with("2 changes")
-                && reverted_findings(2)[0].contains("woadctl cluster reverted")
+                && reverted_findings(2)[0].contains("woadctl cluster reverted-restriction list")
         );
     }
 

@@ -45,7 +45,11 @@ pub(crate) enum ClusterCommand {
     Doctor,
     /// Confirm that the recovery bundle is stored safely. `doctor` reports a finding until you do.
     ConfirmCustody,
-    /// List the access restrictions that a restore has reverted. `doctor` reports them until they are acknowledged.
+    /// Review the access restrictions that a restore has reverted.
+    #[command(subcommand)]
+    RevertedRestriction(reverted::RevertedRestrictionCommand),
+    /// Superseded by `cluster reverted-restriction list` and `acknowledge`.
+    #[command(hide = true)]
     Reverted(reverted::ListRevertedArgs),
     /// Remove a member. It can no longer connect to the other nodes, and the keys that it knows are rotated unless it
     /// was destroyed.
@@ -108,7 +112,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ClusterCommand) -> 
             let call = ApiCall::new(&CONFIRM_CUSTODY, &[]);
             operator.call_and_show(call, |_| "custody of the recovery bundle is confirmed\n".to_owned()).await
         }
-        ClusterCommand::Reverted(args) => reverted::run(operator, &args).await,
+        ClusterCommand::RevertedRestriction(command) => reverted::run(operator, command).await,
+        ClusterCommand::Reverted(args) => reverted::run(operator, args.into_command()).await,
         ClusterCommand::Remove(args) => remove::run(operator, args).await,
         ClusterCommand::Replace(args) => replace::run(operator, args).await,
         ClusterCommand::Promote(args) => voters::promote(operator, &args).await,

@@ -1,6 +1,6 @@
-//! `woadctl cluster reverted`: lists and acknowledges the access restrictions that a restore has reverted.
+//! `woadctl cluster reverted-restriction`: lists and acknowledges the access restrictions that a restore has reverted.
 
-use clap::Args;
+use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::cluster::{ACKNOWLEDGE_REVERTED, REVERTED_RESTRICTIONS};
 
@@ -11,19 +11,44 @@ use crate::error::CliError;
 use crate::table::{extract_rows, render_columns};
 use crate::units::pluralise;
 
+#[derive(Subcommand)]
+pub(crate) enum RevertedRestrictionCommand {
+    /// List the access restrictions that a restore has reverted. `cluster doctor` reports them until they are
+    /// acknowledged.
+    List,
+    /// Clear the list, after you have reapplied the changes that should stay. This does not change any access.
+    Acknowledge(ConfirmationArgs),
+}
+
+/// The arguments of the superseded command `cluster reverted`.
 #[derive(Args)]
 pub(crate) struct ListRevertedArgs {
-    /// Clear the list, after you have reapplied the changes that should stay. This does not change any access.
+    /// Same as `cluster reverted-restriction acknowledge`.
     #[arg(long)]
     acknowledge: bool,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
 
-pub(crate) async fn run(operator: &OperatorContext, args: &ListRevertedArgs) -> Result<(), CliError> {
-    if args.acknowledge {
-        return acknowledge(operator, &args.confirmation).await;
+impl ListRevertedArgs {
+    pub(super) fn into_command(self) -> RevertedRestrictionCommand {
+        let Self { acknowledge, confirmation } = self;
+        if acknowledge {
+            RevertedRestrictionCommand::Acknowledge(confirmation)
+        } else {
+            RevertedRestrictionCommand::List
+        }
     }
+}
+
+pub(super) async fn run(operator: &OperatorContext, command: RevertedRestrictionCommand) -> Result<(), CliError> {
+    match command {
+        RevertedRestrictionCommand::List => list(operator).await,
+        RevertedRestrictionCommand::Acknowledge(confirmation) => acknowledge(operator, &confirmation).await,
+    }
+}
+
+async fn list(operator: &OperatorContext) -> Result<(), CliError> {
     let restrictions = Paginator::new(&operator.admin, "restrictions", || ApiCall::new(&REVERTED_RESTRICTIONS, &[]))
         .fetch_all()
         .await?;

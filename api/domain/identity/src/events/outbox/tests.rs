@@ -225,7 +225,7 @@ fn stuck_emails_are_detected() {
     assert!(!is_stuck(), "one unreachable webhook endpoint does not make the outbox stuck");
     let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
     let finish_with = |outcome: DeliveryOutcome| {
-        fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, ClaimStatus::Unclaimed, &outcome)).unwrap()
+        fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, ClaimStatus::Unclaimed, &outcome)).unwrap();
     };
     fixture.advance_seconds(299);
     finish_with(DeliveryOutcome::Unreachable("no connection".into()));

@@ -37,8 +37,8 @@ impl Authority {
         }
     }
 
-    /// Returns the field of a user's record that says whether they hold the authority.
-    const fn flag_in(self, row: &mut User) -> &mut bool {
+    /// Returns the field of a user's record that is set if they hold the authority.
+    const fn flag_mut(self, row: &mut User) -> &mut bool {
         match self {
             Self::Administrator => &mut row.administrator,
             Self::Reader => &mut row.reader,
@@ -60,7 +60,7 @@ pub fn grant_authority(
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
-    let is_held = authority.flag_in(&mut row);
+    let is_held = authority.flag_mut(&mut row);
     if *is_held {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
@@ -87,7 +87,7 @@ pub fn revoke_authority(
     let mut row = stored.row.clone();
     // Also revoke a temporary grant of the role.
     let revoked = admin_role::delete_grant(tx, realm, authority.role(), RoleHolder::User(id), &write_access)?;
-    let is_held = authority.flag_in(&mut row);
+    let is_held = authority.flag_mut(&mut row);
     if !*is_held {
         return Ok(if revoked { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
     }
