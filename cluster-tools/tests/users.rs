@@ -364,6 +364,28 @@ fn surplus_argument_is_explained() {
 }
 
 #[test]
+fn verb_after_a_superseded_command_is_explained() {
+    let node = FakeNode::with_response(404, &PROBLEM.replace("KIND", "no-such-realm"));
+    let message = stderr_of(&run(node.socket(), "user sessions list alice"));
+    assert!(message.contains("superseded by `user session list`"), "{message}");
+}
+
+#[test]
+fn session_ids_and_positions_can_start_with_a_hyphen() {
+    for line in [
+        "user session terminate vo alice --session -wgtW9n3",
+        "user session terminate alice --session -wgtW9n3 --realm vo",
+        "user sessions vo alice --end -wgtW9n3",
+        "user list vo --sort created --limit 2 --after -wgtW9n3",
+    ] {
+        let node = FakeNode::with_response(200, r#"{"users":[]}"#);
+        let output = run(node.socket(), line);
+        assert_eq!(exit_code(&output), 0, "{line}: {}", stderr_of(&output));
+        assert!(node.requests()[0].replace("%2D", "-").contains("-wgtW9n3"), "{line}: {:?}", node.requests());
+    }
+}
+
+#[test]
 fn import_stops_immediately_if_every_line_would_be_rejected() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("users.jsonl");

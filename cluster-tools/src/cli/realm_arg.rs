@@ -45,6 +45,8 @@ pub(super) struct RealmSlot {
     other_positionals: Vec<String>,
     /// Whether an optional positional argument follows the realm, as the group does in `group tree`.
     has_optional_positional: bool,
+    /// The commands that supersede this one, as its help names them.
+    replacement: Option<String>,
 }
 
 /// The arguments of a command line, after its realm has been put where the parser expects it.
@@ -150,9 +152,12 @@ impl RealmSlot {
         positionals.first().copied().filter(|_| positionals.len() > command.get_positionals().count())
     }
 
-    /// Returns the hint for a first argument that turns out not to be a realm: it may be the first of several users,
-    /// or the optional argument that follows the realm.
+    /// Returns the hint for a first argument that turns out not to be a realm: it may be the verb of a command's
+    /// replacement, the first of several users, or the optional argument that follows the realm.
     fn hint(&self) -> Option<String> {
+        if let Some(replacement) = &self.replacement {
+            return Some(format!("This command takes no verb, and is superseded by {replacement}"));
+        }
         if self.is_positional && self.other_positionals.is_empty() && self.has_optional_positional {
             return Some("The first argument is read as the realm, unless you specify one with --realm".to_owned());
         }
@@ -302,6 +307,9 @@ fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, &Command
         is_required: realm.is_required_set(),
         other_positionals: others,
         has_optional_positional: current.get_positionals().any(|arg| !arg.is_required_set()),
+        replacement: current
+            .get_about()
+            .and_then(|about| about.to_string().strip_prefix("Superseded by ").map(str::to_owned)),
     });
     (start, current, slot)
 }

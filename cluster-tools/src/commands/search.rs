@@ -23,7 +23,7 @@ pub(crate) struct SearchArgs {
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
     /// Start after this entry, as printed with the previous page.
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
     after: Option<String>,
 }
 

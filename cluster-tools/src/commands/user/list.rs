@@ -36,7 +36,7 @@ pub(crate) struct ListUsersArgs {
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
     /// Continue after this position: a user name, or the position printed with the previous page.
-    #[arg(long, value_name = "POSITION")]
+    #[arg(long, value_name = "POSITION", allow_hyphen_values = true)]
     after: Option<String>,
     /// List only users with this email address.
     #[arg(

@@ -13,7 +13,7 @@ use crate::units::{format_relative_time, pluralise};
 pub(crate) enum SessionCommand {
     /// List a user's sessions.
     List(UserArgs),
-    /// Terminate one or all of a user's sessions.
+    /// Terminate one of a user's sessions (--session), or all of them (--all).
     Terminate(TerminateSessionArgs),
 }
 
@@ -21,8 +21,8 @@ pub(crate) enum SessionCommand {
 pub(crate) struct TerminateSessionArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// Session to terminate, as listed by `woadctl user session list`.
-    #[arg(long, value_name = "ID")]
+    /// Session to terminate, as listed by `woadctl user session list`. Tokens that clients already hold stay valid.
+    #[arg(long, value_name = "ID", allow_hyphen_values = true)]
     session: Option<String>,
     /// Terminate all sessions, and revoke every refresh token and access token that clients hold for the user.
     #[arg(long, conflicts_with = "session")]
@@ -35,7 +35,7 @@ pub(crate) struct UserSessionsArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Same as `user session terminate --session`.
-    #[arg(long, alias = "end", value_name = "SESSION", conflicts_with = "terminate_all")]
+    #[arg(long, alias = "end", value_name = "SESSION", allow_hyphen_values = true, conflicts_with = "terminate_all")]
     terminate: Option<String>,
     /// Same as `user session terminate --all`.
     #[arg(long, alias = "end-all")]
