@@ -207,7 +207,8 @@ mod tests {
                 scope.spawn(move || {
                     for number in 0..LINES {
                         let text = format!("{thread} {number} {}\n", "x".repeat(60));
-                        line_writer(writer, number % 500 == 0).write_all(text.as_bytes()).unwrap();
+                        let mut line = BufferedLine { lines: &writer.0, flush_now: number % 500 == 0 };
+                        line.write_all(text.as_bytes()).unwrap();
                     }
                 });
             }
