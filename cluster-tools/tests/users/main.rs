@@ -3,11 +3,13 @@
 #![cfg(test)]
 
 #[expect(dead_code, reason = "other tests use the rest")]
+#[path = "../fake_node/mod.rs"]
 mod fake_node;
+mod import_export;
+mod superseded_commands;
 
 use std::fs;
 use std::io::Write as _;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
@@ -200,42 +202,6 @@ fn held_end_times_are_listed_applied_and_dropped() {
 }
 
 #[test]
-fn superseded_commands_behave_like_their_replacements() {
-    let observe = |line: &str| {
-        let node = FakeNode::with_response(200, r#"{"url":"https://iam.example.org/link/t0ken","acknowledged":0}"#);
-        let output = run(node.socket(), line);
-        (exit_code(&output), node.requests(), node.bodies(), stdout_of(&output))
-    };
-    for (old, new) in [
-        ("user sessions vo alice", "user session list vo alice"),
-        ("user sessions vo alice --end s1", "user session terminate vo alice --session s1"),
-        ("user sessions vo alice --end-all", "user session terminate vo alice --all"),
-        ("user factors vo alice", "user factor list vo alice"),
-        ("user factors vo alice --reset --yes", "user factor reset vo alice --yes"),
-        ("user held-end-dates vo --user alice", "user held-end-time list vo --user alice"),
-        ("user held-end-dates vo --user alice --apply --yes", "user held-end-time apply vo --user alice --yes"),
-        ("user held-end-dates vo --drop --yes", "user held-end-time drop vo --yes"),
-        ("user link vo alice --ttl 10m", "user password-link create vo alice --ttl 10m"),
-        ("user erased vo", "user erasure list vo"),
-        ("user data vo alice", "user export vo alice"),
-        ("rules signatures vo --unsigned", "aup signature list vo --unsigned"),
-        ("idm people vo corp", "source user list vo corp"),
-        ("app-role assignments vo --application wiki", "app-role assignment list vo --client wiki"),
-        ("app-role proposals vo", "app-role proposal list vo"),
-        ("app-role approve vo wiki/admin --user alice", "app-role proposal approve vo wiki/admin --user alice"),
-        ("app-role turn-down vo wiki/admin --user alice", "app-role proposal reject vo wiki/admin --user alice"),
-        ("cluster reverted", "cluster reverted-restriction list"),
-        ("cluster reverted --acknowledge --yes", "cluster reverted-restriction acknowledge --yes"),
-        ("receiver refused vo crm", "subscription rejection list vo crm"),
-        ("voms members vo cms --fqan /cms/a", "voms member list vo cms --fqan /cms/a"),
-    ] {
-        let expected = observe(new);
-        assert!(!expected.1.is_empty(), "{new} sent no request");
-        assert_eq!(observe(old), expected, "{old}");
-    }
-}
-
-#[test]
 fn terminating_sessions_needs_one_session_or_all() {
     let node = FakeNode::with_response(200, "{}");
     for line in ["user session terminate vo alice", "user session terminate vo alice --session s1 --all"] {
@@ -364,13 +330,6 @@ fn surplus_argument_is_explained() {
 }
 
 #[test]
-fn verb_after_a_superseded_command_is_explained() {
-    let node = FakeNode::with_response(404, &PROBLEM.replace("KIND", "no-such-realm"));
-    let message = stderr_of(&run(node.socket(), "user sessions list alice"));
-    assert!(message.contains("superseded by `user session list`"), "{message}");
-}
-
-#[test]
 fn session_ids_and_positions_can_start_with_a_hyphen() {
     for line in [
         "user session terminate vo alice --session -wgtW9n3",
@@ -382,23 +341,6 @@ fn session_ids_and_positions_can_start_with_a_hyphen() {
         let output = run(node.socket(), line);
         assert_eq!(exit_code(&output), 0, "{line}: {}", stderr_of(&output));
         assert!(node.requests()[0].replace("%2D", "-").contains("-wgtW9n3"), "{line}: {:?}", node.requests());
-    }
-}
-
-#[test]
-fn import_stops_immediately_if_every_line_would_be_rejected() {
-    let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("users.jsonl");
-    fs::write(&file, "{\"kind\":\"user\",\"user_name\":\"a\"}\n".repeat(1000)).unwrap();
-    for (status, kind, message) in [
-        (404, "no-such-realm", "woadctl: there is no realm vo; "),
-        (401, "unauthorized", "woadctl: in plain words"),
-        (403, "forbidden", "woadctl: in plain words"),
-    ] {
-        let node = FakeNode::with_response(status, &PROBLEM.replace("KIND", kind));
-        let output = run(node.socket(), &format!("import --realm vo --file {} --parallel 4", file.display()));
-        assert_eq!(exit_code(&output), 1, "{}", stderr_of(&output));
-        assert!(stderr_of(&output).contains(message) && node.requests().len() < 10, "{}", stderr_of(&output));
     }
 }
 
@@ -486,86 +428,6 @@ fn an_explanation_is_a_table_of_scopes() {
 }
 
 #[test]
-fn import_creates_groups_before_memberships_and_reports_errors_by_line() {
-    let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("users.jsonl");
-    let lines = [
-        r#"{"kind":"membership","user":"alice","group":"a/b","ends":"2027-01-31T12:00:00Z"}"#,
-        r#"{"kind":"user","user_name":"alice","password":"s3cret"}"#,
-        r#"{"kind":"what"}"#,
-        r#"{"kind":"group","full_name":"a/b"}"#,
-        r#"{"kind":"group","full_name":"a"}"#,
-        r#"{"kind":"membership","user":"alice","group":"a"}"#,
-        r#"{"kind":"manager","user":"alice"}"#,
-        r#"{"kind":"membership","user":"alice","group":"a","until":5}"#,
-    ];
-    fs::write(&file, lines.join("\n")).unwrap();
-    let exists = PROBLEM.replace("KIND", "exists");
-    let error = PROBLEM.replace("KIND", "invalid-user");
-    let node = FakeNode::with_responses(&[
-        (201, "{}"),
-        (409, &exists),
-        (400, &error),
-        (200, r#"{"added":false}"#),
-        (200, r#"{"added":true}"#),
-    ]);
-    let output = run(node.socket(), &format!("import --realm vo --file {} --output json", file.display()));
-    assert_eq!(exit_code(&output), 1, "{}", stderr_of(&output));
-    assert_eq!(
-        node.requests(),
-        [
-            "POST /v1/realms/vo/groups",
-            "POST /v1/realms/vo/groups",
-            "POST /v1/realms/vo/users",
-            "PUT /v1/realms/vo/groups/name%3Aa/members/name%3Aalice",
-            "PUT /v1/realms/vo/groups/name%3Aa%2Fb/members/name%3Aalice",
-        ]
-    );
-    let full_names: Vec<Value> = [0, 1].map(|index| request_body(&node, index)["full_name"].clone()).to_vec();
-    assert_eq!(full_names, ["a", "a/b"]);
-    assert_eq!(node.bodies()[4], r#"{"ends_ms":1801396800000}"#);
-    let names = "its kind must be one of group, user, membership, manager";
-    let expected = json!({
-        "group": {"created": 1, "existed": 1}, "user": {"created": 0, "existed": 0},
-        "membership": {"created": 1, "existed": 1}, "manager": {"created": 0, "existed": 0},
-        "errors": [
-            {"line": 2, "kind": "user", "why": "in plain words"},
-            {"line": 3, "kind": null, "why": names},
-            {"line": 7, "kind": "manager", "why": "user and group are required, each as a name or id"},
-            {"line": 8, "kind": "membership", "why": "unknown field `until`: a membership has user, group, starts and ends"},
-        ]
-    });
-    assert_eq!(serde_json::from_str::<Value>(&stdout_of(&output)).unwrap(), expected);
-    assert!(
-        stderr_of(&output).contains("groups: 2 of 2") && stderr_of(&output).contains("4 lines"),
-        "{}",
-        stderr_of(&output)
-    );
-    assert!(!stderr_of(&output).contains("s3cret") && !stdout_of(&output).contains("s3cret"));
-}
-
-#[test]
-fn import_reports_an_erased_user_in_one_line_without_the_name() {
-    let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("users.jsonl");
-    let lines = [
-        r#"{"kind":"user","user_name":"mvogt","id":"6f1d2c3b-0a9e-4d57-8c11-000000000001","password":"s3cret"}"#,
-        r#"{"kind":"membership","user":"MVogt","group":"a"}"#,
-        r#"{"kind":"manager","user":"6f1d2c3b-0a9e-4d57-8c11-000000000001","group":"a"}"#,
-    ];
-    fs::write(&file, lines.join("\n")).unwrap();
-    let node = FakeNode::with_response(409, &PROBLEM.replace("KIND", "erased"));
-    let output = run(node.socket(), &format!("import --realm vo --file {} --output json", file.display()));
-    assert_eq!(exit_code(&output), 1, "{}", stderr_of(&output));
-    assert_eq!(node.requests(), ["POST /v1/realms/vo/users"]);
-    let message = stdout_of(&output) + &stderr_of(&output);
-    let errors = &serde_json::from_str::<Value>(&stdout_of(&output)).unwrap()["errors"];
-    assert_eq!(errors.as_array().unwrap().len(), 1, "{message}");
-    assert!(errors[0]["why"].as_str().unwrap().starts_with("erased, not created"), "{message}");
-    assert!(!message.to_lowercase().contains("mvogt"), "{message}");
-}
-
-#[test]
 fn erase_waits_for_completion_and_reports_what_was_removed() {
     let in_progress = r#"{"id":"x1","erased_ms":1,"done_ms":null,"removed":[]}"#;
     let completed = r#"{"id":"x1","erased_ms":1,"done_ms":2,"removed":[{"what":"sessions","count":3}]}"#;
@@ -575,66 +437,4 @@ fn erase_waits_for_completion_and_reports_what_was_removed() {
     let requests = "GET /v1/realms/vo/erasures/x1";
     assert_eq!(node.requests(), ["DELETE /v1/realms/vo/users/name%3Aalice?erase=true", requests, requests]);
     assert!(stderr_of(&output).contains("the audit log now refers to the user as x1"), "{}", stderr_of(&output));
-}
-
-#[test]
-fn import_retries_until_the_outcome_is_known() {
-    let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("users.jsonl");
-    fs::write(&file, r#"{"kind":"user","user_name":"alice"}"#).unwrap();
-    let unknown = PROBLEM.replace("KIND", "outcome-unknown");
-    let unavailable = PROBLEM.replace("KIND", "unavailable");
-    // The ID belongs to a user who has just been deleted.
-    let being_removed = PROBLEM.replace("KIND", "being-removed");
-    let node = FakeNode::with_responses(&[(503, &unavailable), (503, &unknown), (409, &being_removed), (201, "{}")]);
-    let output = run(node.socket(), &format!("import --realm vo --file {}", file.display()));
-    assert_eq!(exit_code(&output), 0, "{}", stderr_of(&output));
-    assert_eq!(node.requests().len(), 4);
-
-    // If the node cannot be reached at all, the import stops immediately.
-    let output = run(&dir.path().join("none"), &format!("import --realm vo --file {}", file.display()));
-    assert_eq!(exit_code(&output), 3, "{}", stderr_of(&output));
-    assert!(stderr_of(&output).contains("resumes from there"), "{}", stderr_of(&output));
-}
-
-#[test]
-fn an_export_is_private_and_can_be_imported() {
-    let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("users.jsonl");
-    let unavailable = PROBLEM.replace("KIND", "unavailable");
-    let node = FakeNode::with_responses(&[
-        (200, r#"{"groups":[{"id":"2","full_name":"a/b","leaf":"b"},{"id":"1","full_name":"a","leaf":"a"}]}"#),
-        (200, r#"{"users":[{"id":"7","user_name":"alice","active":true}],"next":"7"}"#),
-        // The cluster is electing a leader.
-        (503, &unavailable),
-        (200, r#"{"users":[{"id":"8","user_name":"bob","active":false}]}"#),
-        (200, r#"{"members":[{"user":"7","user_name":"alice"},{"user":"9"}]}"#),
-        (200, r#"{"managers":[]}"#),
-        (200, r#"{"members":[{"user":"7","ends_ms":5}]}"#),
-        (200, r#"{"managers":[{"user":"8"}]}"#),
-    ]);
-    let line = format!("export --realm vo --file {}", file.display());
-    let output = run(node.socket(), &line);
-    assert_eq!(exit_code(&output), 0, "{}", stderr_of(&output));
-    let expected = [
-        r#"{"kind":"group","id":"1","full_name":"a"}"#,
-        r#"{"kind":"group","id":"2","full_name":"a/b"}"#,
-        r#"{"kind":"user","id":"7","user_name":"alice"}"#,
-        r#"{"kind":"user","id":"8","user_name":"bob","active":false}"#,
-        r#"{"kind":"membership","user":"alice","group":"a"}"#,
-        r#"{"kind":"membership","user":"alice","group":"a/b","ends_ms":5}"#,
-        r#"{"kind":"manager","user":"bob","group":"a/b"}"#,
-    ];
-    assert_eq!(fs::read_to_string(&file).unwrap().lines().collect::<Vec<_>>(), expected);
-    assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
-    // An existing file is not overwritten.
-    assert_eq!(exit_code(&run(node.socket(), &line)), 1);
-
-    // Both users are sent in one request.
-    let created = (200, "{}");
-    let users = (200, r#"{"outcomes":["created","exists"]}"#);
-    let node = FakeNode::with_responses(&[created, created, users, created, created, created]);
-    let output = run(node.socket(), &format!("import --realm vo --file {}", file.display()));
-    assert_eq!((exit_code(&output), node.requests().len()), (0, 6), "{}", stderr_of(&output));
-    assert!(node.requests()[2].ends_with("/v1/realms/vo/users/batch"), "{:?}", node.requests());
 }
