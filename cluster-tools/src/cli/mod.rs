@@ -7,6 +7,7 @@ mod help;
 #[cfg(test)]
 mod old_names_test;
 mod realm_arg;
+mod suggestions;
 mod tree;
 
 use clap::{Parser, Subcommand};

@@ -11,6 +11,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgMatches, Command, Error, FromArgMatches as _};
 
 use super::Cli;
+use super::suggestions::suggest_visible_names;
 use super::tree::{REALM_ARG, REALM_OPTION, build_command};
 
 /// Stands in for the realm until it is known.
@@ -79,7 +80,9 @@ pub(super) fn match_args(
 ) -> Result<MatchedLine, Error> {
     let (argv, command, slot) = locate_realm(root, normalise_word_order(root, argv));
     let argv = complete_approval_switch(command, argv);
-    let parse = |argv: &[OsString]| root.clone().try_get_matches_from(argv);
+    let parse = |argv: &[OsString]| {
+        root.clone().try_get_matches_from(argv).map_err(|error| suggest_visible_names(error, command))
+    };
     let complete_line = |matches| MatchedLine { matches, pending: None, realm_hint: None };
     let Some(slot) = slot else { return parse(&argv).map(complete_line) };
     let has_realm_option =
