@@ -63,12 +63,12 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "more than ten times what clients send",
         ),
         (
-            "Lifetime of a dynamically registered client that is never used",
+            "Lifetime of an anonymously registered client that is never used",
             format_millis(UNUSED_LIFETIME_MS),
             "some clients register at every start",
         ),
         (
-            "Lifetime of a dynamically registered client after its last use",
+            "Lifetime of an anonymously registered client after its last use",
             format_millis(IDLE_LIFETIME_MS),
             "the client is kept longer while it has valid refresh tokens",
         ),

@@ -60,7 +60,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "a message is written in the same transaction as its cause",
         ),
         (
-            "Time for which delivery of a message is retried",
+            "Time for which delivery of an email or test webhook is retried",
             format_duration(outbox::RETRY_PERIOD),
             "a server may be down over a long weekend",
         ),

@@ -17,7 +17,8 @@ use crate::users::user::{self, CertificateIdentity};
 pub(super) const MAX_BYTES: usize = 12 * 1024;
 
 /// The generic attribute by which the software of some experiments (ATLAS, `LHCb`) identifies users. A user without
-/// this attribute is identified by their user name, which, like attributes, only administrators can change.
+/// this attribute is identified by their user name. Users can set the attribute themselves only if the realm lists it
+/// among its profile fields or editable fields.
 const NICKNAME: &str = "nickname";
 
 /// The content of an attribute certificate.
