@@ -106,7 +106,7 @@ pub(crate) fn prompt_secret(prompt: &str) -> Result<Zeroizing<String>, CliError>
     let print_prompt = |text: &str| write!(io::stderr(), "{text}").map_err(CliError::Io);
     let mut line = Zeroizing::new(String::new());
     {
-        let _unseen = NoEchoGuard::new().map_err(CliError::Io)?;
+        let _no_echo_guard = NoEchoGuard::new().map_err(CliError::Io)?;
         print_prompt(&format!("{prompt}: "))?;
         io::stdin().lock().read_line(&mut line).map_err(CliError::Io)?;
     }

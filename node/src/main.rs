@@ -117,7 +117,7 @@ fn load_valid_config(cli: &Cli) -> anyhow::Result<Config> {
 fn run_rejoin(cli: &Cli, token_file: Option<&Path>) -> anyhow::Result<ExitCode> {
     let config = load_valid_config(cli)?;
     let token = woad::rejoin::read_token(&config, token_file)?;
-    let _rest = log::init(&config.log)?;
+    let _log_guard = log::init(&config.log)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let rejoined = runtime.block_on(woad::rejoin::run(&config, &*store::default_opener(), token));
     runtime.shutdown_background();

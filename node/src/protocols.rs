@@ -26,7 +26,7 @@ fn routes() -> [Routes<Services>; 11] {
 /// Builds the router for all protocols over one set of services. Error pages have the same look as other pages,
 /// whichever protocol shows them.
 pub fn https_router(services: Services) -> Router {
-    let services = services.with_pages(Arc::new(DefaultPageRenderer));
+    let services = services.with_page_renderer(Arc::new(DefaultPageRenderer));
     let metrics = services.metrics.clone();
     let router =
         routes().into_iter().map(|routes| routes.into_router(services.clone())).fold(Router::new(), Router::merge);
@@ -39,7 +39,7 @@ pub fn https_router(services: Services) -> Router {
     let error_formats = error_formats
         .with_path_format("/access/v1", ErrorFormat::Problem)
         .with_path_format("/v1/realms", ErrorFormat::Problem)
-        .with_pages(services.clone());
+        .with_error_pages(services.clone());
     middleware::wrap_with_realms(router, error_formats, metrics, Some(services))
 }
 

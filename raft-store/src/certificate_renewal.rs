@@ -145,7 +145,7 @@ impl PeerCredentials {
     /// Logs a failed renewal, once per threshold in [`WARNING_THRESHOLDS_MS`] rather than on every check.
     fn log_failure(&self, now: Timestamp, error: &RenewalError) {
         let remaining_ms = self.tls.certificate_expiry().0.saturating_sub(now.0);
-        let stage = WARNING_THRESHOLDS_MS.iter().filter(|at| remaining_ms <= **at).count();
+        let stage = WARNING_THRESHOLDS_MS.iter().filter(|threshold_ms| remaining_ms <= **threshold_ms).count();
         let mut logged_stage = self.warning_stage.lock();
         if stage <= *logged_stage {
             return;

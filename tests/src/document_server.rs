@@ -31,10 +31,10 @@ impl DocumentServer {
         let tls = ca.acceptor()?;
         let origin = format!("https://{}", listener.local_addr()?);
         let documents = Arc::<Mutex<BTreeMap<String, Bytes>>>::default();
-        let served = Arc::clone(&documents);
+        let shared_documents = Arc::clone(&documents);
         let service = hyper::service::service_fn(move |request: Request<Incoming>| {
             let path = request.uri().path_and_query().map_or("", |path| path.as_str());
-            let document = served.lock().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
+            let document = shared_documents.lock().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
             let status = if document.is_some() { 200 } else { 404 };
             std::future::ready(Response::builder().status(status).body(Full::new(document.unwrap_or_default())))
         });

@@ -156,7 +156,7 @@ async fn handle_connection(
                 }
             }
             in_data = text == "DATA";
-            stream.write_all(if in_data { b"354 go on\r\n" } else { b"250 fine\r\n" }).await?;
+            stream.write_all(if in_data { b"354 continue\r\n" } else { b"250 fine\r\n" }).await?;
         } else if text == "." {
             emails.lock().unwrap_or_else(PoisonError::into_inner).push(std::mem::take(&mut email));
             in_data = false;

@@ -44,7 +44,7 @@ impl kv_server::Kv for KvService {
             .store
             .transact(&StoreRequest::new("put"), |tx| {
                 // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-                let _free = tx.put::<Pairs>(key.clone(), Pair { value: value.clone() })?;
+                let _ = tx.put::<Pairs>(key.clone(), Pair { value: value.clone() })?;
                 Ok(TxDecision::Commit(()))
             })
             .await

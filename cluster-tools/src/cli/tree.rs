@@ -363,7 +363,10 @@ mod tests {
             let help = command.render_help().to_string();
             let heading_position = |heading: &str| help.find(&format!("\n{heading}:\n"));
             assert!(heading_position("Options").is_some(), "{help}");
-            assert!(heading_position("Connection").is_none_or(|at| Some(at) > heading_position("Options")), "{help}");
+            assert!(
+                heading_position("Connection").is_none_or(|position| Some(position) > heading_position("Options")),
+                "{help}"
+            );
             assert_eq!(
                 heading_position("Connection").is_none(),
                 OFFLINE_COMMANDS.contains(&path.split(' ').next().unwrap()),

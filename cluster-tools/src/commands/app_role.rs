@@ -256,7 +256,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             ends,
         }) => {
             let message = format!("{role} granted to {}", holder_name(&holder));
-            let [starts_ms, expires_ms] = [starts, ends].map(|at| at.map(|EpochMillis(ms)| ms));
+            let [starts_ms, expires_ms] = [starts, ends].map(|time| time.map(|EpochMillis(ms)| ms));
             let body = AssignRoleRequest { role, user: holder.user, group: holder.group, starts_ms, expires_ms };
             operator.call_and_report(ApiCall::with_body(&GRANT, &[&realm], &body), message).await
         }

@@ -61,7 +61,7 @@ impl ProxyCertificate<'_> {
     ) -> Result<Vec<u8>, ProxyCertificateError> {
         let (_, issuer) = X509Certificate::from_der(self.issuer).map_err(|_| DerError)?;
         let not_after = self.not_after.min(issuer.validity().not_after.timestamp());
-        let encode_time = |at| certificate_time(at).ok_or(ProxyCertificateError::TimeOutOfRange);
+        let encode_time = |timestamp| certificate_time(timestamp).ok_or(ProxyCertificateError::TimeOutOfRange);
         // Other software writes the serial number in decimal here.
         let number = u128::from_be_bytes(self.serial.0).to_string();
         let subject = X500Name::from_der(issuer.subject().as_raw())?.with_common_name(&number);

@@ -288,7 +288,7 @@ pub(crate) struct DisplayTime(pub(crate) i64);
 impl fmt::Display for DisplayTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match OffsetDateTime::from_unix_timestamp(self.0) {
-            Ok(at) => write!(f, "{} {:02}:{:02} UTC", at.date(), at.hour(), at.minute()),
+            Ok(date_time) => write!(f, "{} {:02}:{:02} UTC", date_time.date(), date_time.hour(), date_time.minute()),
             Err(_) => write!(f, "Unix time {}", self.0),
         }
     }

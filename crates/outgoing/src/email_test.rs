@@ -49,10 +49,10 @@ async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
         let reply = match (in_message, line.as_str()) {
             (true, ".\r\n") => reply,
             (true, _) => Some(""),
-            (false, "DATA\r\n") => reply.or(Some("354 go on")),
+            (false, "DATA\r\n") => reply.or(Some("354 continue")),
             (false, _) => reply.or(Some("250 fine")),
         };
-        in_message = (in_message && line != ".\r\n") || reply == Some("354 go on");
+        in_message = (in_message && line != ".\r\n") || reply == Some("354 continue");
         // If there is no reply, close the connection.
         let reply = reply?;
         if !reply.is_empty() {
@@ -139,7 +139,7 @@ async fn a_failure_counts_against_the_email_once_the_sender_is_accepted() {
 /// The password is sent only over TLS, and only after the server's certificate has been verified.
 #[tokio::test]
 async fn credentials_are_sent_only_to_a_verified_server() {
-    const OPEN: ScriptedReplies = &[("EHLO", "250-test\r\n250 STARTTLS"), ("STARTTLS", "220 go on")];
+    const OPEN: ScriptedReplies = &[("EHLO", "250-test\r\n250 STARTTLS"), ("STARTTLS", "220 ready")];
     const SECURE: ScriptedReplies =
         &[("EHLO", "250-test\r\n250 AUTH PLAIN"), ("AUTH", "235 welcome"), (".", "250 kept")];
     let self_signed = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();

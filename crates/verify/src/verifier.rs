@@ -74,7 +74,7 @@ impl Verifier {
     /// # Errors
     /// See [`NotRead`].
     pub async fn refresh(&self) -> Result<(), NotRead> {
-        let _turn = self.0.refresh_lock.lock().await;
+        let _refresh_guard = self.0.refresh_lock.lock().await;
         let old = self.0.state.read().clone();
         let new =
             RealmState::fetch(&self.0.http, &self.0.settings, old.as_deref(), unix_seconds(SystemTime::now())).await?;

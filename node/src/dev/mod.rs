@@ -80,7 +80,7 @@ pub async fn run(args: &DevArgs) -> Result<(), DevError> {
     let settings = DevSettings::load_or_create(&dir, args)?;
     let listen = ports::listen_addresses(settings.port)?;
     let config = build_config(&dir, listen);
-    let _rest = crate::log::init_for_development(&config.log)?;
+    let _log_guard = crate::log::init_for_development(&config.log)?;
 
     let controls = NodeControls { stop: stop.clone(), ..NodeControls::default() };
     let serving = Arc::clone(&controls.serving_signal);

@@ -42,9 +42,6 @@ const SCOPES: &str = "openid profile email address phone offline_access wlcg.gro
 /// The ports of the post-logout redirect URIs, which are matched exactly.
 const LOGOUT_PORTS: [u16; 6] = [3000, 4200, 5000, 5173, 8000, 8080];
 
-/// The provenance of the users' data.
-const PROVENANCE: Provenance = Provenance::Administrator;
-
 /// The background task that computes the keys and the password hash.
 pub(super) type PreparationTask = JoinHandle<Result<KeysAndPassword, DevError>>;
 
@@ -139,7 +136,8 @@ impl SeedData {
                     groups.push((second, team));
                 }
                 for (id, name) in users {
-                    let new_user = NewUser { id, fields: build_user_patch(name), provenance: PROVENANCE };
+                    let new_user =
+                        NewUser { id, fields: build_user_patch(name), provenance: Provenance::Administrator };
                     user::create(tx, &realm, &new_user, Some(&secrets.password), &caller).into_result()?;
                 }
                 for (id, parent, name) in [(team, None, TEAM), (leads_group_id, Some(team), "leads")] {
@@ -147,7 +145,8 @@ impl SeedData {
                     group::create(tx, &realm.key, &new, &caller).into_result()?;
                 }
                 for (id, group) in groups {
-                    group::add_member(tx, &realm.key, id, group, None, PROVENANCE, &caller).into_result()?;
+                    group::add_member(tx, &realm.key, id, group, None, Provenance::Administrator, &caller)
+                        .into_result()?;
                 }
                 client::create(tx, &realm, &client, &secret, &caller).into_result()?;
                 Ok::<_, HandlerError<DomainError>>(())

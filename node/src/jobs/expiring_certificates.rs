@@ -81,7 +81,7 @@ fn count_page(
     let certificates = users.iter().flat_map(|user| &user.row.certificates);
     let expiring = certificates
         .filter_map(woad_identity::users::user::Certificate::not_after)
-        .filter(|at| at.abs_diff(now) <= EXPIRY_WINDOW_SECONDS);
+        .filter(|not_after| not_after.abs_diff(now) <= EXPIRY_WINDOW_SECONDS);
     let next = (users.len() == PAGE_SIZE).then(|| users.last().map(RecordKey::id)).flatten();
     Ok((i64::try_from(expiring.count()).unwrap_or(i64::MAX), next))
 }

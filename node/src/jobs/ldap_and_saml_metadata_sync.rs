@@ -102,7 +102,7 @@ impl Job for SourceSyncJob {
         while self.runs.try_join_next().is_some() {}
         // Read before the view, so that a run that finishes in between does not appear to be due again.
         let SyncProgress { running, finished_at } = self.progress.lock().clone();
-        let count_warnings = self.last_counted.is_none_or(|at| at.elapsed() >= WARNING_COUNT_INTERVAL);
+        let count_warnings = self.last_counted.is_none_or(|counted_at| counted_at.elapsed() >= WARNING_COUNT_INTERVAL);
         let scan = |view: &View<'_>| {
             let mut due_syncs = Vec::new();
             let mut warnings = 0;

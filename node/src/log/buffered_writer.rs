@@ -167,7 +167,7 @@ mod tests {
 
     #[test]
     fn buffered_line_is_flushed_in_the_background() {
-        let (writer, _rest, written) = test_writer();
+        let (writer, _log_guard, written) = test_writer();
         deferred_line_writer(&writer).write_all(b"one\n").unwrap();
         assert_eq!(written.recv().unwrap(), b"one\n");
         deferred_line_writer(&writer).write_all(b"two\n").unwrap();
@@ -176,7 +176,7 @@ mod tests {
 
     #[test]
     fn error_is_written_immediately_after_buffered_lines() {
-        let (writer, _rest, written) = test_writer();
+        let (writer, _log_guard, written) = test_writer();
         let subscriber = tracing_subscriber::fmt().with_writer(writer).without_time().with_ansi(false).finish();
         tracing::subscriber::with_default(subscriber, || {
             tracing::info!("first");

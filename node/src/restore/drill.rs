@@ -108,7 +108,7 @@ enum DrillError {
 pub fn run() -> io::Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     {
-        let _within = runtime.enter();
+        let _runtime_guard = runtime.enter();
         // systemd signals all processes of a service, and a terminal all processes that it started. This process must
         // exit only when the node does: otherwise the node would mistake a shutdown for a failed drill, and the
         // directory would not be removed.

@@ -17,7 +17,7 @@ pub(super) enum RestorePoint {
 pub(super) fn format_utc(ms: u64) -> String {
     let format = format_description!("[year]-[month]-[day] [hour]:[minute]:[second]Z");
     let date_time = i64::try_from(ms / 1000).ok().and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
-    date_time.and_then(|at| at.format(format).ok()).unwrap_or_else(|| format!("{ms} ms after 1970"))
+    date_time.and_then(|date_time| date_time.format(format).ok()).unwrap_or_else(|| format!("{ms} ms after 1970"))
 }
 
 /// Parses a log index, or a time with its UTC offset. Without an offset, the time would differ from machine to machine.
@@ -46,7 +46,7 @@ pub(super) fn parse_restore_point(text: &str) -> Result<RestorePoint, String> {
         normalized = local_time + &offset;
     }
     let date_time = OffsetDateTime::parse(&normalized, &Rfc3339);
-    let ms = date_time.ok().and_then(|at| u64::try_from(at.unix_timestamp_nanos() / 1_000_000).ok());
+    let ms = date_time.ok().and_then(|date_time| u64::try_from(date_time.unix_timestamp_nanos() / 1_000_000).ok());
     // A time in whole seconds includes everything that happened during that second.
     let is_whole_second = !normalized.contains('.');
     let ms = ms.map(|ms| if is_whole_second { ms + 999 } else { ms });

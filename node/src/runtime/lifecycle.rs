@@ -63,7 +63,7 @@ impl LifecycleState {
         let backups = member.backup_source().map(|source| Arc::new(BackupService::new(source, &self.options)));
         let summary = ClusterSummaryProvider { status: Arc::downgrade(&self.status), backups: backups.clone() };
         let services = Services::new(member.store(), dependencies.http_metrics.clone())
-            .with_passwords(dependencies.password_pool.clone())
+            .with_password_pool(dependencies.password_pool.clone())
             .with_throttle(Arc::clone(&dependencies.throttle))
             .with_certificates(dependencies.certificates.clone())
             .with_outgoing(Arc::clone(&dependencies.outgoing_client))

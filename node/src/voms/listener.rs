@@ -109,7 +109,7 @@ async fn serve_connection(
         }
     };
     let request = read_request(&mut stream).await?;
-    let _under_way = slot.begin_request();
+    let _request_guard = slot.begin_request();
     let chain = stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec();
     let client = ClientInfo { chain: &chain, context: RequestContext::new(Peer::Tcp(peer)) };
     let bytes = authority.respond(vo, &client, request).await;

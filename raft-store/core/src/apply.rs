@@ -140,12 +140,14 @@ fn check_preconditions(
     }
     for guard in &entry.guards {
         match guard.kind.as_ref().ok_or(FatalApplyError::UnknownEntry(index))? {
-            guard::Kind::Unchanged(at) if has_changed(kv, at)? => return Ok(ApplyVerdict::Conflict(at.key.clone())),
+            guard::Kind::Unchanged(expected) if has_changed(kv, expected)? => {
+                return Ok(ApplyVerdict::Conflict(expected.key.clone()));
+            }
             guard::Kind::Absent(key) if kv.get(Keyspace::State, key)?.is_some() => {
                 return Ok(ApplyVerdict::Conflict(key.clone()));
             }
-            guard::Kind::Before(at) if timestamp.0 >= *at => return Ok(ApplyVerdict::TimeGuard),
-            guard::Kind::NotBefore(at) if timestamp.0 < *at => return Ok(ApplyVerdict::TimeGuard),
+            guard::Kind::Before(limit_ms) if timestamp.0 >= *limit_ms => return Ok(ApplyVerdict::TimeGuard),
+            guard::Kind::NotBefore(limit_ms) if timestamp.0 < *limit_ms => return Ok(ApplyVerdict::TimeGuard),
             _ => {}
         }
     }
@@ -165,7 +167,7 @@ fn has_changed(kv: &dyn ReadKv, key_revision: &wire::KeyRevision) -> Result<bool
 pub fn find_early_conflict(kv: &dyn ReadKv, entry: &wire::TxEntry) -> Result<Option<Vec<u8>>, FatalApplyError> {
     for guard in &entry.guards {
         match guard.kind.as_ref().ok_or(FatalApplyError::UnknownEntry(Revision(0)))? {
-            guard::Kind::Unchanged(at) if has_changed(kv, at)? => return Ok(Some(at.key.clone())),
+            guard::Kind::Unchanged(expected) if has_changed(kv, expected)? => return Ok(Some(expected.key.clone())),
             guard::Kind::Absent(key) if kv.get(Keyspace::State, key)?.is_some() => return Ok(Some(key.clone())),
             _ => {}
         }

@@ -24,7 +24,7 @@ pub fn creates_records(entry: &TxEntry, writable: impl Fn(TableId) -> bool) -> b
         .guards
         .iter()
         .filter_map(|guard| match &guard.kind {
-            Some(guard::Kind::Unchanged(at)) => Some(at.key.as_slice()),
+            Some(guard::Kind::Unchanged(expected)) => Some(expected.key.as_slice()),
             _ => None,
         })
         .collect();

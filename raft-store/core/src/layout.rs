@@ -116,7 +116,7 @@ const HEADER_LEN: usize = 8 + 8 + 1;
 pub fn row_value(revision: Revision, expires: Option<Timestamp>, fields: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(HEADER_LEN + fields.len());
     out.extend_from_slice(&revision.0.to_be_bytes());
-    out.extend_from_slice(&expires.map_or(0, |at| at.0).to_be_bytes());
+    out.extend_from_slice(&expires.map_or(0, |expires_at| expires_at.0).to_be_bytes());
     out.push(FRAME_VERSION);
     out.extend_from_slice(fields);
     out

@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
-/// Maximum number of guards per transaction, which bounds the reads of apply. Larger work must run as a job.
+/// Maximum number of guards per transaction, which bounds the reads needed to apply its log entry. Larger work must
+/// run as a job.
 pub const MAX_GUARDS: usize = 1024;
-/// Maximum number of mutations per transaction, which bounds the writes of apply. Larger work must run as a job.
+/// Maximum number of mutations per transaction, which bounds the writes needed to apply its log entry. Larger work
+/// must run as a job.
 pub const MAX_MUTATIONS: usize = 1024;
 /// Maximum size of an encoded entry, in bytes. It must fit in one append message.
 pub const MAX_ENTRY_BYTES: usize = 1024 * 1024;
@@ -24,9 +26,9 @@ pub const OUTCOME_PURGE_STEP: usize = 256;
 pub const MAX_IN_FLIGHT: usize = 256;
 /// Maximum number of requests per node that wait to start an attempt, about two seconds' worth. Further requests are
 /// rejected immediately.
-pub const MAX_WAITING: usize = 1024;
-/// Maximum number of reads per node that wait for a confirmation. Further reads are rejected immediately.
-pub const MAX_READERS: usize = 4096;
+pub const MAX_WAITING_WRITES: usize = 1024;
+/// Maximum number of reads per node that wait for a quorum (`ReadIndex`). Further reads are rejected immediately.
+pub const MAX_WAITING_READS: usize = 4096;
 /// Maximum number of records that one sweep transaction removes. It removes fewer if their keys would make the entry
 /// too large.
 pub const SWEEP_STEP: usize = 256;

@@ -36,7 +36,10 @@ pub fn build_next_entry(
         let orphan_error = || AbortError::corrupt("expiry index without record");
         let value = kv.get(Keyspace::State, &row)?.ok_or_else(orphan_error)?;
         let parsed = RowValue::parse(&value)?;
-        let expires = parsed.expires_at.filter(|at| layout::expiry_key(*at, &row) == key).ok_or_else(orphan_error)?;
+        let expires = parsed
+            .expires_at
+            .filter(|expires_at| layout::expiry_key(*expires_at, &row) == key)
+            .ok_or_else(orphan_error)?;
         let table = layout::parse_id(&row).unwrap_or_default();
         let descriptor = tables.iter().find(|descriptor| descriptor.id.0 == table);
         let descriptor = descriptor.ok_or_else(|| AbortError::corrupt("expired record of an unknown table"))?;
@@ -73,5 +76,5 @@ pub fn build_next_entry(
 pub fn lag_ms(kv: &dyn ReadKv, now: Timestamp) -> Result<u64, AbortError> {
     let first = kv.range(Keyspace::State, &[KeyKind::Expiry as u8], &[KeyKind::Audit as u8], 1)?;
     let oldest = first.first().and_then(|(key, _)| key.get(1..9)?.try_into().ok()).map(u64::from_be_bytes);
-    Ok(oldest.map_or(0, |at| now.0.saturating_sub(at)))
+    Ok(oldest.map_or(0, |expires_ms| now.0.saturating_sub(expires_ms)))
 }

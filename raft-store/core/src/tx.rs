@@ -42,7 +42,7 @@ enum PendingWrite {
 impl PendingWrite {
     fn put<T: Table>(fields: Vec<u8>, row: &T::Row) -> Self {
         // On disk, an expiry of zero means never.
-        Self::Put { fields, expires_at: T::expires(row).map(|at| at.max(Timestamp(1))) }
+        Self::Put { fields, expires_at: T::expires(row).map(|expires_at| expires_at.max(Timestamp(1))) }
     }
 }
 
@@ -126,7 +126,9 @@ impl<'a> Tx<'a> {
         key: &T::Key,
     ) -> Result<Option<StoredRecord<T>>, AbortError> {
         match pending {
-            PendingWrite::Put { fields, expires_at } if expires_at.is_none_or(|at| self.view.now() < at) => {
+            PendingWrite::Put { fields, expires_at }
+                if expires_at.is_none_or(|expires_at| self.view.now() < expires_at) =>
+            {
                 Ok(Some(StoredRecord::uncommitted(key.clone(), decode::<T>(fields)?)))
             }
             PendingWrite::Put { .. } | PendingWrite::Deleted => Ok(None),
@@ -291,9 +293,10 @@ impl<'a> Tx<'a> {
     fn find_existing(&self, physical: &[u8]) -> Result<Option<ExistingRecord>, AbortError> {
         let now = self.view.now();
         Ok(match self.rows.get(physical) {
-            Some(PendingWrite::Put { fields, expires_at }) => {
-                Some(ExistingRecord { fields: fields.clone(), live: expires_at.is_none_or(|at| now < at) })
-            }
+            Some(PendingWrite::Put { fields, expires_at }) => Some(ExistingRecord {
+                fields: fields.clone(),
+                live: expires_at.is_none_or(|expires_at| now < expires_at),
+            }),
             Some(PendingWrite::Deleted) => None,
             None => self.read_base(physical)?.map(|raw| ExistingRecord { live: raw.is_live(now), fields: raw.fields }),
         })

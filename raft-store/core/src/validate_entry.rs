@@ -44,7 +44,7 @@ pub fn validate_entry(entry: &TxEntry, is_known_table: impl Fn(TableId) -> bool)
     }
     for guard in &entry.guards {
         let key = match guard.kind.as_ref().ok_or(MalformedEntryError::Guard)? {
-            guard::Kind::Unchanged(at) => &at.key,
+            guard::Kind::Unchanged(expected) => &expected.key,
             guard::Kind::Absent(key) => key,
             guard::Kind::Before(_) | guard::Kind::NotBefore(_) => continue,
         };

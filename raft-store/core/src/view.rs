@@ -36,7 +36,7 @@ pub(crate) struct RawRecord {
 
 impl RawRecord {
     pub(crate) fn is_live(&self, now: Timestamp) -> bool {
-        self.expires_at.is_none_or(|at| now < at)
+        self.expires_at.is_none_or(|expires_at| now < expires_at)
     }
 
     pub(crate) fn decode<T: Table>(&self, key: T::Key) -> Result<StoredRecord<T>, AbortError> {

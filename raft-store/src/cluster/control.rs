@@ -124,7 +124,10 @@ impl ClusterControl for Cluster {
             let peer_info = self.peers.get_recent(*id, now);
             let matched_index =
                 metrics.replication.as_ref().and_then(|by_node| by_node.get(id)?.as_ref().map(|id| id.index));
-            let ack = metrics.heartbeat.as_ref().and_then(|by_node| by_node.get(id)?.as_ref().map(|at| at.elapsed()));
+            let ack = metrics
+                .heartbeat
+                .as_ref()
+                .and_then(|by_node| by_node.get(id)?.as_ref().map(|acknowledged_at| acknowledged_at.elapsed()));
             MemberStatus {
                 id: NodeId(*id),
                 peer_address: node.address.clone(),

@@ -46,11 +46,9 @@ impl Cluster {
             .filter(|(id, _)| voters.contains(id) && **id != self.node && !self.quarantine.is_diverged(**id))
             .filter(|(id, _)| self.peers.disk(**id, now) != Some(DiskSpace::Exhausted))
             .filter(|(id, _)| {
-                metrics
-                    .heartbeat
-                    .as_ref()
-                    .and_then(|beats| beats.get(id))
-                    .is_some_and(|at| at.as_ref().is_some_and(|at| at.elapsed() < MAX_ACK_AGE))
+                metrics.heartbeat.as_ref().and_then(|beats| beats.get(id)).is_some_and(|ack| {
+                    ack.as_ref().is_some_and(|acknowledged_at| acknowledged_at.elapsed() < MAX_ACK_AGE)
+                })
             })
             .filter_map(|(id, matched)| matched.as_ref().map(|matched| (matched.index, *id)))
             .filter(|(index, _)| index + MAX_TARGET_LAG >= last)

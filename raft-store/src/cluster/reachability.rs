@@ -91,8 +91,9 @@ impl Reachability {
     /// Returns whether so many voters cannot reach this leader that the rest, including the leader, are not a quorum.
     fn is_unreachable_by_quorum(&self, voters: &[u64], now: Duration) -> bool {
         let complaints = self.unreachable_reports.lock();
-        let has_complained =
-            |voter: &&u64| complaints.get(voter).is_some_and(|at| now.saturating_sub(*at) < UNREACHABLE_REPORT_TTL);
+        let has_complained = |voter: &&u64| {
+            complaints.get(voter).is_some_and(|reported_at| now.saturating_sub(*reported_at) < UNREACHABLE_REPORT_TTL)
+        };
         let complaining = voters.iter().filter(has_complained).count();
         complaining > 0 && voters.len() - complaining <= voters.len() / 2
     }

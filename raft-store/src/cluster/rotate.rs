@@ -171,7 +171,8 @@ impl Cluster {
         let Some(row) = &state.key else {
             let generated = *self.new_key.lock();
             let is_rotation_starting = |current_key: &ClusterKey| {
-                generated.is_some_and(|(id, at)| id != current_key.id() && at.elapsed() < NEW_KEY_GRACE)
+                generated
+                    .is_some_and(|(id, generated_at)| id != current_key.id() && generated_at.elapsed() < NEW_KEY_GRACE)
             };
             if let Some(current_key) = current_key.filter(|current_key| !is_rotation_starting(current_key)) {
                 return tokio::task::block_in_place(|| self.files.finalise_keys(&current_key));

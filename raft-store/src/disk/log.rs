@@ -322,7 +322,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         if last.index < from {
             return Ok(());
         }
-        let _changing = self.sentinel.as_ref().map(|sentinel| sentinel.begin_truncation(last_log_id)).transpose()?;
+        let _change_guard =
+            self.sentinel.as_ref().map(|sentinel| sentinel.begin_truncation(last_log_id)).transpose()?;
         let mut batch = self.database.log_batch()?;
         for index in from..=last.index {
             batch.delete(FamilySlot::First, &index.to_be_bytes());
@@ -340,7 +341,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         if self.sentinel.is_none() {
             self.wait_for_sync().await?;
         }
-        let _changing = self.sentinel.as_ref().map(|sentinel| sentinel.begin_log_change());
+        let _change_guard = self.sentinel.as_ref().map(|sentinel| sentinel.begin_log_change());
         let log_id = if Mutant::EarlyPurge.is_active() { self.log_id_beyond(log_id)? } else { log_id };
         {
             // Update the bounds before deleting the entries: a reader that misses them must see that they were purged.

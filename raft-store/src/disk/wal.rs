@@ -74,7 +74,8 @@ impl WalPosition {
             return Ok(Some(format!("the write-ahead log {path} has {length} bytes, {synced} were synced")));
         }
         let damaged = find_first_corrupt_record(log.take(synced))?;
-        Ok(damaged.map(|at| format!("the write-ahead log {path} is damaged at byte {at}; {synced} were synced")))
+        Ok(damaged
+            .map(|offset| format!("the write-ahead log {path} is damaged at byte {offset}; {synced} were synced")))
     }
 }
 

@@ -48,7 +48,7 @@ fn step_strategy() -> impl Strategy<Value = TestStep> {
     let writable_key = || 0..KEYS;
     let any_key = || 0..2 * KEYS;
     let guard = prop_oneof![
-        3 => (any_key(), any::<prop::sample::Index>()).prop_map(|(key, at)| TestGuard::Unchanged(key, at)),
+        3 => (any_key(), any::<prop::sample::Index>()).prop_map(|(key, choice)| TestGuard::Unchanged(key, choice)),
         1 => any_key().prop_map(TestGuard::Absent),
     ];
     let change = prop_oneof![
@@ -71,9 +71,9 @@ fn key(number: u8) -> Vec<u8> {
 
 fn entry(index: u64, guards: &[TestGuard], changes: &[TestMutation]) -> Entry {
     let guards = guards.iter().map(|guard| match guard {
-        TestGuard::Unchanged(number, at) => wire::guard::Kind::Unchanged(wire::KeyRevision {
+        TestGuard::Unchanged(number, choice) => wire::guard::Kind::Unchanged(wire::KeyRevision {
             key: key(*number),
-            revision: 1 + at.index(usize::try_from(index).unwrap()) as u64,
+            revision: 1 + choice.index(usize::try_from(index).unwrap()) as u64,
         }),
         TestGuard::Absent(number) => wire::guard::Kind::Absent(key(*number)),
     });
@@ -198,7 +198,8 @@ fn views_opened_while_entries_are_applied_see_their_own_revision() {
                 let view = StateView::open(&database).unwrap();
                 seen_count = ApplyPosition::read(&view).unwrap().applied.0;
                 for _ in 0..2 {
-                    let written = read(&view, 0).as_deref().and_then(layout::parse_revision).map_or(0, |at| at.0);
+                    let written =
+                        read(&view, 0).as_deref().and_then(layout::parse_revision).map_or(0, |revision| revision.0);
                     assert_eq!(written, seen_count);
                 }
             }

@@ -173,7 +173,7 @@ fn read_meta(checkpoint: &dyn EngineReader) -> io::Result<SnapshotMeta> {
 /// Builds a snapshot of the applied state and makes it the current one.
 pub(crate) fn build(shared: &SharedState) -> io::Result<Snapshot> {
     let catalog = &shared.snapshots;
-    let _building = catalog.build_lock.lock();
+    let _build_guard = catalog.build_lock.lock();
     let unfinished = catalog.dir.join("unfinished.tmp");
     let volume = &catalog.volume;
     drop(volume.remove_dir(&unfinished));

@@ -182,7 +182,7 @@ impl StoreCollector {
         self.set("woad_raft_snapshot_index", to_index(metrics.snapshot));
         self.set("woad_raft_purged_index", to_index(metrics.purged));
         self.set("woad_raft_apply_lag_entries", committed.saturating_sub(applied));
-        let ack = metrics.last_quorum_acked.map_or(-1.0, |at| at.elapsed().as_secs_f64());
+        let ack = metrics.last_quorum_acked.map_or(-1.0, |acknowledged_at| acknowledged_at.elapsed().as_secs_f64());
         self.set_seconds("woad_raft_quorum_ack_age_seconds", ack);
         let age = source.freshness.age().map_or(-1.0, |age| age.as_secs_f64());
         self.set_seconds("woad_freshness_seconds", age);
@@ -207,7 +207,7 @@ impl StoreCollector {
         self.last_ack_seconds.reset();
         for (peer, last_heartbeat) in metrics.heartbeat.iter().flatten() {
             let silent_seconds = match last_heartbeat {
-                Some(at) => at.elapsed().as_secs_f64(),
+                Some(acknowledged_at) => acknowledged_at.elapsed().as_secs_f64(),
                 // The peer has not responded since this node became the leader. It misses one call per second.
                 None if *peer != cluster.node => cluster.reachability.silent_seconds(*peer).into(),
                 None => continue,

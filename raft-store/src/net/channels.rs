@@ -90,7 +90,7 @@ impl PeerChannels {
     }
 
     fn connect(&self, node: u64, purpose: ChannelPurpose) -> Channel {
-        let _here = self.runtime.enter();
+        let _runtime_guard = self.runtime.enter();
         let dialer = Arc::clone(&self.dialer);
         let addresses = Arc::clone(&self.addresses);
         let attempts = AtomicUsize::new(0);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store_core::apply::ApplyVerdict;
-use raft_store_core::limits::{MAX_IN_FLIGHT, MAX_RETRIES, MAX_WAITING};
+use raft_store_core::limits::{MAX_IN_FLIGHT, MAX_RETRIES, MAX_WAITING_WRITES};
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
 use raft_store_core::{
     AbortError, AttemptId, Freshness, Mutant, Revision, StoreError, StoreRequest, StoreResponse, Timestamp, Tx,
@@ -92,7 +92,7 @@ impl ReplicatedBackend {
             env,
             conflict_queues: ConflictQueues::default(),
             in_flight: Semaphore::new(MAX_IN_FLIGHT),
-            waiting_slots: Semaphore::new(MAX_WAITING),
+            waiting_slots: Semaphore::new(MAX_WAITING_WRITES),
             metrics,
             quarantine,
         }

@@ -50,7 +50,7 @@ impl ClockOffsets {
         let mut offsets: Vec<i64> = voters
             .iter()
             .filter_map(|voter| samples.by_node.get(voter))
-            .filter(|(_, at)| now.saturating_sub(*at) < OFFSET_TTL)
+            .filter(|(_, measured_at)| now.saturating_sub(*measured_at) < OFFSET_TTL)
             .map(|(offset, _)| *offset)
             .collect();
         if offsets.len() > voters.len() / 2 {

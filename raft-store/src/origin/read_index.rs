@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use openraft::ServerState;
 use parking_lot::Mutex;
-use raft_store_core::limits::MAX_READERS;
+use raft_store_core::limits::MAX_WAITING_READS;
 use raft_store_core::{Mutant, Revision, Timestamp};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
@@ -60,7 +60,7 @@ impl ReadIndexClient {
         leader_reads: LeaderReads,
         metrics: Arc<StoreMetrics>,
     ) -> Self {
-        let (requests, receiver) = mpsc::channel(MAX_READERS);
+        let (requests, receiver) = mpsc::channel(MAX_WAITING_READS);
         let time = leader_reads.clock.clone();
         let task = ReadIndexTask {
             stream: Mutex::default(),
@@ -152,7 +152,7 @@ async fn batch_requests<A: Future<Output = Result<u64, ReadIndexError>>>(
     mut fetch: impl FnMut() -> A,
 ) {
     let mut waiting = Vec::new();
-    while requests.recv_many(&mut waiting, MAX_READERS).await > 0 {
+    while requests.recv_many(&mut waiting, MAX_WAITING_READS).await > 0 {
         // The reads in `waiting` arrived before this request is sent, so its response is valid for them. Later reads
         // wait for the next request.
         let sent = freshness.start_request();
@@ -286,8 +286,8 @@ mod tests {
 
     #[tokio::test]
     async fn any_number_of_waiting_reads_share_exactly_one_read_index() {
-        for number in [1, 2, 64, MAX_READERS] {
-            let (readers, mut sent_requests) = TestReaders::new(MAX_READERS);
+        for number in [1, 2, 64, MAX_WAITING_READS] {
+            let (readers, mut sent_requests) = TestReaders::new(MAX_WAITING_READS);
             let early_read = readers.start_read();
             let first = sent_requests.recv().await.unwrap();
             let late_reads: Vec<_> = (0..number).map(|_| readers.start_read()).collect();

@@ -164,7 +164,7 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
         get(&members[altered].store(), Freshness::Local, 2).await.is_err(),
         "a quarantined node must not serve reads"
     );
-    for (index, member) in members.iter().enumerate().filter(|(at, _)| *at != altered) {
+    for (index, member) in members.iter().enumerate().filter(|(index, _)| *index != altered) {
         assert!(!is_quarantined(member));
         assert_eq!(get(&member.store(), Freshness::Linearizable, 2).await.unwrap(), Some(new_item(2)), "{index}");
     }
@@ -173,7 +173,7 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
     assert!(is_quarantined(&members[altered]), "the quarantine survives a restart");
     // Its log is intact, so it still votes: with one other member it forms a quorum.
     let leader = wait_for_leader(&members).await;
-    let other = (0..3).find(|at| *at != altered && *at != leader).unwrap();
+    let other = (0..3).find(|index| *index != altered && *index != leader).unwrap();
     members[other].stop().await;
     let leader = wait_for_leader(&members).await;
     assert!(insert(&members[leader].store(), 9, new_item(9)).await.unwrap());

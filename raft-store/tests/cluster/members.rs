@@ -106,11 +106,11 @@ async fn name_created_concurrently_at_three_members_stays_unique() {
         let tasks: Vec<_> = members
             .iter()
             .enumerate()
-            .map(|(at, member)| {
+            .map(|(index, member)| {
                 let store = member.store();
                 let mut row = new_item(round);
                 row.name = format!("round-{round}");
-                tokio::spawn(async move { insert(&store, 1000 + round * 10 + at as u64, row).await.unwrap() })
+                tokio::spawn(async move { insert(&store, 1000 + round * 10 + index as u64, row).await.unwrap() })
             })
             .collect();
         let mut winners = 0;

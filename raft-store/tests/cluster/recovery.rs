@@ -126,7 +126,7 @@ async fn uncommitted_entries_in_the_survivors_log_are_kept() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
     assert!(insert(&members[leader].store(), 1, new_item(1)).await.unwrap());
-    for index in (0..3).filter(|at| *at != leader) {
+    for index in (0..3).filter(|index| *index != leader) {
         members[index].stop().await;
     }
     // The entry is appended here, but no other member is running to acknowledge it.

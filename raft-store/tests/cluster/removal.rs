@@ -60,8 +60,8 @@ async fn removed_leader_transfers_leadership_first() {
     let start = Instant::now();
     remove(&members[leader], node).await.unwrap();
     assert!(start.elapsed() < Duration::from_secs(5));
-    let remaining_indexes: Vec<usize> = (0..3).filter(|at| *at != leader).collect();
-    wait_until("two voters", || remaining_indexes.iter().all(|at| voter_count(&members[*at]) == 2)).await;
+    let remaining_indexes: Vec<usize> = (0..3).filter(|index| *index != leader).collect();
+    wait_until("two voters", || remaining_indexes.iter().all(|index| voter_count(&members[*index]) == 2)).await;
     assert!(insert(&members[remaining_indexes[0]].store(), 1, new_item(1)).await.unwrap());
     assert!(insert(&members[leader].store(), 2, new_item(2)).await.is_err());
     for member in &mut members {

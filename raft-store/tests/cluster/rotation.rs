@@ -263,8 +263,8 @@ async fn secrets_of_a_removed_node_are_useless() {
     }
     assert!(bundle.cluster_key.id() != first.cluster_key.id() && bundle.ca.pin() != first.ca.pin());
     wait_until("no member trusts the old CA", || {
-        [leader, remaining_index].iter().all(|at| {
-            let trusted = std::fs::read(members[*at].options.data_dir.join("ca.der")).unwrap();
+        [leader, remaining_index].iter().all(|index| {
+            let trusted = std::fs::read(members[*index].options.data_dir.join("ca.der")).unwrap();
             trusted == bundle.ca.certificate().as_ref()
         })
     })

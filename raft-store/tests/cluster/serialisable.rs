@@ -36,7 +36,7 @@ enum Op {
 
 fn op_strategy() -> impl Strategy<Value = Op> {
     prop_oneof![
-        4 => (0..COUNTERS.len()).prop_map(|at| Op::Increment(COUNTERS[at])),
+        4 => (0..COUNTERS.len()).prop_map(|index| Op::Increment(COUNTERS[index])),
         4 => (0..2_usize, 1..50_u64).prop_map(|(from, amount)| Op::Transfer { from, amount }),
         2 => (0..12_u8).prop_map(Op::CreateNamed),
         2 => (0..4_u8).prop_map(Op::AddWithinQuota),
@@ -219,7 +219,7 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
     let wait_for_writes = |additional_writes: u64| {
         let from = observations.lock().succeeded;
         let observations = Arc::clone(&observations);
-        async move { wait_until("writes go on", || observations.lock().succeeded >= from + additional_writes).await }
+        async move { wait_until("writes continue", || observations.lock().succeeded >= from + additional_writes).await }
     };
 
     for round in 0..3_usize {

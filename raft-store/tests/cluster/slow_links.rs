@@ -181,7 +181,7 @@ async fn unreachable_leader_transfers_leadership() {
     let leader = wait_for_leader(&members).await;
     relays[leader].set_closed(true);
     let others: Vec<&TestMember> =
-        members.iter().enumerate().filter(|(at, _)| *at != leader).map(|(_, entry)| entry).collect();
+        members.iter().enumerate().filter(|(index, _)| *index != leader).map(|(_, entry)| entry).collect();
     let old = members[leader].node().control().status().node;
     wait_until("another leads, and its predecessor knows", || {
         members.iter().all(|member| member.node().control().status().leader.is_some_and(|leads| leads != old))

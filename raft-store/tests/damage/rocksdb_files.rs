@@ -107,7 +107,7 @@ fn missing_sst_file_is_rejected_and_named() {
 fn flipped_bit_in_an_sst_file_never_reads_as_an_absent_record() {
     let mut fatal_errors = 0;
     let tables = DataDirCopy::new().db_files(|name| name.ends_with(".sst")).len();
-    for (number, numerator) in (0..tables).flat_map(|table| [1, 3].map(|at| (table, at))) {
+    for (number, numerator) in (0..tables).flat_map(|table| [1, 3].map(|numerator| (table, numerator))) {
         let copy = DataDirCopy::new();
         let table = copy.db_files(|name| name.ends_with(".sst")).remove(number);
         flip_bit(&table, numerator, 8);

@@ -53,7 +53,7 @@ pub(crate) async fn verify(
             let id = id.clone();
             let semaphore = Arc::clone(&semaphore);
             reads.spawn(async move {
-                let _turn = semaphore.acquire().await?;
+                let _permit = semaphore.acquire().await?;
                 check_user_exists(&node, &id).await
             });
         }
@@ -63,7 +63,7 @@ pub(crate) async fn verify(
             let semaphore = Arc::clone(&semaphore);
             let client = participants.client.clone();
             reads.spawn(async move {
-                let _turn = semaphore.acquire().await?;
+                let _permit = semaphore.acquire().await?;
                 let response = node.https.introspect(&client, &token).await?.expect_status(200)?;
                 let is_active = response.active() == Some(true);
                 let violation_message = || format!("node {} reports a revoked token as active", node.index + 1);

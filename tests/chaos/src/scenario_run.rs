@@ -151,7 +151,7 @@ impl ScenarioRun {
             .acknowledged_by_node
             .iter()
             .filter(|(node_index, _)| node_indexes.contains(node_index))
-            .flat_map(|(_, at)| at.iter().copied())
+            .flat_map(|(_, times)| times.iter().copied())
             .collect();
         unavailability::longest_gap(&timestamps, since, Instant::now())
     }

@@ -37,7 +37,7 @@ pub(crate) struct ClientPool {
     pub(crate) max_think_ticks: u64,
     /// Whether every call uses the longest timeout.
     pub(crate) uses_max_timeout: bool,
-    /// Nodes that are sent no writes, as long as another is open.
+    /// Nodes that are sent no writes, as long as another node is running.
     pub(crate) read_only_nodes: BTreeSet<u64>,
 }
 
@@ -62,7 +62,7 @@ impl ClientPool {
         self.clients.iter().all(|client| !client.is_busy)
     }
 
-    /// Returns the calls that start in this tick, each at one of the open members.
+    /// Returns the calls that start in this tick, each at one of the running nodes.
     pub(crate) fn start_calls(&mut self, tick: u64, open: &[u64], rng: &mut SmallRng) -> Vec<ClientCall> {
         let mut calls = Vec::new();
         for index in 0..self.clients.len() {

@@ -168,7 +168,7 @@ pub(crate) fn run_query(view: &View<'_>, read: ReadOperation) -> Result<u64, Abo
         ReadOperation::Group { group } => view.all::<MembersByGroup>(&group)?.len() as u64,
         ReadOperation::Name { name } => view.find::<UsersByName>(&name)?.map_or(NO_VALUE, |record| record.key),
         ReadOperation::CanIssue { client } => view.get::<Clients>(&client)?.map_or(1, |record| record.row.a),
-        ReadOperation::Introspect { client, .. } => view.marker::<NotBefore>(&client)?.map_or(0, |at| at.0),
+        ReadOperation::Introspect { client, .. } => view.marker::<NotBefore>(&client)?.map_or(0, |revision| revision.0),
         ReadOperation::Receipt { transaction_id: of } => {
             view.get::<Receipts>(&of)?.map_or(NO_VALUE, |record| record.revision.0)
         }

@@ -96,7 +96,7 @@ impl FaultInjector {
         self.advance_stranded_leaders(simulation, tick);
         self.advance_slow_drain(simulation, tick);
         let (due_actions, rest): (Vec<_>, Vec<_>) =
-            std::mem::take(&mut self.scheduled_actions).into_iter().partition(|(at, _)| *at <= tick);
+            std::mem::take(&mut self.scheduled_actions).into_iter().partition(|(due_tick, _)| *due_tick <= tick);
         self.scheduled_actions = rest;
         for (_, scheduled) in due_actions {
             self.run_action(simulation, scheduled);
@@ -134,16 +134,16 @@ impl FaultInjector {
         {
             return;
         }
-        let leader = (0..HOSTS)
-            .rev()
-            .find(|at| simulation.is_leader(*at) && simulation.safety_checker.newest_leader() == Some(*at as u64));
+        let leader = (0..HOSTS).rev().find(|host| {
+            simulation.is_leader(*host) && simulation.safety_checker.newest_leader() == Some(*host as u64)
+        });
         let Some(leader) = leader.filter(|_| simulation.rng.random_bool(0.5)) else { return };
         let exempt = simulation.rng.random_range(0..HOSTS);
         let links: Vec<(usize, usize)> = simulation
             .open_hosts()
             .into_iter()
-            .filter(|at| *at != leader && *at != exempt)
-            .map(|at| (leader, at))
+            .filter(|host| *host != leader && *host != exempt)
+            .map(|host| (leader, host))
             .filter(|(a, b)| self.claim_link(*a, *b))
             .collect();
         let until = tick + simulation.rng.random_range(200..2_500);
@@ -163,8 +163,10 @@ impl FaultInjector {
 
     #[expect(clippy::too_many_lines, reason = "one match arm per fault")]
     fn inject_random_fault(&mut self, simulation: &mut SimulatedCluster, tick: u64) {
-        let running_hosts: Vec<usize> = (0..HOSTS).filter(|at| simulation.shared.borrow().hosts[*at].is_up).collect();
-        let members: Vec<usize> = running_hosts.iter().copied().filter(|at| !self.removed_hosts.contains(at)).collect();
+        let running_hosts: Vec<usize> =
+            (0..HOSTS).filter(|host| simulation.shared.borrow().hosts[*host].is_up).collect();
+        let members: Vec<usize> =
+            running_hosts.iter().copied().filter(|host| !self.removed_hosts.contains(host)).collect();
         if members.len() < 2 {
             return;
         }
@@ -201,7 +203,7 @@ impl FaultInjector {
                     .shared
                     .borrow_mut()
                     .record_fault("power-cut", &format!("of {} hosts starting at {a}", members.len() - survivors));
-                let from = members.iter().position(|at| *at == target_host).unwrap_or_default();
+                let from = members.iter().position(|host| *host == target_host).unwrap_or_default();
                 for step in 0..members.len() - survivors {
                     let until = random_end(simulation, 50, 1_200);
                     self.crash(simulation, members[(from + step) % members.len()], until);
@@ -211,7 +213,7 @@ impl FaultInjector {
                 let size = simulation.rng.random_range(1..=members.len() / 2);
                 let from = simulation.rng.random_range(0..members.len());
                 let minority: Vec<usize> = (0..size).map(|step| members[(from + step) % members.len()]).collect();
-                let rest = members.iter().filter(|at| !minority.contains(at));
+                let rest = members.iter().filter(|host| !minority.contains(host));
                 let links: Vec<(usize, usize)> = rest
                     .flat_map(|b| minority.iter().map(move |a| (*a, *b)))
                     .filter(|(a, b)| self.claim_link(*a, *b))
@@ -288,7 +290,7 @@ impl FaultInjector {
 
     fn add_member(simulation: &mut SimulatedCluster, via_host: usize) {
         let mut state = simulation.shared.borrow_mut();
-        let unused = (0..HOSTS).find(|at| !state.hosts[*at].has_member_id);
+        let unused = (0..HOSTS).find(|host| !state.hosts[*host].has_member_id);
         if let Some(host) = unused.filter(|_| !state.is_changing_membership) {
             state.is_changing_membership = true;
             drop(state);
@@ -299,9 +301,9 @@ impl FaultInjector {
     }
 
     fn remove_member(simulation: &mut SimulatedCluster, via_host: usize, host: usize) {
-        let members = (0..HOSTS).filter(|at| {
+        let members = (0..HOSTS).filter(|host| {
             let state = simulation.shared.borrow();
-            state.hosts[*at].start_mode == crate::state::StartMode::Restart && !state.hosts[*at].is_removed
+            state.hosts[*host].start_mode == crate::state::StartMode::Restart && !state.hosts[*host].is_removed
         });
         if members.count() <= 3 || simulation.shared.borrow().is_changing_membership {
             return;
@@ -331,7 +333,7 @@ impl FaultInjector {
         simulation.shared.borrow_mut().trace_line(&format!("scheduled action {scheduled:?}"));
         let host_name = |host_index: usize| format!("n{}", host_index + 1);
         match scheduled {
-            ScheduledAction::StartHost(at) => simulation.start_host(at),
+            ScheduledAction::StartHost(host) => simulation.start_host(host),
             ScheduledAction::RepairLinks(links) => {
                 for (a, b) in links {
                     simulation.sim.repair(host_name(a).as_str(), host_name(b).as_str());
@@ -358,24 +360,24 @@ impl FaultInjector {
             }
             ScheduledAction::StrandLeader(stranded) => self.cut_off_stranded_leader(simulation, stranded),
             ScheduledAction::ResetShaping(sockets) => simulation.connections.shape(&sockets, TrafficShaping::default()),
-            ScheduledAction::AllowWrites(at) => {
-                simulation.shared.borrow_mut().clients.read_only_nodes.remove(&(at as u64 + 1));
+            ScheduledAction::AllowWrites(host) => {
+                simulation.shared.borrow_mut().clients.read_only_nodes.remove(&(host as u64 + 1));
             }
-            ScheduledAction::ResetDiskLatency(at) => simulation.shared.borrow().hosts[at].flush_us.set(FLUSH_US),
-            ScheduledAction::ResetClock(at) => simulation.shared.borrow().hosts[at].env.skew_ms.set(0),
-            ScheduledAction::CrashHost(at) => {
-                let (tick, is_up) = (simulation.shared.borrow().tick, simulation.shared.borrow().hosts[at].is_up);
-                if is_up && !self.removed_hosts.contains(&at) {
+            ScheduledAction::ResetDiskLatency(host) => simulation.shared.borrow().hosts[host].flush_us.set(FLUSH_US),
+            ScheduledAction::ResetClock(host) => simulation.shared.borrow().hosts[host].env.skew_ms.set(0),
+            ScheduledAction::CrashHost(host) => {
+                let (tick, is_up) = (simulation.shared.borrow().tick, simulation.shared.borrow().hosts[host].is_up);
+                if is_up && !self.removed_hosts.contains(&host) {
                     let until = tick + simulation.rng.random_range(300..2_500);
-                    self.crash(simulation, at, until);
+                    self.crash(simulation, host, until);
                 }
             }
-            ScheduledAction::PowerOff(at) => {
-                let is_up = simulation.shared.borrow().hosts[at].is_up;
+            ScheduledAction::PowerOff(host) => {
+                let is_up = simulation.shared.borrow().hosts[host].is_up;
                 if is_up {
-                    simulation.crash_host(at, |pending| pending);
+                    simulation.crash_host(host, |pending| pending);
                 }
-                self.scheduled_actions.retain(|(_, scheduled)| *scheduled != ScheduledAction::StartHost(at));
+                self.scheduled_actions.retain(|(_, scheduled)| *scheduled != ScheduledAction::StartHost(host));
             }
         }
     }
@@ -386,7 +388,7 @@ impl FaultInjector {
         self.apply_membership_changes(simulation, tick);
         self.schedule_slow_drain_end(tick);
         let mut scheduled = std::mem::take(&mut self.scheduled_actions);
-        scheduled.sort_by_key(|(at, _)| *at);
+        scheduled.sort_by_key(|(due_tick, _)| *due_tick);
         scheduled.retain(|(_, scheduled_action)| !matches!(scheduled_action, ScheduledAction::CrashHost(_)));
         for (_, scheduled_action) in &mut scheduled {
             if let ScheduledAction::StrandLeader(stranded) = *scheduled_action {
@@ -401,7 +403,7 @@ impl FaultInjector {
             })
             .collect();
         for (_, scheduled_action) in scheduled {
-            if !matches!(scheduled_action, ScheduledAction::StartHost(at) if powered_off_hosts.contains(&at)) {
+            if !matches!(scheduled_action, ScheduledAction::StartHost(host) if powered_off_hosts.contains(&host)) {
                 self.run_action(simulation, scheduled_action);
             }
         }

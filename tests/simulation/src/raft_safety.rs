@@ -123,7 +123,7 @@ impl RaftSafetyChecker {
         }
         if restarted || before.last_log != status.last_log || before.purged != status.purged {
             let settled = before.committed.filter(|_| !restarted);
-            self.check_log_matching(id, node, &status, settled.map_or(0, |at| at.index))?;
+            self.check_log_matching(id, node, &status, settled.map_or(0, |position| position.index))?;
         }
         if status.is_leader && status.vote.2 {
             self.check_leadership(id, &status)?;
@@ -133,7 +133,7 @@ impl RaftSafetyChecker {
     }
 
     fn check_index_order(id: u64, status: &RaftStatus) -> Result<(), Violation> {
-        let to_index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
+        let to_index = |position: Option<LogPosition>| position.map_or(0, |position| position.index);
         let [purged, snapshot, applied] = [to_index(status.purged), status.snapshot_index, to_index(status.applied)];
         let last = to_index(status.last_log);
         if purged <= snapshot && snapshot <= applied && applied <= last {
@@ -145,7 +145,7 @@ impl RaftSafetyChecker {
     /// Reads the part of a member's log that may have changed, which is everything above the committed index, and
     /// checks log matching.
     fn check_log_matching(&mut self, id: u64, node: &Node, status: &RaftStatus, settled: u64) -> Result<(), Violation> {
-        let purged = status.purged.map_or(0, |at| at.index);
+        let purged = status.purged.map_or(0, |position| position.index);
         let from = settled.max(purged);
         let entries = poll_ready(node.log_checksums(from)).map_err(|error| format!("log of node {id}: {error}"))?;
         let Some(member) = self.members.get_mut(&id) else { return Ok(()) };
@@ -181,9 +181,11 @@ impl RaftSafetyChecker {
         self.elections += 1;
         self.newest_leader = Some(id);
         let Some(member) = self.members.get(&id) else { return Ok(()) };
-        let purged = status.purged.map_or(0, |at| at.index);
-        for (index, entry) in
-            self.committed.range(purged + 1..).filter(|(_, (at, _))| (at.term, at.leader) < leadership)
+        let purged = status.purged.map_or(0, |position| position.index);
+        for (index, entry) in self
+            .committed
+            .range(purged + 1..)
+            .filter(|(_, (position, _))| (position.term, position.leader) < leadership)
         {
             if member.log.get(index) != Some(entry) {
                 return Err(format!(
@@ -202,11 +204,11 @@ impl RaftSafetyChecker {
         status: &RaftStatus,
         restarted: bool,
     ) -> Result<(), Violation> {
-        let to_index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
+        let to_index = |position: Option<LogPosition>| position.map_or(0, |position| position.index);
         let upto = to_index(status.committed).max(to_index(status.applied));
         let from = if restarted { 0 } else { to_index(before.committed).max(to_index(before.applied)) };
         let Some(member) = self.members.get(&id) else { return Ok(()) };
-        for (log_index, entry) in member.log.range(from + 1..).take_while(|(at, _)| **at <= upto) {
+        for (log_index, entry) in member.log.range(from + 1..).take_while(|(index, _)| **index <= upto) {
             let recorded = self.committed.entry(*log_index).or_insert(*entry);
             if recorded != entry {
                 return Err(format!("committed: node {id} has {entry:?} where {recorded:?} was committed"));

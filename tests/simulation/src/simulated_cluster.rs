@@ -227,7 +227,7 @@ impl SimulatedCluster {
         violation.map_or(Ok(()), Err)
     }
 
-    /// Returns the indices of the hosts whose node is open and has not been removed from the cluster.
+    /// Returns the indices of the hosts whose node is running and has not been removed from the cluster.
     pub(crate) fn open_hosts(&self) -> Vec<usize> {
         let state = self.shared.borrow();
         (0..HOSTS).filter(|index| state.hosts[*index].jobs.is_some() && !state.hosts[*index].is_removed).collect()
@@ -252,7 +252,7 @@ impl SimulatedCluster {
         }
     }
 
-    /// Runs until every initial member is open and one of them is the leader.
+    /// Runs until every initial member is running and one of them is the leader.
     fn boot(&mut self) -> Result<(), Violation> {
         for _ in 0..MAX_BOOT_TICKS {
             self.step()?;

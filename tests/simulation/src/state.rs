@@ -47,7 +47,7 @@ pub(crate) struct Host {
     pub(crate) dir: TempDir,
     /// Whether the host's software is running.
     pub(crate) is_up: bool,
-    /// Set while the member is open.
+    /// Set while the node is running.
     pub(crate) node: Option<Arc<Node>>,
     pub(crate) jobs: Option<mpsc::UnboundedSender<HostJob>>,
     /// Whether the host has been given a member ID in this cluster.
@@ -203,8 +203,10 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, host_index: us
         }
         HostJob::ReadReceipts => {
             if let Ok(stored_receipts) = read_receipts(&node.store(), Duration::from_secs(2)).await {
-                let stored_receipts =
-                    stored_receipts.into_iter().map(|(id, at, value, now_ms)| (id, at.0, value, now_ms)).collect();
+                let stored_receipts = stored_receipts
+                    .into_iter()
+                    .map(|(id, revision, value, now_ms)| (id, revision.0, value, now_ms))
+                    .collect();
                 shared.borrow_mut().final_checks.receipts = Some(stored_receipts);
             }
         }

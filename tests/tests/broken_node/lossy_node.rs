@@ -20,7 +20,7 @@ const DROP_INTERVAL: u64 = 10;
 /// Runs the node until a signal stops it.
 pub(crate) fn run(path: &Path) -> Result<()> {
     let config = config::load(Some(path), [])?;
-    let _rest = woad::log::init(&config.log)?;
+    let _log_guard = woad::log::init(&config.log)?;
     let runtime = tokio::runtime::Runtime::new()?;
     runtime.block_on(async {
         let controls = NodeControls::default();

@@ -104,7 +104,7 @@ async fn node_whose_flush_fails_exits_and_keeps_acknowledged_writes() -> Result<
     ensure!(try_create_client(fixture.node(leader), &fixture.realm, "before").await? == 201, "a write");
     let flush_fault = FlushFault::inject(fixture.node(leader), "error=EIO").await?;
     let other = (leader + 1) % 3;
-    retry_create_client("the others go on", fixture.node(other), &fixture.realm, "after").await?;
+    retry_create_client("the other nodes accept writes", fixture.node(other), &fixture.realm, "after").await?;
     let status = fixture.cluster.nodes[leader].wait_for_exit().await?;
     drop(flush_fault);
     ensure!(status.code() == Some(DISK_FAILURE_EXIT_CODE), "the node exited with {status}");

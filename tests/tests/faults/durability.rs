@@ -29,7 +29,7 @@ impl Fixture {
                 let id = id.clone();
                 let permits = Arc::clone(&permits);
                 reads.spawn(async move {
-                    let _turn = permits.acquire().await?;
+                    let _permit = permits.acquire().await?;
                     let status = admin.get(&path).await?.status;
                     ensure!(
                         status == 200,
@@ -44,7 +44,7 @@ impl Fixture {
                 let token = token.clone();
                 let permits = Arc::clone(&permits);
                 reads.spawn(async move {
-                    let _turn = permits.acquire().await?;
+                    let _permit = permits.acquire().await?;
                     let response = https.introspect(&client, &token).await?;
                     ensure!(
                         response.active() == Some(false),

@@ -142,7 +142,7 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
         "{duplicate_count} webhooks arrived twice after {kills} kills"
     );
     println!(
-        "{kills} kills: {written} mails, {} in doubt; {written} webhooks, {duplicate_count} again",
+        "{kills} kills: {written} emails, {} in doubt; {written} webhooks, {duplicate_count} duplicates",
         in_doubt.len()
     );
     cluster.finish().await
@@ -232,7 +232,7 @@ async fn each_email_reaches_exim_once() -> Result<()> {
     let (received, _) =
         eventually("every email has arrived or is listed as in doubt", TIMEOUT, all_accounted_for).await?;
     ensure!(received.values().all(|times| *times == 1), "an email arrived twice: {received:?}");
-    println!("{kills} kills: {} of {emails} mails came, {} are named as in doubt", received.len(), in_doubt.len());
+    println!("{kills} kills: {} of {emails} emails arrived, {} are listed as in doubt", received.len(), in_doubt.len());
     cluster.finish().await
 }
 

@@ -67,7 +67,7 @@ async fn write_until_purged(node: &Node, realm: &Realm, round: &str) -> Result<(
     let applied = node.status_number("applied").await?;
     let write = async |number: u32| {
         let attributes: Vec<Value> =
-            (0..8).map(|at| json!({ "name": format!("a{at}"), "value": "x".repeat(100) })).collect();
+            (0..8).map(|index| json!({ "name": format!("a{index}"), "value": "x".repeat(100) })).collect();
         let body = json!({ "user_name": format!("filler-{round}-{number}"), "attributes": attributes });
         node.admin.post(&format!("/v1/realms/{}/users", realm.id), &body).await?.expect_status(201)
     };

@@ -13,11 +13,13 @@ pub fn format_timestamp(ms: u64) -> Value {
         .filter(|_| ms != 0)
         .and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
     date_time
-        .and_then(|at| at.format(format_description!("[year]-[month]-[day]T[hour]:[minute]:[second]Z")).ok())
+        .and_then(|date_time| {
+            date_time.format(format_description!("[year]-[month]-[day]T[hour]:[minute]:[second]Z")).ok()
+        })
         .into()
 }
 
 /// Formats a day number as a date such as `2027-01-31`.
 pub(crate) fn format_day(number: u32) -> Value {
-    format_timestamp(u64::from(number) * DAY_MS).as_str().and_then(|at| at.split('T').next()).into()
+    format_timestamp(u64::from(number) * DAY_MS).as_str().and_then(|text| text.split('T').next()).into()
 }

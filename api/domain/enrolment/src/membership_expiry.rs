@@ -167,7 +167,7 @@ pub fn send_notices(
             topic: "",
             valid_until: None,
         };
-        let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, position))?;
+        let _ignored_email_error = email::send(tx, realm, &email_request, derive_randomness(random, position))?;
     }
     if let Some(after) = batch.after {
         notice.last_member = after.0.to_vec();
@@ -212,7 +212,7 @@ fn notify_managers(
             topic: &format!("memberships {group} {}", recipient.email),
             valid_until: None,
         };
-        let _goes_on_without =
+        let _ignored_email_error =
             email::send(tx, realm, &email_request, derive_randomness(random, MAX_NOTIFIED + position))?;
     }
     Ok(())

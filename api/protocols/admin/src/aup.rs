@@ -80,7 +80,7 @@ pub(crate) fn build_patch(body: &SetAupRequest) -> Result<AupPatch, Problem> {
         (true, Some(_)) => return Err(bad_request("Specify only one of keep_signatures and sign_by_ms")),
         (true, None) => SignatureRenewal::Keep,
         (false, Some(0)) => SignatureRenewal::Immediately,
-        (false, Some(at)) => SignatureRenewal::Deadline(at),
+        (false, Some(deadline_ms)) => SignatureRenewal::Deadline(deadline_ms),
         (false, None) => SignatureRenewal::IfChanged,
     };
     Ok(AupPatch {
@@ -138,7 +138,8 @@ pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Jso
                 return Ok(None);
             }
             let is_unblocked = !before.is_some_and(|terms| terms.is_blocked(&user.row, now));
-            let must_sign_soon = after.blocked_from_ms(&user.row).is_some_and(|at| at <= after.grace_until_ms);
+            let must_sign_soon =
+                after.blocked_from_ms(&user.row).is_some_and(|blocked_from_ms| blocked_from_ms <= after.grace_until_ms);
             Ok(Some((is_unblocked && after.is_blocked(&user.row, now), is_unblocked && must_sign_soon)))
         },
     );

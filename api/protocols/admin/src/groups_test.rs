@@ -64,7 +64,7 @@ async fn groups_form_a_tree() {
     assert_eq!(node.get(&group_path("a/x/c", "")).await.json()["full_name"], "a/x/c");
     let get_subtree = async |group: &str| node.get(&format!("/v1/realms/vo/group-tree?below={group}")).await;
     let tree = get_subtree("a").await.json();
-    let names = ["/groups/0/leaf", "/groups/0/groups/0/leaf"].map(|at| tree.pointer(at).cloned());
+    let names = ["/groups/0/leaf", "/groups/0/groups/0/leaf"].map(|pointer| tree.pointer(pointer).cloned());
     assert_eq!(names, [Some(json!("x")), Some(json!("c"))], "{tree}");
     assert_eq!(get_subtree("none").await.problem(), (404, "no-such-group".to_owned()));
 

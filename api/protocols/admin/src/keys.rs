@@ -66,8 +66,8 @@ async fn load_keys(call: &ClusterCall) -> Result<ListSigningKeysResponse, Proble
                 alg: key.row.alg()?.name(),
                 state: key.row.state()?.name(),
                 created_ms: key.row.created_ms,
-                signs_since_ms: Some(key.row.activated_ms).filter(|at| *at != 0),
-                replaced_ms: Some(key.row.replaced_ms).filter(|at| *at != 0),
+                signs_since_ms: Some(key.row.activated_ms).filter(|activated_ms| *activated_ms != 0),
+                replaced_ms: Some(key.row.replaced_ms).filter(|replaced_ms| *replaced_ms != 0),
                 public_jwk: serde_json::from_str(&key.row.public_jwk).unwrap_or_default(),
             })
         });

@@ -35,7 +35,7 @@ impl EngineCache {
     }
 
     async fn compile(self: Arc<Self>, services: Services, requester: DecisionClient) -> Result<(), Problem> {
-        let _turn = self.compiling.lock().await;
+        let _compile_guard = self.compiling.lock().await;
         let read = |view: &View<'_>| match requester.policy_revision(view)? {
             Some(revision) if self.get(&requester, revision).is_none() => requester.load_policy_files(view),
             _ => Ok(None),

@@ -60,7 +60,7 @@ fn parse_time_param(call: &AuthenticatedCall, name: &str) -> Result<Option<Times
     let Some(text) = non_empty_param(call, name) else { return Ok(None) };
     let timestamp_ms = text.parse().ok().or_else(|| TimestampInput::parse(text).and_then(|timestamp| timestamp.0));
     let invalid = || IamError::bad_request(format!("{name} must be a time such as 2027-01-31T12:00:00Z"));
-    timestamp_ms.map(|at| Some(Timestamp(at))).ok_or_else(invalid)
+    timestamp_ms.map(|timestamp_ms| Some(Timestamp(timestamp_ms))).ok_or_else(invalid)
 }
 
 /// Resolves a user by ID or user name. A deleted user can be found only by ID.

@@ -150,12 +150,12 @@ async fn discovery_describes_the_realm_and_is_cacheable() {
     assert_eq!(body["issuer"], format!("https://{HOST_NAME}/"));
     assert_eq!(body["token_endpoint"], format!("https://{HOST_NAME}/token"));
     let routes = crate::routes();
-    let served: Vec<&str> = routes.declared().map(|(_, path, _)| path).collect();
+    let declared_paths: Vec<&str> = routes.declared().map(|(_, path, _)| path).collect();
     // The end-session endpoint is a page, and pages are served by another crate.
     let is_served_here = |name: &str| name.ends_with("_endpoint") && name != "end_session_endpoint";
     for (name, url) in body.as_object().unwrap().iter().filter(|(name, _)| is_served_here(name)) {
         let path = url.as_str().unwrap().strip_prefix(&format!("https://{HOST_NAME}")).unwrap();
-        assert!(served.contains(&path), "{name} is advertised and not served");
+        assert!(declared_paths.contains(&path), "{name} is advertised and not served");
     }
     let tag = first.headers["etag"].to_str().unwrap();
     let again = fixture.call("GET", "/.well-known/openid-configuration", &[("if-none-match", tag)], "").await;

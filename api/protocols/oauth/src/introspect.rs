@@ -85,7 +85,7 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
         };
         services.store.view(&request, Freshness::Linearizable, query).await?
     };
-    services.count_call(&call);
+    services.count_towards_client_limit(&call);
     match outcome.value {
         Ok(TokenLookup::Foreign(trusted, audience)) => {
             let introspection = Box::pin(oidc_upstream::introspect(*trusted, token, audience.as_deref()))

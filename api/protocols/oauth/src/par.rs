@@ -106,11 +106,12 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
     if call.credentials.method == AuthMethod::None {
         services.device_flow.admit(&call.context, "pushed requests")?;
     }
+    // An OpenID Federation entity becomes a client on its first request.
     if register_automatically(&services, (&call.context, &call.realm), &call.credentials.client_id).await {
         services.complete_proof(&call.context, &call.realm, &mut call.credentials).await;
     }
     let pushed = push_request(&services, &call).await;
-    services.count_call(&call);
+    services.count_towards_client_limit(&call);
     if let Err(PushError::Client(auth_error)) = &pushed {
         auth_error.record_failure(&services, &call);
     }

@@ -67,7 +67,7 @@ async fn respond(
         // The in-memory lists cover the whole realm, so they cannot serve an identity source.
         cost = QueryCost { uses_lists: false, is_expensive: cost.uses_lists };
     }
-    let _turn = if cost.is_expensive { Some(acquire_permit().await?) } else { None };
+    let _permit = if cost.is_expensive { Some(acquire_permit().await?) } else { None };
     let build = |read_access: ReadAccess<'_, View<'_>>, lists: Option<&RealmLists>| {
         list::execute_query(ListContext { access: read_access, lists, base_url: &call.base_url }, kinds, query)
     };

@@ -182,7 +182,7 @@ async fn refresh_if_stale(
     };
     if !last.as_ref().is_some_and(is_fresh) {
         let requested_at = Instant::now();
-        let is_backing_off = failed.is_some_and(|at| requested_at < at + BACKOFF);
+        let is_backing_off = failed.is_some_and(|failed_at| requested_at < failed_at + BACKOFF);
         let response =
             if is_backing_off { Err(ConnectorError::BackingOff) } else { query_source(source_context, target).await };
         match response {

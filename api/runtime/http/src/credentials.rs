@@ -27,7 +27,7 @@ pub struct Credentials {
     pub method: AuthMethod,
     /// The proof of key possession, presented instead of a secret.
     pub(crate) proof: Option<Box<KeyProof>>,
-    /// The literal reading of the Basic header, if it differs from the decoded one.
+    /// The credentials of the Basic header without form decoding, if they differ from the decoded ones.
     pub(crate) undecoded_basic: Option<Box<Self>>,
 }
 
@@ -98,13 +98,13 @@ impl Credentials {
         if assertion {
             return Err(CredentialsError::MultipleMethods);
         }
-        let readings = parse_basic(header.as_bytes())?.into_iter().flatten();
-        let mut matching_id = readings.filter(|reading| id.is_none_or(|id| id == reading.client_id)).peekable();
+        let candidates = parse_basic(header.as_bytes())?.into_iter().flatten();
+        let mut matching_id = candidates.filter(|candidate| id.is_none_or(|id| id == candidate.client_id)).peekable();
         if matching_id.peek().is_none() {
             return Err(CredentialsError::ClientIdMismatch);
         }
         let mut matching =
-            matching_id.filter(|reading| secret.is_none_or(|secret| reading.secret.as_deref() == Some(secret)));
+            matching_id.filter(|candidate| secret.is_none_or(|secret| candidate.secret.as_deref() == Some(secret)));
         let first = matching.next().ok_or(CredentialsError::MultipleMethods)?;
         Ok(Self { undecoded_basic: matching.next().map(Box::new), ..first })
     }
@@ -162,7 +162,7 @@ impl Credentials {
 }
 
 /// Parses a Basic header in two ways: form-decoded, as RFC 6749 §2.3.1 requires, and literally, as most clients intend.
-/// The decoded reading is returned only if it differs. At least one reading is returned.
+/// Returns at least one candidate, and both only if they differ.
 fn parse_basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsError> {
     let malformed = CredentialsError::Malformed;
     if value.len() > MAX_BASIC_BYTES {
@@ -185,9 +185,9 @@ fn parse_basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsErro
         None
     };
     let literal =
-        build_basic_credentials(id.to_vec(), secret.to_vec()).filter(|reading| decoded.as_ref() != Some(reading));
-    let readings = [decoded, literal];
-    if readings.iter().all(Option::is_none) { Err(malformed) } else { Ok(readings) }
+        build_basic_credentials(id.to_vec(), secret.to_vec()).filter(|candidate| decoded.as_ref() != Some(candidate));
+    let candidates = [decoded, literal];
+    if candidates.iter().all(Option::is_none) { Err(malformed) } else { Ok(candidates) }
 }
 
 const fn restore_plus(byte: u8) -> u8 {

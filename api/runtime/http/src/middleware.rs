@@ -279,7 +279,7 @@ mod tests {
             .route("/good", axum::routing::get(|| async { "good" }));
         let metrics = Metrics::register(&registry).unwrap();
         let services = Services::new(woad_test_realm::TestRealm::new(crate::tables()).store(), metrics.clone());
-        let router = wrap(router, RejectionResponder::from(ErrorFormat::OAuth).with_pages(services), metrics);
+        let router = wrap(router, RejectionResponder::from(ErrorFormat::OAuth).with_error_pages(services), metrics);
         let fetch = async |path: &str| {
             let response = woad_test_realm::call(&router, "GET", path, &[], "").await;
             (response.status, response.text)

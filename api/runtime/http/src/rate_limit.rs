@@ -83,8 +83,8 @@ impl Services {
         }
     }
 
-    /// Counts a call, if its client has authenticated.
-    pub fn count_call(&self, call: &ClientCall) {
+    /// Counts a call towards its client's rate limit, if the client has authenticated.
+    pub fn count_towards_client_limit(&self, call: &ClientCall) {
         if let Some(limit) = call.rate_limit.0.get() {
             self.count_towards_rate(
                 RateLimitKind::Client,

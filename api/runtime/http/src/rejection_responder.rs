@@ -35,7 +35,7 @@ impl RejectionResponder {
 
     /// Renders error pages with these services if the client accepts `text/html`, as browsers do.
     #[must_use]
-    pub fn with_pages(mut self, services: Services) -> Self {
+    pub fn with_error_pages(mut self, services: Services) -> Self {
         self.page_services = Some(services);
         self
     }

@@ -104,7 +104,7 @@ pub struct ServicesInner {
     pub cluster: Option<Arc<dyn ClusterHealthProvider>>,
     /// A cache of the realms of recently requested hosts.
     pub(crate) realms_by_host: Arc<ViewCache<HostName, StoredRecord<Realms>>>,
-    /// Caches, for each client ID from an ambiguous Basic header, whether the literal reading is the right one.
+    /// Caches, for each client ID from an ambiguous Basic header, whether that client omits the form encoding.
     pub(crate) basic_auth_is_undecoded: Arc<ViewCache<(RealmId, String), bool>>,
     /// The in-memory listings of users and groups.
     pub listings: Arc<ListingCache>,
@@ -170,14 +170,14 @@ impl Services {
 
     /// Replaces the page renderer.
     #[must_use]
-    pub fn with_pages(mut self, pages: Arc<dyn PageRenderer>) -> Self {
+    pub fn with_page_renderer(mut self, pages: Arc<dyn PageRenderer>) -> Self {
         self.page_renderer = pages;
         self
     }
 
     /// Replaces the password pool.
     #[must_use]
-    pub fn with_passwords(mut self, passwords: PasswordPool) -> Self {
+    pub fn with_password_pool(mut self, passwords: PasswordPool) -> Self {
         self.password_pool = passwords;
         self
     }

@@ -38,8 +38,8 @@ impl ConsoleFixture {
     pub(crate) fn new() -> Self {
         let realm = TestRealm::new(woad_http::tables());
         let services = Services::new(realm.store(), Metrics::register(&Registry::new()).unwrap());
-        let services = services.with_pages(Arc::new(DefaultPageRenderer));
-        let responses = RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone());
+        let services = services.with_page_renderer(Arc::new(DefaultPageRenderer));
+        let responses = RejectionResponder::from(ErrorFormat::OAuth).with_error_pages(services.clone());
         let metrics = services.metrics.clone();
         let router = middleware::wrap(crate::routes().into_router(services), responses, metrics);
         let fixture = Self { realm, router };

@@ -15,7 +15,6 @@ use woad_test_realm::NOW_MS;
 use crate::testing::{Fixture, PageExt, vo};
 
 const ALICE: UserId = UserId([1; 16]);
-const PROVENANCE: Provenance = Provenance::Administrator;
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 
 fn create_and_join_group(fixture: &Fixture, id: u8, name: &str, parent: Option<GroupId>, expires_ms: u64) -> GroupId {
@@ -23,7 +22,9 @@ fn create_and_join_group(fixture: &Fixture, id: u8, name: &str, parent: Option<G
     let period = MembershipPeriod { starts_ms: 0, expires_ms };
     let new = NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), ALICE, id, Some(period), PROVENANCE, &Caller::system()));
+    fixture.run_operation(|tx| {
+        group::add_member(tx, &vo(), ALICE, id, Some(period), Provenance::Administrator, &Caller::system())
+    });
     id
 }
 
@@ -103,13 +104,14 @@ async fn user_sees_own_linked_identities() {
     let caller = Caller::system();
     let identity = CertificateIdentity::from_names(r"CN=Alice \<b\>,O=Example", "CN=Example CA,O=Example").unwrap();
     let certificate = NewCertificate { identity, label: "Grid <i>".to_owned(), primary: false };
-    fixture.run_operation(|tx| user::add_certificate(tx, &vo(), ALICE, &certificate, PROVENANCE, &caller));
+    fixture
+        .run_operation(|tx| user::add_certificate(tx, &vo(), ALICE, &certificate, Provenance::Administrator, &caller));
     let key = NewSshKey { key: SshPublicKey::parse(KEY).unwrap(), label: "Laptop".to_owned(), primary: false };
-    fixture.run_operation(|tx| user::add_ssh_key(tx, &vo(), ALICE, &key, PROVENANCE, &caller));
+    fixture.run_operation(|tx| user::add_ssh_key(tx, &vo(), ALICE, &key, Provenance::Administrator, &caller));
     let issuer = "https://login.example.edu".to_owned();
     let subject = "alice@example.edu".to_owned();
     let linked = LinkedIdentity { kind: 1, issuer, subject, ..LinkedIdentity::default() };
-    fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, PROVENANCE, &caller));
+    fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, Provenance::Administrator, &caller));
     let page = fixture.signed_in("alice").await.get("/account").await;
     for text in [
         "/O=Example/CN=Alice <b>",
@@ -135,7 +137,9 @@ async fn external_account_is_unlinked_after_confirmation() {
     let issuer = "https://login.example.edu".to_owned();
     let subject = "alice@example.edu".to_owned();
     let linked = LinkedIdentity { kind: 1, issuer, subject, ..LinkedIdentity::default() };
-    fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, PROVENANCE, &Caller::system()));
+    fixture.run_operation(|tx| {
+        user::link_identity(tx, &vo(), ALICE, &linked, Provenance::Administrator, &Caller::system())
+    });
     let browser = fixture.signed_in("alice").await;
     let page = browser.get("/account").await;
     let confirmation = browser.submit_form_to("/account", &page, "/account/logins", &[]).await;

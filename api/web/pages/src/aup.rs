@@ -90,7 +90,7 @@ pub(crate) struct SignatureStatus {
 /// Describes whether and until when the user's signature is valid, or by when they have to sign.
 pub(crate) fn signature_status(lang: Lang, aup: &AcceptableUsePolicy, user: &User, now: Timestamp) -> SignatureStatus {
     let format_day = |ms| time_format::format_date(lang, ms).text;
-    let signed_ms = aup::signed_ms(user).filter(|at| aup.terms.is_current_version(*at));
+    let signed_ms = aup::signed_ms(user).filter(|signed_ms| aup.terms.is_current_version(*signed_ms));
     let (message, is_due) = match (aup.terms.blocked_from_ms(user), signed_ms) {
         (Some(deadline), _) if deadline <= now.0 => (lang.text("aup-due-now"), true),
         (Some(deadline), None) => {

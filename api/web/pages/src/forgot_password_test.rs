@@ -38,7 +38,7 @@ async fn forgotten_password_link_is_sent_by_email() {
     let link = page
         .elements()
         .into_iter()
-        .find_map(|link| link.get("href").filter(|at| at.starts_with("/forgotten")).map(str::to_owned));
+        .find_map(|link| link.get("href").filter(|href| href.starts_with("/forgotten")).map(str::to_owned));
     let link = link.unwrap();
     assert_eq!(browser.get(&link).await.field_value("username"), "alice");
     let sent = browser.open_and_submit(&link, &[("username", " Alice ")]).await;

@@ -190,6 +190,6 @@ pub fn routes() -> Routes<Services> {
 /// unknown paths.
 pub fn router(services: Services) -> Router {
     let metrics = services.metrics.clone();
-    let responder = RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone());
+    let responder = RejectionResponder::from(ErrorFormat::OAuth).with_error_pages(services.clone());
     middleware::wrap(routes().into_router(services), responder, metrics)
 }

@@ -170,7 +170,7 @@ async fn terminate_session(
     let caller = page_request.call.caller(Some(session));
     let realm = &page_request.call.realm.key;
     let next = &page_request.view(Freshness::Local, |view| front_channel_logout_url(view, session, next)).await?;
-    let _already_over = page_request.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
+    let _already_terminated = page_request.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
     Ok(clear_session_cookie(
         saml::sp::redirect_to_idp_logout(page_request, session, next).await?.unwrap_or_else(|| page::see_other(next)),
     ))

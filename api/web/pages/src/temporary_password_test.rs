@@ -159,7 +159,7 @@ async fn if_session_creation_fails_user_signs_in_with_new_password_and_continues
         remaining_successes: AtomicU32::new(3),
     }));
     let services = Services::new(store, Metrics::register(&Registry::new()).unwrap());
-    fixture.router = crate::router(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
+    fixture.router = crate::router(services.with_page_renderer(Arc::new(woad_ui::error::DefaultPageRenderer)));
     let browser = fixture.browser();
     browser.sign_in(&format!("/login?continue={request}"), "alice", PASSWORD).await;
     let response = choose_password(&browser, NEW_PASSWORD).await;

@@ -86,8 +86,8 @@ impl Fixture {
         realm.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
-        let services = customise(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
-        let responses = RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone());
+        let services = customise(services.with_page_renderer(Arc::new(woad_ui::error::DefaultPageRenderer)));
+        let responses = RejectionResponder::from(ErrorFormat::OAuth).with_error_pages(services.clone());
         let metrics = services.metrics.clone();
         // Registrations, invitations and group requests are approved in the console.
         let console = woad_console::routes().into_router(services.clone());

@@ -22,7 +22,7 @@ async fn without_quorum_sign_in_fails_with_an_explanation() {
         let is_within_grace = false;
         let services =
             Services::new(fixture.isolated_store(is_within_grace, error), Metrics::register(&Registry::new()).unwrap());
-        fixture.router = crate::router(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
+        fixture.router = crate::router(services.with_page_renderer(Arc::new(woad_ui::error::DefaultPageRenderer)));
         let browser = fixture.browser();
         let response = browser.sign_in("/login", "alice", PASSWORD).await;
         assert_eq!(response.status, 503);
@@ -55,8 +55,9 @@ async fn sign_ins_beyond_the_hashing_pool_capacity_are_rejected() {
     let metrics = Metrics::register(&Registry::new()).unwrap();
     let pool = PasswordPool::new(NonZeroUsize::MIN, 0, metrics.clone());
     let services = Services::new(fixture.store(), metrics);
-    fixture.router =
-        crate::router(services.with_passwords(pool).with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
+    fixture.router = crate::router(
+        services.with_password_pool(pool).with_page_renderer(Arc::new(woad_ui::error::DefaultPageRenderer)),
+    );
     // More tries than a username is allowed without throttling: a password that was never checked is not a failed
     // attempt.
     for _ in 0..8 {

@@ -78,7 +78,7 @@ async fn count_active(
         let permits = Arc::clone(&permits);
         requests.spawn(async move {
             // The semaphore is never closed.
-            let _turn = permits.acquire().await;
+            let _permit = permits.acquire().await;
             oauth::check_active(&node, &credentials, &token).await
         });
     }

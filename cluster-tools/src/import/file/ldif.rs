@@ -108,9 +108,10 @@ fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
     let is_locked = !entry.all_values("pwdaccountlockedtime").is_empty()
         || entry.first_value(&["nsaccountlock"]).eq_ignore_ascii_case("true")
         || number_attribute("useraccountcontrol").is_some_and(|bits| bits & 2 != 0);
-    let windows_expiry = number_attribute("accountexpires").filter(|at| (1..i64::MAX.unsigned_abs()).contains(at));
+    let windows_expiry =
+        number_attribute("accountexpires").filter(|file_time| (1..i64::MAX.unsigned_abs()).contains(file_time));
     let end = windows_expiry
-        .map(|at| (at / 10_000).saturating_sub(WINDOWS_EPOCH_MS))
+        .map(|file_time| (file_time / 10_000).saturating_sub(WINDOWS_EPOCH_MS))
         .or(number_attribute("shadowexpire").map(|days| days.saturating_mul(DAY_MS)));
     let password = entry.first_value(&["userpassword"]);
     let is_hash = password.starts_with('{');

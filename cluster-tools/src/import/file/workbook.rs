@@ -40,13 +40,13 @@ fn read_cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<SheetCells
 
 fn format_cell_value(cell: &Data) -> String {
     match cell {
-        Data::DateTime(at) => match at.to_ymd_hms_milli() {
+        Data::DateTime(date_time) => match date_time.to_ymd_hms_milli() {
             (year, month, day, 0, 0, 0, _) => format!("{year:04}-{month:02}-{day:02}"),
             (year, month, day, hour, minute, second, _) => {
                 format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}")
             }
         },
-        Data::DateTimeIso(at) => at.trim_end_matches("T00:00:00").to_owned(),
+        Data::DateTimeIso(text) => text.trim_end_matches("T00:00:00").to_owned(),
         other => other.to_string().replace(['\r', '\n'], " "),
     }
 }

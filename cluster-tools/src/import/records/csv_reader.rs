@@ -47,8 +47,8 @@ impl<'a> CsvRows<'a> {
             start
         };
         let (unquoted_text, end, rest) = match after.find(is_terminator) {
-            Some(at) => {
-                let (unquoted_text, rest) = after.split_at(at);
+            Some(offset) => {
+                let (unquoted_text, rest) = after.split_at(offset);
                 let end = if rest.starts_with('\n') { CellTerminator::RowEnd } else { CellTerminator::Delimiter };
                 (unquoted_text.trim(), end, rest.get(1..).unwrap_or_default())
             }

@@ -113,7 +113,7 @@ fn find_value_end(text: &str) -> Result<usize, InvalidNameError> {
 fn parse_attribute(oid: String, value: &str) -> Result<NameAttribute, InvalidNameError> {
     if let Some(digits) = value.trim_end_matches(' ').strip_prefix('#') {
         let der: Option<Vec<u8>> =
-            (0..digits.len()).step_by(2).map(|at| super::parse_hex_byte(digits.get(at..at + 2)?)).collect();
+            (0..digits.len()).step_by(2).map(|offset| super::parse_hex_byte(digits.get(offset..offset + 2)?)).collect();
         let der = der.ok_or(InvalidNameError)?;
         let mut reader = DerReader::new(&der);
         let tag = reader.next_tag().ok_or(InvalidNameError)?;

@@ -58,7 +58,7 @@ fn invalid_recipient_is_rejected_with_a_reason() {
 fn only_recipients_can_decrypt() {
     let recipients = [identity(1).recipient(), identity(2).recipient()];
     for length in [0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, CHUNK_BYTES + 1, 3 * CHUNK_BYTES] {
-        let plaintext: Vec<u8> = (0..length).map(|at| at.to_le_bytes()[0]).collect();
+        let plaintext: Vec<u8> = (0..length).map(|offset| offset.to_le_bytes()[0]).collect();
         let sealed = seal(&plaintext, &recipients);
         assert_eq!(open(&sealed, &identity(1)).as_deref(), Ok(plaintext.as_slice()));
         assert_eq!(open(&sealed, &identity(2)).as_deref(), Ok(plaintext.as_slice()));
@@ -84,7 +84,7 @@ fn reordered_chunks_are_detected() {
     let chunks: Vec<&[u8]> = chunks.chunks(CHUNK_BYTES + TAG_BYTES).collect();
     assert_eq!(chunks.len(), 4);
     let open_chunks = |order: &[usize]| {
-        let picked = order.iter().flat_map(|at| chunks[*at]).copied();
+        let picked = order.iter().flat_map(|index| chunks[*index]).copied();
         open(&head.iter().copied().chain(picked).collect::<Vec<_>>(), &identity(1))
     };
     assert_eq!(open_chunks(&[0, 1, 2, 3]).map(|plain| plain.len()), Ok(3 * CHUNK_BYTES + 5));

@@ -28,7 +28,7 @@ fn files_are_interoperable_with_pyrage() {
     let identity = AgeIdentity::new(Zeroizing::new([42; 32])).unwrap();
     let other = AgeIdentity::new(Zeroizing::new([43; 32])).unwrap();
     for length in [0, 5, CHUNK_BYTES, 2 * CHUNK_BYTES + 1] {
-        let plaintext: Vec<u8> = (0..length).map(|at| at.to_le_bytes()[0]).collect();
+        let plaintext: Vec<u8> = (0..length).map(|offset| offset.to_le_bytes()[0]).collect();
         let ours = fs::File::create(dir.path().join("ours")).unwrap();
         let mut ours = Encryptor::new(ours, &[other.recipient(), identity.recipient()]).unwrap();
         ours.write_all(&plaintext).unwrap();

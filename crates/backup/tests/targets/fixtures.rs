@@ -24,7 +24,7 @@ pub(crate) fn backup_metadata(index: u64, time_ms: u64) -> BackupMetadata {
 }
 
 pub(crate) fn plaintext(piece: u8) -> Vec<u8> {
-    (0..100_000_u32).map(|at| at.to_le_bytes()[usize::from(piece % 2)] ^ piece).collect()
+    (0..100_000_u32).map(|offset| offset.to_le_bytes()[usize::from(piece % 2)] ^ piece).collect()
 }
 
 /// Packs three chunks into two sections and uploads them as a backup.

@@ -48,8 +48,9 @@ impl DeliveryLane {
             MessageKind::Mail => MAX_CONCURRENT_EMAILS,
             MessageKind::Webhook => WEBHOOKS_PER_QUEUE,
         };
-        let is_active =
-            |attempt: &&LaneConnection| attempt.smtp_reached_at.is_none_or(|at| at.elapsed() < STALLED_AFTER);
+        let is_active = |attempt: &&LaneConnection| {
+            attempt.smtp_reached_at.is_none_or(|reached_at| reached_at.elapsed() < STALLED_AFTER)
+        };
         self.attempts.values().filter(is_active).count() < limit && !self.is_backing_off(Instant::now())
     }
 

@@ -28,11 +28,11 @@ impl QueueRotation {
         for message in due_messages {
             let Ok(queue) = Queue::from_message(&message.key, &message.row) else { continue };
             // A queue joins at the back: one that returns after each failure must not overtake those that have waited.
-            let served = before.get(&queue).copied().unwrap_or(self.attempts);
+            let last_served = before.get(&queue).copied().unwrap_or(self.attempts);
             let position = positions.entry(queue.clone()).or_insert(0_usize);
             *position += 1;
-            self.last_served.insert(queue.clone(), served);
-            ordered.push(((*position, served), queue, message));
+            self.last_served.insert(queue.clone(), last_served);
+            ordered.push(((*position, last_served), queue, message));
         }
         ordered.sort_by_key(|(order, ..)| *order);
         for (_, queue, message) in ordered {

@@ -54,12 +54,12 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         ),
         (
             "Requests waiting to write per node",
-            store::MAX_WAITING.to_string(),
+            store::MAX_WAITING_WRITES.to_string(),
             "waiting requests use memory; further ones get 503",
         ),
         (
             "Reads waiting for a quorum per node",
-            store::MAX_READERS.to_string(),
+            store::MAX_WAITING_READS.to_string(),
             "waiting requests use memory; further ones get 503",
         ),
         (

@@ -6,7 +6,8 @@ use crate::ids::{Revision, TableId};
 use crate::kv::{Keyspace, KvError, KvPair, ReadKv};
 use crate::wire;
 
-/// Reads of the state by views and transactions, including those of the apply position. Reads by apply are not counted.
+/// Reads of the state by views and transactions, including reads of the last applied log position. Reads made while
+/// applying log entries are not counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReadCounts {
     /// The number of point reads.

@@ -23,15 +23,17 @@ impl Tx<'_> {
                 None => guard::Kind::Absent(key),
             });
         }
-        guards.extend(reads.before.map(|at| guard::Kind::Before(at.0)));
-        guards.extend(reads.not_before.map(|at| guard::Kind::NotBefore(at.0)));
+        guards.extend(reads.before.map(|timestamp| guard::Kind::Before(timestamp.0)));
+        guards.extend(reads.not_before.map(|timestamp| guard::Kind::NotBefore(timestamp.0)));
 
         let mut mutations: Vec<mutation::Kind> = Vec::new();
         for (key, pending) in self.rows {
             mutations.push(match pending {
-                PendingWrite::Put { fields, expires_at } => {
-                    mutation::Kind::Put(wire::Put { key, fields, expires_ms: expires_at.map_or(0, |at| at.0) })
-                }
+                PendingWrite::Put { fields, expires_at } => mutation::Kind::Put(wire::Put {
+                    key,
+                    fields,
+                    expires_ms: expires_at.map_or(0, |expires_at| expires_at.0),
+                }),
                 PendingWrite::Deleted => mutation::Kind::Delete(key),
             });
         }

@@ -57,7 +57,7 @@ mod tests {
         const ID: TableId = TableId(7);
         const NAME: &'static str = "things";
         fn expires(row: &Item) -> Option<Timestamp> {
-            Some(Timestamp(row.expires_ms)).filter(|at| at.0 != 0)
+            Some(Timestamp(row.expires_ms)).filter(|timestamp| timestamp.0 != 0)
         }
     }
 

@@ -17,7 +17,7 @@ pub(crate) fn assert_consistent(replica: &Replica) {
     let mut expiry = Vec::new();
     for (physical, value) in pairs_of_kind(KeyKind::Row) {
         let value = RowValue::parse(&value).unwrap();
-        expiry.extend(value.expires_at.map(|at| layout::expiry_key(at, &physical)));
+        expiry.extend(value.expires_at.map(|expires_at| layout::expiry_key(expires_at, &physical)));
         if layout::parse_id(&physical) != Some(Accounts::ID.0) {
             continue;
         }

@@ -34,8 +34,8 @@ fn guards() -> impl Strategy<Value = Option<guard::Kind>> {
     prop_oneof![
         (keys(), 0..4_u64).prop_map(|(key, revision)| Some(guard::Kind::Unchanged(KeyRevision { key, revision }))),
         keys().prop_map(|key| Some(guard::Kind::Absent(key))),
-        any::<u64>().prop_map(|at| Some(guard::Kind::Before(at))),
-        (0..2_000_u64).prop_map(|at| Some(guard::Kind::NotBefore(at))),
+        any::<u64>().prop_map(|timestamp_ms| Some(guard::Kind::Before(timestamp_ms))),
+        (0..2_000_u64).prop_map(|timestamp_ms| Some(guard::Kind::NotBefore(timestamp_ms))),
         Just(None),
     ]
 }
@@ -154,9 +154,9 @@ proptest! {
         cut in any::<prop::sample::Index>(),
     ) {
         let mut bytes = entry.encode_to_vec();
-        for (at, by) in flips {
-            let at = at.index(bytes.len());
-            bytes[at] ^= by;
+        for (position, by) in flips {
+            let position = position.index(bytes.len());
+            bytes[position] ^= by;
         }
         bytes.truncate(cut.index(bytes.len()) + 1);
         if let Some(entry) = decode(&bytes) {

@@ -147,8 +147,8 @@ fn run_command<S: ScriptTarget>(target: &mut S, command: &Command) -> Result<Obs
                 Observation::Nothing
             }
         }
-        Command::Use(number, at) => {
-            target.record_use(*number, u64::from(*at))?;
+        Command::Use(number, used_at) => {
+            target.record_use(*number, u64::from(*used_at))?;
             Observation::Nothing
         }
         Command::Touch(number) => {
@@ -190,7 +190,7 @@ impl ScriptTarget for Tx<'_> {
     }
     fn marker(&self, number: u8) -> Result<Option<u64>, AbortError> {
         let revision = Read::marker::<NotBefore>(self, &number)?;
-        Ok(revision.map(|at| at.0))
+        Ok(revision.map(|revision| revision.0))
     }
     fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, AbortError> {
         Ok(Read::get::<LastUses>(self, &number)?.map(|stored| (stored.row.at, stored.revision.0)))
@@ -242,7 +242,7 @@ pub(crate) fn command() -> impl Strategy<Value = Command> {
         (0..NAMES, 0..NAMES).prop_map(|(from, to)| Command::Pay(from, to)),
         (0..GROUPS, 0..GROUPS).prop_map(|(from, to)| Command::Merge(from, to)),
         (0..NAMES).prop_map(Command::DeleteByEmail),
-        (0..GROUPS, any::<u8>()).prop_map(|(number, at)| Command::Use(number, at)),
+        (0..GROUPS, any::<u8>()).prop_map(|(number, used_at)| Command::Use(number, used_at)),
         (0..GROUPS).prop_map(Command::Touch),
         any::<u8>().prop_map(Command::Audit),
     ]

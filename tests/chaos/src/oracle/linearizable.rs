@@ -64,7 +64,7 @@ fn to_actions(history: &RegisterHistory) -> Vec<(usize, Action<RegisterOp>)> {
         events.push((Some(interval.start), 0, number, Action::Call(*operation)));
         events.push((end, 1, number, Action::Response(*operation)));
     }
-    events.sort_by_key(|(at, kind, number, _)| (at.is_none(), *at, *kind, *number));
+    events.sort_by_key(|(time, kind, number, _)| (time.is_none(), *time, *kind, *number));
     events.into_iter().map(|(_, _, number, action)| (number, action)).collect()
 }
 

@@ -43,9 +43,12 @@ mod tests {
 
     #[test]
     fn success_after_an_acknowledged_suspension_is_a_violation() {
-        let attempts = |at| vec![(0, "a refresh", at, ACCEPTED), (1, "userinfo", interval(50, 60), REJECTED)];
-        let check =
-            |outcome, at| Suspension { request: Some((interval(10, 20), outcome)), attempts: attempts(at) }.check();
+        let attempts = |refresh_interval| {
+            vec![(0, "a refresh", refresh_interval, ACCEPTED), (1, "userinfo", interval(50, 60), REJECTED)]
+        };
+        let check = |outcome, refresh_interval| {
+            Suspension { request: Some((interval(10, 20), outcome)), attempts: attempts(refresh_interval) }.check()
+        };
         assert_eq!(check(WriteOutcome::Succeeded, interval(5, 30)), None);
         assert_eq!(check(WriteOutcome::Unknown, interval(21, 30)), None);
         assert!(check(WriteOutcome::Succeeded, interval(21, 30)).is_some());

@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 /// Returns the longest gap between consecutive acknowledgements. The start and end of the window count as
 /// acknowledgements.
 pub(crate) fn longest_gap(acknowledged: &[Instant], from: Instant, to: Instant) -> Duration {
-    let mut timestamps: Vec<Instant> = acknowledged.iter().copied().filter(|at| (from..to).contains(at)).collect();
+    let mut timestamps: Vec<Instant> =
+        acknowledged.iter().copied().filter(|acknowledged_at| (from..to).contains(acknowledged_at)).collect();
     timestamps.push(to);
     timestamps.sort_unstable();
     let mut last = from;

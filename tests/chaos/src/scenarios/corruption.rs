@@ -182,7 +182,7 @@ impl ScenarioRun {
         let members =
             status.get("members").and_then(serde_json::Value::as_array).context("the status has no member list")?;
         let has_address =
-            |member: &&serde_json::Value| member.get("peer_address").and_then(|at| at.as_str()) == Some(&address);
+            |member: &&serde_json::Value| member.get("peer_address").and_then(|value| value.as_str()) == Some(&address);
         let old = members
             .iter()
             .find(has_address)

@@ -135,7 +135,8 @@ async fn limit_cpu(ctx: &mut ScenarioRun) -> Result<()> {
     drop(cgroup);
     ctx.record_activations(throttled.unwrap_or_default());
     let new_terms = ctx.fixture.monitor.highest_term() - term;
-    let writes = ctx.recorder().lock().acknowledged_at.iter().filter(|at| **at > start).count();
+    let writes =
+        ctx.recorder().lock().acknowledged_at.iter().filter(|acknowledged_at| **acknowledged_at > start).count();
     ctx.add_note(format!("{writes} writes and {new_terms} new terms in {:?}", FAULT_DURATION * 2));
     if new_terms > 3 || writes == 0 {
         ctx.violations.push(Violation::new(

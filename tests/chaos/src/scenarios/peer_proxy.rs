@@ -56,7 +56,8 @@ async fn delayed_traffic(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.record_activations(1);
     ctx.run_for(Duration::from_secs(6)).await;
     let new_terms = ctx.fixture.monitor.highest_term() - term;
-    let writes = ctx.recorder().lock().acknowledged_at.iter().filter(|at| **at > start).count();
+    let writes =
+        ctx.recorder().lock().acknowledged_at.iter().filter(|acknowledged_at| **acknowledged_at > start).count();
     ctx.add_note(format!("{writes} writes in 6 s, {new_terms} new terms"));
     if new_terms > 0 || writes == 0 {
         ctx.violations.push(Violation::new(

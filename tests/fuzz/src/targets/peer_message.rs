@@ -24,7 +24,7 @@ pub(super) fn sample_log_records() -> Vec<proto::LogRecord> {
     ];
     (1..)
         .zip(payloads)
-        .map(|(at, payload)| proto::LogRecord { log_id: Some(log_id(at)), payload: Some(payload) })
+        .map(|(index, payload)| proto::LogRecord { log_id: Some(log_id(index)), payload: Some(payload) })
         .collect()
 }
 

@@ -66,8 +66,10 @@ fn seeds() -> Vec<Vec<u8>> {
     duplicated_parts.insert(2, duplicated_parts[1].clone());
     let mut incomplete_parts = valid_parts();
     incomplete_parts.remove(1);
-    let mut seeds: Vec<Vec<u8>> =
-        [valid_parts(), swapped, duplicated_parts, incomplete_parts].into_iter().map(|parts| encode_input(parts, 1)).collect();
+    let mut seeds: Vec<Vec<u8>> = [valid_parts(), swapped, duplicated_parts, incomplete_parts]
+        .into_iter()
+        .map(|parts| encode_input(parts, 1))
+        .collect();
     seeds.push(encode_input(valid_parts(), 0));
     seeds
 }
@@ -115,15 +117,15 @@ pub fn target(data: &[u8]) {
     let chunks = parts.iter().cloned().map(|part| SnapshotChunk { part: Some(part) });
     let result = TEMP_DIR.with(|dir| receive_snapshot(dir.path(), chunks));
     if result.is_ok() {
-        let end = parts.iter().position(|part| matches!(part, Part::Trailer(_))).map_or(0, |at| at + 1);
+        let end = parts.iter().position(|part| matches!(part, Part::Trailer(_))).map_or(0, |index| index + 1);
         assert!(is_complete(&parts[..end]), "only a complete snapshot may be accepted");
     }
 }
 
 fn fix_checksums(parts: &mut [Part]) {
     let mut digest = Vec::new();
-let mut pairs = 0;
-let mut runs = 0;
+    let mut pairs = 0;
+    let mut runs = 0;
     for part in parts {
         match part {
             Part::Run(run) => {

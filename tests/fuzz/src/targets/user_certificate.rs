@@ -45,6 +45,7 @@ pub fn target(data: &[u8]) {
         check_pem(text);
     }
     let body = base64::prelude::BASE64_STANDARD.encode(data);
-    let lines: Vec<&str> = (0..body.len()).step_by(64).map(|at| &body[at..body.len().min(at + 64)]).collect();
+    let lines: Vec<&str> =
+        (0..body.len()).step_by(64).map(|offset| &body[offset..body.len().min(offset + 64)]).collect();
     check_pem(&format!("-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n", lines.join("\n")));
 }

@@ -35,8 +35,9 @@ pub(super) struct SlowDrain {
 impl FaultInjector {
     /// Throttles the responses to the leader, unless one of its links already has a fault.
     pub(super) fn begin_slow_drain(&mut self, simulation: &mut SimulatedCluster, tick: u64, members: &[usize]) {
-        let Some(leader) = members.iter().copied().find(|at| simulation.is_leader(*at)) else { return };
-        let links: Vec<(usize, usize)> = members.iter().filter(|at| **at != leader).map(|at| (leader, *at)).collect();
+        let Some(leader) = members.iter().copied().find(|host| simulation.is_leader(*host)) else { return };
+        let links: Vec<(usize, usize)> =
+            members.iter().filter(|host| **host != leader).map(|host| (leader, *host)).collect();
         if self.slow_drain.is_some()
             || links.iter().any(|(a, b)| self.links_with_faults.contains(&ordered_pair(*a, *b)))
         {

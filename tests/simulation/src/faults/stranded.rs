@@ -26,7 +26,7 @@ const REPLICATION_TIMEOUT_TICKS: u64 = 1_500;
 /// Ticks for which further entries reach the others. The leader's lease must outlast them.
 const EXTRA_REPLICATION_TICKS: u64 = 150;
 
-/// Returns the last log index of a host, or 0 if its member is not open.
+/// Returns the last log index of a host, or 0 if its node is not running.
 pub(super) fn last_log_index(simulation: &SimulatedCluster, host_index: usize) -> u64 {
     let node = simulation.shared.borrow().hosts[host_index].node.clone();
     node.and_then(|node| node.raft_status().last_log).map_or(0, |last| last.index)
@@ -36,13 +36,13 @@ impl FaultInjector {
     /// Starts a [`StrandedLeader`] fault, if there is a leader with enough other members and none of the affected links
     /// already has a fault.
     pub(super) fn begin_stranded_leader(&mut self, simulation: &mut SimulatedCluster, tick: u64, members: &[usize]) {
-        let Some(leader) = members.iter().copied().find(|at| simulation.is_leader(*at)) else { return };
-        let rest: Vec<usize> = members.iter().copied().filter(|at| *at != leader).collect();
+        let Some(leader) = members.iter().copied().find(|host| simulation.is_leader(*host)) else { return };
+        let rest: Vec<usize> = members.iter().copied().filter(|host| *host != leader).collect();
         if rest.len() < 3 {
             return;
         }
         let follower = rest[simulation.rng.random_range(0..rest.len())];
-        let others: Vec<usize> = rest.into_iter().filter(|at| *at != follower).collect();
+        let others: Vec<usize> = rest.into_iter().filter(|host| *host != follower).collect();
         let host_pairs = || [leader, follower].into_iter().flat_map(|a| others.iter().map(move |b| (a, *b)));
         if host_pairs().any(|(a, b)| self.links_with_faults.contains(&ordered_pair(a, b))) {
             return;
@@ -68,12 +68,12 @@ impl FaultInjector {
 
     /// Brings the cut forward to shortly after the other nodes have received an entry without the leader's knowledge.
     pub(super) fn advance_stranded_leaders(&mut self, simulation: &SimulatedCluster, tick: u64) {
-        for (due_tick, undo) in &mut self.scheduled_actions {
+        for (due_tick, action) in &mut self.scheduled_actions {
             if let ScheduledAction::StrandLeader(StrandedLeader {
                 leader, follower, initial_last_index: before, ..
-            }) = undo
+            }) = action
             {
-                let others = (0..HOSTS).filter(|at| at != leader && at != follower);
+                let others = (0..HOSTS).filter(|host| host != leader && host != follower);
                 if others.map(|other| last_log_index(simulation, other)).any(|last| last > *before) {
                     *due_tick = (*due_tick).min(tick + EXTRA_REPLICATION_TICKS);
                 }

@@ -111,7 +111,7 @@ pub(super) fn start_unused_accounts(
             unchecked::user::last_login(view, &realm.key, user.key.1)?,
             last_use::get(view, &realm.key, TimestampKey::Used(user.key.1))?,
         ];
-        let used = uses.into_iter().flatten().max().map_or(0, |at| at.0);
+        let used = uses.into_iter().flatten().max().map_or(0, |timestamp| timestamp.0);
         let is_unused = used.max(user.row.created_ms) < since && unchecked::user::is_active(&user.row, view.now());
         Ok(is_unused
             .then(|| [user_cells(&user), vec![format_timestamp(user.row.created_ms), format_timestamp(used)]].concat())

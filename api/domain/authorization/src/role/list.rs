@@ -124,8 +124,8 @@ pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Auth
             user: holder.to_string(),
             user_name,
             proposed_by: proposer.flatten().unwrap_or_default(),
-            starts_ms: Some(row.starts_ms).filter(|at| *at != 0),
-            assignment_expires_ms: Some(row.assignment_expires_ms).filter(|at| *at != 0),
+            starts_ms: Some(row.starts_ms).filter(|starts_ms| *starts_ms != 0),
+            assignment_expires_ms: Some(row.assignment_expires_ms).filter(|expires_ms| *expires_ms != 0),
             expires_ms: row.expires_ms,
         });
     }

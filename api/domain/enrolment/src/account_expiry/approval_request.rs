@@ -51,7 +51,7 @@ pub fn request_approval(
     for (position, recipient) in recipients.iter().enumerate() {
         let kind = EmailKind::ExpiriesPendingApproval;
         let topic = format!("ends waiting {}", recipient.email.to_lowercase());
-        let _goes_on_without = stage_email::send(
+        let _ignored_email_error = stage_email::send(
             tx,
             realm,
             kind,

@@ -126,7 +126,8 @@ fn exempt_client(
         return Ok(Err(ExemptError::ClientNotFound));
     }
     if is_suspended {
-        let _is_there = client::set_active(tx, &realm.key, id, true, caller)?.into_inner();
+        // Cannot fail: the client exists.
+        let _ = client::set_active(tx, &realm.key, id, true, caller)?.into_inner();
     }
     registration::record_use(tx, realm, id)?;
     Ok(Ok(()))

@@ -54,7 +54,7 @@ pub(super) fn for_user(
         now.0
     } else {
         let last_seen = [last_login(read, &realm.key, id)?, last_use::get(read, &realm.key, TimestampKey::Used(id))?];
-        let last_seen = last_seen.into_iter().flatten().map(|at| at.0).max().unwrap_or_default();
+        let last_seen = last_seen.into_iter().flatten().map(|timestamp| timestamp.0).max().unwrap_or_default();
         let known_since = last_use::tracked_since(read, &realm.key, TimestampKey::AccountExpiryEnabled)?.0;
         // A user who was resumed gets the full number of days again.
         last_seen.max(row.created_ms).max(row.status_changed_ms).max(known_since)

@@ -109,7 +109,7 @@ pub(super) fn apply(
             return Ok(Ok(true));
         }
         let values = json!({ "user": account.row.user_name });
-        let _goes_on_without =
+        let _ignored_email_error =
             stage_email::send(tx, realm, EmailKind::AccountRemoved, values, recipient.as_ref(), &topic, random)?;
         return Ok(match user::delete(tx, &realm.key, id, caller)?.into_inner() {
             Ok(()) => Ok(true),
@@ -176,7 +176,7 @@ fn update_stage_labels(
     }
     if labels != account.row.labels {
         let patch = UserPatch { labels: Some(labels), ..UserPatch::default() };
-        let _goes_on_without =
+        let _ignored_update_error =
             user::update(tx, realm, account.id(), &patch, None, Provenance::Administrator, caller)?.into_inner();
     }
     Ok(())

@@ -36,7 +36,7 @@ impl AupNotice {
         let reminders = days.iter().filter_map(|days| deadline_ms.checked_sub(u64::from(*days) * DAY_MS));
         let announcement = (!has_signed).then_some(aup.terms.effective_at_ms);
         let is_due = reminders.chain(announcement).chain([deadline_ms]).any(is_in_window);
-        let future_deadline = Some(deadline_ms).filter(|at| *at > to_ms);
+        let future_deadline = Some(deadline_ms).filter(|deadline_ms| *deadline_ms > to_ms);
         is_due.then_some(if has_signed {
             Self::SignatureExpiry { expires_at_ms: future_deadline }
         } else {

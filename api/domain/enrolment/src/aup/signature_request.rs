@@ -25,7 +25,7 @@ pub fn request_signature(
     if let TxDecision::Commit(Ok(user)) = &result
         && !user.row.service_account
     {
-        let _goes_on_without =
+        let _ignored_email_error =
             send_notice(tx, realm, user, AupNotice::SignatureRequired { deadline_ms: None }, Priority::Urgent, random)?;
     }
     Ok(result)

@@ -58,7 +58,7 @@ pub fn validate_link(
     let newest = email_cursor::get(read, realm, &cursor_name(change.user_id))?.map(|cursor| cursor.position);
     let not_before = read.marker::<UserNotBefore>(&(realm.clone(), change.user_id))?;
     let is_valid = newest == Some(revision.0)
-        && not_before.is_none_or(|at| revision >= at)
+        && not_before.is_none_or(|not_before| revision >= not_before)
         && incarnation_of(revision) == incarnation_of(read.revision());
     Ok(is_valid.then_some(change))
 }

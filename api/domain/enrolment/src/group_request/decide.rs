@@ -191,6 +191,6 @@ fn notify_requester(
         (EmailKind::GroupRejected, json!({ "group": name, "reason": reason, "link": link_to("/account/groups") }))
     };
     let email_request = EmailRequest { kind: email_kind, recipient: &to, values, topic: "", valid_until: None };
-    let _goes_on_without = email::send(tx, realm, &email_request, random)?;
+    let _ignored_email_error = email::send(tx, realm, &email_request, random)?;
     Ok(())
 }

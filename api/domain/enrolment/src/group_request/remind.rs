@@ -129,7 +129,7 @@ pub fn send_reminders(
             topic: &format!("group requests {}", recipient.email),
             valid_until: None,
         };
-        let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, position))?;
+        let _ignored_email_error = email::send(tx, realm, &email_request, derive_randomness(random, position))?;
     }
     Ok(if tx.has_written() { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
 }

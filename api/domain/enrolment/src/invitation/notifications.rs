@@ -111,7 +111,7 @@ pub(super) fn request_approval(
         topic: &format!("invitation claimed {}", invitation.id()),
         valid_until: None,
     };
-    let _goes_on_without = email::send(tx, realm, &email_request, random)?;
+    let _ignored_email_error = email::send(tx, realm, &email_request, random)?;
     Ok(())
 }
 
@@ -137,7 +137,7 @@ pub(super) fn notify_claimant(
         topic: "",
         valid_until: None,
     };
-    let _goes_on_without = email::send(tx, realm, &email_request, random)?;
+    let _ignored_email_error = email::send(tx, realm, &email_request, random)?;
     Ok(())
 }
 

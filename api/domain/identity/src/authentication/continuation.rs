@@ -200,12 +200,12 @@ mod tests {
 
     proptest! {
         #[test]
-        fn modified_continuation_is_rejected(at: prop::sample::Index, with in "[A-Za-z0-9_-]") {
+        fn modified_continuation_is_rejected(offset: prop::sample::Index, with in "[A-Za-z0-9_-]") {
             let fixture = TestRealm::new();
             let text = sign_payload(&fixture, ContinuationKind::Csrf, b"payload");
-            let at = at.index(text.len());
+            let offset = offset.index(text.len());
             let mut changed = text.clone();
-            changed.replace_range(at..=at, &with);
+            changed.replace_range(offset..=offset, &with);
             prop_assert_eq!(verify_payload(&fixture, ContinuationKind::Csrf, &changed).is_some(), changed == text);
         }
 

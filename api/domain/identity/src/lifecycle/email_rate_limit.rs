@@ -63,7 +63,7 @@ impl Table for EmailCounts {
     const NAME: &'static str = "mail counts";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &EmailCount) -> Option<Timestamp> {
-        Some(Timestamp(row.expires_ms)).filter(|at| at.0 != 0)
+        Some(Timestamp(row.expires_ms)).filter(|timestamp| timestamp.0 != 0)
     }
 }
 

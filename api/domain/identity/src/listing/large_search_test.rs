@@ -37,7 +37,9 @@ fn user(number: u16, name: u16) -> User {
             family: FAMILY[name % 7].into(),
             ..NameParts::default()
         }),
-        emails: (0..name % 3).map(|at| Email { value: format!("{at}{name}@x.example"), ..Email::default() }).collect(),
+        emails: (0..name % 3)
+            .map(|index| Email { value: format!("{index}{name}@x.example"), ..Email::default() })
+            .collect(),
         labels: SITES[..name % 3].iter().map(|site| label("x.example", &format!("site{}", site.len()), site)).collect(),
         reader: name.is_multiple_of(50),
         created_ms: u64::try_from(name % 9).unwrap(),

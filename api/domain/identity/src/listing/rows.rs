@@ -55,7 +55,7 @@ impl RowChunk {
     }
 
     fn build_signature(&self) -> ChunkSignature {
-        ChunkSignature::build((0..CHUNK_SIZE).filter_map(|at| Some((at, self.row(at)?))))
+        ChunkSignature::build((0..CHUNK_SIZE).filter_map(|offset| Some((offset, self.row(offset)?))))
     }
 }
 

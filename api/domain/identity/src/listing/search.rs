@@ -109,8 +109,8 @@ impl TextMatcher {
 
     /// Returns whether the text begins in the given name and ends in the family name.
     fn spans_names(&self, given_name: &[u8], family_name: &[u8]) -> bool {
-        let mut splits = self.folded.match_indices(' ').map(|(at, space)| {
-            let (before, after) = self.folded.split_at(at);
+        let mut splits = self.folded.match_indices(' ').map(|(offset, space)| {
+            let (before, after) = self.folded.split_at(offset);
             (before, after.strip_prefix(space).unwrap_or_default())
         });
         splits

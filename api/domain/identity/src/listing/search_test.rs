@@ -258,12 +258,12 @@ proptest! {
 
     #[test]
     fn full_names_match_the_group_tree(parents in proptest::collection::vec((0_usize..20, "[abA]{1,3}"), 1..60)) {
-        let record = |(at, (parent, name)): (usize, &(usize, String))| {
-            let id = u8::try_from(at + 1).unwrap();
+        let record = |(index, (parent, name)): (usize, &(usize, String))| {
+            let id = u8::try_from(index + 1).unwrap();
             // Every fifth group has no parent. Each of the others is under one of the few before it, so that the tree
             // is never too deep.
-            let parent = (at % 5 != 0).then(|| u8::try_from(at - at % 5 + parent % (at % 5) + 1).unwrap());
-            (id, group(&format!("{name}{at}"), parent, Vec::new()))
+            let parent = (index % 5 != 0).then(|| u8::try_from(index - index % 5 + parent % (index % 5) + 1).unwrap());
+            (id, group(&format!("{name}{index}"), parent, Vec::new()))
         };
         let groups: Vec<(u8, Group)> = parents.iter().enumerate().map(record).collect();
         let (store, lists) = lists(&[], &groups);

@@ -57,11 +57,11 @@ impl ChunkBitSet {
     }
 
     pub(super) fn iter(self) -> impl Iterator<Item = usize> {
-        self.0.into_iter().enumerate().flat_map(|(at, mut bits)| {
+        self.0.into_iter().enumerate().flat_map(|(word_index, mut bits)| {
             std::iter::from_fn(move || {
                 let lowest = (bits != 0).then(|| bits.trailing_zeros() as usize)?;
                 bits &= bits - 1;
-                Some(at * 64 + lowest)
+                Some(word_index * 64 + lowest)
             })
         })
     }
@@ -109,8 +109,9 @@ impl RowSelection {
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = Slot> {
-        let chunk_slots =
-            |(chunk, set): (usize, &ChunkBitSet)| set.iter().map(move |at| chunk * CHUNK_SIZE + at).collect::<Vec<_>>();
+        let chunk_slots = |(chunk, set): (usize, &ChunkBitSet)| {
+            set.iter().map(move |offset| chunk * CHUNK_SIZE + offset).collect::<Vec<_>>()
+        };
         self.chunks.iter().enumerate().flat_map(chunk_slots).filter_map(|slot| Slot::try_from(slot).ok())
     }
 }

@@ -46,12 +46,12 @@ pub fn build_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownS
     let has_device_grant = SupportedGrant::DeviceCode.min_cluster_level() <= level;
     let has_registration =
         realm.client_registration_policy().is_ok_and(|registrants| registrants != ClientRegistrationPolicy::Disabled);
-    let served = [
+    let optional_endpoints = [
         ("device_authorization_endpoint", DEVICE_AUTHORIZATION_PATH, has_device_grant),
         ("registration_endpoint", REGISTRATION_PATH, has_registration),
     ];
     if let Some(members) = document.as_object_mut() {
-        for (name, path, _) in served.into_iter().filter(|(.., served)| *served) {
+        for (name, path, _) in optional_endpoints.into_iter().filter(|(.., is_enabled)| *is_enabled) {
             members.insert(name.into(), endpoint_url(&realm.issuer, path).into());
         }
         // Empty lists are omitted (RFC 8414 §3.2).
@@ -77,7 +77,7 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
     let scopes: Vec<&str> =
         realm_scopes.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str()).collect();
     let grants =
-        SupportedGrant::ALL.into_iter().filter(|served| served.is_advertised() && served.min_cluster_level() <= level);
+        SupportedGrant::ALL.into_iter().filter(|grant| grant.is_advertised() && grant.min_cluster_level() <= level);
     let allows_eddsa = realm.id_token_algs.contains(&IdTokenAlg::EdDsa.stored());
     let others = IdTokenAlg::ALL.iter().filter(|alg| !ID_TOKEN_ALGS.contains(alg));
     let others = others.filter(|alg| level >= ID_TOKEN_ALGS_SINCE && (allows_eddsa || **alg != IdTokenAlg::EdDsa));
@@ -94,7 +94,7 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
         "end_session_endpoint": build_url(END_SESSION_PATH),
         "response_types_supported": [ResponseType::Code.name()],
         "response_modes_supported": ["query"],
-        "grant_types_supported": grants.map(|served| served.grant_type().name()).collect::<Vec<_>>(),
+        "grant_types_supported": grants.map(|grant| grant.grant_type().name()).collect::<Vec<_>>(),
         "code_challenge_methods_supported": [CodeChallengeMethod::S256.name()],
         // RFC 9207.
         "authorization_response_iss_parameter_supported": true,

@@ -51,7 +51,7 @@ const ISSUER_RELATIVE_PATHS: [(&str, &str); 13] = [
 /// Splits an issuer into its scheme and host, and its path without a trailing `/`.
 fn split_issuer(issuer: &str) -> (&str, &str) {
     let issuer = issuer.strip_suffix('/').unwrap_or(issuer);
-    issuer.match_indices('/').nth(2).map_or((issuer, ""), |(at, _)| issuer.split_at(at))
+    issuer.match_indices('/').nth(2).map_or((issuer, ""), |(offset, _)| issuer.split_at(offset))
 }
 
 /// Builds an endpoint's URL from the issuer's scheme and host, and `path`.

@@ -18,8 +18,6 @@ use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_base
 use crate::call::ClusterCall;
 use crate::users::{self, UserRef, linked_identities};
 
-const PROVENANCE: Provenance = Provenance::Import;
-
 /// The password to import for a user. It is prepared before the transaction, because that may require hashing.
 #[derive(Default)]
 pub(super) struct PreparedPassword {
@@ -252,7 +250,7 @@ impl Importer<'_, '_, '_> {
             return Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() });
         }
         ImportedRecord::from_create_result(
-            user::add_certificate(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
+            user::add_certificate(self.tx, &self.realm.key, id, &new, Provenance::Import, self.caller).into_result(),
         )
     }
 
@@ -260,7 +258,7 @@ impl Importer<'_, '_, '_> {
         let id = self.resolve_user(user)?;
         let new = linked_identities::parse_ssh_key(key)?;
         ImportedRecord::from_create_result(
-            user::add_ssh_key(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
+            user::add_ssh_key(self.tx, &self.realm.key, id, &new, Provenance::Import, self.caller).into_result(),
         )
     }
 
@@ -272,7 +270,7 @@ impl Importer<'_, '_, '_> {
         let id = self.resolve_user(user)?;
         let new = linked_identities::to_linked_identity(account);
         ImportedRecord::from_create_result(
-            user::link_identity(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
+            user::link_identity(self.tx, &self.realm.key, id, &new, Provenance::Import, self.caller).into_result(),
         )
     }
 

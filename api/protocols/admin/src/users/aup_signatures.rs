@@ -49,10 +49,10 @@ impl AupSignatureView {
             user: user.id().to_string(),
             user_name: user.row.user_name.clone(),
             signed_ms,
-            is_present: signed_ms.is_some_and(|at| terms.is_current_version(at)),
-            stop_ms: terms
-                .blocked_from_ms(&user.row)
-                .map(|at| if blocked { at.max(terms.effective_at_ms) } else { at }),
+            is_present: signed_ms.is_some_and(|signed_ms| terms.is_current_version(signed_ms)),
+            stop_ms: terms.blocked_from_ms(&user.row).map(|blocked_from_ms| {
+                if blocked { blocked_from_ms.max(terms.effective_at_ms) } else { blocked_from_ms }
+            }),
             blocked,
         }
     }

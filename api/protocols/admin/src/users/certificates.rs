@@ -5,10 +5,10 @@ use axum::Json;
 use woad_admin_api::user::Certificate;
 use woad_http::Problem;
 use woad_identity::transaction_step::TransactionStep;
-use woad_identity::users::user;
+use woad_identity::users::user::{self, Provenance};
 
 use super::linked_identities::{IdentityLinker, parse_certificate};
-use super::{PROVENANCE, UserView, change_and_show};
+use super::{UserView, change_and_show};
 use crate::call::AdminCall;
 use crate::path::UserPath;
 
@@ -16,7 +16,8 @@ use crate::path::UserPath;
 pub(crate) async fn add_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
     let new = parse_certificate(&call.body)?;
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_certificate(&new)
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: Provenance::Administrator }
+            .add_certificate(&new)
     });
     changed.await
 }

@@ -21,7 +21,7 @@ use woad_identity::{DomainError, RecordKey as _, UserId};
 use super::conflicts::UniqueValue;
 use super::linked_identities::NewIdentities;
 use super::password::PasswordLinkView;
-use super::{PROVENANCE, UserView, ZERO_END_TIME_ERROR, fields, load_view, read_realm, user_not_found};
+use super::{UserView, ZERO_END_TIME_ERROR, fields, load_view, read_realm, user_not_found};
 use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::responses::CreatedResponse;
 
@@ -69,7 +69,7 @@ impl UserCreationPlan {
             None => UserId::from_random(call.random_bytes()?),
         };
         let provenance = match body.provenance.as_deref() {
-            None | Some("administrator") => PROVENANCE,
+            None | Some("administrator") => Provenance::Administrator,
             Some("import") => Provenance::Import,
             Some(_) => return Err(invalid_user("provenance must be administrator or import")),
         };
@@ -152,7 +152,7 @@ impl UserCreationPlan {
         self.identities.add(tx, call, &realm.key, id, self.new_user.provenance)
     }
 
-    /// Converts a creation error to a problem. Its kind is `exists` only if the requested user exists: see
+    /// Converts a creation error to a problem. Its error code is `exists` only if the requested user exists: see
     /// [`Self::exists`].
     fn build_problem(
         &self,
@@ -253,7 +253,7 @@ fn create_administrator_in_tx(
         let detail = "The realm has an active administrator; set `another` to create one more";
         return Err(Problem::new(http::StatusCode::CONFLICT, detail).with_kind("has-administrator").into());
     }
-    let new = NewUser { id, fields: build_administrator_patch(&call.body), provenance: PROVENANCE };
+    let new = NewUser { id, fields: build_administrator_patch(&call.body), provenance: Provenance::Administrator };
     user::create(tx, &realm, &new, None, caller).into_result()?;
     user::grant_authority(tx, &realm.key, id, Authority::Administrator, caller).into_result()?;
     PasswordLinkView::create(tx, &realm, id, LinkKind::FirstAdministrator, token, MAX_LIFETIME, caller)

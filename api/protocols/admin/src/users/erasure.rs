@@ -42,7 +42,7 @@ pub(crate) struct ErasureView {
 
 impl From<StoredRecord<ErasedUsers>> for ErasureView {
     fn from(StoredRecord { key: (_, id), row, .. }: StoredRecord<ErasedUsers>) -> Self {
-        let non_zero = |timestamp_ms: u64| Some(timestamp_ms).filter(|at| *at != 0);
+        let non_zero = |timestamp_ms: u64| Some(timestamp_ms).filter(|timestamp_ms| *timestamp_ms != 0);
         Self {
             id: id.to_string(),
             erased_ms: row.erased_ms,

@@ -58,7 +58,7 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
         passwordless: passkey.signs_in_alone,
         blocked: false,
         created_ms: passkey.created_ms,
-        used_ms: Some(passkey.used_ms).filter(|at| *at != 0),
+        used_ms: Some(passkey.used_ms).filter(|used_ms| *used_ms != 0),
     });
     Ok(Json(ListFactorsResponse {
         factors: app.chain(passkeys).collect(),

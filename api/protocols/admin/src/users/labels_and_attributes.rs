@@ -5,9 +5,9 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::user::SetValueRequest;
 use woad_http::Problem;
 use woad_identity::transaction_step::TransactionStep;
-use woad_identity::users::user::{self, Attribute, Label};
+use woad_identity::users::user::{self, Attribute, Label, Provenance};
 
-use super::{PROVENANCE, UserView, change_and_show};
+use super::{UserView, change_and_show};
 use crate::call::AdminCall;
 use crate::path::{UserAttributePath, UserLabelPath};
 
@@ -19,7 +19,7 @@ pub(crate) async fn set_attribute(
     let value = call.body.value.clone();
     let attribute = Attribute { name, value, ..Attribute::default() };
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::set_attribute(tx, realm, id, &attribute, PROVENANCE, &call.caller).into_result()?)
+        Ok(user::set_attribute(tx, realm, id, &attribute, Provenance::Administrator, &call.caller).into_result()?)
     });
     changed.await
 }

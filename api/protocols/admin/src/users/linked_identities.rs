@@ -14,7 +14,7 @@ use woad_identity::users::user::{
 use woad_identity::{DomainError, RealmId, UserId};
 
 use super::conflicts::UniqueValue;
-use super::{PROVENANCE, UserView, change_and_show};
+use super::{UserView, change_and_show};
 use crate::call::{AdminCall, ClusterCall};
 use crate::path::UserPath;
 
@@ -132,7 +132,8 @@ impl IdentityLinker<'_, '_, '_> {
 pub(crate) async fn link(call: AdminCall<LinkedAccount, UserPath>) -> Result<Json<UserView>, Problem> {
     let new = to_linked_identity(&call.body);
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.link_account(&new)
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: Provenance::Administrator }
+            .link_account(&new)
     });
     changed.await
 }

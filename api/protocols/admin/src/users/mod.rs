@@ -50,7 +50,6 @@ pub(crate) use parts::{to_api_part, to_record_parts};
 pub(crate) const BY_NAME: &str = "name:";
 /// Maximum number of users per page. A user can take tens of KiB.
 const MAX_PAGE: usize = 500;
-const PROVENANCE: Provenance = Provenance::Administrator;
 /// In a stored record zero means "never". In a request it could also be meant as a time, so it is rejected.
 const ZERO_END_TIME_ERROR: &str = "end_time_ms must be above zero; an account without an end time never expires";
 
@@ -152,7 +151,8 @@ pub(crate) async fn update(call: AdminCall<UserFields, UserPath>) -> Result<Json
     let patch = fields::build_patch(&call.body);
     let if_revision = call.if_match()?;
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        let updated = user::update(tx, realm, id, &patch, if_revision, PROVENANCE, &call.caller).into_result();
+        let updated =
+            user::update(tx, realm, id, &patch, if_revision, Provenance::Administrator, &call.caller).into_result();
         let access = call.authorize_read(tx, &realm.key)?;
         updated.map_err(|error| UniqueValue::Fields(&patch).build_handler_error(error, access, id))
     });

@@ -5,10 +5,10 @@ use axum::Json;
 use woad_admin_api::user::{RemoveSshKeyRequest, SshKey};
 use woad_http::Problem;
 use woad_identity::transaction_step::TransactionStep;
-use woad_identity::users::user;
+use woad_identity::users::user::{self, Provenance};
 
 use super::linked_identities::{IdentityLinker, parse_ssh_key};
-use super::{PROVENANCE, UserView, change_and_show};
+use super::{UserView, change_and_show};
 use crate::call::AdminCall;
 use crate::path::UserPath;
 
@@ -19,7 +19,8 @@ const FINGERPRINT_PREFIX: &str = "SHA256:";
 pub(crate) async fn add_ssh_key(call: AdminCall<SshKey, UserPath>) -> Result<Json<UserView>, Problem> {
     let new = parse_ssh_key(&call.body)?;
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_ssh_key(&new)
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: Provenance::Administrator }
+            .add_ssh_key(&new)
     });
     changed.await
 }

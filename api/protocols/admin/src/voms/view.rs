@@ -115,7 +115,7 @@ impl VoView {
                 issuer: names.issuer.to_openssl(),
                 expires_ms: names.not_after_ms,
                 lsc: format_lsc(&names.subject, &names.issuer),
-                replaced_ms: Some(stored.row.replaced_ms).filter(|at| *at > 0),
+                replaced_ms: Some(stored.row.replaced_ms).filter(|replaced_ms| *replaced_ms > 0),
             }))
         };
         let current = describe_signer(SignerSlot::Current)?;

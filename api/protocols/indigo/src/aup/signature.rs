@@ -103,7 +103,7 @@ pub(super) async fn sign_on_behalf(
         let signature_time = signature_request.signature_time.0;
         match load_signature(&call, tx, Permission::Administer, id) {
             // Nothing to change: INDIGO IAM's importer sends the same signature every night.
-            Ok(existing) if signature_time.is_some_and(|at| format_timestamp(at) == existing.signature_time) => {
+            Ok(existing) if signature_time.is_some_and(|time| format_timestamp(time) == existing.signature_time) => {
                 return Ok(existing);
             }
             Err(abort @ HandlerError::Abort(_)) => return Err(abort),

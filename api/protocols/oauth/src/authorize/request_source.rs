@@ -41,6 +41,7 @@ impl RequestSource {
         Ok(match IncomingRequest::parse(&call.parameters) {
             Ok(IncomingRequest::Plain(parsed)) => Self::Plain(parsed),
             Ok(IncomingRequest::Signed(signed)) => {
+                // An OpenID Federation entity becomes a client on its first request.
                 register_automatically(services, (&page.context, &page.realm), signed.object.client_id()).await;
                 let fetched = services.fetch_request_object_keys(&page.context, &page.realm, &signed.object).await;
                 Self::Signed(signed, fetched)

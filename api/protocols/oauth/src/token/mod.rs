@@ -1,4 +1,5 @@
-//! The token endpoint, `POST /token` (RFC 6749 §3.2), with one file per grant type.
+//! The token endpoint, `POST /token` (RFC 6749 §3.2), with one file per grant type. `certificate` is a variant of token
+//! exchange.
 
 mod authorization_code;
 mod certificate;
@@ -43,6 +44,7 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
     let name = call.form.get("grant_type").ok_or(TokenError::MissingGrantType)?;
     let grant = SupportedGrant::from_name(name).ok_or(TokenError::UnsupportedGrantType)?;
     let request = TokenRequest::from_call(call)?;
+    // An OpenID Federation entity becomes a client on its first request.
     woad_connectors::federation::register_automatically(
         services,
         (&call.context, &call.realm),
@@ -63,8 +65,8 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
 /// Handles a token request: runs its grant, records metrics and statistics, and converts failures to OAuth errors.
 pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Result<Response, OAuthError> {
     let result = dispatch_grant(&services, &call).await;
-    let served = call.form.get("grant_type").and_then(SupportedGrant::from_name);
-    let label = served.map_or(UNKNOWN_GRANT, |served| served.grant_type().name());
+    let grant = call.form.get("grant_type").and_then(SupportedGrant::from_name);
+    let label = grant.map_or(UNKNOWN_GRANT, |grant| grant.grant_type().name());
     let outcome = match &result {
         Ok(_) => TokenOutcome::Issued,
         Err(error) if error.is_pending() => TokenOutcome::Pending,
@@ -78,7 +80,7 @@ pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Re
     }
     // Pending polls are not counted against the rate limit: devices poll as often as they are told to.
     if outcome != TokenOutcome::Pending {
-        services.count_call(&call);
+        services.count_towards_client_limit(&call);
     }
     if let Err(TokenError::Client(auth_error)) = &result {
         auth_error.record_failure(&services, &call);

@@ -71,7 +71,7 @@ mod tests {
                 Value::Object(fields) => {
                     for (name, value) in fields {
                         match value {
-                            Value::String(at) if name == "$ref" => out.push(at.clone()),
+                            Value::String(reference) if name == "$ref" => out.push(reference.clone()),
                             _ => collect_references(value, out),
                         }
                     }

@@ -41,7 +41,7 @@ impl RequestHead {
         let target = request.path.unwrap_or_default();
         // A client may send an absolute URL.
         let target = match target.split_once("://") {
-            Some(("https" | "http", rest)) => rest.find('/').and_then(|at| rest.get(at..)).unwrap_or("/"),
+            Some(("https" | "http", rest)) => rest.find('/').and_then(|offset| rest.get(offset..)).unwrap_or("/"),
             _ => target,
         };
         let (path, query) = target.split_once('?').unwrap_or((target, ""));

@@ -41,8 +41,12 @@ struct CachedMetadata {
 impl CachedMetadata {
     fn is_due(&self) -> bool {
         let is_expired = self.metadata.as_deref().is_some_and(has_expired);
-        self.last_attempt.is_none_or(|(at, succeeded)| {
-            if succeeded { is_expired || at.elapsed() >= CACHE_TTL } else { at.elapsed() >= BACKOFF }
+        self.last_attempt.is_none_or(|(attempted_at, succeeded)| {
+            if succeeded {
+                is_expired || attempted_at.elapsed() >= CACHE_TTL
+            } else {
+                attempted_at.elapsed() >= BACKOFF
+            }
         })
     }
 }
@@ -109,7 +113,7 @@ impl SourceConnector {
     pub async fn metadata(&self) -> Result<Arc<ProviderMetadata>, ConnectorError> {
         let read_cache = || self.discovery.cached.lock().clone();
         if read_cache().is_due() {
-            let _asking = self.discovery.fetch_lock.lock().await;
+            let _fetch_guard = self.discovery.fetch_lock.lock().await;
             if read_cache().is_due() {
                 let fetched = self
                     .discover()
@@ -139,7 +143,12 @@ impl SourceConnector {
 
     /// Returns the provider's keys if they were fetched recently.
     pub(super) fn cached_keys(&self) -> Option<Arc<KeySet>> {
-        self.discovery.keys.lock().clone().filter(|(at, _)| at.elapsed() < CACHE_TTL).map(|(_, keys)| keys)
+        self.discovery
+            .keys
+            .lock()
+            .clone()
+            .filter(|(fetched_at, _)| fetched_at.elapsed() < CACHE_TTL)
+            .map(|(_, keys)| keys)
     }
 
     /// Fetches and caches the provider's current keys.

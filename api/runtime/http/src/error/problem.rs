@@ -26,7 +26,7 @@ impl Problem {
         Self { status, kind: None, detail: detail.into(), retry_after: None }
     }
 
-    /// Sets the problem's kind, for callers that act on it. The `type` becomes `urn:woad:problem:<kind>`.
+    /// Sets the problem's kind, the error code that callers act on. The `type` becomes `urn:woad:problem:<kind>`.
     #[must_use]
     pub const fn with_kind(mut self, kind: &'static str) -> Self {
         self.kind = Some(kind);

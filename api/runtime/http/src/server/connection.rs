@@ -132,7 +132,7 @@ impl Connection {
         });
         let builder = connection_builder(version);
         let mut connection = pin!(builder.serve_connection(TokioIo::new(io), service));
-        let served = async {
+        let serve_connection = async {
             tokio::select! {
                 result = connection.as_mut() => return result,
                 () = wait_for_shutdown(&slot, stopping) => connection.as_mut().graceful_shutdown(),
@@ -140,7 +140,7 @@ impl Connection {
             connection.await
         };
         tokio::select! {
-            result = served => if let Err(error) = result {
+            result = serve_connection => if let Err(error) = result {
                 if is_timeout(error.as_ref()) {
                     metrics.record_timeout();
                 }

@@ -206,12 +206,12 @@ impl ClientProbe<'_> {
         let links: Vec<String> = client_text.links.into_iter().map(|link| link.text + &link.href).collect();
         facts.insert("name", client.row.client_name.clone());
         facts.insert("about", format!("{links:?} {:?}", client_text.contacts.map(|contacts| contacts.0)));
-        let grants = SupportedGrant::ALL.map(|served| {
-            let user = Some(MIRA).filter(|_| served.grant_type() != GrantType::ClientCredentials);
+        let grants = SupportedGrant::ALL.map(|supported_grant| {
+            let user = Some(MIRA).filter(|_| supported_grant.grant_type() != GrantType::ClientCredentials);
             let preview_request = PreviewRequest {
                 client: &client,
                 user,
-                grant_type: served.grant_type(),
+                grant_type: supported_grant.grant_type(),
                 scopes: None,
                 expires_in: None,
             };
@@ -280,7 +280,8 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
     let ada = fixture.browser("ada");
     let session = fixture.sign_in_user("mira").hash();
     fixture.advance_time(std::time::Duration::from_secs(600));
-    let mut grants: Vec<&str> = SupportedGrant::ALL.iter().map(|served| served.grant_type().name()).collect();
+    let mut grants: Vec<&str> =
+        SupportedGrant::ALL.iter().map(|supported_grant| supported_grant.grant_type().name()).collect();
     grants.retain(|grant| *grant != "password");
     let fields = json!({
         "client_name": "Sky viewer", "grant_types": grants, "redirect_uris": ["https://sky.example/cb"],

@@ -15,10 +15,10 @@ pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now_ms: 
     args.set("answering", answering);
     let nodes = lang.format(if answering == nodes { "overview-nodes" } else { "overview-nodes-some" }, &args);
     let backup = match saved_ms {
-        Some(at) => lang.with(
+        Some(timestamp_ms) => lang.with(
             "overview-backup",
             "duration",
-            time_format::format_duration(lang, now_ms.saturating_sub(at) / 1000),
+            time_format::format_duration(lang, now_ms.saturating_sub(timestamp_ms) / 1000),
         ),
         None => lang.text("overview-no-backup"),
     };

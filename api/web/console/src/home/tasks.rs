@@ -34,7 +34,8 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     let notice_horizon_ms = view.now().plus_ms(u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)).0;
     let mut tasks = Vec::new();
     let terms = aup::get(view, &realm.key)?.map(|rules| rules.terms);
-    let unsigned = terms.is_some_and(|terms| aup::signed_ms(user).is_none_or(|at| !terms.is_current_version(at)));
+    let unsigned =
+        terms.is_some_and(|terms| aup::signed_ms(user).is_none_or(|signed_ms| !terms.is_current_version(signed_ms)));
     if let Some(stop) =
         terms.and_then(|terms| terms.blocked_from_ms(user)).filter(|stop| unsigned || *stop <= notice_horizon_ms)
     {

@@ -56,7 +56,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         };
         return request.render_confirmation(MenuSection::OwnApplications, prompt).await;
     }
-    let _already_gone =
+    let _already_removed =
         request.transact(|tx| consent::revoke(tx, request.realm(), user_id, &id, &request.caller)).await?;
     request
         .redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-revoked", "name", name)))

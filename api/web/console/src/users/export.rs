@@ -34,7 +34,10 @@ fn csv_row(user: &User) -> String {
     let others = user.emails.iter().filter(|email| first.is_none_or(|first| first.value != email.value));
     let emails: Vec<&str> = first.into_iter().chain(others).map(|email| email.value.as_str()).collect();
     let ends = OffsetDateTime::from_unix_timestamp_nanos(i128::from(user.end_time_ms) * 1_000_000).ok();
-    let ends = ends.filter(|_| user.end_time_ms != 0).and_then(|at| at.format(&Rfc3339).ok()).unwrap_or_default();
+    let ends = ends
+        .filter(|_| user.end_time_ms != 0)
+        .and_then(|date_time| date_time.format(&Rfc3339).ok())
+        .unwrap_or_default();
     let is_suspended = user.status().is_ok_and(|status| status == UserStatus::Suspended);
     csv::format_row([
         user.user_name.as_str(),

@@ -60,7 +60,7 @@ fn linked_identity_row(lang: Lang, identity: &LinkedIdentity) -> IdentityRow {
 
 fn certificate_row(lang: Lang, identity: &Certificate, has_several: bool, now: Timestamp) -> IdentityRow {
     let expires_at = identity.not_after();
-    let warning = expires_at.and_then(|at| match at.checked_sub(now.seconds()) {
+    let warning = expires_at.and_then(|expires_at| match expires_at.checked_sub(now.seconds()) {
         None => Some(lang.text("account-certificate-ended")),
         Some(remaining) if remaining <= EXPIRY_WARNING_SECONDS => {
             Some(lang.with("account-certificate-ends-soon", "duration", time_format::format_duration(lang, remaining)))
@@ -80,7 +80,7 @@ fn certificate_row(lang: Lang, identity: &Certificate, has_several: bool, now: T
             (lang.text("certificate-issuer"), format_dn(&identity.issuer)),
         ],
         since: time_format::format_date(lang, identity.created_ms),
-        expires_on: expires_at.map(|at| time_format::format_date(lang, at.saturating_mul(1000))),
+        expires_on: expires_at.map(|expires_at| time_format::format_date(lang, expires_at.saturating_mul(1000))),
         warning,
         remove_url: "/account/certificates/remove",
         fields: vec![("subject", identity.subject.clone()), ("issuer", identity.issuer.clone())],

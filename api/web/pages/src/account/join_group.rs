@@ -101,6 +101,6 @@ pub(super) async fn withdraw(request: &AuthenticatedRequest, id: &str) -> Result
     let id = RequestId::parse(id).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
     let realm = request.realm();
     let caller = &request.caller;
-    let _already_gone = request.transact(|tx| group_request::withdraw(tx, realm, id, caller)).await?;
+    let _already_removed = request.transact(|tx| group_request::withdraw(tx, realm, id, caller)).await?;
     Ok(page::see_other("/account/groups?done=withdrawn"))
 }

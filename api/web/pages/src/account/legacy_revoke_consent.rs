@@ -21,6 +21,6 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
     let client = client.ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
     let realm = request.realm();
     let user = request.user_id();
-    let _already_gone = request.transact(|tx| consent::revoke(tx, realm, user, &client, &request.caller)).await?;
+    let _already_removed = request.transact(|tx| consent::revoke(tx, realm, user, &client, &request.caller)).await?;
     Ok(page::see_other("/account?done=approval"))
 }

@@ -69,7 +69,7 @@ pub(crate) async fn terminate(services: Services, call: PageCall) -> Result<Resp
         let realm = request.realm();
         let user = request.user_id();
         let caller = &request.caller;
-        let _already_over = request.transact(|tx| session::terminate(tx, realm, user, id, caller)).await?;
+        let _already_terminated = request.transact(|tx| session::terminate(tx, realm, user, id, caller)).await?;
         if id == request.session.id() {
             return Ok(signed_out_response());
         }

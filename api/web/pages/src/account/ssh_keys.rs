@@ -135,7 +135,7 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
     let realm = request.realm();
     let id = request.user_id();
     let caller = &request.caller;
-    let _already_gone = request.transact(|tx| user::remove_ssh_key(tx, realm, id, fingerprint, caller)).await?;
+    let _already_removed = request.transact(|tx| user::remove_ssh_key(tx, realm, id, fingerprint, caller)).await?;
     let mut undo_fields = vec![(KEY, existing.value.as_str()), (NAME, existing.label.as_str())];
     if existing.primary {
         undo_fields.push((PRIMARY, "true"));

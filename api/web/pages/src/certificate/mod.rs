@@ -91,7 +91,9 @@ async fn render(
         certificate: certificate.map(|certificate| CertificateView {
             subject: certificate.subject.to_openssl_form(),
             issuer: certificate.issuer.to_openssl_form(),
-            expires_on: certificate.not_after().map(|at| time_format::format_date(lang, at.saturating_mul(1000))),
+            expires_on: certificate
+                .not_after()
+                .map(|not_after| time_format::format_date(lang, not_after.saturating_mul(1000))),
         }),
         prompt: text.prompt,
         submit: lang.text(text.submit),

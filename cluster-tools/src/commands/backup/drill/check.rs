@@ -134,10 +134,10 @@ async fn list_realms(copy: &RestoredCopy) -> Result<Vec<Value>, CliError> {
 async fn check_tokens(copy: &RestoredCopy) -> Result<String, CliError> {
     let realms = list_realms(copy).await?;
     if copy.report.get("realms") != Some(&json!(realms.len())) {
-        let served = realms.len();
+        let served_count = realms.len();
         let restored = format_cell(&copy.report, "realms");
         return Err(CliError::VerificationFailed(format!(
-            "the node serves {served} realms, but {restored} were restored"
+            "the node serves {served_count} realms, but {restored} were restored"
         )));
     }
     for realm in &realms {

@@ -141,10 +141,10 @@ proptest! {
     #![proptest_config(proptest_config(64, 4096))]
 
     #[test]
-    fn modified_attestation_never_yields_an_unparsable_key(at: prop::sample::Index, with: u8) {
+    fn modified_attestation_never_yields_an_unparsable_key(offset: prop::sample::Index, with: u8) {
         let [client_data, mut object] = new_authenticator(ANNA, PasskeyAlgorithm::Es256).create("c");
-        let at = at.index(object.len());
-        object[at] = with;
+        let offset = offset.index(object.len());
+        object[offset] = with;
         if let Ok((_, passkey)) = (Attestation { client_data, object }).verify(&relying_party()) {
             prop_assert!(cose::PublicKey::parse(&passkey.key).is_some());
         }

@@ -19,7 +19,7 @@ pub(crate) fn browser() -> TokenHash {
 
 /// Returns the recovery codes that every test user gets.
 pub(crate) fn test_recovery_codes() -> RecoveryCodes {
-    RecoveryCodes::from_random(&std::array::from_fn(|at| u8::try_from(at * 7 % 251).unwrap()))
+    RecoveryCodes::from_random(&std::array::from_fn(|index| u8::try_from(index * 7 % 251).unwrap()))
 }
 
 /// Returns the code that an app currently shows.

@@ -45,7 +45,8 @@ pub fn validate(
     if !restore::is_revision_retained(read, Revision(row.created_revision))? {
         return Ok(Err(InvalidLinkError));
     }
-    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.created_revision) < at);
+    let is_revoked =
+        |marker: Option<Revision>| marker.is_some_and(|not_before| Revision(row.created_revision) < not_before);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?)
         || is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?)
     {

@@ -58,7 +58,7 @@ pub fn validate(
     }
     // A step that sets a password revokes all of the user's existing access, but not the sign-in that the step belongs
     // to.
-    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| revision < at);
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|not_before| revision < not_before);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?)
         || is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?)
     {

@@ -52,7 +52,9 @@ pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Ve
     let mut valid = Vec::new();
     for session in list_records(read, realm, user)? {
         let created_revision = Revision(session.row.created_revision);
-        if not_before.is_none_or(|at| at <= created_revision) && restore::is_session_retained(read, created_revision)? {
+        if not_before.is_none_or(|not_before| not_before <= created_revision)
+            && restore::is_session_retained(read, created_revision)?
+        {
             valid.push(session);
         }
     }

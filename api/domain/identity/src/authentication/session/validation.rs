@@ -143,7 +143,8 @@ pub fn validate_ignoring_blockers(
     if !restore::is_session_retained(read, Revision(row.created_revision))? {
         return Ok(Err(InvalidSessionError::ClusterRestored));
     }
-    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.created_revision) < at);
+    let is_revoked =
+        |marker: Option<Revision>| marker.is_some_and(|not_before| Revision(row.created_revision) < not_before);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
         return Ok(Err(InvalidSessionError::RealmAccessRevoked));
     }

@@ -99,10 +99,11 @@ pub(crate) fn search_chain(
 ) -> Result<AuditSearchPage, AbortError> {
     let chain = audit_chain.name();
     let stored_range = view.audit_base(chain)?.head.count + 1..view.audit_head(chain)?.count + 1;
-    let since =
-        filter.since.map_or(Ok(stored_range.start), |at| first_event_at(view, chain, stored_range.clone(), at))?;
+    let since = filter
+        .since
+        .map_or(Ok(stored_range.start), |since| first_event_at(view, chain, stored_range.clone(), since))?;
     let until =
-        filter.until.map_or(Ok(stored_range.end), |at| first_event_at(view, chain, stored_range.clone(), at))?;
+        filter.until.map_or(Ok(stored_range.end), |until| first_event_at(view, chain, stored_range.clone(), until))?;
     let mut next = filter.before.map_or(until, |before| before.min(until));
     let last = next.saturating_sub(MAX_SCANNED).max(since);
     let user = filter.user.map(|id| format!("\"{id}\""));

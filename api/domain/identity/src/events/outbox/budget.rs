@@ -17,7 +17,7 @@ use crate::tables;
 
 /// The length at which a queue rejects urgent messages. An SMTP server that is down must not cause the disks to fill
 /// up.
-pub const MAX_WAITING: usize = 10_000;
+pub const MAX_QUEUED: usize = 10_000;
 
 impl Priority {
     /// The queue length at which messages of this priority are rejected, so that each priority leaves a reserve for the
@@ -27,21 +27,21 @@ impl Priority {
     pub const fn budget(self) -> Option<usize> {
         match self {
             Self::Revocation => None,
-            Self::Urgent => Some(MAX_WAITING),
-            Self::Notice => Some(MAX_WAITING / 4 * 3),
-            Self::Lifecycle => Some(MAX_WAITING / 2),
-            Self::Bulk => Some(MAX_WAITING / 4),
+            Self::Urgent => Some(MAX_QUEUED),
+            Self::Notice => Some(MAX_QUEUED / 4 * 3),
+            Self::Lifecycle => Some(MAX_QUEUED / 2),
+            Self::Bulk => Some(MAX_QUEUED / 4),
         }
     }
 }
 
 /// Returns the most urgent priority that a queue has no room for.
 ///
-/// Messages in doubt count only against [`MAX_WAITING`], which protects the disks. They leave the queue only when an
+/// Messages in doubt count only against [`MAX_QUEUED`], which protects the disks. They leave the queue only when an
 /// operator decides, and after a restore there may be thousands, which must not block the jobs indefinitely.
 fn first_rejected(view: &View<'_>, queue: &Queue) -> Result<Option<Priority>, AbortError> {
-    let queue_length = view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_WAITING)?;
-    if queue_length >= MAX_WAITING {
+    let queue_length = view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_QUEUED)?;
+    if queue_length >= MAX_QUEUED {
         return Ok(Some(Priority::Urgent));
     }
     let waiting = queue_length

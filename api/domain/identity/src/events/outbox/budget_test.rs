@@ -75,7 +75,7 @@ fn a_growing_queue_rejects_one_priority_after_the_other_and_affects_no_other_que
     let fixture = TestRealm::new();
     let first = enqueue(&fixture, &vo(), &email(), Priority::Bulk).unwrap();
     let mut length = 1;
-    for (budget, still_accepted) in [(2_500, 4), (5_000, 3), (7_500, 2), (MAX_WAITING, 1)] {
+    for (budget, still_accepted) in [(2_500, 4), (5_000, 3), (7_500, 2), (MAX_QUEUED, 1)] {
         let rejected = Priority::ALL[still_accepted];
         store_copies(&fixture, &first, length..budget - 1);
         assert!(has_room(&fixture, &vo(), rejected));
@@ -147,8 +147,8 @@ fn before_the_upgrade_is_finalised_realms_share_one_limit_that_exempts_logouts()
         let counted = [(kind, OutboxCounts { waiting, in_doubt: 1 })].into();
         fixture.store.run(|tx| renew_shared_limit(tx, &counted)).unwrap()
     };
-    assert!(!renew(MessageKind::Mail, MAX_WAITING - 2) && !renew(MessageKind::Webhook, MAX_WAITING));
-    assert!(renew(MessageKind::Mail, MAX_WAITING - 1));
+    assert!(!renew(MessageKind::Mail, MAX_QUEUED - 2) && !renew(MessageKind::Webhook, MAX_QUEUED));
+    assert!(renew(MessageKind::Mail, MAX_QUEUED - 1));
     assert_eq!(accepted_priorities(&fixture, &other_realm(), &email()), [Priority::Revocation]);
     fixture.advance_seconds(30);
     assert_eq!(accepted_priorities(&fixture, &other_realm(), &email()), Priority::ALL);

@@ -35,7 +35,7 @@ pub use attempt::{
     ClaimStatus, DeliveryOutcome, NotDueError, SenderProcess, claim, mark_expired, record_outcome, resolve_interrupted,
 };
 pub use budget::{
-    LimitChange, MAX_WAITING, QueueLimit, QueueLimits, apply_limit_change, compute_limit_changes, has_room_for_email,
+    LimitChange, MAX_QUEUED, QueueLimit, QueueLimits, apply_limit_change, compute_limit_changes, has_room_for_email,
     is_rejecting,
 };
 pub use content::{EmailContent, LogoutContent, MessageContent, WebhookContent};

@@ -226,7 +226,7 @@ impl Table for Outbox {
     const NAME: &'static str = "outbox";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &OutboxMessage) -> Option<Timestamp> {
-        Some(Timestamp(row.retain_until_ms)).filter(|at| at.0 != 0)
+        Some(Timestamp(row.retain_until_ms)).filter(|timestamp| timestamp.0 != 0)
     }
 }
 
@@ -337,7 +337,7 @@ impl Table for MessageContents {
     const NAME: &'static str = "contents of messages";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &SealedContent) -> Option<Timestamp> {
-        Some(Timestamp(row.retain_until_ms)).filter(|at| at.0 != 0)
+        Some(Timestamp(row.retain_until_ms)).filter(|timestamp| timestamp.0 != 0)
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
 
-use super::budget::{MAX_WAITING, QueueLimits};
+use super::budget::{MAX_QUEUED, QueueLimits};
 use super::due::OutboxCounts;
 use super::record::{MessageKey, MessageKind, Outbox, OutboxMessage, is_available};
 use crate::ids::MessageId;
@@ -21,7 +21,7 @@ pub(super) fn is_reached(read: &impl Read) -> Result<bool, AbortError> {
     Ok(is_available(read) && read.get::<Outbox>(&placeholder_key())?.is_some())
 }
 
-/// Blocks new messages for a while if the outbox holds [`MAX_WAITING`] emails, and returns whether it blocked them.
+/// Blocks new messages for a while if the outbox holds [`MAX_QUEUED`] emails, and returns whether it blocked them.
 /// Call it every few seconds. Does nothing once queues have their own limits.
 ///
 /// # Errors
@@ -31,7 +31,7 @@ pub fn renew_shared_limit(
     counts: &BTreeMap<MessageKind, OutboxCounts>,
 ) -> Result<TxDecision<bool>, AbortError> {
     let emails = counts.get(&MessageKind::Mail).map_or(0, |emails| emails.waiting + emails.in_doubt);
-    if emails < MAX_WAITING || tx.level() >= QueueLimits::SINCE {
+    if emails < MAX_QUEUED || tx.level() >= QueueLimits::SINCE {
         return Ok(TxDecision::NoWrite(false));
     }
     let row = OutboxMessage { retain_until_ms: tx.now().plus_ms(LIFETIME_MS).0, ..OutboxMessage::default() };

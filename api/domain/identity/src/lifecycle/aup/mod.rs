@@ -61,5 +61,5 @@ pub fn get(read: &impl Read, realm: &RealmId) -> Result<Option<AcceptableUsePoli
 /// were asked to sign again.
 #[must_use]
 pub fn signed_ms(user: &User) -> Option<u64> {
-    Some(user.aup_signed_ms).filter(|at| *at > SIGNATURE_REQUESTED)
+    Some(user.aup_signed_ms).filter(|signed_ms| *signed_ms > SIGNATURE_REQUESTED)
 }

@@ -101,8 +101,10 @@ impl AupPatch {
             before.is_none_or(|before| (&before.document.url, &before.document.text) != (&row.url, &row.text));
         let sign_by_ms = match self.renewal {
             SignatureRenewal::Immediately => Some(now.0),
-            SignatureRenewal::Deadline(at) if at <= now.0 => return Err(InvalidAupError::DeadlinePassed),
-            SignatureRenewal::Deadline(at) => Some(at),
+            SignatureRenewal::Deadline(deadline_ms) if deadline_ms <= now.0 => {
+                return Err(InvalidAupError::DeadlinePassed);
+            }
+            SignatureRenewal::Deadline(deadline_ms) => Some(deadline_ms),
             SignatureRenewal::Keep if before.is_some() => None,
             SignatureRenewal::IfChanged if !has_new_content => None,
             SignatureRenewal::Keep | SignatureRenewal::IfChanged => Some(now.plus_ms(DEFAULT_GRACE_MS).0),

@@ -60,7 +60,7 @@ impl AupTerms {
     /// Returns whether a user must sign before they can continue.
     #[must_use]
     pub fn is_blocked(&self, user: &User, now: Timestamp) -> bool {
-        self.blocked_from_ms(user).is_some_and(|at| at <= now.0)
+        self.blocked_from_ms(user).is_some_and(|blocked_from_ms| blocked_from_ms <= now.0)
     }
 
     /// Returns the cutoff time: users who signed before it are blocked at `now`.

@@ -133,7 +133,7 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
         fixture.store.with_view(|view| is_due(view, &vo(), expiry)).unwrap()
     };
     let silent = state.clone().with_notice(until, None);
-    assert_eq!([until - 1, until].map(|at| is_due_at(&silent, at)), [false, true]);
+    assert_eq!([until - 1, until].map(|now_ms| is_due_at(&silent, now_ms)), [false, true]);
     assert!(!is_due_at(&state.clone().with_notice(0, None), u64::MAX / 2), "there is no next stage");
 
     let notified = state.with_notice(until, Some(message));

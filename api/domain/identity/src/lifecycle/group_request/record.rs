@@ -119,7 +119,7 @@ impl Table for GroupRequests {
     const NAME: &'static str = "group requests";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &GroupRequest) -> Option<Timestamp> {
-        Some(Timestamp(row.kept_until_ms)).filter(|at| at.0 != 0)
+        Some(Timestamp(row.kept_until_ms)).filter(|timestamp| timestamp.0 != 0)
     }
 }
 

@@ -229,7 +229,7 @@ impl Table for RegistrationRequests {
     const NAME: &'static str = "registration requests";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &RegistrationRequest) -> Option<Timestamp> {
-        Some(Timestamp(row.expires_ms)).filter(|at| at.0 != 0)
+        Some(Timestamp(row.expires_ms)).filter(|timestamp| timestamp.0 != 0)
     }
 }
 

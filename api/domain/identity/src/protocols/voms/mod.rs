@@ -76,6 +76,6 @@ pub fn find_by_name(read: &impl Read, name: &VoName) -> Result<Option<StoredReco
 /// # Errors
 /// When storage fails.
 pub fn list(read: &impl Read) -> Result<Vec<StoredRecord<Vos>>, AbortError> {
-    // A set cannot be read until the cluster level allows records in it.
+    // The record set `AllVos` cannot be read below the cluster level `Vos::SINCE`, where no VO can exist.
     if read.level() < Vos::SINCE { Ok(Vec::new()) } else { read.all::<AllVos>(&()) }
 }

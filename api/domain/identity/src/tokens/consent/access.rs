@@ -100,7 +100,7 @@ pub(crate) fn list_client_access(
         for entry in
             consent.row.approvals.iter().filter(|approval| is_entry_valid(approval, &records.client, read.now()))
         {
-            let until_ms = Some(entry.expires_ms).filter(|at| *at != 0);
+            let until_ms = Some(entry.expires_ms).filter(|expires_ms| *expires_ms != 0);
             records.consents.push(AccessRecord {
                 scopes: entry.scopes()?,
                 granted_ms: entry.given_ms,

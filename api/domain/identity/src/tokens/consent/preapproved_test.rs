@@ -100,7 +100,7 @@ fn dynamically_registered_client_cannot_be_preapproved() {
     let error = flow.fixture.transact(|tx| client::create(tx, &realm, &new, &secret, &root())).unwrap_err();
     let field = "approved_for_everybody";
     assert!(
-        matches!(error, CreateClientError::Invalid(InvalidClientError { field: at, .. }) if at == field),
+        matches!(error, CreateClientError::Invalid(InvalidClientError { field: name, .. }) if name == field),
         "{error}"
     );
 }

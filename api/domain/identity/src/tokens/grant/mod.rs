@@ -71,7 +71,7 @@ pub(crate) fn authorize_token(
             grant_id: Some(id),
             actors: grant.actors.clone(),
             group_limit: requested.group_limit.cloned(),
-            auth_time_ms: Some(grant.auth_time_ms).filter(|at| *at != 0),
+            auth_time_ms: Some(grant.auth_time_ms).filter(|auth_time_ms| *auth_time_ms != 0),
             amr: grant.amr()?,
         })
     } else {

@@ -96,7 +96,7 @@ pub(crate) fn validate(
     if !restore::is_revision_retained(read, created)? {
         return Ok(Err(InactiveGrantReason::AfterRestorePoint));
     }
-    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| created < at);
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|not_before| created < not_before);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
         return Ok(Err(InactiveGrantReason::RealmRevoked));
     }

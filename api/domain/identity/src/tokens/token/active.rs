@@ -104,7 +104,7 @@ pub fn check_active(
     if restore::is_from_other_cluster(read, &token.jti)? {
         return Ok(Err(InactiveTokenReason::OtherCluster));
     }
-    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| token.jti.revision < at);
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|not_before| token.jti.revision < not_before);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
         return Ok(Err(InactiveTokenReason::RealmRevoked));
     }

@@ -299,10 +299,10 @@ proptest! {
     fn changed_character_invalidates_a_token(position: prop::sample::Index, other in "[A-Za-z0-9_.=+/-]") {
         let fixture = shared_fixture();
         let token = fixture.issue_token("robot");
-        let at = position.index(token.len());
-        prop_assume!(token[at..=at] != other[..]);
-        let changed = format!("{}{other}{}", &token[..at], &token[at + 1..]);
-        prop_assert!(!fixture.is_active(&changed), "{}", at);
+        let offset = position.index(token.len());
+        prop_assume!(token[offset..=offset] != other[..]);
+        let changed = format!("{}{other}{}", &token[..offset], &token[offset + 1..]);
+        prop_assert!(!fixture.is_active(&changed), "{}", offset);
     }
 }
 

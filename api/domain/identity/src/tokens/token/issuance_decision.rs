@@ -218,7 +218,7 @@ impl TokenSubject {
 impl UserLogin {
     /// Returns when the user authenticated, in seconds since the epoch.
     pub(super) fn auth_time(&self) -> Option<u64> {
-        self.auth_time_ms.map(|at| Timestamp(at).seconds())
+        self.auth_time_ms.map(|auth_time_ms| Timestamp(auth_time_ms).seconds())
     }
 
     /// Returns the `acr` claim.

@@ -121,7 +121,7 @@ impl PageBuilder<'_> {
     fn scan_markers<M: Marker>(&mut self) -> Result<Vec<(M::Key, Revision)>, AbortError> {
         let mut markers = self.view.list_markers_after::<M>(self.realm, self.after.as_deref(), self.remaining)?;
         self.advance(markers.len(), markers.last().map(|(key, _)| key));
-        markers.retain(|(_, at)| *at > self.since);
+        markers.retain(|(_, revision)| *revision > self.since);
         Ok(markers)
     }
 

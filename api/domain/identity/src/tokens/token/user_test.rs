@@ -213,8 +213,8 @@ fn only_user_grant_types_issue_user_tokens() {
     for grant_type in GrantType::ALL.iter().copied() {
         let permitted = fixture.redeem("app", 1, &scope_list("openid"), grant_type);
         let user_grant_types = [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::RefreshToken];
-        let served = user_grant_types.contains(&grant_type);
-        assert_eq!(permitted.err(), (!served).then_some(IssueTokenError::GrantTypeNotAllowed(grant_type)));
+        let is_user_grant = user_grant_types.contains(&grant_type);
+        assert_eq!(permitted.err(), (!is_user_grant).then_some(IssueTokenError::GrantTypeNotAllowed(grant_type)));
     }
     let codes = ClientPatch {
         grant_types: Some(vec!["authorization_code".into()]),

@@ -138,7 +138,10 @@ impl VerifiedToken {
     pub(crate) fn authentication(&self) -> (Option<u64>, Vec<Amr>) {
         let auth_time = self.claims.other_claims.get(AUTH_TIME).and_then(Value::as_u64);
         let methods = self.claims.string_array(AMR);
-        (auth_time.map(|at| at.saturating_mul(1000)), methods.iter().filter_map(|name| Amr::from_name(name)).collect())
+        (
+            auth_time.map(|seconds| seconds.saturating_mul(1000)),
+            methods.iter().filter_map(|name| Amr::from_name(name)).collect(),
+        )
     }
 }
 

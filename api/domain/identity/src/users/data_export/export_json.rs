@@ -49,7 +49,9 @@ pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> 
     let mut object = Map::new();
     for (name, value) in fields.into_iter().filter(|(_, value)| !is_empty(value)) {
         match (name.strip_suffix("_ms"), value.as_u64()) {
-            (Some(name), Some(at)) => object.insert(name.to_owned(), format_timestamp(Timestamp(at))),
+            (Some(name), Some(timestamp_ms)) => {
+                object.insert(name.to_owned(), format_timestamp(Timestamp(timestamp_ms)))
+            }
             _ => object.insert(name.to_owned(), value),
         };
     }
@@ -59,7 +61,7 @@ pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> 
 /// Formats a timestamp according to RFC 3339.
 pub(super) fn format_timestamp(timestamp: Timestamp) -> Value {
     let seconds = i64::try_from(timestamp.seconds()).unwrap_or(i64::MAX);
-    let text = OffsetDateTime::from_unix_timestamp(seconds).ok().and_then(|at| at.format(&Rfc3339).ok());
+    let text = OffsetDateTime::from_unix_timestamp(seconds).ok().and_then(|date_time| date_time.format(&Rfc3339).ok());
     // A time beyond the last representable year is treated as never.
     text.map_or_else(|| json!("never"), Value::String)
 }

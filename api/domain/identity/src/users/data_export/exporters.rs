@@ -111,7 +111,7 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         let cause = expiry.row.cause().ok().map(ExpiryCause::name);
         let timestamps = [("since_ms", expiry.row.since_ms), ("until_ms", expiry.row.until_ms)];
         let fields = [("stage", json!(stage)), ("cause", json!(cause))];
-        Ok(object(fields.into_iter().chain(timestamps.map(|(name, at)| (name, json!(at))))))
+        Ok(object(fields.into_iter().chain(timestamps.map(|(name, timestamp)| (name, json!(timestamp))))))
     }),
     (tables::REGISTRATION_REQUESTS, "applications_for_the_account", |view, user| {
         export_set::<RequestsOfAccount>(view, &user.key, |request| {

@@ -26,8 +26,8 @@ pub(super) fn aup_row(
         return Ok(None);
     };
     let signed = aup::signed_ms(&user.row);
-    let is_current = signed.is_some_and(|at| aup.terms.is_current_version(at));
-    let format_day = |at| time_format::format_date(lang, at).text;
+    let is_current = signed.is_some_and(|signed_ms| aup.terms.is_current_version(signed_ms));
+    let format_day = |timestamp_ms| time_format::format_date(lang, timestamp_ms).text;
     let button = |step, key: &str| SectionButton::user_action(lang.text(key), id, step, &[]);
     let mut buttons = Vec::new();
     if request.has_permission(view, Permission::Administer)? {
@@ -36,8 +36,10 @@ pub(super) fn aup_row(
     }
     let outdated = signed.filter(|_| !is_current).map(|_| lang.text("user-aup-former"));
     Ok(Some(SectionRow {
-        label: signed
-            .map_or_else(|| lang.text("user-aup-unsigned"), |at| lang.with("user-aup-signed", "day", format_day(at))),
+        label: signed.map_or_else(
+            || lang.text("user-aup-unsigned"),
+            |signed_ms| lang.with("user-aup-signed", "day", format_day(signed_ms)),
+        ),
         href: None,
         details: outdated.into_iter().collect(),
         buttons,

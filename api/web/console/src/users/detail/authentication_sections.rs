@@ -76,8 +76,10 @@ pub(super) fn credentials_section(
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
         let subject = format_dn(&certificate.subject);
         let label = label_or(&certificate.label, subject.rsplit("/CN=").next().unwrap_or_default());
-        let expired =
-            certificate.not_after().filter(|at| *at <= now.seconds()).map(|_| lang.text("user-certificate-ended"));
+        let expired = certificate
+            .not_after()
+            .filter(|not_after| *not_after <= now.seconds())
+            .map(|_| lang.text("user-certificate-ended"));
         SectionRow {
             details: [lang.text("account-identity-certificate"), subject].into_iter().chain(expired).collect(),
             buttons: remove(
@@ -136,7 +138,8 @@ pub(super) fn sessions_row(
     if count == 0 && last.is_none() {
         return Ok(None);
     }
-    let last = last.map(|at| lang.with("user-last-login", "day", time_format::format_date(lang, at.0).text));
+    let last =
+        last.map(|timestamp| lang.with("user-last-login", "day", time_format::format_date(lang, timestamp.0).text));
     let end = (count > 0 && is_allowed(request, view, Permission::ManageSessions(id))?).then(|| {
         SectionButton::user_action(lang.text("account-session-end-all"), id, UserAction::SignOutEverywhere, &[])
     });

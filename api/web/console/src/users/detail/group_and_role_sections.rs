@@ -38,7 +38,7 @@ pub(super) fn groups_section(
     };
     let allowed = check(Permission::ReadGroup)?.into_iter().zip(check(Permission::ManageGroup)?);
     let mut rows = Vec::new();
-    let are_few = memberships.len() <= MAX_GROUPS_WITH_BUTTONS;
+    let has_row_buttons = memberships.len() <= MAX_GROUPS_WITH_BUTTONS;
     for ((name, group, row), (_, can_manage)) in memberships.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read)
     {
         let message_with_day = |key: &str, day: FormattedTime| lang.with(key, "day", day.text);
@@ -58,7 +58,7 @@ pub(super) fn groups_section(
             label: name.clone(),
             href: Some(format!("/groups/{group}")),
             details: from.into_iter().chain(until).collect(),
-            buttons: (can_manage && are_few).then(leave_button).into_iter().collect(),
+            buttons: (can_manage && has_row_buttons).then(leave_button).into_iter().collect(),
         });
     }
     let mut section = UserSection::new(lang, "groups", "user-groups", rows);
@@ -67,7 +67,7 @@ pub(super) fn groups_section(
         section.buttons.push(SectionButton::bulk_action(lang.text("users-join"), id, BulkActionKind::AddToGroup, ""));
         section
             .buttons
-            .extend((!are_few).then(|| {
+            .extend((!has_row_buttons).then(|| {
                 SectionButton::bulk_action(lang.text("users-leave"), id, BulkActionKind::RemoveFromGroup, "")
             }));
     }

@@ -15,8 +15,6 @@ use super::confirm::{CERTIFICATE, ISSUER, KEY, KIND, SUBJECT};
 use super::outcome::UserActionOutcome;
 use super::run_in_transaction;
 
-const PROVENANCE: Provenance = Provenance::Administrator;
-
 /// Parses a certificate from the form: either its PEM text, or its subject and issuer.
 fn parse_certificate(form: &Form) -> Result<CertificateIdentity, LinkIdentityError> {
     let field_value = |field| trim(form.get(field).unwrap_or_default());
@@ -50,7 +48,7 @@ pub(super) async fn link_or_unlink(
                 let identity = parse_certificate(form).map_err(|error| HandlerError::Response(error.into()))?;
                 if action == UserAction::AddCertificate {
                     let new = NewCertificate { identity, label: String::new(), primary: false };
-                    user::add_certificate(tx, realm, id, &new, PROVENANCE, caller).into_result()?;
+                    user::add_certificate(tx, realm, id, &new, Provenance::Administrator, caller).into_result()?;
                 } else {
                     user::remove_certificate(tx, realm, id, &identity, caller).into_result()?;
                 }
@@ -63,14 +61,17 @@ pub(super) async fn link_or_unlink(
                     realm,
                     id,
                     &NewSshKey { key, label: String::new(), primary: false },
-                    PROVENANCE,
+                    Provenance::Administrator,
                     caller,
                 )
                 .into_result()?;
             }
             UserAction::RemoveKey => drop(user::remove_ssh_key(tx, realm, id, &fingerprint, caller).into_result()?),
             UserAction::LinkAccount => {
-                drop(user::link_identity(tx, realm, id, &linked_identity, PROVENANCE, caller).into_result()?);
+                drop(
+                    user::link_identity(tx, realm, id, &linked_identity, Provenance::Administrator, caller)
+                        .into_result()?,
+                );
             }
             _ => drop(user::unlink_identity(tx, realm, id, &linked_identity, caller).into_result()?),
         }

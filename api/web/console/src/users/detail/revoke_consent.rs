@@ -13,7 +13,7 @@ use super::outcome::UserActionOutcome;
 pub(super) async fn revoke(request: &AuthenticatedRequest, id: UserId) -> Result<UserActionOutcome, PageError> {
     let client = request.form().get("client").and_then(|id| ClientId::parse(id).ok());
     let client = client.ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
-    let _already_gone =
+    let _already_removed =
         request.transact(|tx| consent::revoke(tx, request.realm(), id, &client, &request.caller)).await?;
     Ok(UserActionOutcome::Message(FlashMessage::success(request.lang().text("account-done-approval"))))
 }

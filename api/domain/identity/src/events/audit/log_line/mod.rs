@@ -83,7 +83,7 @@ fn build_line(evaluated: EvaluatedTx<'_, '_>, chain: &str, body: &AuditEventBody
 fn format_timestamp(timestamp: Timestamp) -> String {
     let format = format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
     let date_time = OffsetDateTime::from_unix_timestamp_nanos(i128::from(timestamp.0) * 1_000_000);
-    date_time.ok().and_then(|at| at.format(format).ok()).unwrap_or_default()
+    date_time.ok().and_then(|date_time| date_time.format(format).ok()).unwrap_or_default()
 }
 
 /// Returns the fields that are specific to the event's type.

@@ -232,14 +232,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn modified_token_does_not_parse(at: prop::sample::Index, with in "[A-Za-z0-9_.-]") {
+        fn modified_token_does_not_parse(offset: prop::sample::Index, with in "[A-Za-z0-9_.-]") {
             let key = key();
             let text = key.build_token(GrantId([1; 16]), &TokenSecret::from_random(&[2; 32])).reveal().to_owned();
-            let at = at.index(text.len());
+            let offset = offset.index(text.len());
             let mut changed = text.clone();
-            changed.replace_range(at..=at, &with);
+            changed.replace_range(offset..=offset, &with);
             prop_assert_eq!(key.parse(&changed).is_some(), changed == text);
-            prop_assert!(key.parse(&text[..at]).is_none());
+            prop_assert!(key.parse(&text[..offset]).is_none());
         }
 
         #[test]
