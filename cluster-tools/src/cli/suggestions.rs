@@ -73,6 +73,12 @@ mod tests {
     }
 
     #[test]
+    fn hidden_options_are_not_suggested() {
+        assert_eq!(suggested_names("user show vo alice --stal"), ["--stale"]);
+        assert!(suggested_names("user delete vo alice --stal").is_empty());
+    }
+
+    #[test]
     fn visible_names_are_still_suggested() {
         for (line, expected) in
             [("user gett alice", "get"), ("user list vo --serch a", "--search"), ("--sockt /s user list", "--socket")]
