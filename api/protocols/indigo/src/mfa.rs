@@ -183,7 +183,7 @@ async fn reset(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError
         call.authorize_read(tx, Permission::ResetFactors(id))?
             .user(id)?
             .ok_or_else(|| account_not_found(&id.to_string()))?;
-        let _had_no_factors = factor::reset(tx, call.realm_id(), id, &call.caller)?;
+        let _ignored_reset_error = factor::reset(tx, call.realm_id(), id, &call.caller)?;
         Ok(())
     });
     result.await.map(|_| EmptyResponse)

@@ -60,7 +60,7 @@ pub fn enqueue_notifications(
         let [.., last] = &mut random;
         *last = number;
         // A client that was deleted, or no longer wants notifications, has no logout URI; nothing is written for it.
-        let _has_no_logout_uri = outbox::enqueue(tx, Some(&key.0), &new, random)?.into_inner();
+        let _ignored_enqueue_error = outbox::enqueue(tx, Some(&key.0), &new, random)?.into_inner();
     }
     put(tx, key, entries)?;
     Ok(TxDecision::Commit(()))

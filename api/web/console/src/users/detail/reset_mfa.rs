@@ -10,6 +10,6 @@ use super::outcome::UserActionOutcome;
 
 /// Removes all of the user's second factors.
 pub(super) async fn reset(request: &AuthenticatedRequest, id: UserId) -> Result<UserActionOutcome, PageError> {
-    let _had_no_factors = request.transact(|tx| factor::reset(tx, request.realm(), id, &request.caller)).await?;
+    let _ignored_reset_error = request.transact(|tx| factor::reset(tx, request.realm(), id, &request.caller)).await?;
     Ok(UserActionOutcome::Message(FlashMessage::success(request.lang().text("user-done-reset-factors"))))
 }
