@@ -76,7 +76,7 @@ pub(crate) struct CreateGroupArgs {
     /// ID of the group in the provisioning system.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     external_id: String,
-    /// Label; can be repeated. With `wlcg.optional-group`, tokens carry the group only if it is requested.
+    /// Label; can be repeated. With `wlcg.optional-group`, the `wlcg.groups` claim lists the group only on request.
     #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = parse_label)]
     labels: Vec<Label>,
     #[command(flatten)]

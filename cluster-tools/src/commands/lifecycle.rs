@@ -17,7 +17,7 @@ pub(crate) enum LifecycleCommand {
     /// Approve all suspensions and removals that are on hold because there are many of them.
     #[command(alias = "go-on")]
     Approve(ApproveLifecycleArgs),
-    /// Exempt a user or a client from expiry. If it was suspended because it expired, it is resumed.
+    /// Exempt a user from expiry, or restart a client's inactivity period. Lifts a suspension for either reason.
     #[command(alias = "spare")]
     Exempt(ExemptArgs),
 }

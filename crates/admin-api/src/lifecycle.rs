@@ -23,6 +23,6 @@ endpoints! {
     LIST: Get "/v1/realms/{realm}/lifecycle" {"after" "count" "stale"};
     /// Approve the suspensions and removals that await approval on one page of the lifecycle list.
     APPROVE: Post "/v1/realms/{realm}/lifecycle/go-on" {"after" "count"};
-    /// Exempt a user or client from expiry. If it was suspended because it expired, it is resumed.
+    /// Exempt a user from expiry, or restart a client's inactivity period. Lifts a suspension for either reason.
     EXEMPT: Post "/v1/realms/{realm}/lifecycle/spare" [Required ExemptRequest];
 }

@@ -32,7 +32,7 @@ pub struct EndpointResponse {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EndpointError {
     /// The client is not allowed to query the endpoint.
-    #[error("The client needs a secret, the grant client_credentials and the scope {REQUIRED_SCOPE}")]
+    #[error("The client must be confidential, with the grant client_credentials and the scope {REQUIRED_SCOPE}")]
     NotAllowed,
     /// The user does not exist, or their access is blocked.
     #[error("There is no such active user")]

@@ -1,5 +1,5 @@
-//! `/iam/group/{id}/labels`. The label `wlcg.optional-group` makes a group optional in tokens, and `voms.role` makes it
-//! a role.
+//! `/iam/group/{id}/labels`. The label `wlcg.optional-group` makes a group optional in the `wlcg.groups` claim, and
+//! `voms.role` makes it a role.
 
 use axum::Json;
 use woad_http::IamError;

@@ -150,7 +150,7 @@ group-page-new-below = Neue Gruppe darunter
 group-page-labels = Labels
 group-page-labels-change = Labels ändern
 group-page-labels-title = Labels von { $group }
-group-page-labels-text = Diese lesen Programme. Mit wlcg.optional-group erfahren Anwendungen von der Gruppe nur, wenn sie danach fragen.
+group-page-labels-text = Diese lesen Programme. Mit wlcg.optional-group enthält der Claim wlcg.groups die Gruppe nur auf Anfrage.
 group-page-labels-hint = Eines pro Zeile, zum Beispiel example.org/site=Bonn
 group-page-invalid-label = Eines davon kann kein Label sein oder steht doppelt da.
 

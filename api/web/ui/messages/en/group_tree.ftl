@@ -150,7 +150,7 @@ group-page-new-below = New group below
 group-page-labels = Labels
 group-page-labels-change = Change labels
 group-page-labels-title = Labels of { $group }
-group-page-labels-text = Programs read these. With wlcg.optional-group, applications learn of the group only when they ask for it.
+group-page-labels-text = Programs read these. With wlcg.optional-group, the wlcg.groups claim lists the group only on request.
 group-page-labels-hint = One a line, such as example.org/site=Bonn
 group-page-invalid-label = One of these can't be a label, or stands twice.
 

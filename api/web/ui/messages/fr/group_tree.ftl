@@ -150,7 +150,7 @@ group-page-new-below = Nouveau sous-groupe
 group-page-labels = Étiquettes
 group-page-labels-change = Modifier les étiquettes
 group-page-labels-title = Étiquettes : { $group }
-group-page-labels-text = Elles sont lues par des programmes. Avec wlcg.optional-group, les applications ne voient le groupe que si elles le demandent.
+group-page-labels-text = Elles sont lues par des programmes. Avec wlcg.optional-group, le claim wlcg.groups ne contient le groupe que sur demande.
 group-page-labels-hint = Une par ligne, par exemple example.org/site=Bonn
 group-page-invalid-label = L’une d’elles n’est pas une étiquette possible, ou figure deux fois.
 

@@ -150,7 +150,7 @@ group-page-new-below = Nuovo sottogruppo
 group-page-labels = Etichette
 group-page-labels-change = Modifica le etichette
 group-page-labels-title = Etichette di { $group }
-group-page-labels-text = Le leggono i programmi. Con wlcg.optional-group le applicazioni vedono il gruppo solo se lo chiedono.
+group-page-labels-text = Le leggono i programmi. Con wlcg.optional-group il claim wlcg.groups contiene il gruppo solo su richiesta.
 group-page-labels-hint = Una per riga, per esempio example.org/site=Bonn
 group-page-invalid-label = Una di queste non può essere un’etichetta, o compare due volte.
 
