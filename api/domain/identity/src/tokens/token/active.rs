@@ -71,6 +71,27 @@ pub enum InactiveTokenReason {
     UserBlocked(AccessBlocker),
 }
 
+impl InactiveTokenReason {
+    /// Whether the token can never be active again. The other conditions end without revoking it, for example when an
+    /// identity source finds the user again.
+    pub(super) const fn is_permanent(self) -> bool {
+        match self {
+            Self::NotYetValid | Self::ClientSuspended | Self::OwnerInactive | Self::UserBlocked(_) => false,
+            Self::Expired
+            | Self::AfterRestorePoint
+            | Self::OtherCluster
+            | Self::Revoked
+            | Self::RealmRevoked
+            | Self::ClientRevoked
+            | Self::GrantRevoked
+            | Self::UserRevoked
+            | Self::ConsentRevoked
+            | Self::ClientNotFound
+            | Self::UserNotFound => true,
+        }
+    }
+}
+
 /// The client and user of an active token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ActiveToken {

@@ -21,7 +21,7 @@ use crate::{TxResult, fail};
 pub enum RevocationOutcome {
     /// The token was revoked. No replica reports it as active once the transaction is committed.
     Revoked,
-    /// The token was already inactive.
+    /// The token was already inactive, and will stay so.
     AlreadyInactive(InactiveTokenReason),
     /// The token was not issued by this realm.
     Unknown(TokenVerificationError),
@@ -41,8 +41,8 @@ impl From<RefreshRevocationOutcome> for RevocationOutcome {
     }
 }
 
-/// Revokes a client's token: a single access token, or a refresh token with its whole grant. Nothing is written unless
-/// the token is active.
+/// Revokes a client's token: a single access token, or a refresh token with its whole grant. Nothing is written if
+/// the token can never be active again.
 ///
 /// # Errors
 /// When storage fails.
@@ -67,7 +67,9 @@ pub fn revoke(
     if &token.client != client.id() {
         return Ok(TxDecision::NoWrite(RevocationOutcome::ClientMismatch));
     }
-    if let Err(reason) = check_active(tx, &realm.key, &token)? {
+    if let Err(reason) = check_active(tx, &realm.key, &token)?
+        && reason.is_permanent()
+    {
         return Ok(TxDecision::NoWrite(RevocationOutcome::AlreadyInactive(reason)));
     }
     let row = RevokedToken {
