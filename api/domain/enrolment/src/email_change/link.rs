@@ -5,6 +5,7 @@ use std::time::Duration;
 use raft_store_core::{AbortError, DAY, Read, Revision};
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::lifecycle::email_cursor;
+use woad_identity::realms::realm::RealmNotBefore;
 use woad_identity::restore::incarnation_of;
 use woad_identity::users::user::UserNotBefore;
 use woad_identity::{RealmId, UserId};
@@ -56,7 +57,8 @@ pub fn validate_link(
     };
     let Some((change, revision)) = PendingEmailChange::from_payload(&verified.payload) else { return Ok(None) };
     let newest = email_cursor::get(read, realm, &cursor_name(change.user_id))?.map(|cursor| cursor.position);
-    let not_before = read.marker::<UserNotBefore>(&(realm.clone(), change.user_id))?;
+    let not_before =
+        read.marker::<UserNotBefore>(&(realm.clone(), change.user_id))?.max(read.marker::<RealmNotBefore>(realm)?);
     let is_valid = newest == Some(revision.0)
         && not_before.is_none_or(|not_before| revision >= not_before)
         && incarnation_of(revision) == incarnation_of(read.revision());
