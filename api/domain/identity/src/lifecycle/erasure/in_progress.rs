@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{AbortError, Read as _, Table as _, View};
+use raft_store_core::{AbortError, Read, Table as _, View};
 
 use super::identifiers::UserIdentifiers;
-use super::record::{ErasedUsers, ErasuresInProgress};
+use super::record::{ErasedOfRealm, ErasedUsers, ErasuresInProgress};
 use crate::ids::{RealmId, UserId};
+use crate::users::user::Email;
 
 /// Lists the incomplete erasures of all realms.
 ///
@@ -28,4 +29,25 @@ pub(crate) fn users_being_erased(view: &View<'_>) -> Result<BTreeSet<(RealmId, U
         erasing.extend(identifiers.map(|identifiers| (key.0, identifiers.id)));
     }
     Ok(erasing)
+}
+
+/// Returns whether an erasure in progress will mask one of the email addresses that an account gains.
+pub(crate) fn gains_address_being_erased(
+    read: &impl Read,
+    realm: &RealmId,
+    old: &[Email],
+    new: &[Email],
+) -> Result<bool, AbortError> {
+    let gained = || new.iter().filter(|email| old.iter().all(|kept| !kept.value.eq_ignore_ascii_case(&email.value)));
+    // Reading the epoch makes the transaction conflict with the start of an erasure.
+    if gained().next().is_none() || read.level() < ErasedUsers::SINCE || read.epoch::<ErasedOfRealm>(realm)?.is_none() {
+        return Ok(false);
+    }
+    let erasures = read.unguarded().scan_index::<ErasuresInProgress>(&())?;
+    let mut traces =
+        erasures.iter().filter(|erasure| erasure.key.0 == *realm).filter_map(|erasure| erasure.row.traces.as_ref());
+    Ok(traces.any(|traces| {
+        let mut masked = traces.emails.iter().filter(|address| !traces.shared_emails.contains(address));
+        masked.any(|address| gained().any(|email| email.value.eq_ignore_ascii_case(address)))
+    }))
 }

@@ -35,7 +35,7 @@ mod tests;
 pub use after_restore::{ReappliedErasure, erase_again, list_erased_since};
 pub use apply::{StepOutcome, apply_step};
 pub use in_progress::list_in_progress;
-pub(crate) use in_progress::users_being_erased;
+pub(crate) use in_progress::{gains_address_being_erased, users_being_erased};
 pub use lookup::{get, list};
 pub use notice::{ErasureNotices, load_original_id};
 pub use readmit::{ReadmitError, readmit};

@@ -104,6 +104,9 @@ pub fn update(
         Some(TakenValue::Email) => return fail(UpdateUserError::EmailTaken),
         None => {}
     }
+    if erasure::gains_address_being_erased(tx, &realm.key, &stored.row.emails, &row.emails)? {
+        return fail(UpdateUserError::EmailTaken);
+    }
     let is_renamed = fold::user_name(&row.user_name) != fold::user_name(&stored.row.user_name);
     if is_renamed && erasure::is_name_of_erased(tx, &realm.key, &row.user_name)? {
         return fail(UpdateUserError::Erased);
