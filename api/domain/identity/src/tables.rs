@@ -141,7 +141,7 @@ tables! {
     131 DEVICE_CODES: device::DeviceCodes => Expiring, [End], Omit, Unrelated;
     // Releasing a client may rewrite its whole record, so only a few fit into one log entry.
     132 CLIENT_OWNERS: client::registration::ClientOwners => Purged(25, client::registration::purge_ownerships),
-        [Reapply], Keep, OmittedForUsers;
+        [Reapply, List(clients::compare_owner)], Keep, OmittedForUsers;
     // Removed or transferred to another owner together with the row in `CLIENT_OWNERS`.
     133 REGISTRATIONS: client::registration::Registrations => Retained, [Hold(hold_deadlines::REGISTRATIONS)], Keep, Unrelated;
     134 REGISTRATION_RATES: client::registration::RegistrationRates => ExpiringShared, [RollBack], Omit, Unrelated;

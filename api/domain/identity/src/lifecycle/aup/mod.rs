@@ -36,7 +36,7 @@ use crate::users::user::User;
 
 /// Stored in a user's record in place of a signature's time: the user was asked to sign again, regardless of earlier
 /// signatures.
-const SIGNATURE_REQUESTED: u64 = 1;
+pub(crate) const SIGNATURE_REQUESTED: u64 = 1;
 
 /// A realm's acceptable use policy.
 #[derive(Clone, Debug, PartialEq, Eq)]

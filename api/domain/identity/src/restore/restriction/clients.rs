@@ -1,7 +1,8 @@
 //! Changes of clients that restrict access.
 
 use super::{AccessReduction, ComparisonResult, StateComparison, join_applicable};
-use crate::clients::client::{Client, Clients};
+use crate::clients::client::registration::{ClientOwner, ClientOwners};
+use crate::clients::client::{self, Client, Clients};
 use crate::restore::diff::RowChange;
 use crate::restore::revocation::RevocationTarget;
 use crate::restore::revocation_kind::RevocationKind;
@@ -84,4 +85,16 @@ pub(crate) fn compare_client(states: &StateComparison<'_>, change: &RowChange<Cl
         }
     };
     Ok(description.map(|description| AccessReduction::new(format!("client {id}: {description}"))))
+}
+
+/// Finds a new owner, whose status and policies limit the scopes that the owners chose. They may still know the secret.
+pub(crate) fn compare_owner(states: &StateComparison<'_>, change: &RowChange<ClientOwners>) -> ComparisonResult {
+    let (realm, id, _) = &change.key;
+    let is_accountable = |owner: &Option<ClientOwner>| owner.as_ref().is_some_and(|owner| !owner.by_consent);
+    let is_limiting = is_accountable(&change.after)
+        && !is_accountable(&change.before)
+        && client::get(states.restore_point, realm, id)?
+            .is_some_and(|client| client.row.can_act_for_itself() && !client.row.owner_scope.is_empty());
+    Ok(is_limiting
+        .then(|| AccessReduction::new(format!("client {id}: got another owner, whose access limits its scopes"))))
 }

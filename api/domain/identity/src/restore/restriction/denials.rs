@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, Read as _, StoredRecord, View};
 
 use crate::RecordKey;
-use crate::clients::cedar_policies::{PolicyFiles, PolicySets, PolicyVersions};
+use crate::clients::cedar_policies::{self, POLICY_EXTENSION, PolicyFiles};
 use crate::ids::GroupId;
 use crate::realms::realm::Realms;
 use crate::tokens::scope_policy::{PolicyRule, RealmPolicies};
@@ -31,12 +31,14 @@ impl Denials {
             .filter(|policy| policy.row.rule == PolicyRule::Deny.stored());
         groups.extend(denying.filter_map(|policy| policy.row.group.try_into().ok()).map(GroupId));
         let mut cedar = Vec::new();
-        for StoredRecord { key: (realm, client), row, .. } in view.scan::<PolicySets>(&realm.key, None, usize::MAX)? {
-            let version = view.get::<PolicyVersions>(&(realm.clone(), client.clone(), row.version))?;
-            for (name, written) in version.into_iter().flat_map(|version| version.row.files) {
-                if name.ends_with(".cedar") {
-                    let file = view.get::<PolicyFiles>(&(realm.clone(), client.clone(), name, written))?;
-                    cedar.extend(file.map(|file| file.row.text));
+        for version in cedar_policies::current_versions(view, &realm.key)? {
+            let bindings = cedar_policies::load_bindings(view, &version)?;
+            let (realm, client, _) = &version.key;
+            for (name, written) in version.row.files.iter().filter(|(name, _)| name.ends_with(POLICY_EXTENSION)) {
+                let file = view.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written))?;
+                // The stored text has the names that the groups had when it was saved.
+                if let Some((file, bindings)) = file.zip(bindings.get(name)) {
+                    cedar.push(bindings.render(view, realm, name, file.row.text)?);
                 }
             }
         }

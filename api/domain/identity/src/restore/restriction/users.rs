@@ -4,6 +4,7 @@ use raft_store_core::Read as _;
 
 use super::{AccessReduction, ComparisonResult, StateComparison, join_applicable};
 use crate::authentication::password::Passwords;
+use crate::lifecycle::aup::SIGNATURE_REQUESTED;
 use crate::lifecycle::invitation::Invitations;
 use crate::lifecycle::registration::{RegistrationRequests, RequestStatus};
 use crate::restore::diff::RowChange;
@@ -40,9 +41,12 @@ pub(crate) fn compare_user(states: &StateComparison<'_>, change: &RowChange<User
     // After the restore, an administrator can resume this user although the source has suspended them.
     let is_suspended_twice =
         before.is_suspended_locally() && !before.is_suspended_by_source() && after.is_suspended_by_source();
+    let is_asked_to_sign = |user: &User| user.aup_signed_ms == SIGNATURE_REQUESTED;
+    let is_missing = |user: &User| user.managed.as_ref().is_some_and(|managed| managed.missing);
     let parts = [
         (was_suspended(before, after)? && is_reverted(RevocationKind::Suspension), "suspended"),
         (is_suspended_twice, "also suspended by the identity source"),
+        (is_missing(after) && !is_missing(before), "no longer found at the identity source"),
         (lost_email, "an email address was removed"),
         (has_new_primary_email, "the primary email address changed"),
         (before.user_name != after.user_name, "renamed"),
@@ -55,7 +59,10 @@ pub(crate) fn compare_user(states: &StateComparison<'_>, change: &RowChange<User
             "a certificate or linked account was replaced",
         ),
         (identity_source(before) != identity_source(after), "the identity source changed"),
-        (after.aup_signed_ms < before.aup_signed_ms, "asked to sign the acceptable use policy again"),
+        (
+            after.aup_signed_ms < before.aup_signed_ms || (is_asked_to_sign(after) && !is_asked_to_sign(before)),
+            "asked to sign the acceptable use policy again",
+        ),
         (before.service_account && !after.service_account, "no longer a service account"),
     ];
     Ok(join_applicable(parts).map(|change| AccessReduction::for_user(*id, change)))
