@@ -8,6 +8,8 @@
 /// The environment variable that selects the process's mutant by its [`Mutant::name`].
 pub const MUTANT_ENV_VAR: &str = "RAFT_STORE_MUTANT";
 
+/// Declares a crate's `Mutant` enum. The crate needs a feature `mutants`, and a constant `MUTANT_ENV_VAR` in scope.
+#[macro_export]
 macro_rules! mutants {
     ($($(#[doc = $doc:literal])+ $variant:ident = $name:literal,)+) => {
         /// A deliberate bug.
@@ -26,6 +28,24 @@ macro_rules! mutants {
                 match self {
                     $(Self::$variant => $name,)+
                 }
+            }
+
+            /// Returns whether this bug is enabled in the current process.
+            #[cfg(not(feature = "mutants"))]
+            #[must_use]
+            #[inline(always)]
+            #[allow(clippy::inline_always, reason = "release builds must contain no trace of a mutant")]
+            pub const fn is_active(self) -> bool {
+                false
+            }
+
+            /// Returns whether this bug is enabled in the current process.
+            #[cfg(feature = "mutants")]
+            #[must_use]
+            pub fn is_active(self) -> bool {
+                static CHOSEN: std::sync::LazyLock<Option<String>> =
+                    std::sync::LazyLock::new(|| std::env::var(MUTANT_ENV_VAR).ok());
+                CHOSEN.as_deref() == Some(self.name())
             }
         }
     };
@@ -76,26 +96,6 @@ mutants! {
     HeartbeatUnasked = "heartbeat-answered-unasked",
     /// A late response to an append counts as the response to a newer heartbeat, and so confirms a read.
     ConfirmedByAppends = "read-confirmed-by-appends",
-}
-
-impl Mutant {
-    /// Returns whether this bug is enabled in the current process.
-    #[cfg(not(feature = "mutants"))]
-    #[must_use]
-    #[inline(always)]
-    #[expect(clippy::inline_always, reason = "release builds must contain no trace of a mutant")]
-    pub const fn is_active(self) -> bool {
-        false
-    }
-
-    /// Returns whether this bug is enabled in the current process.
-    #[cfg(feature = "mutants")]
-    #[must_use]
-    pub fn is_active(self) -> bool {
-        static CHOSEN: std::sync::LazyLock<Option<String>> =
-            std::sync::LazyLock::new(|| std::env::var(MUTANT_ENV_VAR).ok());
-        CHOSEN.as_deref() == Some(self.name())
-    }
 }
 
 #[cfg(test)]

@@ -6,13 +6,16 @@ use crate::RecordKey as _;
 use crate::authentication::factor;
 use crate::clients::client::Clients;
 use crate::ids::{ClientId, UserId};
+use crate::mutant::Mutant;
 use crate::realms::realm::Realms;
 use crate::tokens::audience::Audience;
 use crate::users::{app_role, user};
 
 /// Whether the tokens of `client` may carry a user's roles in `application`.
 pub(crate) fn can_carry_roles(client: &StoredRecord<Clients>, application: &str) -> bool {
-    application == client.client_id().as_str() || client.row.has_role_audience(application)
+    application == client.client_id().as_str()
+        || client.row.has_role_audience(application)
+        || Mutant::RolesOfAnyAudience.is_active()
 }
 
 /// Whether the client, or any client among the audiences, accepts only users who presented a second factor.
@@ -23,6 +26,9 @@ pub(crate) fn requires_second_factor(
 ) -> Result<bool, AbortError> {
     if client.row.require_second_factor {
         return Ok(true);
+    }
+    if Mutant::AudienceMfaIgnored.is_active() {
+        return Ok(false);
     }
     for id in audience.values().iter().filter_map(|value| ClientId::parse(value).ok()) {
         if read.get::<Clients>(&(client.realm_id().clone(), id))?.is_some_and(|target| target.row.require_second_factor)

@@ -7,6 +7,7 @@ use super::caller::Caller;
 use super::permission::Permission;
 use crate::clients::client::{Client, GrantType};
 use crate::ids::{ClientId, RealmId};
+use crate::mutant::Mutant;
 use crate::protocols::oauth::exchange;
 use crate::protocols::oauth::exchange::policy::ClientSelector;
 use crate::tokens::scope_policy::PolicyRule;
@@ -39,6 +40,9 @@ pub(crate) fn authorize_dependant_deletion(
     caller: &Caller,
     id: &ClientId,
 ) -> Result<(), AbortError> {
+    if Mutant::ApprovalDeletedWithClient.is_active() {
+        return Ok(());
+    }
     if CatalogueCache::new(read, realm).get(id.as_str())?.roles.values().any(|role| role.needs_approval) {
         authorize(read, realm, caller, Permission::Operate)?;
     }

@@ -8,6 +8,7 @@ use super::{WriteAccess, authorize};
 use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::lifecycle::invitation::Invitation;
+use crate::mutant::Mutant;
 use crate::users::admin_role::{self, Role};
 use crate::users::{app_role, group, user};
 
@@ -73,6 +74,15 @@ pub fn can_label_new_user(read: &impl Read, realm: &RealmId, caller: &Caller) ->
     Ok(admin_role::list_for_user(read, realm, &user)?.iter().any(|assignment| assignment.role == Role::Administrator))
 }
 
+/// Returns the user whose permissions are checked again when the caller's invitation or merge offer is accepted, or
+/// `None` for an operator.
+///
+/// # Errors
+/// If the caller is a client, whose invitation would otherwise outlive its permissions.
+pub fn identify_inviter(caller: &Caller) -> Result<Option<UserId>, AbortError> {
+    caller.user_id().map_or_else(|| caller.require_operator().map(|()| None), |user| Ok(Some(user)))
+}
+
 /// Whether the inviter could still issue the invitation and, for an existing `member`, add them to its groups.
 ///
 /// # Errors
@@ -113,5 +123,8 @@ pub fn can_add_invitee(
     member: UserId,
     caller: &Caller,
 ) -> Result<bool, AbortError> {
+    if Mutant::InvitationJoinsAncestors.is_active() {
+        return Ok(true);
+    }
     is_allowed(group::authorize_add_member(read, realm, member, &invitation.groups()?, caller))
 }

@@ -10,6 +10,7 @@ use super::permission::Permission;
 use super::rank::{PrivilegeHolder, require_rank};
 use crate::RecordKey;
 use crate::ids::{GroupId, RealmId};
+use crate::mutant::Mutant;
 use crate::realms::realm;
 use crate::tokens::scope_policy::{self, PolicyRule, UserSelector};
 
@@ -40,6 +41,9 @@ pub fn first_mandatory_group(
     groups: &[GroupId],
     free_of_cedar_denials: &BTreeSet<GroupId>,
 ) -> Result<Option<GroupId>, AbortError> {
+    if Mutant::BanLiftedByLeaving.is_active() {
+        return Ok(None);
+    }
     let restricting = restricting_groups(read, realm)?;
     for group in groups.iter().filter(|id| restricting.contains(id) || !free_of_cedar_denials.contains(id)) {
         if check_permissions(read, realm, caller, &[Permission::ManageGroup(*group)])? != [true] {

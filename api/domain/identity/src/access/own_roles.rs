@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, PermissionDenial, Read};
 
 use super::caller::Caller;
 use crate::ids::{GroupId, RealmId, UserId};
+use crate::mutant::Mutant;
 use crate::users::admin_role::{self, AnyRole, Role, RoleHolder};
 use crate::users::app_role::{self, CatalogueCache};
 use crate::users::group::Memberships;
@@ -75,6 +76,9 @@ impl CurrentRoles {
 
     /// Whether the role would last longer than it does now or, if it is new, longer than the user is an administrator.
     fn is_extended_by(&self, role: &AnyRole, new_expiry: u64) -> bool {
+        if Mutant::OwnRoleExtended.is_active() {
+            return false;
+        }
         let limit = self.role_expiry(role).or_else(|| self.role_expiry(&AnyRole::Administrative(Role::Administrator)));
         limit.is_some_and(|limit| new_expiry > limit)
     }

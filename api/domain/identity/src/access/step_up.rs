@@ -9,6 +9,7 @@ use crate::RecordKey as _;
 use crate::authentication::factor;
 use crate::authentication::session::{self, LiveSession, RECENT_SIGN_IN_MS};
 use crate::ids::{RealmId, UserId};
+use crate::mutant::Mutant;
 use crate::realms::realm;
 use crate::users::user::Users;
 
@@ -19,6 +20,9 @@ fn is_under_mfa_rule(read: &impl Read, user: &StoredRecord<Users>) -> Result<boo
 impl AccessContext {
     /// Whether the caller is limited to their own data, because an MFA rule covers them and they used a single factor.
     pub(super) fn lacks_required_factor(&self, read: &impl Read) -> Result<bool, AbortError> {
+        if Mutant::RoleWithoutStepUp.is_active() {
+            return Ok(false);
+        }
         match self {
             Self::Session(user, AuthStrength::SingleFactor)
             | Self::UserToken { user, strength: AuthStrength::SingleFactor, .. } => is_under_mfa_rule(read, user),

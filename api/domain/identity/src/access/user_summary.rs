@@ -6,6 +6,7 @@ use super::context::AccessContext;
 use super::permission::Permission;
 use crate::RecordKey as _;
 use crate::ids::{RealmId, UserId};
+use crate::mutant::Mutant;
 use crate::users::user::User;
 
 impl AccessContext {
@@ -32,6 +33,9 @@ impl AccessContext {
 /// Keeps the fields by which a group manager identifies a user, and the state of the account. A new field is hidden
 /// unless it is added here.
 pub(super) fn summarise_user(user: User) -> User {
+    if Mutant::ManagerReadsAllUsers.is_active() {
+        return user;
+    }
     User {
         emails: user.primary_email().cloned().into_iter().collect(),
         user_name: user.user_name,

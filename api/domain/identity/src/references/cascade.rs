@@ -10,6 +10,7 @@ use crate::access::{Caller, WriteAccess};
 use crate::clients::cedar_policies::{BINDINGS_SINCE, GroupNameMarker, PolicySets};
 use crate::events::subscription::{DeliveryCursors, Subscriptions};
 use crate::ids::{RealmId, SourceId};
+use crate::mutant::Mutant;
 use crate::protocols::oauth::exchange;
 use crate::protocols::oauth::exchange::policy::ExchangePolicyId;
 use crate::tokens::scope_policy;
@@ -43,6 +44,7 @@ fn remove_reference(
         (ReferrerKind::PermittingScopePolicy | ReferrerKind::DenyingScopePolicy, _) => {
             scope_policy::delete(tx, realm, PolicyId(parse_id()?), None, caller).map(drop)
         }
+        (ReferrerKind::ExchangePolicy, _) if Mutant::ExchangePolicyOutlivesClient.is_active() => Ok(()),
         (ReferrerKind::ExchangePolicy, _) => {
             exchange::policy::delete(tx, realm, ExchangePolicyId(parse_id()?), caller).map(drop)
         }

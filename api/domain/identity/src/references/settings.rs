@@ -9,6 +9,7 @@ use woad_settings::source_setting::{DEFAULT_GROUPS, GROUP_MAP, GROUP_PARENT};
 use crate::RecordKey as _;
 use crate::clients::cedar_policies::BINDINGS_SINCE;
 use crate::ids::{GroupId, RealmId};
+use crate::mutant::Mutant;
 use crate::realms::realm::{Realm, Realms};
 use crate::users::group;
 
@@ -96,6 +97,9 @@ pub(super) fn visit_source(
 
 /// Replaces the names of existing groups by their IDs, which release 0.3 understands too.
 pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> Result<(), AbortError> {
+    if Mutant::SettingsKeepGroupNames.is_active() {
+        return Ok(());
+    }
     visit_realm(row, |_, entry| to_id(read, realm, entry))
 }
 
@@ -104,6 +108,9 @@ pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> 
 /// # Errors
 /// When storage fails.
 pub fn with_group_names(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Realm, AbortError> {
+    if Mutant::ExportWritesGroupIds.is_active() {
+        return Ok(realm.row.clone());
+    }
     let mut row = realm.row.clone();
     visit_realm(&mut row, |_, entry| to_name(read.unguarded(), &realm.key, entry))?;
     Ok(row)

@@ -66,9 +66,6 @@ pub(crate) mod table_lifecycle;
 mod user_tokens;
 
 #[cfg(test)]
-pub(crate) use revocation_kind::event_names;
-
-#[cfg(test)]
 mod credentials_test;
 #[cfg(test)]
 mod end_times_test;
@@ -113,7 +110,7 @@ pub use restriction::{
 };
 pub use retention::keep_longer_retention;
 pub use revocation::{AuthorLookupError, Revocation, RevocationTarget, Revocations};
-pub use revocation_kind::{RevocationKind, restricting_events};
+pub use revocation_kind::{RevocationKind, event_names, restricting_events};
 pub use role_end_times::{HeldRoleEnd, HeldRoleEnds, HeldRoleKey, apply_held_role_end, drop_held_role_end};
 pub use scrub::{ScrubCounts, ScrubSummary, scrub_steps, summarise_scrub};
 pub use scrub_filter::ScrubFilter;

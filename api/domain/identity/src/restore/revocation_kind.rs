@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::clients::client::CertificateName;
+use crate::mutant::Mutant;
 
 macro_rules! kinds {
     ($($(#[$doc:meta])* $kind:ident $name:literal $text:literal,)+) => {
@@ -107,6 +108,8 @@ impl RevocationKind {
         match self {
             Self::Administrator => is_authority("ROLE_ADMIN"),
             Self::Reader => is_authority("ROLE_READER"),
+            Self::Invitation => !Mutant::RestoreRevivesInvitations.is_active(),
+            Self::AppRoleIncludes => !Mutant::RestoreRevivesIncludes.is_active(),
             Self::ClientTokens => changes.get("tokens_ended") == Some(&Value::Bool(true)),
             // A new secret, or an update of the client's credentials.
             Self::ClientSecret => {
@@ -329,9 +332,8 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("vo.update", Listed),
 ];
 
-/// Returns the name of every event of this crate.
-#[cfg(test)]
-pub(crate) fn event_names() -> impl Iterator<Item = &'static str> {
+/// Returns the name of every audit event that the domain crates write.
+pub fn event_names() -> impl Iterator<Item = &'static str> {
     EVENTS.iter().map(|(name, _)| *name)
 }
 

@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use crate::domain_error::{ClassifiedError, ErrorClass};
+use crate::mutant::Mutant;
 use crate::users::identity_source::{self, IdentitySources};
 use crate::users::user::Users;
 
@@ -28,6 +29,9 @@ pub fn find_forbidding_source(
     read: &impl Read,
     user: &StoredRecord<Users>,
 ) -> Result<Option<StoredRecord<IdentitySources>>, AbortError> {
+    if Mutant::PasswordBypassesProvider.is_active() {
+        return Ok(None);
+    }
     let (realm, id) = &user.key;
     let Some(source) = user.row.source_id()? else { return Ok(None) };
     if super::load_hash(read, realm, *id)?.is_some() {

@@ -8,6 +8,7 @@ use crate::access::{Caller, WriteAccess};
 use crate::authentication::password::{self, PasswordHash};
 use crate::authentication::signin;
 use crate::ids::{RealmId, UserId};
+use crate::mutant::Mutant;
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::RealmNotBefore;
 use crate::text::mailbox;
@@ -59,6 +60,7 @@ pub fn validate(
         return Ok(Err(InvalidLinkError));
     }
     if !row.mailbox_digest.is_empty()
+        && !Mutant::LinkOutlivesAddress.is_active()
         && !user.row.emails.iter().any(|email| mailbox::digest(&email.value) == row.mailbox_digest)
     {
         return Ok(Err(InvalidLinkError));

@@ -7,6 +7,7 @@ use crate::RecordKey as _;
 use crate::authentication::factor::{self, UserFactors};
 use crate::authentication::session::{self, Amr};
 use crate::ids::RealmId;
+use crate::mutant::Mutant;
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::RealmNotBefore;
 use crate::restore;
@@ -53,6 +54,11 @@ pub fn validate(
         return Ok(Err(InvalidPendingSignInError));
     };
     let id = record.user()?;
+    let revision = if Mutant::StepUpFailsAfterRevocation.is_active() && revision == Revision::UNCOMMITTED {
+        Revision(0)
+    } else {
+        revision
+    };
     if restore::is_pre_restore(read, revision)? {
         return Ok(Err(InvalidPendingSignInError));
     }

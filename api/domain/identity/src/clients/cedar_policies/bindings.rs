@@ -8,6 +8,7 @@ use super::literals::entity_literals;
 use super::record::{FileBindings, PolicyFiles, PolicySets, PolicyVersions};
 use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId};
+use crate::mutant::Mutant;
 use crate::tables;
 use crate::users::group;
 
@@ -130,7 +131,7 @@ impl FileBindings {
                 renamed.insert(name, serde_json::Value::from(current).to_string());
             }
         }
-        if renamed.is_empty() {
+        if renamed.is_empty() || Mutant::CedarKeepsGroupNames.is_active() {
             return Ok(text);
         }
         let mut rendered = String::new();

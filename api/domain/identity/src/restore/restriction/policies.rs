@@ -4,6 +4,7 @@
 use super::{AccessReduction, ComparisonResult, StateComparison, change_verb};
 use crate::clients::cedar_policies::PolicySets;
 use crate::lifecycle::aup::AupDocuments;
+use crate::mutant::Mutant;
 use crate::protocols::oauth::exchange::policy::ExchangePolicies;
 use crate::restore::diff::RowChange;
 use crate::tokens::realm_scope::{RealmScope, RealmScopes};
@@ -49,6 +50,9 @@ pub(crate) fn compare_realm_scope(_: &StateComparison<'_>, change: &RowChange<Re
 }
 
 pub(crate) fn compare_policy_set(states: &StateComparison<'_>, change: &RowChange<PolicySets>) -> ComparisonResult {
+    if Mutant::RestoreOmitsCedar.is_active() {
+        return Ok(None);
+    }
     let (realm, client) = &change.key;
     if !states.has_client(realm, client)? {
         return Ok(None);

@@ -8,6 +8,7 @@ use super::verify::AccessClaims;
 use crate::RecordKey as _;
 use crate::clients::client::{Clients, GrantType, registration};
 use crate::ids::{RealmId, UserId};
+use crate::mutant::Mutant;
 use crate::realms::realm::{self, Realms};
 use crate::tokens::scope::{HeldScopes, Scope, ScopeList};
 use crate::users::access_blocker::{self, AccessMethod};
@@ -61,6 +62,9 @@ pub(super) fn apply(
     method: AccessMethod,
     verdicts: &mut [(Scope, ScopeVerdict)],
 ) -> Result<bool, AbortError> {
+    if Mutant::OwnerLimitsIgnored.is_active() {
+        return Ok(true);
+    }
     if subject.row.owner_scope.is_empty() {
         return Ok(true);
     }

@@ -17,6 +17,7 @@ use crate::RecordKey as _;
 use crate::authentication::session::Amr;
 use crate::authentication::{factor, password};
 use crate::lifecycle::expiry;
+use crate::mutant::Mutant;
 use crate::realms::realm::{self, Realm};
 use crate::users::identity_source;
 use crate::users::user::{self, UserStatus, Users};
@@ -75,8 +76,11 @@ impl AccessBlocker {
     /// Returns whether this blocks an access method. A blocker that users can resolve themselves does not block
     /// [`AccessMethod::PendingSignIn`], which is where they resolve it.
     #[must_use]
-    pub const fn blocks(self, method: AccessMethod) -> bool {
+    pub fn blocks(self, method: AccessMethod) -> bool {
         match self {
+            Self::Unconfirmed if Mutant::CertificateSkipsSource.is_active() => {
+                !matches!(method, AccessMethod::VomsProxy | AccessMethod::CertificateGrant)
+            }
             Self::Suspended | Self::Expired | Self::Unconfirmed => true,
             // Access obtained by other methods does not depend on that password.
             Self::TemporaryPassword => matches!(method, AccessMethod::Password | AccessMethod::PasswordGrant),

@@ -8,7 +8,7 @@ use super::kind::Role;
 use crate::users::app_role::RoleName;
 
 /// A role of either kind.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AnyRole {
     /// A role in Woad itself.
     Administrative(Role),

@@ -8,6 +8,7 @@ use super::record::User;
 use super::validation::{self, InvalidUserError, limits};
 use crate::access::Permission;
 use crate::ids::UserId;
+use crate::mutant::Mutant;
 use crate::realms::realm::Realm;
 use crate::text::mailbox;
 
@@ -109,6 +110,7 @@ impl UserPatch {
             if provenance == Provenance::SelfService
                 && name.as_str() != row.user_name
                 && UserId::parse(name.as_str()).is_ok()
+                && !Mutant::UserNameMayBeId.is_active()
             {
                 return Err(InvalidUserError { field: "userName", reason: "must not have the form of an ID" });
             }

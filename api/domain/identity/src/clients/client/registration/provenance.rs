@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 use super::{owner, scopes};
 use crate::access;
 use crate::clients::client::{Client, ClientPatch, Clients, InvalidClientError, locked_fields};
+use crate::mutant::Mutant;
 use crate::realms::realm::Realm;
 use crate::tokens::realm_scope::KnownScope;
 use crate::tokens::scope::{HeldScopes, ScopeList};
@@ -21,6 +22,9 @@ pub(super) fn record_owner_update(
     old: &Client,
     new: &mut Client,
 ) -> Result<Result<(), InvalidClientError>, AbortError> {
+    if Mutant::OwnerUpdateUnchecked.is_active() {
+        return Ok(Ok(()));
+    }
     let new_scopes = new.scopes()?;
     let gains_own_tokens = new.can_act_for_itself() && !old.can_act_for_itself();
     if let Err(invalid) = access::check_owner_update(old, new, scopes::are_offered(realm, known_scopes, &new_scopes)?) {
