@@ -13,6 +13,8 @@ BUILD_DEMO := cargo build --locked --workspace --examples
 BUILD := $(BUILD_DEMO) --profile test
 # Release programs are built on their own, because the whole workspace would enable the simulation's features (ADR 0016).
 BUILD_RELEASE := cargo build --locked --release -p woad -p woadctl
+# One build serves both targets: a deliberate bug is active only if the environment selects it.
+ACCESS_SIMULATOR := cargo run --locked --profile search -p woad-access-simulator --features mutants
 # The number of users in a benchmark. PEOPLE is its former name.
 USERS ?= $(PEOPLE)
 
@@ -68,11 +70,20 @@ providers: ## test the identity sources, and update the table in docs/administer
 	@python3 scripts/providers.py write target/nextest/default/junit.xml
 
 .PHONY: chaos
-chaos: ## run 500 simulation seeds, then the full fault matrix (needs root); ARGS='--only F02,F08' or '--list' runs only the matrix
+chaos: ## run 500 simulation seeds and access-search, then the full fault matrix (needs root); ARGS='--only F02,F08' or '--list' runs only the matrix
 	@$(STEP) 'set-up' scripts/setup.sh test
 	@$(STEP) 'build the simulation, the chaos tests and the programs under test' $(BUILD) --bins
 	@$(if $(ARGS),,$(STEP) 'simulation' $(SH) 'exec "$$CARGO_TARGET_DIR/debug/woad-simulation" run --seeds 1..=500 --jobs 2')
+	@$(if $(ARGS),,$(MAKE) access-search)
 	@$(STEP) 'chaos tests' scripts/chaos.sh --profile full $(ARGS)
+
+.PHONY: access-search
+access-search: ## run the access simulator on new seeds for 20 minutes; ARGS='seed 7' or ARGS=--help runs another of its commands
+	@$(RUN) $(ACCESS_SIMULATOR) -- $(or $(ARGS),search)
+
+.PHONY: access-mutants
+access-mutants: ## check that the access simulator finds each deliberate bug from new seeds; ARGS selects some
+	@$(RUN) $(ACCESS_SIMULATOR) -- mutants $(ARGS)
 
 .PHONY: upgrade-check
 upgrade-check: ## test mixed clusters, rolling upgrades and rollbacks with the last release

@@ -62,6 +62,8 @@ TEST_REALM = "woad-test-realm"
 # Second factors in software, for any test.
 AUTHENTICATOR = "woad-test-authenticator"
 SIMULATION = "woad-simulation"
+# Runs the domain and configuration as code on an in-memory store.
+ACCESS_SIMULATOR = "woad-access-simulator"
 # The store without protocols, for the bench.
 BENCH_STORE = "woad-bench-store"
 # Fuzz targets call the parsers of every crate.
@@ -103,6 +105,7 @@ def allowed(name, folder, members):
         HTTP: {IDENTITY, CORE, ADMISSION, OUTGOING, WIRE, GRID_CERTIFICATES},
         STORE: {CORE, ADMISSION},
         SIMULATION: {STORE, CORE},
+        ACCESS_SIMULATOR: {CORE, IDENTITY, ENROLMENT, DIRECTORY, AUTHORISATION, EVENTS, HTTP, WIRE, "woad-admin", TEST_REALM, AUTHENTICATOR},
         BENCH_STORE: {STORE, CORE},
         TEST_REALM: {IDENTITY, CORE},
         AUTHENTICATOR: set(),

@@ -24,7 +24,7 @@ mod cluster;
 mod cluster_settings;
 #[cfg(test)]
 mod cluster_settings_test;
-mod configuration;
+pub mod configuration;
 mod email_templates;
 mod exchange_policies;
 #[cfg(test)]

@@ -94,7 +94,11 @@ async fn apply_item(context: &ConfigContext, desired: &DesiredItem) -> Result<Op
     Ok(recorded.await?.value)
 }
 
-pub(super) async fn apply(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ApplyConfigResponse, Problem> {
+/// Applies the items in order, and returns the rejection of each one that fails.
+///
+/// # Errors
+/// If there are too many items, the caller lacks the permission, or the store fails.
+pub async fn apply(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ApplyConfigResponse, Problem> {
     validate_item_count(items)?;
     let recorded = context.services.transact::<_, Problem>(&context.request, |tx| {
         context.authorize(tx, Permission::Administer)?;

@@ -10,7 +10,11 @@ use super::item::{ConfigContext, ConfigResult};
 use super::section;
 use crate::call::not_found;
 
-pub(super) async fn export_page(
+/// Returns the items of a section that follow the name `after`.
+///
+/// # Errors
+/// If the section does not exist, the caller lacks the permission, or the store fails.
+pub async fn export_page(
     context: &ConfigContext,
     section: &str,
     after: Option<&str>,

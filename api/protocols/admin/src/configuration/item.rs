@@ -19,11 +19,15 @@ use crate::call::{bad_request, realm_not_found};
 pub(super) type ConfigResult<T> = Result<T, HandlerError<Problem>>;
 
 /// The context of a configuration request. The caller is an operator or a client of the realm.
-pub(super) struct ConfigContext {
-    pub(super) services: Services,
-    pub(super) realm: RealmId,
-    pub(super) caller: Caller,
-    pub(super) request: StoreRequest,
+pub struct ConfigContext {
+    /// The node's services.
+    pub services: Services,
+    /// The realm that is configured.
+    pub realm: RealmId,
+    /// The caller, whose permissions each view and transaction checks.
+    pub caller: Caller,
+    /// The request's ID and time limit.
+    pub request: StoreRequest,
 }
 
 impl ConfigContext {

@@ -14,5 +14,9 @@ mod routes;
 mod section;
 mod simulate;
 
+pub use apply::apply;
+pub use export::export_page;
+pub use item::ConfigContext;
+pub use plan::plan;
 pub(crate) use routes::add_operations;
 pub use routes::realm_routes;

@@ -223,7 +223,11 @@ pub(super) async fn attribute_authors(
     Ok(())
 }
 
-pub(super) async fn plan(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ConfigPlan, Problem> {
+/// Returns a step for each item that differs from the realm, without writing anything.
+///
+/// # Errors
+/// If there are too many items, the caller lacks the permission, or the store fails.
+pub async fn plan(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ConfigPlan, Problem> {
     validate_item_count(items)?;
     let store = &context.services.store;
     let check_items = |view: &View<'_>| -> ConfigResult<_> {

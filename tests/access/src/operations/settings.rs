@@ -1,0 +1,71 @@
+//! The realm's settings and its acceptable use policy.
+
+use serde_json::{Value, json};
+use woad_identity::lifecycle::aup::{self, AupPatch, SignatureRenewal};
+use woad_identity::realms::realm::{self, RealmPatch};
+
+use super::Performer::{Administrator, Operator};
+use super::{Call, Operation};
+use crate::outcome::StepResult;
+use crate::world::World;
+
+pub(super) const OPERATIONS: &[Operation] = &[
+    Operation::new("require MFA for <nobody|administrators|roles|everybody>", Administrator, 4, |world, call| {
+        set(world, call, "second_factor_for", call.word(0))
+    }),
+    Operation::new(
+        "set <default_groups|registration_groups|second_factor_groups> to group <group>",
+        Administrator,
+        7,
+        |world, call| set(world, call, call.word(0), call.group_name(1)?),
+    ),
+    Operation::new("set default_groups to the name <new-group>", Administrator, 1, |world, call| {
+        set(world, call, "default_groups", call.word(0))
+    }),
+    Operation::new("clear <default_groups|second_factor_groups|mail_language>", Administrator, 1, |world, call| {
+        set(world, call, call.word(0), "")
+    }),
+    Operation::new("set mail_language to en", Administrator, 1, |world, call| set(world, call, "mail_language", "en")),
+    Operation::new("let users edit their attribute", Administrator, 1, |world, call| {
+        set(world, call, "editable_fields", "email attribute:site")
+    }),
+    Operation::new("set registration to <off|approval|open>", Administrator, 2, |world, call| {
+        set(world, call, "registration", call.word(0))
+    }),
+    Operation::new("open client registration to <people|anyone|anyone>", Operator, 2, |world, call| {
+        set(world, call, "client_registration", call.word(0))
+    }),
+    Operation::new("offer <scope> to registered clients", Operator, 1, |world, call| {
+        set(world, call, "registration_scopes", call.word(0))
+    }),
+    Operation::new("set <end_grace_days|removal_days|membership_days> to <0|5|30>", Administrator, 3, |world, call| {
+        set(world, call, call.word(0), call.word(1).parse::<u32>().unwrap())
+    }),
+    Operation::new("publish version <1|2> of the AUP", Administrator, 2, |world, call| {
+        let url = Some(format!("https://example.org/aup/{}", call.word(0)));
+        let patch = AupPatch { url, validity_days: Some(0), ..AupPatch::default() };
+        world.change(|tx, realm| aup::set(tx, &realm.key, &patch, &call.caller))
+    }),
+    Operation::new("require new AUP signatures", Administrator, 1, |world, call| {
+        let patch = AupPatch { renewal: SignatureRenewal::Immediately, ..AupPatch::default() };
+        world.change(|tx, realm| aup::set(tx, &realm.key, &patch, &call.caller))
+    }),
+    Operation::new("<record|reset> the AUP signature of <user>", Administrator, 2, |world, call| {
+        let user = call.user(1)?;
+        world.change(|tx, realm| match call.word(0) {
+            "record" => aup::sign_on_behalf(tx, &realm.key, user, None, &call.caller),
+            _ => aup::require_new_signature(tx, &realm.key, user, &call.caller),
+        })
+    }),
+    Operation::new("delete the AUP", Administrator, 2, |world, call| {
+        world.change(|tx, realm| aup::remove(tx, &realm.key, &call.caller))
+    }),
+];
+
+fn set(world: &mut World, call: &Call<'_>, name: &str, value: impl Into<Value>) -> StepResult {
+    let patch = RealmPatch {
+        settings: serde_json::from_value(json!({ name: value.into() })).unwrap(),
+        ..RealmPatch::default()
+    };
+    world.change(|tx, realm| realm::update(tx, &realm.key, &patch, None, &call.caller))
+}
