@@ -34,10 +34,7 @@ pub(crate) fn check_copy(world: &World, facts: &Facts) -> CheckResult {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
     let result = runtime.block_on(copy.run());
     // An identity source can delete a group that is in use. The manual says to remove such references first.
-    let is_deleted_group = |object| matches!(object, Object::Group(_)) && !facts.exists(&object);
-    if result.as_ref().is_err_and(|error| error.contains("exist"))
-        && facts.rules.iter().flat_map(Rule::targets).any(is_deleted_group)
-    {
+    if result.as_ref().is_err_and(|error| names_deleted_group(facts, error)) {
         return Ok(());
     }
     result.map_err(|error| Violation::new("export", format!("the export cannot be applied: {error}")))?;
@@ -51,6 +48,15 @@ pub(crate) fn check_copy(world: &World, facts: &Facts) -> CheckResult {
         ("the copy", &copy.observe_with_original_ids()),
         ("the original", &original.expected_decisions()),
     )
+}
+
+/// Returns whether an error names a deleted group: by ID in a setting, or as `/deleted/NAME` in a Cedar policy.
+fn names_deleted_group(facts: &Facts, error: &str) -> bool {
+    let mut deleted = facts.rules.iter().flat_map(Rule::targets).filter(|object| !facts.exists(object));
+    deleted.any(|object| match object {
+        Object::Group(id) => error.contains(&id.to_string()) || error.contains("/deleted/"),
+        _ => false,
+    })
 }
 
 fn build_context(world: &World) -> ConfigContext {
