@@ -155,6 +155,8 @@ impl RealmCopy<'_> {
             // Roles are copied last. An administrator without a second factor would keep an MFA rule from being
             // applied.
             user.row.administrator = false;
+            // A signature, or a request for one, concerns the original realm's AUP.
+            user.row.aup_signed_ms = 0;
             self.put::<Users>(&(vo(), counterpart(user.key.1)), &user.row);
         }
         for client in self.original.list::<Clients>().iter().filter(|client| client.row.dynamically_registered) {
