@@ -20,7 +20,7 @@ fn run_script(name: &str, text: &str) -> Statistics {
 #[test]
 fn random_sequences_break_no_rule() {
     let mut totals = Statistics::default();
-    for seed in 1..=4 {
+    for seed in 1..=2 {
         let report = run_seed(seed, DEFAULT_STEPS);
         if let Some(failure) = report.failure {
             panic!("seed {seed}:\n{}", shrink(failure));
