@@ -35,7 +35,7 @@ raft_store_core::mutants! {
     OwnRoleExtended = "own-role-extended",
     /// The manager of a subgroup can invite a member into its ancestors.
     InvitationJoinsAncestors = "invitation-joins-ancestors",
-    /// Deleting a client deletes roles that need approval, whoever does it.
+    /// Any caller who can delete a client also deletes its denying exchange policies and its roles that need approval.
     ApprovalDeletedWithClient = "approval-deleted-with-client",
     /// A group manager sees the whole record of every user.
     ManagerReadsAllUsers = "manager-reads-all-users",

@@ -1,8 +1,8 @@
 //! The operations that a step can perform, in one table for each area of the product.
 //!
-//! An operation only calls the domain. It does not say who may perform it or what it should change: the checks judge
-//! that from the facts. Within a table, the steps of one workflow follow each other, because the generator likes to
-//! continue with a nearby operation.
+//! An operation only calls the domain. The checks judge its changes from the facts, and any other write by its
+//! [`Performer`]. Within a table, the steps of one workflow follow each other, because the generator often continues
+//! with a nearby operation.
 
 mod app_roles;
 mod backup;
