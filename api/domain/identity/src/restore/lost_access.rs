@@ -14,6 +14,7 @@ use crate::clients::client::registration::ClientOwners;
 use crate::clients::client::{Client, ClientNotBefore, Clients};
 use crate::ids::{ClientId, GroupId, InvitationId, RealmId};
 use crate::lifecycle::{erasure, invitation};
+use crate::mutant::Mutant;
 use crate::protocols::oauth::refresh::RefreshFamilies;
 use crate::realms::realm::RealmNotBefore;
 use crate::tokens::consent::Consents;
@@ -230,6 +231,9 @@ pub(super) fn is_invitation_invalidated(
     realm: &RealmId,
     id: InvitationId,
 ) -> Result<bool, AbortError> {
+    if Mutant::RestoreRevivesInvitations.is_active() {
+        return Ok(false);
+    }
     let Some(before) = invitation::get(restore_point, realm, id)? else { return Ok(false) };
     let has_another_link =
         invitation::get(last, realm, id)?.is_none_or(|now| now.row.token_hash != before.row.token_hash);

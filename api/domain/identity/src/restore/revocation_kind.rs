@@ -108,7 +108,6 @@ impl RevocationKind {
         match self {
             Self::Administrator => is_authority("ROLE_ADMIN"),
             Self::Reader => is_authority("ROLE_READER"),
-            Self::Invitation => !Mutant::RestoreRevivesInvitations.is_active(),
             Self::AppRoleIncludes => !Mutant::RestoreRevivesIncludes.is_active(),
             Self::ClientTokens => changes.get("tokens_ended") == Some(&Value::Bool(true)),
             // A new secret, or an update of the client's credentials.
