@@ -46,9 +46,9 @@ impl<'a> StateComparison<'a> {
                 removed_memberships.extend(removal.1.iter().map(|group| (&*revocation.realm, removal.0, *group)));
             }
         }
-        let denials = realm::list(restore_point_view)?
-            .into_iter()
-            .map(|realm| Ok((realm.key.clone(), Denials::load(restore_point_view, &realm)?)));
+        let denials = realm::list(restore_point_view)?.into_iter().map(|realm| {
+            Ok((realm.key.clone(), Denials::load(restore_point_view, &realm)?.with_later_policies(last, &realm)?))
+        });
         let has_excluded_author = !revocations.excluded_authors.is_empty();
         Ok(Self {
             restore_point: restore_point_view,
@@ -83,11 +83,6 @@ impl<'a> StateComparison<'a> {
     /// Returns whether a client exists in both states.
     pub(super) fn has_client(&self, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
         Ok(client::get(self.restore_point, realm, id)?.is_some() && client::get(self.last_state, realm, id)?.is_some())
-    }
-
-    /// Returns whether a group exists in both states.
-    pub(super) fn has_group(&self, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
-        Ok(group::get(self.restore_point, realm, id)?.is_some() && group::get(self.last_state, realm, id)?.is_some())
     }
 
     /// Returns the full name of a group at the restore point, or else its ID.

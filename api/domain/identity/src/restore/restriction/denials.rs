@@ -46,6 +46,17 @@ impl Denials {
         Ok(Self { groups, cedar_policies: cedar })
     }
 
+    /// Adds the Cedar policies of the last state. Saving them again restores a ban only if its memberships and roles are
+    /// listed too.
+    pub(super) fn with_later_policies(
+        mut self,
+        last: &View<'_>,
+        realm: &StoredRecord<Realms>,
+    ) -> Result<Self, AbortError> {
+        self.cedar_policies.extend(Self::load(last, realm)?.cedar_policies);
+        Ok(self)
+    }
+
     pub(super) fn has_group(&self, id: GroupId) -> bool {
         self.groups.contains(&id)
     }

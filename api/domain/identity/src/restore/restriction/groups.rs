@@ -31,15 +31,18 @@ pub(crate) fn compare_group(states: &StateComparison<'_>, change: &RowChange<Gro
     Ok(Some(AccessReduction::new(format!("group {}: {description}", states.group_name(&change.key.0, change.key.1)?))))
 }
 
-/// Returns whether a policy that can deny refers to a role, or to a role that it includes.
+/// Returns whether a policy that can deny refers to a role, or to a role that it includes in either state.
 fn is_denying_role(states: &StateComparison<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, AbortError> {
-    let mut catalogues = CatalogueCache::new(states.restore_point, realm);
-    let (Some(denials), Some(created_revision)) =
-        (states.denials(realm), catalogues.find_role(role)?.map(|role| role.created_revision))
-    else {
-        return Ok(false);
-    };
-    Ok(catalogues.expand(role, created_revision, &|_| true)?.iter().any(|role| denials.mentions(role.name())))
+    let Some(denials) = states.denials(realm) else { return Ok(false) };
+    for view in [states.restore_point, states.last_state] {
+        let mut catalogues = CatalogueCache::new(view, realm);
+        if let Some(created_revision) = catalogues.find_role(role)?.map(|role| role.created_revision)
+            && catalogues.expand(role, created_revision, &|_| true)?.iter().any(|role| denials.mentions(role.name()))
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 fn is_denying_group(states: &StateComparison<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
@@ -138,10 +141,13 @@ fn reduction_for_holder(
 ) -> ComparisonResult {
     Ok(match holder {
         RoleHolder::User(id) => Some(AccessReduction::for_user(id, description)),
-        RoleHolder::Group(id) if states.has_group(realm, id)? => {
-            Some(AccessReduction::new(format!("group {}: {description}", states.group_name(realm, id)?)))
-        }
-        RoleHolder::Group(_) => None,
+        RoleHolder::Group(id) => match group::full_name(states.last_state, realm, id)? {
+            Some(last_name) => {
+                let name = group::full_name(states.restore_point, realm, id)?.unwrap_or(last_name);
+                Some(AccessReduction::new(format!("group {name}: {description}")))
+            }
+            None => None,
+        },
     })
 }
 
@@ -173,7 +179,8 @@ pub(crate) fn compare_request(states: &StateComparison<'_>, change: &RowChange<G
     Ok(Some(AccessReduction::for_user(before.user()?, format!("the request to join {group} was rejected"))))
 }
 
-/// Finds changes of role definitions other than deleted roles and removed includes, which are reapplied instead.
+/// Finds changes of role definitions. Deleted roles and removed includes are reapplied instead, but a deletion that lifts
+/// a ban is listed too.
 pub(crate) fn compare_catalogue(states: &StateComparison<'_>, change: &RowChange<RoleCatalogues>) -> ComparisonResult {
     let (realm, client_id) = &change.key;
     let Some(before) = &change.before else { return Ok(None) };
@@ -185,21 +192,24 @@ pub(crate) fn compare_catalogue(states: &StateComparison<'_>, change: &RowChange
     let mut parts = Vec::new();
     for (name, old) in &before.roles {
         let role = RoleName::from_stored(client_id, name);
-        let Some(new) = change
-            .after
-            .as_ref()
-            .and_then(|after| after.roles.get(name))
-            .filter(|new| new.created_revision == old.created_revision)
-        else {
+        let latest = change.after.as_ref().and_then(|after| after.roles.get(name));
+        parts.push((
+            latest.is_some_and(|new| new.needs_approval) && !old.needs_approval,
+            format!("{role} needs approval"),
+        ));
+        let Some(new) = latest.filter(|new| new.created_revision == old.created_revision) else {
             let object = RevocationTarget::RoleDefinition(Box::new(role.clone()));
-            parts.push((
-                !states.is_revoked(RevocationKind::AppRoleDeletion, realm, &object),
-                format!("{role} was deleted"),
-            ));
+            parts.push(if states.is_revoked(RevocationKind::AppRoleDeletion, realm, &object) {
+                (
+                    is_denying_role(states, realm, &role)?,
+                    format!("{role} is deleted again, so a denying policy no longer applies to its holders"),
+                )
+            } else {
+                (true, format!("{role} was deleted"))
+            });
             continue;
         };
-        parts.push((new.needs_approval && !old.needs_approval, format!("{role} needs approval")));
-        let added = new.includes.keys().filter(|name| !old.includes.contains_key(*name));
+        let added = new.includes.keys().filter(|name| old.includes.get(*name) != new.includes.get(*name));
         for included in added.filter_map(|name| RoleName::parse(name).ok()) {
             let denies = is_denying_role(states, realm, &included)?;
             parts.push((denies, format!("{role} includes {included}, which a denying policy names")));
