@@ -20,12 +20,7 @@ KNOWN: dict[str, set[str]] = {
     "api/domain/identity-sources": {
         "federation/entity_configuration.rs",
         "oidc_upstream/login_state.rs",
-        "oidc_upstream/metadata.rs",
-        "saml_sp/feeds.rs",
-        "saml_sp/idps.rs",
         "saml_sp/service_provider.rs",
-        "saml_sp/settings_validation.rs",
-        "validate.rs",
     },
     "api/protocols/admin": {
         "backups.rs",

@@ -49,6 +49,7 @@ PRODUCTS: dict[str, tuple[Evidence | None, Evidence | None, Evidence | None]] = 
     "GitHub (OAuth 2)": (None, mock("github_has_no_id_token_and_identifies_users_by_number"), None),
     "JumpCloud": (NONE, NONE, REQUESTS),
     "Keycloak": (None, mock("missing_groups_claim_is_handled_as_configured_and_overage_is_reported"), None),
+    "oidc-provider (npm)": (None, Evidence("**real server**", "signed_userinfo_is_verified_and_used"), None),
     "Okta": (NONE, mock("user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node"), REQUESTS),
     "OneLogin": (NONE, NONE, REQUESTS),
     "OpenLDAP": (REAL, None, None),

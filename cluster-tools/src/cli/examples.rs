@@ -168,6 +168,8 @@ pub(super) const EXAMPLES: &[&str] = &[
     "woadctl subscription update crm --new-key",
     "woadctl subscription enable crm --after 1200",
     "woadctl subscription disable crm",
+    "woadctl subscription test crm",
+    "woadctl subscription delivery list crm",
     "woadctl subscription rejection list hr",
     "woadctl subscription delete crm",
     "woadctl organisation create partners/acme --name Acme --domain acme.example --source acme",

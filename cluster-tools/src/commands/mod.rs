@@ -47,6 +47,7 @@ pub(crate) mod settings;
 pub(crate) mod setup;
 pub(crate) mod source;
 pub(crate) mod subscription;
+mod subscription_delivery;
 pub(crate) mod support;
 pub(crate) mod top;
 pub(crate) mod upgrade;

@@ -126,7 +126,7 @@ pub(crate) struct OfferAccountArgs {
     user: String,
 }
 
-const FIELDS: [(&str, &str); 12] = [
+const FIELDS: [(&str, &str); 13] = [
     ("id", "id"),
     ("status", "status"),
     ("user name", "user_name"),
@@ -135,6 +135,7 @@ const FIELDS: [(&str, &str); 12] = [
     ("email", "email"),
     ("groups", "groups"),
     ("certificate", "certificate"),
+    ("signs in with", "linked_account"),
     ("notes", "notes"),
     ("since", "created_ms"),
     ("delivery", "mail"),

@@ -11,7 +11,10 @@ use woad_admin_api::subscription::{
 };
 
 use super::report::{self, ReportFormatArgs};
-use super::{OperatorContext, already_exists_error, empty_update_error, not_found_error, updated_list, updated_text};
+use super::{
+    OperatorContext, already_exists_error, empty_update_error, not_found_error, subscription_delivery, updated_list,
+    updated_text,
+};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
@@ -37,7 +40,12 @@ pub(crate) enum SubscriptionCommand {
     /// Pause delivery. Events that occur meanwhile are sent when it is resumed.
     #[command(alias = "off")]
     Disable(SubscriptionArgs),
-    /// Inspect the users that a SCIM target has rejected.
+    /// Send a test event to a webhook, and show its response.
+    Test(SubscriptionArgs),
+    /// Inspect the recent deliveries to a webhook or Shared Signals stream.
+    #[command(subcommand)]
+    Delivery(DeliveryCommand),
+    /// Inspect the users, groups and events that an endpoint has rejected.
     #[command(subcommand)]
     Rejection(RejectionCommand),
     /// Superseded by `subscription rejection list`.
@@ -49,8 +57,33 @@ pub(crate) enum SubscriptionCommand {
 
 #[derive(Subcommand)]
 pub(crate) enum RejectionCommand {
-    /// List the users that a SCIM target has rejected, with its responses.
+    /// List the users, groups and events that an endpoint has rejected, with its responses.
     List(SubscriptionArgs),
+}
+
+#[derive(Subcommand)]
+pub(crate) enum DeliveryCommand {
+    /// List the last 100 requests with their responses, newest first.
+    List(SubscriptionArgs),
+}
+
+#[derive(Args, Default, PartialEq, Serialize)]
+struct ScimArgs {
+    /// SCIM: send the selected groups and their members. Default for a new subscription: true.
+    #[arg(long, value_name = "BOOL")]
+    send_groups: Option<bool>,
+    /// SCIM: update users with PATCH instead of PUT. Default for a new subscription: true.
+    #[arg(long, value_name = "BOOL")]
+    patch: Option<bool>,
+    /// SCIM: take over an active account, or a group, that the target already has under the same name.
+    #[arg(long, value_name = "BOOL")]
+    adopt: Option<bool>,
+    /// SCIM: delete nothing at the target: deactivate a deleted user, and empty a group that is no longer selected.
+    #[arg(long, value_name = "BOOL")]
+    keep_deleted: Option<bool>,
+    /// SCIM: send a user's verified email address as their user name.
+    #[arg(long, value_name = "BOOL")]
+    email_as_user_name: Option<bool>,
 }
 
 #[derive(Clone, Copy, Serialize, ValueEnum)]
@@ -99,6 +132,8 @@ pub(crate) struct CreateSubscriptionArgs {
     #[arg(long = "group", value_name = "GROUP")]
     groups: Vec<String>,
     #[command(flatten)]
+    scim: ScimArgs,
+    #[command(flatten)]
     secret: SecretArgs,
 }
 
@@ -131,6 +166,8 @@ pub(crate) struct UpdateSubscriptionArgs {
     /// clears it.
     #[arg(long = "group", value_name = "GROUP")]
     groups: Vec<String>,
+    #[command(flatten)]
+    scim: ScimArgs,
     #[command(flatten)]
     secret: SecretArgs,
 }
@@ -173,6 +210,23 @@ const FIELDS: [(&str, &str); 14] = [
     ("last full sync", "reconciled_ms"),
 ];
 
+const SCIM_FIELDS: [(&str, &str); 5] = [
+    ("send groups", "send_groups"),
+    ("patch", "patch"),
+    ("adopt", "adopt"),
+    ("keep deleted", "keep_deleted"),
+    ("email as user name", "email_as_user_name"),
+];
+
+fn render_subscription(subscription: &Value) -> String {
+    let Some(options) = subscription.get("scim").and_then(Value::as_object) else {
+        return render_key_values(subscription, &FIELDS);
+    };
+    let mut fields = subscription.as_object().cloned().unwrap_or_default();
+    fields.extend(options.clone());
+    render_key_values(&fields.into(), &[&FIELDS[..], &SCIM_FIELDS].concat())
+}
+
 impl SubscriptionArgs {
     fn label(&self) -> String {
         format!("subscription {} in realm {}", self.id, self.realm)
@@ -193,6 +247,7 @@ impl SubscriptionArgs {
         &self,
         operator: &OperatorContext,
         mut body: Value,
+        scim: &ScimArgs,
         secret: &SecretArgs,
         verb: &str,
     ) -> Result<(), CliError> {
@@ -201,6 +256,8 @@ impl SubscriptionArgs {
         if let Some(fields) = body.as_object_mut() {
             fields.insert("secret".to_owned(), json!(text.as_deref()));
             fields.insert("new_key".to_owned(), secret.new_key.into());
+            // A node of an earlier release rejects this field.
+            fields.extend((*scim != ScimArgs::default()).then(|| ("scim".to_owned(), json!(scim))));
         }
         let render = |response: &Value| match response.get("key").and_then(Value::as_str) {
             Some(key) => format!("subscription {id} {verb}. Its key is shown only once:\n{key}\n"),
@@ -215,15 +272,21 @@ async fn create_or_replace(
     args: CreateSubscriptionArgs,
     verb: &str,
 ) -> Result<(), CliError> {
-    let CreateSubscriptionArgs { subscription, kind, to, events, client, groups, secret } = args;
+    let CreateSubscriptionArgs { subscription, kind, to, events, client, groups, scim, secret } = args;
     let body = json!({ "kind": kind, "url": to, "events": events, "application": client, "groups": groups });
-    subscription.save(operator, body, &secret, verb).await
+    subscription.save(operator, body, &scim, &secret, verb).await
 }
 
 async fn update(operator: &OperatorContext, args: UpdateSubscriptionArgs) -> Result<(), CliError> {
-    let UpdateSubscriptionArgs { subscription, to, events, client, groups, secret } = args;
+    let UpdateSubscriptionArgs { subscription, to, events, client, groups, scim, secret } = args;
     let changes_secret = secret.secret_file.is_some() || secret.new_key;
-    if to.is_none() && events.is_empty() && client.is_none() && groups.is_empty() && !changes_secret {
+    if to.is_none()
+        && events.is_empty()
+        && client.is_none()
+        && groups.is_empty()
+        && !changes_secret
+        && scim == ScimArgs::default()
+    {
         return Err(empty_update_error("subscription update"));
     }
     let current = subscription.fetch(operator).await?;
@@ -234,7 +297,7 @@ async fn update(operator: &OperatorContext, args: UpdateSubscriptionArgs) -> Res
         "application": updated_text(client.as_deref(), &current, "application"),
         "groups": updated_list(&groups, &current, "groups"),
     });
-    subscription.save(operator, body, &secret, "updated").await
+    subscription.save(operator, body, &scim, &secret, "updated").await
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand) -> Result<(), CliError> {
@@ -246,10 +309,12 @@ pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand
             create_or_replace(operator, args, "created").await
         }
         SubscriptionCommand::Set(args) => create_or_replace(operator, args, "saved").await,
-        SubscriptionCommand::Update(args) => update(operator, args).await,
-        SubscriptionCommand::Show(args) => {
-            operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))
+        SubscriptionCommand::Test(args) => subscription_delivery::test(operator, &args.realm, &args.id).await,
+        SubscriptionCommand::Delivery(DeliveryCommand::List(args)) => {
+            subscription_delivery::list(operator, &args.realm, &args.id).await
         }
+        SubscriptionCommand::Update(args) => update(operator, args).await,
+        SubscriptionCommand::Show(args) => operator.output.print(&args.fetch(operator).await?, render_subscription),
         SubscriptionCommand::List(ListSubscriptionsArgs { realm }) => {
             let render_table = |response: &_| {
                 let rows = extract_rows(

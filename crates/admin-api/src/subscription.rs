@@ -16,4 +16,8 @@ endpoints! {
     ENABLE_SUBSCRIPTION: Post "/v1/realms/{realm}/receivers/{receiver}/on" [Optional Value];
     /// Stop delivery for an event subscription.
     DISABLE_SUBSCRIPTION: Post "/v1/realms/{realm}/receivers/{receiver}/off";
+    /// Queue a test event for a webhook. Its result appears among the deliveries.
+    TEST_SUBSCRIPTION: Post "/v1/realms/{realm}/receivers/{receiver}/test";
+    /// List the recent deliveries to a webhook or Shared Signals stream, newest first.
+    DELIVERIES: Get "/v1/realms/{realm}/receivers/{receiver}/deliveries" {"stale"};
 }

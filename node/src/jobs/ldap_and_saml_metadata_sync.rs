@@ -107,7 +107,11 @@ impl Job for SourceSyncJob {
             let mut due_syncs = Vec::new();
             let mut warnings = 0;
             for source in list_sources(view)? {
-                warnings += if count_warnings { list_warnings(view, &source)?.len() } else { 0 };
+                warnings += if count_warnings {
+                    list_warnings(view, &source)?.iter().filter(|warning| warning.is_alerting()).count()
+                } else {
+                    0
+                };
                 let key = (source.realm.clone(), source.id.clone());
                 let plan = sync_runs::find_due(view, &source)?.or(store_idps::find_due(
                     view,

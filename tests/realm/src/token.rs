@@ -47,7 +47,14 @@ impl TestRealm {
                     let amr = vec![Amr::Password];
                     let grant = GrantId([5; 16]);
                     let auth_time_ms = view.now().0;
-                    let subject = UserSubject { user, grant_id: grant, auth_time_ms, amr, group_limit: None };
+                    let subject = UserSubject {
+                        upstream_acr: String::new(),
+                        user,
+                        grant_id: grant,
+                        auth_time_ms,
+                        amr,
+                        group_limit: None,
+                    };
                     (TokenSubject::User(subject), GrantType::AuthorizationCode)
                 }
             };

@@ -49,17 +49,38 @@ async fn verify_webhooks(fixture: &Fixture, hook: &WebhookServer, key: &str) -> 
     )?)
 }
 
-/// Returns the name and the active flag of each user at the SCIM target.
-async fn list_scim_users((client, address): &(reqwest::Client, SocketAddr)) -> Option<BTreeSet<String>> {
-    let request = client.get(format!("https://{address}/v2/Users?count=1000")).bearer_auth("t0ken-of-the-service");
+async fn list_scim_resources((client, address): &(reqwest::Client, SocketAddr), endpoint: &str) -> Option<Vec<Value>> {
+    let request = client.get(format!("https://{address}/v2/{endpoint}?count=1000")).bearer_auth("t0ken-of-the-service");
     let list_response: Value = serde_json::from_slice(&request.send().await.ok()?.bytes().await.ok()?).ok()?;
-    Some(
-        list_response["Resources"]
-            .as_array()?
-            .iter()
-            .map(|user| format!("{} {}", user["userName"], user["active"]))
-            .collect(),
-    )
+    list_response["Resources"].as_array().cloned()
+}
+
+/// Returns the name and the active flag of each user at the SCIM target.
+async fn list_scim_users(service: &(reqwest::Client, SocketAddr)) -> Option<BTreeSet<String>> {
+    let users = list_scim_resources(service, "Users").await?;
+    Some(users.iter().map(|user| format!("{} {}", user["userName"], user["active"])).collect())
+}
+
+async fn check_group_and_patch(fixture: &Fixture, service: &(reqwest::Client, SocketAddr)) -> Result<()> {
+    eventually("the group has the remaining members", TIMEOUT, async || {
+        let groups = list_scim_resources(service, "Groups").await?;
+        let users = list_scim_resources(service, "Users").await?;
+        let is_member = |user: &Value| {
+            groups
+                .iter()
+                .filter_map(|group| group["members"].as_array())
+                .flatten()
+                .any(|member| member["value"] == user["id"])
+        };
+        users.iter().all(|user| user["active"] == is_member(user)).then_some(())
+    })
+    .await?;
+    fixture.woadctl("user update main p2 --display-name Renamed")?;
+    eventually("the service has applied the PATCH", TIMEOUT, async || {
+        list_scim_resources(service, "Users").await?.into_iter().find(|user| user["displayName"] == "Renamed")
+    })
+    .await?;
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -134,6 +155,7 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
     })
     .await?;
     wait_for_subscriptions(&fixture, "nothing waits", |subscription| subscription["behind"] == 0).await?;
+    check_group_and_patch(&fixture, &service).await?;
     let events = verify_webhooks(&fixture, &hook, &key).await?;
     let created: Vec<&Value> =
         events.iter().filter(|event| event["type"] == "user.create").map(|event| &event["data"]["object"]).collect();

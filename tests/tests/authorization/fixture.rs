@@ -27,11 +27,16 @@ pub(crate) struct Fixture {
 
 impl Fixture {
     pub(crate) async fn new(nodes: usize) -> Result<Self> {
+        Self::with_config(nodes, "").await
+    }
+
+    /// Starts a cluster with `config` added to each node's configuration.
+    pub(crate) async fn with_config(nodes: usize, config: &str) -> Result<Self> {
         let dir = TempDir::new()?;
         let external_ca = TestCa::with_name("Other servers")?;
         let file = dir.path().join("others.pem");
         std::fs::write(&file, external_ca.pem())?;
-        let sections = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", file.display());
+        let sections = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n{config}", file.display());
         let cluster = Cluster::start_with_config(ClusterSetup { nodes, ..ClusterSetup::default() }, &sections).await?;
         let load_balancer = LoadBalancer::start(vec![cluster.nodes[nodes - 1].https_address]).await?;
         let realm = cluster.create_realm_behind(&load_balancer, 0, json!({})).await?;
@@ -55,6 +60,24 @@ impl Fixture {
 
     pub(crate) async fn create_user(&self, name: &str) -> Result<TestUser> {
         TestUser::create(&self.cluster.nodes[self.admin_node].admin, &self.realm, name).await
+    }
+
+    /// Creates a user without a password in these groups, and returns their ID.
+    pub(crate) async fn create_member(&self, name: &str, groups: &[&str]) -> Result<String> {
+        let body = json!({ "user_name": name, "display_name": name, "active": true });
+        let user = self.admin_request("POST", "/users", &body).await?.expect_status(201)?.json()?;
+        for group in groups {
+            self.admin_request("PUT", &format!("/groups/name:{group}/members/name:{name}"), &Value::Null)
+                .await?
+                .expect_status(200)?;
+        }
+        Ok(user["id"].as_str().unwrap_or_default().to_owned())
+    }
+
+    /// Runs `woadctl` until its output contains a text, and returns that output.
+    pub(crate) async fn wait_for_output(&self, args: &str, text: &str) -> Result<String> {
+        let check = async || self.woadctl(args).ok().filter(|output| output.contains(text));
+        Ok(woad_tests::eventually(&format!("`{args}` prints {text}"), TIMEOUT, check).await?.0)
     }
 
     pub(crate) fn write_file(&self, name: &str, text: &str) -> Result<PathBuf> {

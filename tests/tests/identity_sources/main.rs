@@ -1,5 +1,6 @@
 //! Tests users who come from directories and other identity providers: slapd, 389 Directory Server, Samba as Active
-//! Directory, a second Woad, SimpleSAMLphp and LemonLDAP. Mocks on loopback cover products that cannot run here.
+//! Directory, a second Woad, npm's `oidc-provider`, SimpleSAMLphp and LemonLDAP.
+//! Mocks on loopback cover products that cannot run here.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
@@ -8,6 +9,7 @@ mod attribute_endpoint;
 mod console_setup;
 mod directory_server;
 mod fixture;
+mod joining;
 mod ldap;
 mod ldap_failover;
 mod ldap_groups;
@@ -16,6 +18,7 @@ mod mock_entity;
 mod mock_ldap;
 mod mock_oidc_provider;
 mod mock_saml_idp;
+mod npm_provider;
 mod oidc_provider;
 mod oidc_provider_products;
 mod openid_federation;
@@ -27,3 +30,4 @@ mod saml_idp_servers;
 mod scim;
 mod scim_groups;
 mod sync;
+mod upstream_facts;

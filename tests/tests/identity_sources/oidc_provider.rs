@@ -34,6 +34,7 @@ async fn known_email_with_another_sub_is_linked_only_after_signing_in() -> Resul
         .log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "sub": "2002", "preferred_username": "new" })))
         .await?;
     ensure!(!has_session(&browser) && page_contains(&page, "No account here is linked"), "{page:?}");
+    ensure!(fixture.woadctl("source list main")?.contains("their email address is taken"));
 
     let alice = TestUser::create(fixture.admin(), &fixture.realm, "alice").await?;
     let upstream_claims =
@@ -165,7 +166,8 @@ async fn previously_linked_identities_sign_in_at_the_indigo_callback_url() -> Re
         .open(&fixture.portal.authorization_url(SCOPE, &[("aarc_idp_hint", &provider.origin), ("prompt", "login")]))
         .await?;
     ensure!(redirect.parameter("prompt") == "login", "{redirect:?}");
-    let page = browser.open(&provider.callback_url(&redirect, &mira_claims())?).await?;
+    let claims = merge(&mira_claims(), &json!({ "auth_time": std::time::UNIX_EPOCH.elapsed()?.as_secs() }));
+    let page = browser.open(&provider.callback_url(&redirect, &claims)?).await?;
     let id = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.id_token)?;
     ensure!(id["sub"] == alice.id && id["amr"] == json!(["ext"]), "{id}");
     fixture.cluster.finish().await

@@ -98,12 +98,21 @@ async fn github_has_no_id_token_and_identifies_users_by_number() -> Result<()> {
     let urls = json!({ "authorization_url": url_for("authorize"), "token_url": url_for("token"), "userinfo_url": url_for("user"), "newcomers": "create" });
     fixture.create_source("github", "github", &merge(&provider.settings(), &urls)).await?;
     let mut subs = Vec::new();
+    let email = |address: &str, verified: bool| json!({ "email": address, "primary": !verified, "verified": verified });
+    provider.set_response(
+        "/user/emails",
+        200,
+        json!([email("claimed@op.example", false), email("mona@op.example", true)]),
+    );
     for login in ["octocat", "renamed"] {
         provider.set_response("/user", 200, json!({ "id": 583_231, "login": login, "name": "Mona", "email": null }));
         subs.push(decode_claims(&provider.sign_in(&fixture, "github", &json!({})).await?.access_token)?["sub"].clone());
     }
     ensure!(subs[0] == subs[1] && fixture.get_user("renamed").await?["id"] == subs[0]);
     ensure!(provider.requests_to("/user")[0].authorization == "Bearer opaque");
+    provider.set_response("/user/emails", 403, json!({}));
+    provider.sign_in(&fixture, "github", &json!({})).await?;
+    ensure!(fixture.get_user("renamed").await?["emails"][0]["value"] == "mona@op.example");
     fixture.cluster.finish().await
 }
 

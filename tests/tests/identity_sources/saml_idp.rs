@@ -184,7 +184,7 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
             ..response_for(0, &page)?.with_attributes(&attributes)
         };
         let page = post_cross_site(&fixture, &mut browser, &build_signed_form(&key, &content)?).await?;
-        ensure!(page_contains(&page, "could not be accepted") != is_enough, "{page:?}");
+        ensure!(page_contains(&page, "is not recent enough") != is_enough, "{page:?}");
     }
     fixture.update_source("uni", &json!({ "authn_contexts": "https://refeds.org/profile/mfa" })).await?;
     ensure!(page_contains(&log_in_at_idp(&fixture, 0, &key, &attributes).await?.1, "could not be accepted"));

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use futures::future::try_join_all;
 use http::Method;
 use serde_json::{Value, json};
-use woad_tests::{ScimClient, eventually, quick_or_full};
+use woad_tests::{HttpsEndpoint, ScimClient, eventually, quick_or_full};
 
 use crate::fixture::{Fixture, TIMEOUT, as_text};
 
@@ -56,7 +56,9 @@ async fn replacement_of_a_large_group_survives_a_killed_leader_and_a_competing_r
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let survivors = [(leader + 1) % 3, (leader + 2) % 3];
     let at_leader = scim.with_endpoint(&fixture.cluster.nodes[leader].https);
-    let scim = scim.with_endpoint(&fixture.cluster.nodes[survivors[0]].https);
+    // A client that gives up interrupts the request, and a debug build needs longer than the usual timeout.
+    let survivor = fixture.cluster.nodes[survivors[0]].https_address;
+    let scim = scim.with_endpoint(&HttpsEndpoint::with_timeout(survivor, fixture.cluster.ca.pem(), TIMEOUT)?);
     let kill_after_first_step = async {
         while scim.send(Method::GET, &format!("/Users/{}", old[0]), None).await?.body.contains(&group) {}
         fixture.cluster.node_mut(leader)?.kill().await
@@ -77,7 +79,8 @@ async fn replacement_of_a_large_group_survives_a_killed_leader_and_a_competing_r
     let members = read_members(&scim, &path).await?;
     ensure!(
         (results.0.is_ok() && members == first) || (results.1.is_ok() && members == second),
-        "the lists were mixed"
+        "the lists were mixed: {:?}",
+        (results.0.err(), results.1.err())
     );
     fixture.cluster.finish().await
 }

@@ -1,5 +1,5 @@
 //! Removes obsolete records: assignments of deleted roles, policy files that no stored version uses, and provisioned
-//! users of deleted subscriptions.
+//! users and groups of deleted subscriptions.
 //!
 //! There can be 10⁵ of them, too many for the transaction that makes them obsolete.
 
@@ -8,7 +8,7 @@ use raft_store_core::{
 };
 use woad_identity::RealmId;
 use woad_identity::clients::cedar_policies::{KEPT_VERSIONS, PolicyFiles, PolicySets, PolicyVersions};
-use woad_identity::events::subscription::{ProvisionedUsers, SubscriptionsOfRealm};
+use woad_identity::events::subscription::{ProvisionedGroups, ProvisionedUsers, SubscriptionsOfRealm};
 use woad_identity::users::app_role::{CatalogueCache, RoleAssignments};
 
 use woad_identity::events::subscription::provisioning_key;
@@ -68,6 +68,11 @@ impl SweepCursor {
                 let ledgers: Vec<String> =
                     tx.all::<SubscriptionsOfRealm>(realm)?.iter().map(provisioning_key).collect();
                 sweep_page::<ProvisionedUsers>(tx, realm, after, 200, |_, sent| Ok(ledgers.contains(&sent.key.1)))?
+            }
+            3 if tx.level() >= ProvisionedGroups::SINCE => {
+                let ledgers: Vec<String> =
+                    tx.all::<SubscriptionsOfRealm>(realm)?.iter().map(provisioning_key).collect();
+                sweep_page::<ProvisionedGroups>(tx, realm, after, 200, |_, sent| Ok(ledgers.contains(&sent.key.1)))?
             }
             _ => return Ok(TxDecision::NoWrite(None)),
         };

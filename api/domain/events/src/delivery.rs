@@ -5,19 +5,27 @@ use raft_store_core::{
 };
 use serde_json::json;
 use woad_enrolment::email::{self, EmailKind, EmailRequest};
-use woad_identity::events::subscription::{DeliveryCursor, DeliveryCursors, Subscriptions, SubscriptionsOfRealm};
+use woad_identity::events::delivery_log::Delivery;
+use woad_identity::events::subscription::{
+    DeliveryCursor, DeliveryCursors, RejectionStreak, Subscriptions, SubscriptionsOfRealm,
+};
 use woad_identity::realms::realm::{self, Realms};
-use woad_identity::{Caller, RealmId, text, unchecked};
+use woad_identity::{Caller, RealmId, unchecked};
 use zeroize::Zeroizing;
 
+use super::delivery_log::{self, shorten_response};
 use super::subscription::{SubscriptionKind, unseal_secret};
 
 /// A subscription is disabled after failing for this long, which is more than a long weekend.
 const DISABLE_AFTER_MS: u64 = 4 * DAY_MS;
 /// The maximum delay between two attempts. The first delay is one second, and each later one doubles.
 const MAX_BACKOFF_MS: u64 = 3_600_000;
-/// Maximum number of characters to store from an endpoint's response.
-const MAX_RESPONSE_CHARS: usize = 200;
+/// The longest delay that an endpoint can ask for.
+const MAX_RETRY_AFTER_MS: u64 = DAY_MS;
+/// The minimum delay after status 429. A shorter one earns so few requests that many of them would be rejected.
+const MIN_RATE_LIMIT_DELAY_MS: u64 = 3_000;
+/// An endpoint that has rejected this many events in a row is failing.
+const FAILING_STREAK_LENGTH: u32 = 5;
 
 /// A realm ID and a subscription ID.
 pub type SubscriptionKey = (RealmId, String);
@@ -28,6 +36,8 @@ pub struct DeliveryTarget {
     pub kind: SubscriptionKind,
     /// The subscription's position and delivery state.
     pub cursor: DeliveryCursor,
+    /// Whether the cluster's level allows the delivery log, groups and the later fields of the records.
+    pub is_upgraded: bool,
     pub(super) realm: StoredRecord<Realms>,
     pub(super) subscription: StoredRecord<Subscriptions>,
     /// A webhook's signing keys, or a bearer token.
@@ -59,7 +69,9 @@ pub fn list_due(view: &View<'_>) -> Result<Vec<(SubscriptionKey, Option<Subscrip
             let last = view.audit_head(realm.key.as_str())?.count;
             let cursor = find_ready_cursor(view, &subscription.key)?;
             let has_pending = cursor.as_ref().is_some_and(|cursor| {
-                cursor.row.position < last || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0)
+                cursor.row.position < last
+                    || cursor.row.rejection_streak.is_some_and(|streak| streak.retry_ms <= view.now().0)
+                    || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0)
             });
             targets.push((subscription.key, cursor.map(|_| kind), has_pending));
         }
@@ -86,6 +98,7 @@ impl DeliveryTarget {
         Ok(Some(Self {
             kind: SubscriptionKind::from_row(&subscription.row)?,
             cursor: cursor.row,
+            is_upgraded: read.level() >= ClusterLevel::RELEASE_0_4,
             realm,
             subscription,
             secrets,
@@ -139,19 +152,77 @@ pub struct DeliveryAttempt {
     pub failure: Option<String>,
     /// The start time of a full reconciliation that finished in this attempt.
     pub reconcile_started_at: Option<Timestamp>,
+    /// The revision at which the running full reconciliation started; zero if none runs.
+    pub reconcile_revision: u64,
+    /// The delay that the endpoint asked for with `Retry-After`, in milliseconds.
+    pub retry_after_ms: u64,
+    /// The events that the endpoint has rejected since it last accepted one.
+    pub rejection_streak: Option<RejectionStreak>,
+    /// The new entries of the delivery log.
+    pub log: Vec<Delivery>,
+    /// The position of an event that a webhook accepted ahead of earlier ones in this attempt.
+    pub reordered_position: Option<u64>,
+    /// The latest response of a SCIM target that fails for one item after another. Delivery does not pause for it.
+    pub item_failure: Option<String>,
 }
 
 impl DeliveryAttempt {
     /// Starts an attempt at the target's current position.
     #[must_use]
     pub fn start(target: &DeliveryTarget) -> Self {
-        Self { position: target.cursor.position, ..Self::default() }
+        let DeliveryCursor { position, reconcile_revision, rejection_streak, .. } = target.cursor;
+        Self { position, reconcile_revision, rejection_streak, ..Self::default() }
+    }
+
+    /// Returns whether the endpoint rejects one item after another.
+    #[must_use]
+    pub fn rejects_everything(&self) -> bool {
+        self.item_failure.is_some()
+            || (!self.log.is_empty()
+                && self.rejection_streak.is_some_and(|streak| streak.length >= FAILING_STREAK_LENGTH))
+    }
+
+    /// Returns whether the attempt ended at the endpoint's rate limit.
+    #[must_use]
+    pub fn is_rate_limited(&self) -> bool {
+        self.failure.as_deref().is_some_and(is_rate_limit)
     }
 
     /// Returns whether the attempt has nothing to record.
     #[must_use]
     pub fn is_idle(&self, target: &DeliveryTarget) -> bool {
         *self == Self::start(target)
+    }
+}
+
+fn is_rate_limit(reason: &str) -> bool {
+    reason.starts_with("429")
+}
+
+/// Returns whether delivery makes no progress. Waiting once for a rate limit is normal.
+pub(super) fn is_failing(cursor: &DeliveryCursor) -> bool {
+    cursor.failures > u32::from(is_rate_limit(&cursor.last_error))
+        || cursor.rejection_streak.map_or(cursor.failures == 0 && !cursor.last_error.is_empty(), |streak| {
+            streak.length >= FAILING_STREAK_LENGTH
+        })
+}
+
+/// Returns the delay after a failed attempt, with up to a fifth added at random.
+fn retry_delay_ms(attempt: &DeliveryAttempt, earlier_failures: u32, random: u8) -> u64 {
+    let backoff = (1000_u64 << earlier_failures.min(20)).min(MAX_BACKOFF_MS);
+    let minimum = if attempt.is_rate_limited() { MIN_RATE_LIMIT_DELAY_MS } else { 0 };
+    let delay = backoff.max(minimum).max(attempt.retry_after_ms.min(MAX_RETRY_AFTER_MS));
+    delay + delay * u64::from(random) / (5 * 255)
+}
+
+/// Schedules the next retry of a streak's first event. After four days, a long streak disables a webhook.
+fn update_streak(cursor: &mut DeliveryCursor, kind: SubscriptionKind, log: &[Delivery], now: u64) {
+    let (Some(streak), Some(entry)) = (&mut cursor.rejection_streak, log.first()) else { return };
+    let age_ms = now.saturating_sub(streak.since_ms);
+    cursor.last_error.clone_from(&entry.response);
+    if kind == SubscriptionKind::Webhook {
+        streak.retry_ms = now + age_ms.clamp(1000, MAX_BACKOFF_MS);
+        cursor.disabled = age_ms >= DISABLE_AFTER_MS && streak.length >= FAILING_STREAK_LENGTH;
     }
 }
 
@@ -181,14 +252,26 @@ pub fn record_attempt(
             failures: 0,
             failing_since_ms: 0,
             next_ms: 0,
-            last_error: String::new(),
+            last_error: attempt
+                .item_failure
+                .as_deref()
+                .map(shorten_response)
+                .or((cursor.failures == 0 && attempt.delivered == 0).then_some(cursor.last_error))
+                .unwrap_or_default(),
             ..cursor
         };
     }
     cursor.reconciled_ms = attempt.reconcile_started_at.map_or(cursor.reconciled_ms, |began| began.0);
+    if target.is_upgraded {
+        cursor.reconcile_revision = attempt.reconcile_revision;
+        cursor.rejection_streak = attempt.rejection_streak;
+        cursor.reordered_position = attempt.reordered_position.unwrap_or(cursor.reordered_position);
+        cursor.last_log_number = delivery_log::append(tx, &target.subscription, cursor.last_log_number, &attempt.log)?;
+    }
+    update_streak(&mut cursor, target.kind, &attempt.log, now);
     if let Some(reason) = &attempt.failure {
-        cursor.last_error = text::to_single_line(reason, MAX_RESPONSE_CHARS);
-        cursor.next_ms = now + (1000_u64 << cursor.failures.min(20)).min(MAX_BACKOFF_MS);
+        cursor.last_error = shorten_response(reason);
+        cursor.next_ms = now + retry_delay_ms(attempt, cursor.failures, random[0]);
         cursor.failing_since_ms = if cursor.failures == 0 { now } else { cursor.failing_since_ms };
         cursor.failures += 1;
         // Status 410 means that the endpoint wants no more events (Standard Webhooks).

@@ -8,7 +8,7 @@ use woad_identity::lifecycle::erasure;
 use woad_identity::tokens::keys::KeyCache;
 
 use super::delivery::DeliveryTarget;
-use super::published_event::{DeliveryMessage, LOST_EVENT, PublishedEvent, RESTORE_EVENT};
+use super::published_event::{DeliveryMessage, LOST_EVENT, PublishedEvent, RESTORE_EVENT, TEST_EVENT};
 use super::shared_signals;
 use super::subscription::SubscriptionKind;
 use woad_authorization::time::format_timestamp;
@@ -19,8 +19,12 @@ pub const EVENT_BATCH_SIZE: usize = 100;
 impl DeliveryTarget {
     /// Reads the next events after the subscription's cursor.
     pub fn read_events(&self, view: &View<'_>) -> Result<Vec<PublishedEvent>, AbortError> {
+        self.read_events_after(view, self.cursor.position)
+    }
+
+    /// Reads the next events after a position.
+    pub fn read_events_after(&self, view: &View<'_>, position: u64) -> Result<Vec<PublishedEvent>, AbortError> {
         let chain = self.realm.key.as_str();
-        let position = self.cursor.position;
         let pruned = view.audit_base(chain)?.head.count;
         if position < pruned {
             let details = Map::from_iter([("from".to_owned(), json!(position + 1))]);
@@ -80,11 +84,13 @@ impl DeliveryTarget {
         let filters = &self.subscription.row.events;
         let matches_filter =
             |name: &String| if name.ends_with('.') { event.name.starts_with(name) } else { event.name == *name };
-        if event.name.is_empty()
-            || !(filters.is_empty()
-                || [LOST_EVENT, RESTORE_EVENT].contains(&&*event.name)
-                || filters.iter().any(matches_filter))
-        {
+        let is_subscribed = match event.name.as_str() {
+            "" => false,
+            LOST_EVENT | RESTORE_EVENT => true,
+            TEST_EVENT => event.object == self.subscription.key.1,
+            _ => filters.is_empty() || filters.iter().any(matches_filter),
+        };
+        if !is_subscribed {
             return Ok(Ok(None));
         }
         let mut data = Map::new();
@@ -95,6 +101,8 @@ impl DeliveryTarget {
         data.extend(event.details.clone());
         let body =
             json!({ "type": event.name, "timestamp": format_timestamp(event.timestamp.0), "data": data }).to_string();
-        Ok(Ok(Some(DeliveryMessage { id: event.id.clone(), media_type: "application/json", body })))
+        // The endpoint must apply this event again after the earlier ones, and not drop it as a duplicate.
+        let suffix = if event.position == self.cursor.reordered_position { "_again" } else { "" };
+        Ok(Ok(Some(DeliveryMessage { id: format!("{}{suffix}", event.id), media_type: "application/json", body })))
     }
 }

@@ -25,6 +25,8 @@ pub(super) const LOST_EVENT: &str = "events.lost";
 /// The name of the event that reports that a restore has undone the events after `point_ms`. Every webhook receives it,
 /// regardless of its event filter.
 pub(super) const RESTORE_EVENT: &str = "realm.restore";
+/// The name of the event that only the webhook under test receives, regardless of its event filter.
+pub(super) const TEST_EVENT: &str = "receiver.test";
 
 /// An event of a realm's audit chain, as it is published to subscriptions.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,6 +82,12 @@ impl PublishedEvent {
             PUBLISHED_DETAILS.iter().filter_map(|name| Some(((*name).to_owned(), changes.get(name)?.clone())));
         let actor = json!({ "kind": actor.kind, "id": id });
         Self { name: event_name.into_owned(), object: object.into_owned(), actor, details: details.collect(), ..empty }
+    }
+
+    /// Returns whether this is a test event, which is never sent twice.
+    #[must_use]
+    pub fn is_test(&self) -> bool {
+        self.name == TEST_EVENT
     }
 
     pub(super) fn detail(&self, name: &str) -> &str {

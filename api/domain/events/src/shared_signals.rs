@@ -35,6 +35,8 @@ fn to_caep_event(event: &PublishedEvent) -> Option<(&'static str, Value)> {
         "user.end_access" => session_revoked("The user's sessions and tokens were revoked"),
         "user.suspend" => session_revoked("The account was suspended"),
         "user.expire" => session_revoked("The account expired"),
+        "user.expire_login" => session_revoked("The sign-in at the identity provider expired"),
+        "idm.user_missing" => session_revoked("The identity source no longer lists the user"),
         "user.delete" => session_revoked("The account was deleted"),
         "user.set_password" => credential_change("password", "update", "The password was changed"),
         "user.remove_password" => credential_change("password", "delete", "The password was removed"),
@@ -50,7 +52,8 @@ pub(super) fn build_message(
     target: &DeliveryTarget,
     event: &PublishedEvent,
 ) -> Result<Result<Option<DeliveryMessage>, &'static str>, AbortError> {
-    let (Some((kind, mut claims)), Ok(user_id)) = (to_caep_event(event), UserId::parse(&event.object)) else {
+    let user = if event.name.starts_with("idm.") { event.detail("user") } else { &event.object };
+    let (Some((kind, mut claims)), Ok(user_id)) = (to_caep_event(event), UserId::parse(user)) else {
         return Ok(Ok(None));
     };
     let realm = &target.realm;

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use raft_store_core::{AbortError, DAY_MS, EvaluatedTx, Read, SealedValue, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, ClusterLevel, DAY_MS, EvaluatedTx, Read, SealedValue, StoredRecord, Tx};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -12,9 +12,10 @@ use woad_identity::events::audit::EventName;
 use woad_identity::events::subscription::{
     DeliveryCursor, DeliveryCursors, Subscription, Subscriptions, SubscriptionsOfRealm,
 };
-use woad_identity::{Caller, GroupId, RealmId, RecordKey as _, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, unchecked};
 use zeroize::Zeroizing;
 
+use super::scim_settings::ScimSettings;
 use woad_authorization::find;
 use woad_authorization::{AuthorizationError, AuthorizationResult};
 
@@ -88,6 +89,8 @@ pub struct SetSubscriptionRequest {
     pub secret: Option<String>,
     /// Generate a new key for a webhook. The previous key also signs for one more day.
     pub new_key: bool,
+    /// For a SCIM target: the options to change.
+    pub scim: ScimSettings,
 }
 
 impl std::fmt::Debug for SetSubscriptionRequest {
@@ -96,7 +99,7 @@ impl std::fmt::Debug for SetSubscriptionRequest {
     }
 }
 
-fn url_origin(url: &str) -> String {
+pub(super) fn url_origin(url: &str) -> String {
     Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default()
 }
 
@@ -111,6 +114,11 @@ impl SetSubscriptionRequest {
             AuthorizationError::invalid_field("url", "must be an https URL without user name, password or fragment")
         })?;
         let checks = [
+            (
+                self.kind != SubscriptionKind::Scim && self.scim != ScimSettings::default(),
+                "scim",
+                "only a SCIM target has these options",
+            ),
             (
                 self.kind != SubscriptionKind::Webhook && !self.events.is_empty(),
                 "events",
@@ -260,6 +268,9 @@ pub fn set(
         Some(new) => (tx.seal::<Subscriptions>(&subscription_key, &new)?.0, Vec::new(), 0),
     };
     row.created_ms = before.created_ms;
+    if fields.kind == SubscriptionKind::Scim {
+        row.scim = fields.scim.apply(old.as_ref(), tx.level())?;
+    }
     if old.as_ref() == Some(&row) {
         return Ok(None);
     }
@@ -267,7 +278,16 @@ pub fn set(
     // Retry immediately, because the change may have fixed the failure.
     let cursor = tx.get::<DeliveryCursors>(&subscription_key)?.map_or(Ok(first), |stored| {
         let is_disabled = stored.row.disabled || unchecked::is_pre_restore(tx, stored.revision)?;
-        Ok::<_, AbortError>(DeliveryCursor { next_ms: 0, disabled: is_disabled, ..stored.row })
+        let mut cursor = DeliveryCursor { next_ms: 0, disabled: is_disabled, ..stored.row };
+        if let (Some(streak), SubscriptionKind::Webhook) = (&mut cursor.rejection_streak, fields.kind) {
+            streak.retry_ms = 0;
+        }
+        // With other options, the target may accept the users that it has rejected.
+        Ok::<_, AbortError>(if row.scim == before.scim {
+            cursor
+        } else {
+            DeliveryCursor { reconciled_ms: 0, reconcile_revision: 0, ..cursor }
+        })
     })?;
     // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
     let _ = tx.put::<DeliveryCursors>(subscription_key.clone(), cursor)?;
@@ -325,14 +345,17 @@ pub fn enable(
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     let StoredRecord { key, row, revision, .. } = load_cursor(tx, realm, id)?;
     let last = head_position(tx, realm)?;
-    let position = options.after.unwrap_or(row.position);
+    let position = options.after.or(row.rejection_streak.map(|streak| streak.after)).unwrap_or(row.position);
     if position > last {
         return AuthorizationError::invalid_field("after", format!("the last event is at position {last}"))
             .into_result();
     }
     // After a restore, the SCIM service has a later state of the users than the cluster.
-    let reconciled_ms =
-        if options.reconcile || unchecked::is_pre_restore(tx, revision)? { 0 } else { row.reconciled_ms };
+    let (reconciled_ms, reconcile_revision) = if options.reconcile || unchecked::is_pre_restore(tx, revision)? {
+        (0, 0)
+    } else {
+        (row.reconciled_ms, row.reconcile_revision)
+    };
     let row = DeliveryCursor {
         position,
         disabled: false,
@@ -340,6 +363,9 @@ pub fn enable(
         failing_since_ms: 0,
         next_ms: 0,
         reconciled_ms,
+        reconcile_revision,
+        rejection_streak: None,
+        last_error: String::new(),
         ..row
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
@@ -347,80 +373,23 @@ pub fn enable(
     Ok(unchecked::record_event(tx, &write_access, "receiver.switch_on", id, json!({ "position": position }))?)
 }
 
-/// An event subscription and its delivery status. Times are in milliseconds since 1970.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(rename = "ReceiverView")]
-pub struct SubscriptionView {
-    /// The subscription's ID.
-    pub id: String,
-    /// The delivery protocol.
-    pub kind: SubscriptionKind,
-    /// The endpoint URL. Only administrators see the path, because it may contain a secret.
-    pub url: String,
-    /// The events that a webhook receives; empty for all events.
-    pub events: Vec<String>,
-    /// The client that the subscription belongs to.
-    #[serde(rename = "application")]
-    pub client_id: Option<String>,
-    /// The groups whose members a SCIM target receives.
-    pub groups: Vec<String>,
-    /// `on`, `failing`, `off`, or `restored` (disabled since the cluster was restored from a backup).
-    pub state: &'static str,
-    /// The position of the last event that was fully processed.
-    pub position: u64,
-    /// The number of events after that position.
-    #[serde(rename = "behind")]
-    pub pending_events: u64,
-    /// The number of requests that the endpoint has accepted.
-    pub delivered: u64,
-    /// The time of the last accepted request.
-    pub delivered_ms: Option<u64>,
-    /// The reason why the last attempt failed.
-    #[serde(rename = "answer")]
-    pub last_error: Option<String>,
-    /// The time of the next attempt.
-    pub next_ms: Option<u64>,
-    /// The time at which a SCIM target was last sent all users.
-    pub reconciled_ms: Option<u64>,
-}
-
-/// Lists a realm's subscriptions, ordered by ID.
-pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<SubscriptionView>> {
-    find::authorize(view, realm, caller, Permission::ReadRealm)?;
-    let is_administrator = find::has_permission(view, realm, caller, Permission::Administer)?;
-    let last = view.audit_head(realm.as_str())?.count;
-    let mut subscriptions = Vec::new();
-    for StoredRecord { key, row, .. } in view.all::<SubscriptionsOfRealm>(realm)? {
-        let StoredRecord { row: cursor, revision, .. } =
-            view.get::<DeliveryCursors>(&key)?.ok_or_else(|| AbortError::corrupt("cursor of a subscription"))?;
-        let state = match cursor.failures {
-            _ if cursor.disabled => "off",
-            _ if unchecked::is_pre_restore(view, revision)? => "restored",
-            0 => "on",
-            _ => "failing",
-        };
-        let names = row
-            .groups
-            .iter()
-            .filter_map(|id| find::id_from_bytes(id))
-            .map(|id| unchecked::group::full_name(view, realm, GroupId(id)));
-        let to_optional = |subscription_key: u64| (subscription_key != 0).then_some(subscription_key);
-        subscriptions.push(SubscriptionView {
-            id: key.1,
-            kind: SubscriptionKind::from_row(&row)?,
-            groups: names.filter_map(Result::transpose).collect::<Result<_, _>>()?,
-            url: if is_administrator { row.url } else { url_origin(&row.url) },
-            events: row.events,
-            client_id: Some(row.application).filter(|id| !id.is_empty()),
-            state,
-            position: cursor.position,
-            pending_events: last.saturating_sub(cursor.position),
-            delivered: cursor.delivered,
-            delivered_ms: to_optional(cursor.delivered_ms),
-            last_error: Some(cursor.last_error).filter(|response| !response.is_empty()),
-            next_ms: to_optional(cursor.next_ms).filter(|_| state == "failing"),
-            reconciled_ms: to_optional(cursor.reconciled_ms),
-        });
+/// Queues a test event for a webhook, and retries a failing delivery immediately.
+pub fn request_test(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> AuthorizationResult<()> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
+    let StoredRecord { key, row, revision, .. } = load_cursor(tx, realm, id)?;
+    if tx.level() < ClusterLevel::RELEASE_0_4 {
+        return AuthorizationError::UpgradeNotFinalised.into_result();
     }
-    Ok(subscriptions)
+    if tx.get::<Subscriptions>(&key)?.is_none_or(|stored| stored.row.kind != SubscriptionKind::Webhook.name()) {
+        return AuthorizationError::invalid_field("kind", "only a webhook can receive a test event").into_result();
+    }
+    if row.disabled || unchecked::is_pre_restore(tx, revision)? {
+        return AuthorizationError::invalid_field("state", "the subscription is disabled: enable it first")
+            .into_result();
+    }
+    if row.next_ms != 0 {
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+        let _ = tx.put::<DeliveryCursors>(key, DeliveryCursor { next_ms: 0, ..row })?;
+    }
+    Ok(unchecked::record_event(tx, &write_access, "receiver.test", id, Value::Null)?)
 }

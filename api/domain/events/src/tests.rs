@@ -428,3 +428,20 @@ fn a_role_that_was_made_permanent_has_no_expiry_event() {
     let bodies = fixture.deliver();
     assert!(bodies.len() == 4 && bodies.iter().all(|body| body.contains(&MIRA.to_string())), "{bodies:?}");
 }
+
+#[test]
+fn a_user_without_a_display_name_is_sent_with_one() {
+    let fixture = Fixture::new();
+    let user = fixture.create_users(1)[0];
+    fixture.join(user, fixture.create_group(1, "cms", None));
+    fixture.set_subscription(&json!({ "kind": "scim", "url": URL, "groups": ["cms"] })).unwrap();
+    let name = user::NameParts { given: "Zoë".into(), family: "Lund".into(), ..Default::default() };
+    let patch = user::UserPatch { display_name: Some(String::new()), name: Some(name), ..Default::default() };
+    fixture.run_operation(|tx| {
+        let realm = woad_identity::realms::realm::get(tx, &vo())?.unwrap();
+        user::update(tx, &realm, user, &patch, None, user::Provenance::Administrator, &root())
+    });
+    let target = fixture.target().unwrap();
+    let task = fixture.memory_store.with_view(|view| target.plan_task(view, user, false)).unwrap().unwrap();
+    assert!(matches!(&task.desired, DesiredScimUser::Active(sent) if sent["displayName"] == "Zoë Lund"), "{task:?}");
+}

@@ -53,9 +53,16 @@ pub(crate) enum AccountMatch {
     NotFound,
 }
 
-/// Returns whether the user's identity source has linked an account at its provider.
-fn has_signed_in(row: &User) -> bool {
-    row.linked.iter().any(|account| account.provenance == Provenance::IdentitySource.to_stored())
+/// The only claim that is trusted over `sub`. Users may be able to change another one, or a provider may reassign it.
+const ENTRA_OBJECT_ID: &str = "oid";
+
+/// Returns whether a new upstream account may be that of the user who has its external ID. Entra ID gives a user another
+/// `sub` in each application, while their `oid` stays. At another issuer, the same ID may belong to a different user.
+fn can_be_same_user(source: &SourceConfig, row: &User, account: &LinkedIdentity) -> bool {
+    let has_permanent_id =
+        source.kind == source_setting::SourceKind::Oidc && source.text(source_setting::ID_FROM) == ENTRA_OBJECT_ID;
+    let mut known = row.linked.iter().filter(|known| known.provenance == Provenance::IdentitySource.to_stored());
+    known.all(|known| has_permanent_id && known.issuer == account.issuer)
 }
 
 /// Finds the local account of a user from an identity source. `account` is the upstream account with which they
@@ -75,8 +82,7 @@ pub(crate) fn match_account(
         }));
     }
     if let Some(stored) = find_user(SourceLink::external_id_key(&source.id, &mapped_user.external_id))? {
-        // After the issuer has changed, the same ID may belong to a different user.
-        let is_other_user = account.is_some() && has_signed_in(&stored.row);
+        let is_other_user = account.is_some_and(|account| !can_be_same_user(source, &stored.row, account));
         return Ok(if is_other_user { Err(NoAccountReason::IdTaken) } else { Ok(AccountMatch::Managed(stored)) });
     }
     // Never match by name in a federation, where any IdP could send any name.

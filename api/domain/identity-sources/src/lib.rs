@@ -15,6 +15,7 @@ pub mod directory_groups;
 pub mod federation;
 mod group_map;
 pub mod groups;
+mod https_url;
 pub mod inbound_scim;
 pub mod lint;
 mod mapping;

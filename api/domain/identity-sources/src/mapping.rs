@@ -66,6 +66,11 @@ impl MappedUser {
         Self { external_id: managed.external_id.clone(), login: managed.login.clone(), active: true, ..Self::default() }
     }
 
+    /// Leaves the account's user name and profile unchanged.
+    pub fn keep_stored_profile(&mut self) {
+        self.profile = None;
+    }
+
     /// Returns the user's email address if it is considered verified.
     #[must_use]
     pub fn verified_email(&self) -> Option<&str> {
@@ -239,6 +244,19 @@ impl UserMapping {
         names.extend(self.profile.iter().map(|(_, from)| from.as_str()));
         names.extend(self.attributes.iter().map(|mapping| mapping.source_attribute.as_str()));
         names.extend(self.rule.iter().flat_map(AdmissionRule::referenced_names));
+        names
+    }
+
+    /// Returns the names of the claims on which a user's identity or access depends.
+    #[must_use]
+    pub fn access_claim_names(&self) -> BTreeSet<&str> {
+        let settings = [source_setting::ID_FROM, source_setting::ASSURANCE_FROM];
+        let mut names: BTreeSet<&str> = settings.into_iter().flat_map(|setting| self.source.items(setting)).collect();
+        names.extend(self.rule.iter().flat_map(AdmissionRule::referenced_names));
+        if self.is_authoritative() {
+            names.extend(self.source.items(source_setting::GROUPS_FROM));
+            names.extend(self.attributes.iter().map(|mapping| mapping.source_attribute.as_str()));
+        }
         names
     }
 

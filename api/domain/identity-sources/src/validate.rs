@@ -14,6 +14,7 @@ use x509_parser::pem::Pem;
 use zeroize::Zeroizing;
 
 use crate::federation::entity_configuration;
+use crate::https_url::is_https;
 use crate::mapping::UserMapping;
 use crate::oidc_upstream::TENANT_PLACEHOLDER;
 use crate::setting_error::InvalidSettingError;
@@ -90,11 +91,6 @@ pub(crate) fn normalise_value(setting: &SourceSetting, input: &str) -> Result<Ze
         SettingType::Choice(choices) => return Err(invalid_setting(&format!("must be one of {}", choices.join(", ")))),
     };
     Ok(Zeroizing::new(normalised))
-}
-
-pub(crate) fn is_https(text: &str) -> bool {
-    let is_bare = |url: Url| url.username().is_empty() && url.password().is_none() && url.fragment().is_none();
-    text.is_ascii() && text.starts_with("https://") && Url::parse(text).is_ok_and(is_bare)
 }
 
 /// Parses a date and returns the end of that day, in ms.

@@ -13,6 +13,8 @@ use crate::{scim_keys, sync_runs};
 
 /// How long before an expiry the warning appears.
 const EXPIRY_WARNING_MS: u64 = 30 * DAY_MS;
+/// How long the warning about an email conflict is shown.
+const CONFLICT_WARNING_MS: u64 = 7 * DAY_MS;
 
 /// A condition of an identity source that needs an administrator's attention.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -49,6 +51,19 @@ pub enum SourceWarning {
     SyncFailed,
     /// A SAML metadata feed returned no valid metadata. Its previous metadata stays in use until it expires.
     MetadataFailed,
+    /// A user who signed in for the first time got no account, because another user has their email address.
+    EmailConflict {
+        /// The time of the last such sign-in, in ms.
+        at_ms: u64,
+    },
+}
+
+impl SourceWarning {
+    /// Returns whether the warning raises an alert. One that any visitor can cause does not.
+    #[must_use]
+    pub const fn is_alerting(self) -> bool {
+        !matches!(self, Self::EmailConflict { .. })
+    }
 }
 
 /// Returns all warnings for an identity source. A disabled source has none.
@@ -87,6 +102,9 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
             && state.last_report.is_some_and(|last| !last.error.is_empty() && !last.dry_run))
         .then_some(SourceWarning::SyncFailed),
         (source.is_synchronised() && state.feeds.iter().any(has_failed)).then_some(SourceWarning::MetadataFailed),
+        (source.text(source_setting::EQUAL_ADDRESSES) == "refuse"
+            && read.now().0 < state.email_conflict_ms + CONFLICT_WARNING_MS)
+            .then_some(SourceWarning::EmailConflict { at_ms: state.email_conflict_ms }),
     ];
     Ok(warnings.into_iter().flatten().collect())
 }

@@ -98,11 +98,11 @@ fn tables_of_authorization() {
     record!(lines, cedar_policies::PolicyFiles, (vo(), id("wiki"), text("a.cedar"), 1), { text: text("t") });
     record!(lines, subscription::Subscriptions, (vo(), text("crm")), {
         kind: text("k"), url: text("u"), events: vec![text("e")], application: text("a"), groups: vec![vec![5]], secret: vec![6],
-        previous_secret: vec![7], previous_secret_until_ms: 8, created_ms: 9
+        previous_secret: vec![7], previous_secret_until_ms: 8, created_ms: 9, scim: None
     });
     record!(lines, subscription::DeliveryCursors, (vo(), text("crm")), {
         position: 1, disabled: true, failures: 3, failing_since_ms: 4, next_ms: 5, last_error: text("a"), delivered: 7, delivered_ms: 8,
-        reconciled_ms: 9
+        reconciled_ms: 9, ..Default::default()
     });
     record!(lines, subscription::ProvisionedUsers, (vo(), text("crm"), USER), {
         remote_id: text("i"), digest: vec![2], active: true, rejection: text("r"), ..Default::default()
@@ -184,4 +184,45 @@ fn bindings_of_directory_groups() {
     }
     record!(lines, crate::users::group::Groups, (vo(), GROUP), { name_at_source: text("a/b"), ..Default::default() });
     compare("tables-group-bindings.txt", &lines);
+}
+
+#[test]
+fn delivery_and_upstream_records() {
+    use crate::authentication::session::{AuthenticationEvidence, Sessions, UpstreamEvidence};
+    use crate::events::delivery_log::{RecentDeliveries, RejectedEvents};
+    use subscription::{ProvisionedMembership, RejectionStreak, ScimOptions};
+
+    let mut lines = String::new();
+    let scim =
+        ScimOptions { send_groups: true, patch: true, adopt: true, keep_deleted: true, email_as_user_name: true };
+    record!(lines, subscription::Subscriptions, (vo(), text("hr")), { scim: Some(scim), ..Default::default() });
+    let streak = RejectionStreak { after: 1, length: 2, since_ms: 3, retry_ms: 4 };
+    record!(lines, subscription::DeliveryCursors, (vo(), text("hr")), {
+        reconcile_revision: 10, last_log_number: 11, rejection_streak: Some(streak), reordered_position: 13,
+        ..Default::default()
+    });
+    let membership = ProvisionedMembership { is_settled: true, rejection: text("r") };
+    record!(lines, subscription::ProvisionedUsers, (vo(), text("hr"), USER), {
+        groups: [(text("g"), membership)].into(), has_roles: true, ..Default::default()
+    });
+    record!(lines, subscription::ProvisionedGroups, (vo(), text("hr"), GROUP), {
+        remote_id: text("i"), name: text("n"), is_current: true, rejection: text("r"), lost_in_restore: true
+    });
+    record!(lines, RecentDeliveries, (vo(), text("crm"), 1), {
+        sent_ms: 1, position: 2, event: text("e"), result: text("o"), response: text("r"), duration_ms: 6
+    });
+    record!(lines, RejectedEvents, (vo(), text("crm"), 2), { sent_ms: 1, ..Default::default() });
+    let upstream = UpstreamEvidence {
+        source: text("s"),
+        received_ms: 2,
+        acr: text("a"),
+        is_presumed_recent: true,
+        mfa_requested: true,
+        sealed_id_token: vec![6],
+    };
+    let evidence = AuthenticationEvidence { upstream: Some(Box::new(upstream)), ..Default::default() };
+    record!(lines, Sessions, (vo(), crate::opaque_token::TokenHash::digest(b"s")), {
+        separate_evidence: vec![evidence], ..Default::default()
+    });
+    compare("tables-deliveries-and-upstream.txt", &lines);
 }

@@ -7,7 +7,7 @@ use crate::authentication::{
     backchannel_logout, factor, password, password_reset_link, required_action, session, signin,
 };
 use crate::clients::{cedar_policies, client};
-use crate::events::{audit, outbox, rejection, schedule, stats, subscription};
+use crate::events::{audit, delivery_log, outbox, rejection, schedule, stats, subscription};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure::TraceScanner;
 use crate::lifecycle::{
@@ -231,6 +231,10 @@ tables! {
     // Derived from accounts and memberships by the leader.
     198 SCHEDULED_EVENTS: schedule::ScheduledEvents => Purged(1, schedule::purge), [RollBack], Omit, OmittedForUsers;
     199 GROUP_BINDINGS: identity_source::GroupBindings => NoUsers, [RollBack], Omit, Unrelated;
+    200 PROVISIONED_GROUPS: subscription::ProvisionedGroups => NoUsers, [KeepLatestBy(keep_latest::copy_scim_groups)], Omit, Unrelated;
+    // These two hold an endpoint's error messages, which may contain a user's ID, for two weeks.
+    201 RECENT_DELIVERIES: delivery_log::RecentDeliveries => Retained, [RollBack], Omit, Unrelated;
+    202 REJECTED_EVENTS: delivery_log::RejectedEvents => Retained, [RollBack], Omit, Unrelated;
 }
 
 /// Returns the indexes that were added to tables which already had records.

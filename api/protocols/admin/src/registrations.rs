@@ -47,6 +47,9 @@ pub(crate) struct RegistrationRequestView {
     /// The subject of the certificate that the applicant presented.
     #[serde(skip_serializing_if = "Option::is_none")]
     certificate: Option<String>,
+    /// The subject and issuer of the provider account that the applicant signed in with.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    linked_account: Option<String>,
     /// The full names of the groups that the applicant wants to join.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     groups: Vec<String>,
@@ -104,6 +107,7 @@ fn build_view(
         email_verified: row.email_verified,
         values: row.values.into_iter().map(|value| (value.field, value.value)).collect(),
         certificate: row.certificate.map(|certificate| certificate.subject),
+        linked_account: row.account_elsewhere.map(|account| format!("{} ({})", account.subject, account.issuer)),
         groups: details.groups,
         created_ms: row.created_ms,
         changed_ms: row.changed_ms,

@@ -4,7 +4,7 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::EmptyBody;
-use woad_events::{EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionView};
+use woad_events::{DeliveryView, EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionView};
 use woad_http::Problem;
 
 use crate::call::AdminCall;
@@ -15,6 +15,12 @@ use crate::path::SubscriptionPath;
 #[schemars(rename = "Receivers")]
 pub(crate) struct ListSubscriptionsResponse {
     receivers: Vec<SubscriptionView>,
+}
+
+/// The recent deliveries of an event subscription.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct ListDeliveriesResponse {
+    deliveries: Vec<DeliveryView>,
 }
 
 /// The result of creating or updating an event subscription.
@@ -59,4 +65,19 @@ pub(crate) async fn enable(call: AdminCall<EnableSubscriptionRequest, Subscripti
 /// Handles `POST /v1/realms/{realm}/receivers/{receiver}/off`.
 pub(crate) async fn disable(call: AdminCall<EmptyBody, SubscriptionPath>) -> Result<(), Problem> {
     call.write_in_realm(|tx, realm| woad_events::disable(tx, realm, &call.path.subscription, &call.caller)).await
+}
+
+/// Handles `POST /v1/realms/{realm}/receivers/{receiver}/test`.
+pub(crate) async fn test(call: AdminCall<EmptyBody, SubscriptionPath>) -> Result<(), Problem> {
+    call.write_in_realm(|tx, realm| woad_events::request_test(tx, realm, &call.path.subscription, &call.caller)).await
+}
+
+/// Handles `GET /v1/realms/{realm}/receivers/{receiver}/deliveries`.
+pub(crate) async fn list_deliveries(
+    call: AdminCall<EmptyBody, SubscriptionPath>,
+) -> Result<Json<ListDeliveriesResponse>, Problem> {
+    let deliveries = call
+        .read_in_realm(|view, realm| woad_events::list_deliveries(view, realm, &call.path.subscription, &call.caller))
+        .await?;
+    Ok(Json(ListDeliveriesResponse { deliveries }))
 }

@@ -17,6 +17,8 @@ pub const PUSHED_REQUEST: Cookie = Cookie("__Host-woad-request");
 pub const UPSTREAM_LOGIN: Cookie = Cookie("__Host-woad-departure");
 /// The identity that the user authenticated with upstream, while it is not linked to an account.
 pub const UNLINKED_IDENTITY: Cookie = Cookie("__Host-woad-arrival");
+/// The continuation that waits while the user registers or resets their password.
+pub const RETURN_TARGET: Cookie = Cookie("__Host-woad-return");
 /// The SAML IdP that the user last signed in with.
 pub const LAST_SAML_IDP: Cookie = Cookie("__Host-woad-institute");
 /// Identifies a browser that has signed in before.

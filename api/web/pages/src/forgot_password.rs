@@ -7,13 +7,13 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision};
-use url::form_urlencoded::Serializer;
 use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::realms::realm;
 use woad_identity::text;
+use woad_ui::urls;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -22,7 +22,7 @@ use crate::input::FormInput;
 use crate::layout::PageLayout;
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
-use crate::{language_switcher, layout, page, support};
+use crate::{language_switcher, layout, page, saved_target, support};
 
 /// The form field, and the query parameter that prefills it.
 const LOGIN: &str = "username";
@@ -38,9 +38,8 @@ struct ForgotPasswordPage {
 }
 
 /// Returns the page's URL with this username prefilled, or `None` if passwords cannot be reset by email.
-pub(crate) fn page_url(page_request: &PageRequest, username: &str) -> Option<String> {
-    let login_query = || Serializer::new(String::new()).append_pair(LOGIN, username).finish();
-    let url = if username.is_empty() { "/forgotten".to_owned() } else { format!("/forgotten?{}", login_query()) };
+pub(crate) fn page_url(page_request: &PageRequest, username: &str, continuation: &str) -> Option<String> {
+    let url = urls::build("/forgotten", &[(LOGIN, username), ("continue", continuation)]);
     forgotten_password::is_available(&page_request.call.realm.row, page_request.services.has_mail_server).then_some(url)
 }
 
@@ -84,7 +83,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     if !page_request.call.query.has("done") {
         let username = text::trim(page_request.call.query.get(LOGIN).unwrap_or_default());
-        return render(&page_request, username, StatusCode::OK, None, FormErrors::empty()).await;
+        let response = render(&page_request, username, StatusCode::OK, None, FormErrors::empty()).await?;
+        return Ok(saved_target::save(response, page_request.call.query.get("continue").unwrap_or_default()));
     }
     let organisation = layout::organisation_name(realm);
     let no_email_hint =

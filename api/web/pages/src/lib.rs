@@ -25,6 +25,7 @@ mod register;
 mod return_target;
 mod root_redirect;
 mod saml;
+mod saved_target;
 mod switch_user;
 
 #[cfg(test)]
@@ -87,6 +88,7 @@ fn provider_routes() -> Routes<Services> {
         .with(Route::post("/login/with/{id}/back", login::provider::callback_post))
         .with(Route::get("/openid_connect_login", login::provider::indigo_callback))
         .with(Route::post("/openid_connect_login", login::provider::callback_post))
+        .with(Route::get("/login/with/{id}/signed-out", login::provider::logout_callback))
         .with(Route::get("/login/with/{id}/institutes", saml::sp::show_discovery))
         .with(Route::get("/saml/login", saml::sp::indigo_login))
         .with(Route::get("/saml/discovery", saml::sp::indigo_login))

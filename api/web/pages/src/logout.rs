@@ -20,9 +20,9 @@ use woad_identity::clients::client;
 use crate::error::PageError;
 use crate::html::message_with_text;
 use crate::layout::PageLayout;
+use crate::login::provider;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::saml;
 use crate::saml::idp::front_channel_logout_url;
 use crate::{language_switcher, page};
 
@@ -160,7 +160,7 @@ async fn redirect_to_get(page_request: &PageRequest) -> Result<Response, PageErr
     Ok(page::see_other(&format!("/logout?{query}")))
 }
 
-/// Terminates the session, unless that has already happened, and redirects to `next`: by way of its SAML IdP, if it
+/// Terminates the session, unless that has already happened, and redirects to `next`: by way of its provider, if it
 /// began at one, and of its SAML applications.
 async fn terminate_session(
     page_request: &PageRequest,
@@ -171,9 +171,8 @@ async fn terminate_session(
     let realm = &page_request.call.realm.key;
     let next = &page_request.view(Freshness::Local, |view| front_channel_logout_url(view, session, next)).await?;
     let _already_terminated = page_request.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
-    Ok(clear_session_cookie(
-        saml::sp::redirect_to_idp_logout(page_request, session, next).await?.unwrap_or_else(|| page::see_other(next)),
-    ))
+    let by_provider = provider::redirect_to_logout(page_request, session, next).await?;
+    Ok(clear_session_cookie(by_provider.unwrap_or_else(|| page::see_other(next))))
 }
 
 /// Returns the client's post-logout redirect URI, or else the sign-in page.

@@ -18,7 +18,7 @@ use crate::html::message_with_two_texts;
 use crate::new_password::PasswordPrompt;
 use crate::page_request::PageRequest;
 use crate::path::TokenPath;
-use crate::{emailed_link, language_switcher, layout, login, new_password, page};
+use crate::{emailed_link, language_switcher, layout, login, new_password, page, saved_target};
 
 async fn render(
     page_request: &PageRequest,
@@ -96,7 +96,9 @@ pub(crate) async fn submit(
     }
     let new = new_password::hash(&page_request, new).await?;
     let caller = page_request.call.caller(None);
+    let target = page_request.view(Freshness::Local, |view| saved_target::load(&page_request, view)).await?;
+    let continue_parameter = target.map(|target| format!("&continue={}", target.continuation())).unwrap_or_default();
     let redeemed = page_request.transact(|tx| password_reset_link::redeem(tx, realm, &hash, &new, &caller)).await?;
     redeemed.map_err(|_| page_request.fail(PageErrorKind::InvalidLink))?;
-    Ok(page::see_other(&login::url_after_password_change(&link.user.row.user_name)))
+    Ok(page::see_other(&(login::url_after_password_change(&link.user.row.user_name) + &continue_parameter)))
 }

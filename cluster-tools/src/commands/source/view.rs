@@ -13,6 +13,10 @@ fn format_warning(warning: &Value) -> String {
         "secret_ends" => format!("its secret expires {expires}"),
         "certificate_ends" => format!("its certificate expires {expires}"),
         "key_ends" => format!("its last SCIM key expires {expires}"),
+        "email_conflict" => format!(
+            "a new user got no account because their email address is taken ({}): see --equal-emails",
+            format_cell(warning, "at_ms")
+        ),
         "no_key" => "no SCIM key has been created".to_owned(),
         "waiting" => {
             format!("{0} users are missing: woadctl source sync --suspend-up-to {0}", format_cell(warning, "people"))

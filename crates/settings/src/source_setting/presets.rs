@@ -124,6 +124,7 @@ pub const PRESETS: &[SourcePreset] = &[
         &[
             (ISSUER, "https://login.microsoftonline.com/{tenantid}/v2.0"),
             (CLIENT_AUTH, "post"),
+            (USERINFO, "false"),
             (ID_FROM, "oid"),
             (GROUPS_FROM, "groups"),
             (JIT, "create"),
@@ -143,7 +144,15 @@ pub const PRESETS: &[SourcePreset] = &[
         "AD FS",
         Oidc,
         ISSUER_AND_CLIENT_PROMPTS,
-        &[(CLIENT_AUTH, "post"), (USER_NAME_FROM, "upn"), (GROUPS_FROM, "group"), (JIT, "create")],
+        &[
+            (CLIENT_AUTH, "post"),
+            (SCOPES, "openid profile email allatclaims"),
+            (FORM_POST, "true"),
+            (USERINFO, "false"),
+            (USER_NAME_FROM, "upn"),
+            (GROUPS_FROM, "group"),
+            (JIT, "create"),
+        ],
     ),
     preset("google", "Google", Oidc, CLIENT_PROMPTS, &[(ISSUER, "https://accounts.google.com")]),
     preset(
@@ -154,7 +163,8 @@ pub const PRESETS: &[SourcePreset] = &[
         &[
             (ISSUER, "https://github.com/login/oauth"),
             (CLIENT_AUTH, "post"),
-            (SCOPES, "read:user"),
+            (SCOPES, "read:user user:email"),
+            (GITHUB_EMAILS, "true"),
             (AUTHORIZATION_URL, "https://github.com/login/oauth/authorize"),
             (TOKEN_URL, "https://github.com/login/oauth/access_token"),
             (USERINFO_URL, "https://api.github.com/user"),

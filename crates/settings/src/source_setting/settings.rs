@@ -12,6 +12,7 @@ const PROVIDER: &[SourceKind] = &[Oidc, OAuth2, Saml];
 const OAUTH: &[SourceKind] = &[Oidc, OAuth2];
 const ASSERTING: &[SourceKind] = &[Oidc, Saml];
 const SAML: &[SourceKind] = &[Saml];
+const PLAIN_OAUTH: &[SourceKind] = &[OAuth2];
 const OPENID: &[SourceKind] = &[Oidc];
 const PROVISIONING: &[SourceKind] = &[Oidc, OAuth2, Saml, Scim];
 
@@ -107,6 +108,14 @@ settings! {
     USERINFO_URL "userinfo_url" OAUTH Url, "";
     /// The URL of the provider's JSON Web Key Set, if discovery is not used.
     KEYS_URL "keys_url" OPENID Url, "";
+    /// Whether claims that the ID token lacks are requested from the user info endpoint.
+    USERINFO "userinfo" OPENID Switch, "true";
+    /// Whether verified email addresses are read from /emails below the user info endpoint, as GitHub provides them.
+    GITHUB_EMAILS "github_emails" PLAIN_OAUTH Switch, "false";
+    /// The authentication time if the provider sends none: unknown, or the time at which the user returns from it.
+    AUTH_TIME_ABSENT "auth_time_absent" OAUTH Choice(&["unknown", "now"]), "unknown";
+    /// Whether signing out of Woad also signs the user out at the provider.
+    PROVIDER_LOGOUT "provider_logout" OPENID Switch, "false";
 
     /// The SAML metadata of a single identity provider. It stays valid until it is replaced.
     METADATA "metadata" SAML Xml, "";

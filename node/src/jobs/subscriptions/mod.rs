@@ -22,7 +22,7 @@ const LOG_TARGET: &str = "woad::jobs::receivers";
 
 /// This leader's delivery state for a subscription.
 enum SubscriptionState {
-    Idle(ReconciliationState),
+    Idle(Box<ReconciliationState>),
     Sending(AbortOnDropHandle<ReconciliationState>),
 }
 
@@ -48,7 +48,7 @@ impl Job for SubscriptionJob {
                     continue;
                 }
                 Some(SubscriptionState::Sending(task)) => task.await.unwrap_or_default(),
-                Some(SubscriptionState::Idle(reconciliation)) => reconciliation,
+                Some(SubscriptionState::Idle(reconciliation)) => *reconciliation,
                 None => ReconciliationState::default(),
             };
             let state = if has_pending || (kind == Some(SubscriptionKind::Scim) && reconciliation.is_due()) {
@@ -58,7 +58,7 @@ impl Job for SubscriptionJob {
                     reconciliation,
                 ))))
             } else {
-                SubscriptionState::Idle(reconciliation)
+                SubscriptionState::Idle(Box::new(reconciliation))
             };
             self.0.insert(key, state);
         }
@@ -86,7 +86,7 @@ async fn deliver(
     reconciliation
 }
 
-/// Delivers events for about a second, then advances the cursor. Returns whether there may be more.
+/// Delivers one event, or provisions for about a second, then advances the cursor. Returns whether there may be more.
 async fn run_turn(
     ctx: &JobContext,
     key: &SubscriptionKey,
@@ -100,15 +100,19 @@ async fn run_turn(
     let Some((events, target, now, last_event)) = loaded.await?.0 else { return Ok(false) };
     reconciliation.record_first_turn(last_event);
     let attempt = match target.kind {
-        SubscriptionKind::Scim => outbound_scim::run_turn(ctx, &target, now, &events, reconciliation).await?,
-        SubscriptionKind::Webhook | SubscriptionKind::Ssf => post_events::run_turn(ctx, &target, &events).await?,
+        SubscriptionKind::Scim => Box::pin(outbound_scim::run_turn(ctx, &target, now, &events, reconciliation)).await?,
+        SubscriptionKind::Webhook | SubscriptionKind::Ssf => post_events::run_turn(ctx, &target, now, &events).await?,
     };
-    if attempt.failure.is_some() {
+    let is_waiting_for_limit = attempt.is_rate_limited() && (attempt.delivered != 0 || target.cursor.failures == 0);
+    if attempt.failure.is_some() && !is_waiting_for_limit {
         ctx.record_failure();
         // The response may identify a user, so it is shown to administrators but not logged.
         if target.cursor.failures == 0 {
             tracing::warn!(target: LOG_TARGET, realm = %key.0, receiver = key.1, "event delivery for a subscription is failing; woadctl subscription list shows why");
         }
+    }
+    if attempt.rejects_everything() {
+        ctx.record_failure();
     }
     if attempt.is_idle(&target) {
         return Ok(reconciliation.is_in_progress());
@@ -119,5 +123,8 @@ async fn run_turn(
         .await?;
     // If no event was relevant, the rest can wait for the next round, which saves writes in a busy realm.
     Ok(attempt.failure.is_none()
-        && (attempt.delivered != 0 || events.len() >= woad_events::EVENT_BATCH_SIZE || reconciliation.is_in_progress()))
+        && (attempt.delivered != 0
+            || !attempt.log.is_empty()
+            || events.len() >= woad_events::EVENT_BATCH_SIZE
+            || reconciliation.is_in_progress()))
 }

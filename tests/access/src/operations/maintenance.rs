@@ -78,7 +78,7 @@ pub(super) const OPERATIONS: &[Operation] = &[
         let (realm, id) = world.latest::<RealmScopes>(|_| true)?.key;
         world.change(|tx, _| realm_scope::delete(tx, &realm, id, &call.caller))
     }),
-    Operation::new("<create|create|disable|enable|delete> the webhook", Administrator, 3, change_webhook),
+    Operation::new("<create|create|disable|enable|test|delete> the webhook", Administrator, 3, change_webhook),
     Operation::new("<customise|reset> an email template", Administrator, 1, |world, call| {
         let key = EmailTemplateKey::parse(woad_enrolment::email::EmailKind::FactorConfirm.name(), "en").unwrap();
         world.change(|tx, realm| match call.word(0) {
@@ -131,15 +131,12 @@ fn change_webhook(world: &mut World, call: &Call<'_>) -> StepResult {
     let request = SetSubscriptionRequest {
         kind: SubscriptionKind::Webhook,
         url: "https://crm.example/hook".into(),
-        events: Vec::new(),
-        client_id: None,
-        groups: Vec::new(),
-        secret: None,
-        new_key: false,
+        ..SetSubscriptionRequest::default()
     };
     let random = world.random();
     world.apply(|tx, realm| match call.word(0) {
         "create" => woad_events::set(tx, &realm.key, "crm", &request, &random, &call.caller).map(drop),
+        "test" => woad_events::request_test(tx, &realm.key, "crm", &call.caller),
         "disable" => woad_events::disable(tx, &realm.key, "crm", &call.caller),
         "enable" => woad_events::enable(tx, &realm.key, "crm", EnableSubscriptionRequest::default(), &call.caller),
         _ => woad_events::delete(tx, &realm.key, "crm", &call.caller),

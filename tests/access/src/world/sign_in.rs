@@ -112,6 +112,11 @@ impl World {
             used_mfa: false,
             identifiers: Vec::new(),
             session: None,
+            authentication: oidc_upstream::UpstreamAuthentication {
+                time_secs: Some(self.read(|view| Ok(raft_store_core::Read::now(view).seconds()))),
+                ..Default::default()
+            },
+            has_partial_profile: false,
         };
         let new = new_session(token, &[Amr::External]);
         require(

@@ -142,8 +142,13 @@ email_kinds! {
         "help?": "help@example.org",
     },
     /// A registration request was approved. If there is no link, the confirmation link leads to the page for the first
-    /// password.
-    RegistrationApproved "registration-approved" { "user": "mira", "link?": SAMPLE_LINK, "days": 7 },
+    /// password. A user who signs in at a provider gets the sign-in page's URL instead.
+    RegistrationApproved "registration-approved" {
+        "user": "mira",
+        "link?": SAMPLE_LINK,
+        "sign_in?": "https://iam.example.org/login",
+        "days": 7,
+    },
     /// A registration request was rejected.
     RegistrationRejected "registration-refused" { "reason?": "Please apply with your institutional email address." },
     /// An applicant appears to be a member already, and is asked whether the account is theirs.

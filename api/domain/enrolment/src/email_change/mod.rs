@@ -21,6 +21,7 @@ pub use request::{RequestEmailChangeError, request_change};
 
 use woad_identity::UserId;
 use woad_identity::realms::realm::{EditableField, Realm};
+use woad_identity::users::user::User;
 
 use crate::email::is_email_enabled;
 
@@ -28,6 +29,13 @@ use crate::email::is_email_enabled;
 #[must_use]
 pub fn is_available(realm: &Realm) -> bool {
     is_email_enabled(realm) && realm.editable_fields().contains(&EditableField::Email)
+}
+
+/// Returns whether a user can change their email address: the realm allows it, and no identity source manages it.
+#[must_use]
+pub fn is_available_to(realm: &Realm, user: &User) -> bool {
+    is_available(realm)
+        && user.managed.as_ref().is_none_or(|managed| managed.fields.iter().all(|field| field != "emails"))
 }
 
 /// Returns the name of the cursor that records which of a user's links is valid: the newest, until it is used.

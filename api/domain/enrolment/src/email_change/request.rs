@@ -11,13 +11,13 @@ use woad_identity::users::user::is_email;
 use woad_identity::{ClassifiedError, ErrorClass, TxResult, unchecked};
 
 use super::link::{LINK_LIFETIME, PendingEmailChange};
-use super::{cursor_name, is_available};
+use super::{cursor_name, is_available_to};
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, send, try_acquire_email_quota};
 
 /// An error from requesting a change of email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RequestEmailChangeError {
-    /// The realm does not let users change their address, or sends no email.
+    /// The realm does not let users change their address or sends no email, or an identity source manages the address.
     #[error("users of this realm cannot change their own email address")]
     NotAllowed,
     /// The text is not an email address.
@@ -62,7 +62,9 @@ pub fn request_change(
     let user_id =
         caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
     access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user_id))?;
-    let Some(stored) = unchecked::user::get(tx, &realm.key, user_id)?.filter(|_| is_available(&realm.row)) else {
+    let Some(stored) =
+        unchecked::user::get(tx, &realm.key, user_id)?.filter(|user| is_available_to(&realm.row, &user.row))
+    else {
         return reject(RequestEmailChangeError::NotAllowed);
     };
     let address = trim(address);

@@ -25,7 +25,8 @@ pub struct RegistrationIds {
 /// The result of submitting an invitee's registration form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InviteeRegistrationOutcome {
-    /// The account was created. The secret in `fresh` leads to the page for its first password, at `/link/…`.
+    /// The account was created. Unless it is linked to an account at a provider, the secret in `randomness` leads to
+    /// the page for its first password, at `/link/…`.
     Admitted,
     /// The invitee entered a different address. A confirmation email was sent to it, and the inviter decides.
     AwaitingApproval,

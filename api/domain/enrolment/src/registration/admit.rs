@@ -8,7 +8,7 @@ use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, Us
 use super::account::{self, CreateAccountError};
 use super::decide::mark_approved;
 use super::form::{NewRegistration, SubmitRegistrationError};
-use super::notifications::create_password_link;
+use super::notifications::{create_password_link, signs_in_at_provider};
 use super::{fail, save_request};
 use crate::email::LinkRandomness;
 
@@ -63,7 +63,9 @@ pub(crate) fn admit(
         Ok(user) => user,
         Err(error) => return fail(error.into()),
     };
-    create_password_link(tx, realm, &user, randomness, caller)?;
+    if !signs_in_at_provider(&user) {
+        create_password_link(tx, realm, &user, randomness, caller)?;
+    }
     let row = mark_approved(tx, &unchecked::unchecked_access(&realm.key, caller), id, row, &user, None)?;
     Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }

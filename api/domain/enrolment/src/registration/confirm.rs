@@ -10,7 +10,7 @@ use woad_identity::text::mailbox;
 use woad_identity::{Caller, RealmId, RecordKey as _, RequestId, TxResult, unchecked};
 
 use super::decide::mark_approved;
-use super::notifications::{LINK_LIFETIME, notify_auto_approved};
+use super::notifications::{LINK_LIFETIME, applicant_recipient, notify_without_password_link, signs_in_at_provider};
 use super::{RegistrationNotFoundError, account, fail, save_request};
 
 /// Finds the registration request whose emailed link has this secret. Any holder of the link may do this. It changes
@@ -115,9 +115,18 @@ fn auto_approve(
         return Ok(row);
     }
     let Ok(user) = account::create_account(tx, realm, &row, caller)? else { return Ok(row) };
-    let actor = unchecked::elevated_caller(caller);
-    let _ =
-        password_reset_link::create(tx, &realm.key, user.id(), LinkKind::NewAccount, *token, LINK_LIFETIME, &actor)?;
-    let message = notify_auto_approved(tx, realm, id, &row, &user, random)?;
+    if !signs_in_at_provider(&user) {
+        let actor = unchecked::elevated_caller(caller);
+        let _ = password_reset_link::create(
+            tx,
+            &realm.key,
+            user.id(),
+            LinkKind::NewAccount,
+            *token,
+            LINK_LIFETIME,
+            &actor,
+        )?;
+    }
+    let message = notify_without_password_link(tx, realm, id, &applicant_recipient(&row), &user, random)?;
     mark_approved(tx, &unchecked::unchecked_access(&realm.key, caller), id, row, &user, message)
 }

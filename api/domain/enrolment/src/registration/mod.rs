@@ -38,7 +38,7 @@ pub(crate) use admit::{AdmitError, admit};
 pub use confirm::{confirm, find_by_link};
 pub use decide::{DecideRegistrationError, RegistrationDecision, decide};
 pub use duplicates::{DuplicateMatch, find_duplicates};
-pub use find::find_request;
+pub use find::{find_request, is_awaiting_approval};
 pub use form::{MAX_NOTES, NewRegistration, SubmitRegistrationError};
 pub use import::import_request;
 pub use list::{ResolvedRegistration, list, list_pending, resolve};

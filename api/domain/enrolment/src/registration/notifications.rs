@@ -21,7 +21,7 @@ use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, abso
 pub const LINK_LIFETIME: Duration = LinkKind::NewAccount.max_lifetime();
 const LINK_LIFETIME_DAYS: u64 = LINK_LIFETIME.as_secs() / DAY_SECS;
 
-fn applicant_recipient(row: &RegistrationRequest) -> EmailRecipient {
+pub(super) fn applicant_recipient(row: &RegistrationRequest) -> EmailRecipient {
     EmailRecipient { email: row.email.clone(), name: row.full_name(), language: row.language.clone() }
 }
 
@@ -115,6 +115,9 @@ pub(super) fn notify_approved(
     caller: &Caller,
 ) -> Result<Option<MessageId>, AbortError> {
     let Some(recipient) = EmailRecipient::from_user(&user.row) else { return Ok(None) };
+    if signs_in_at_provider(user) {
+        return notify_without_password_link(tx, realm, id, &recipient, user, randomness.message_id_bytes);
+    }
     if !create_password_link(tx, realm, user, randomness, caller)? {
         return Ok(None);
     }
@@ -129,20 +132,25 @@ pub(super) fn notify_approved(
     Ok(send(tx, realm, &email_request, randomness.message_id_bytes)?.ok())
 }
 
-/// Notifies a user whose account was created on confirmation. Their confirmation link already leads to the password
-/// page.
-pub(super) fn notify_auto_approved(
+/// Returns whether a new account is linked to an account at a provider, and so needs no password.
+pub(super) const fn signs_in_at_provider(user: &StoredRecord<Users>) -> bool {
+    !user.row.linked.is_empty()
+}
+
+/// Notifies a new user who signs in at a provider, or whose confirmation link already leads to the password page.
+pub(super) fn notify_without_password_link(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     id: RequestId,
-    row: &RegistrationRequest,
+    recipient: &EmailRecipient,
     user: &StoredRecord<Users>,
     random: [u8; 10],
 ) -> Result<Option<MessageId>, AbortError> {
+    let sign_in = signs_in_at_provider(user).then(|| absolute_url(&realm.row, "/login?registered=true"));
     let email_request = EmailRequest {
         kind: EmailKind::RegistrationApproved,
-        recipient: &applicant_recipient(row),
-        values: json!({ "user": user.row.user_name, "days": LINK_LIFETIME_DAYS }),
+        recipient,
+        values: json!({ "user": user.row.user_name, "days": LINK_LIFETIME_DAYS, "sign_in": sign_in }),
         topic: &format!("registration/{id}"),
         valid_until: None,
     };

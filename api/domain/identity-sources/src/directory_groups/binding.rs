@@ -1,6 +1,6 @@
 //! Reads and writes the bindings of directory groups. Until an upgrade from 0.3 is finalised, there are none.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read as _, Table as _, Tx};
 use serde_json::json;
@@ -109,7 +109,8 @@ impl<'a> GroupBinder<'a> {
     }
 }
 
-/// Deletes the bindings of the lines that a change removes from `group_map`, and any that remain for the lines it adds.
+/// Deletes the bindings of the lines that a change removes from `group_map`. A new line with the selector of a bound
+/// line stands for the same directory group; any other new line starts unbound.
 pub(crate) fn release_changed_mappings(
     tx: &mut Tx<'_>,
     old: &SourceConfig,
@@ -119,17 +120,29 @@ pub(crate) fn release_changed_mappings(
         return Ok(());
     }
     // The reads need no guard: a transaction that binds a line conflicts with a change of the settings.
-    let list_bound_lines = |source: &SourceConfig| {
-        let mut keys = BTreeSet::new();
+    let list_lines = |source: &SourceConfig| {
+        let mut lines = BTreeMap::new();
         for (selector, target) in source.text(source_setting::GROUP_MAP).lines().filter_map(parse_group_mapping) {
             let Some(target) = resolve_group(tx.unguarded(), &source.realm, target)? else { continue };
             let key = GroupBindings::key(&source.realm, &source.id, target, Some(selector));
-            keys.extend(tx.unguarded().get::<GroupBindings>(&key)?.map(|binding| binding.key));
+            let binding = tx.unguarded().get::<GroupBindings>(&key)?.map(|binding| binding.row);
+            lines.insert(key, binding);
         }
-        Ok::<_, AbortError>(keys)
+        Ok::<_, AbortError>(lines)
     };
-    let (old, new) = (list_bound_lines(old)?, list_bound_lines(new)?);
-    for key in new.difference(&old).chain(old.difference(&new).take(MAX_DELETED_WITH_LINES)) {
+    let (old, new) = (list_lines(old)?, list_lines(new)?);
+    let by_selector: BTreeMap<_, _> =
+        old.iter().filter_map(|((.., hash), binding)| Some((hash, binding.as_ref()?))).collect();
+    for (key @ (.., hash), leftover) in new.iter().filter(|(key, _)| !old.contains_key(*key)) {
+        if let Some(&binding) = by_selector.get(hash) {
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+            let _ = tx.put::<GroupBindings>(key.clone(), binding.clone())?;
+        } else if leftover.is_some() {
+            tx.delete::<GroupBindings>(key)?;
+        }
+    }
+    let removed = old.iter().filter(|(key, binding)| binding.is_some() && !new.contains_key(*key));
+    for (key, _) in removed.take(MAX_DELETED_WITH_LINES) {
         tx.delete::<GroupBindings>(key)?;
     }
     Ok(())

@@ -126,7 +126,7 @@ impl GroupResolver<'_> {
         };
         if let Some(bound) = self.find_created_group(tx, parent)? {
             if bound.row.name != name {
-                self.rename(tx, bound.id(), name)?;
+                self.rename(tx, &bound, name)?;
             }
             self.resolution.groups.extend(ResolvedGroup::load(tx, &source.realm, bound.id())?);
             return Ok(());
@@ -136,7 +136,7 @@ impl GroupResolver<'_> {
         match existing.map_or(Ok(BindingState::Unbound), |existing| self.state_of_existing(tx, existing.id()))? {
             BindingState::OtherGroup => self.report_conflict(&format!(
                 "was skipped: {name} in Woad belongs to another directory group; \
-                 delete it there, or select this one by its DN in group_map"
+                 select this one by its DN in group_map or, if the other one no longer exists, delete {name} in Woad"
             )),
             BindingState::Unbound if !self.check_name("was skipped") => {}
             BindingState::Unbound | BindingState::ThisGroup => {
@@ -183,15 +183,17 @@ impl GroupResolver<'_> {
         Ok(state)
     }
 
-    fn rename(&mut self, tx: &mut Tx<'_>, id: GroupId, name: &str) -> Result<(), AbortError> {
+    fn rename(&mut self, tx: &mut Tx<'_>, bound: &StoredRecord<Groups>, name: &str) -> Result<(), AbortError> {
         const CONSEQUENCE: &str = "keeps its previous name";
         let source = self.mapping.source();
         let patch = GroupPatch { name: Some(name.to_owned()), ..GroupPatch::default() };
-        if self.check_name(CONSEQUENCE)
-            && let Err(error) =
-                group::update(tx, &source.realm, id, &patch, None, &source.as_caller(self.caller))?.into_inner()
-        {
-            self.add_note(&format!("{CONSEQUENCE}: {error}"));
+        if self.check_name(CONSEQUENCE) {
+            match group::update(tx, &source.realm, bound.id(), &patch, None, &source.as_caller(self.caller))?
+                .into_inner()
+            {
+                Ok(_) => self.add_note(&format!("has a new name: {} becomes {name}", bound.row.name)),
+                Err(error) => self.add_note(&format!("{CONSEQUENCE}: {error}")),
+            }
         }
         Ok(())
     }

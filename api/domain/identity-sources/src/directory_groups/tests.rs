@@ -101,3 +101,13 @@ fn groups_are_identified_like_users_by_default() {
     fixture.set(&[("active_directory", "true")]);
     assert_eq!(id_attribute(&fixture.source("staff")), "objectguid");
 }
+
+#[test]
+fn selector_stays_bound_when_its_line_gets_another_target() {
+    let fixture = Fixture::with_ops("admins");
+    fixture.join(group("club", "chess"));
+    fixture.join(group("it", "admins"));
+    fixture.set(&[("group_map", "admins=staff/chess")]);
+    assert_eq!(fixture.join(group("namesake", "admins")), "");
+    assert_eq!(fixture.join(group("it", "former")), "chess");
+}

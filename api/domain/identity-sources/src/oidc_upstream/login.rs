@@ -1,20 +1,28 @@
 //! Creates a session for a user whom a provider has authenticated.
 
-use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::authentication::session;
-use woad_identity::authentication::signin::{self, NewSession, SignInProgress};
+use woad_identity::authentication::session::{self, UpstreamEvidence};
+use woad_identity::authentication::signin::{self, NewSession, ProviderSignIn, SignInProgress};
 use woad_identity::realms::realm::{Realm, Realms, RegistrationMode};
 use woad_identity::users::access_blocker::AccessBlocker;
+use woad_identity::users::identity_source::{SyncState, SyncStates};
 use woad_identity::users::user::{self, LinkedIdentity, Provenance};
 use woad_identity::{Caller, RecordKey as _, TxResult, unchecked};
 use woad_settings::source_setting;
 
-use super::id_token::UpstreamIdentity;
+use super::id_token::{UpstreamAuthentication, UpstreamIdentity};
+use super::logout::seal_hint;
 use crate::account_matching::{AccountMatch, match_account};
 use crate::mapping::MappedUser;
 use crate::source::SourceConfig;
+use crate::sync_runs;
 use crate::upsert::record_sign_in;
+
+/// The length of the longest authentication context class that is copied into tokens, in bytes.
+const MAX_ACR_BYTES: usize = 128;
+/// The minimum time between two records of an email conflict, so that repeated sign-ins cause few writes.
+const CONFLICT_INTERVAL_MS: u64 = 60_000;
 
 /// The action to take for a user whom a provider has authenticated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,6 +60,57 @@ pub fn decide_login(
     })
 }
 
+/// Returns whether an authenticated user already has an account.
+///
+/// # Errors
+/// When storage fails.
+pub fn has_account(
+    read: &impl Read,
+    source: &SourceConfig,
+    user: &MappedUser,
+    account: &LinkedIdentity,
+) -> Result<bool, AbortError> {
+    Ok(matches!(
+        match_account(read, source, user, Some(account))?,
+        Ok(AccountMatch::Managed(_) | AccountMatch::Linked(_))
+    ))
+}
+
+/// Records for the source's warnings that a user got no account, because another user has their email address.
+///
+/// # Errors
+/// When storage fails.
+pub fn record_email_conflict(tx: &mut Tx<'_>, source: &SourceConfig) -> Result<TxDecision<()>, AbortError> {
+    let state = sync_runs::load_state(tx, source)?;
+    let email_conflict_ms = tx.now().0;
+    if tx.level() < ClusterLevel::RELEASE_0_4 || email_conflict_ms < state.email_conflict_ms + CONFLICT_INTERVAL_MS {
+        return Ok(TxDecision::NoWrite(()));
+    }
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+    let _ =
+        tx.put::<SyncStates>((source.realm.clone(), source.id.clone()), SyncState { email_conflict_ms, ..state })?;
+    Ok(TxDecision::Commit(()))
+}
+
+fn to_sign_in<'a>(
+    source: &'a SourceConfig,
+    authentication: &UpstreamAuthentication,
+    now: Timestamp,
+) -> ProviderSignIn<'a> {
+    let asserted = authentication.time_secs.map(|seconds| Timestamp(seconds.saturating_mul(1000)));
+    let is_valid_class = |acr: &String| acr.len() <= MAX_ACR_BYTES && acr.bytes().all(|byte| byte.is_ascii_graphic());
+    ProviderSignIn {
+        source: &source.id,
+        authenticated_at: asserted.or((source.text(source_setting::AUTH_TIME_ABSENT) == "now").then_some(now)),
+        details: UpstreamEvidence {
+            acr: Some(authentication.acr.clone()).filter(is_valid_class).unwrap_or_default(),
+            is_presumed_recent: authentication.is_presumed_recent(source),
+            mfa_requested: authentication.mfa_requested,
+            ..UpstreamEvidence::default()
+        },
+    }
+}
+
 /// Starts a session, or a pending sign-in, for the user linked to this upstream account. Returns `None` if no user is
 /// linked or the source's settings have changed.
 ///
@@ -80,7 +139,9 @@ pub fn complete_login(
             user = updated;
         }
     }
-    let decision = signin::with_provider(tx, realm, user, &source.id, new, device, caller)?;
+    let mut sign_in = to_sign_in(source, &identity.authentication, tx.now());
+    sign_in.details.sealed_id_token = seal_hint(tx, source, &user, &identity.authentication.id_token)?;
+    let decision = signin::with_provider(tx, realm, user, &sign_in, new, device, caller)?;
     if let (TxDecision::Commit(_), Some(idp_session)) = (&decision, &identity.session) {
         session::set_idp_session(tx, &realm.key, &new.params.hash, idp_session)?;
     }

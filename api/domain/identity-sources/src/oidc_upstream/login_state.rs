@@ -10,12 +10,14 @@ use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq as _;
 use url::form_urlencoded::Serializer;
 use woad_identity::authentication::continuation;
+use woad_identity::protocols::oauth::authorize::LoginRequirements;
 use woad_identity::realms::realm::Realm;
 use woad_identity::tokens::discovery;
 use woad_identity::{RealmId, SourceId};
 use woad_settings::source_setting::{self, SourceKind};
 
 use super::metadata::{ProviderMetadata, is_accepted_issuer};
+use super::requirements::to_parameters;
 use crate::federation::entity_configuration;
 use crate::source::SourceConfig;
 
@@ -60,6 +62,15 @@ pub struct UpstreamLoginState {
     /// the `state` parameter.
     #[serde(rename = "going")]
     return_to: String,
+    /// Whether the provider is asked for a second factor.
+    #[serde(default)]
+    pub(crate) mfa_requested: bool,
+    /// Whether the provider is asked for a new sign-in.
+    #[serde(default)]
+    pub forces_login: bool,
+    /// The requirements for the redirect. The cookie does not hold them.
+    #[serde(skip)]
+    requirements: LoginRequirements,
 }
 
 /// The parameters of a provider's callback.
@@ -97,14 +108,14 @@ pub enum CallbackError {
 }
 
 impl UpstreamLoginState {
-    /// Creates the state for a new sign-in. `reauthenticate_at` is the current time in seconds if an existing session
-    /// at the provider is not enough.
+    /// Creates the state for a new sign-in.
     #[must_use]
     pub fn new(
         source: &SourceConfig,
         random: &[u8; 32],
         is_linking: bool,
-        reauthenticate_at: Option<u64>,
+        requirements: LoginRequirements,
+        now_secs: u64,
         destination: &str,
     ) -> Self {
         let destination =
@@ -113,8 +124,11 @@ impl UpstreamLoginState {
             source_id: source.id.to_string(),
             secret: BASE64_URL_SAFE_NO_PAD.encode(random),
             is_linking,
-            min_auth_time: reauthenticate_at,
+            min_auth_time: requirements.max_age.map(|max_age| now_secs.saturating_sub(max_age.into())),
             return_to: destination,
+            mfa_requested: requirements.needs_mfa,
+            forces_login: requirements.max_age == Some(0),
+            requirements,
         }
     }
 
@@ -219,9 +233,7 @@ impl UpstreamLoginState {
         if source.kind == SourceKind::Oidc {
             query.append_pair("nonce", &self.nonce());
             query.extend_pairs(source.is_on(source_setting::FORM_POST).then_some(("response_mode", "form_post")));
-            query.extend_pairs(
-                self.min_auth_time.map(|_| [("prompt", "login"), ("max_age", "0")]).into_iter().flatten(),
-            );
+            query.extend_pairs(to_parameters(&self.requirements, source, metadata));
         }
         let endpoint = &metadata.authorization_endpoint;
         let mut query = query.finish();

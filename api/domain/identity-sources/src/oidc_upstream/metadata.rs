@@ -5,8 +5,8 @@ use serde_json::Value;
 use woad_identity::text::to_single_line;
 use woad_settings::source_setting;
 
+use crate::https_url::is_https;
 use crate::source::SourceConfig;
-use crate::validate::is_https;
 
 /// The placeholder for the tenant ID in Microsoft's issuer.
 pub(crate) const TENANT_PLACEHOLDER: &str = "{tenantid}";
@@ -22,6 +22,11 @@ pub struct ProviderMetadata {
     pub userinfo_endpoint: String,
     pub jwks_uri: String,
     pub introspection_endpoint: String,
+    pub(super) end_session_endpoint: String,
+    // Optional capabilities are untyped, so that a malformed one does not invalidate the document.
+    pub(super) acr_values_supported: Value,
+    pub(super) prompt_values_supported: Value,
+    pub(super) claims_parameter_supported: Value,
     pub(super) authorization_response_iss_parameter_supported: bool,
     /// The expiry time of the trust chain that this metadata came from, in seconds since the Unix epoch.
     #[serde(skip)]

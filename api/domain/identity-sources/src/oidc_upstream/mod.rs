@@ -9,13 +9,20 @@
 mod id_token;
 mod login;
 mod login_state;
+mod logout;
 mod metadata;
+mod requirements;
 mod unlinked_identity;
 
-pub use id_token::{UpstreamIdTokenError, UpstreamIdentity, verify_id_token};
-pub use login::{LoginDecision, MissingGroupsCause, complete_login, decide_login, record_missing_groups};
+pub use id_token::{UpstreamAuthentication, UpstreamIdTokenError, UpstreamIdentity, verify_id_token, verify_userinfo};
+pub use login::{
+    LoginDecision, MissingGroupsCause, complete_login, decide_login, has_account, record_email_conflict,
+    record_missing_groups,
+};
 pub use login_state::{CallbackError, CallbackParams, INDIGO_CALLBACK_PATH, UpstreamLoginState, redirect_uri};
+pub use logout::build_logout_url;
 pub use metadata::{ProviderMetadata, discovery_url, is_accepted_issuer};
+pub use requirements::can_request_mfa;
 pub use unlinked_identity::{UnlinkedIdentity, link_to_caller};
 
 pub(crate) use metadata::TENANT_PLACEHOLDER;

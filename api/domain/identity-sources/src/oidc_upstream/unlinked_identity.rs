@@ -42,7 +42,7 @@ impl UnlinkedIdentity {
     pub fn new(source: &SourceConfig, identity: &UpstreamIdentity, user: &MappedUser) -> Self {
         let LinkedIdentity { kind, issuer, subject, .. } = identity.account.clone();
         let (name, email) = user.name_and_email();
-        let can_register = source.text(source_setting::JIT) != "refuse" && !source.is_on(source_setting::SCIM);
+        let can_register = Self::can_register_through(source);
         Self {
             provider: source.display_name().to_owned(),
             issuer,
@@ -53,6 +53,12 @@ impl UnlinkedIdentity {
             email,
             can_register,
         }
+    }
+
+    /// Returns whether a source lets unknown users register.
+    #[must_use]
+    pub fn can_register_through(source: &SourceConfig) -> bool {
+        source.text(source_setting::JIT) != "refuse" && !source.is_on(source_setting::SCIM)
     }
 
     /// Returns a label by which the user recognises the upstream account: its email address, or else its user name.

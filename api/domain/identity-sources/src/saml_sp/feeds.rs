@@ -6,9 +6,9 @@ use woad_identity::users::identity_source::{MetadataFeed, SyncState};
 use woad_saml::certificate;
 use woad_settings::source_setting;
 
+use crate::https_url::is_https;
 use crate::setting_error::InvalidSettingError;
 use crate::source::SourceConfig;
-use crate::validate::is_https;
 
 /// A metadata feed, as configured in the settings.
 #[derive(Clone, Debug, PartialEq, Eq)]

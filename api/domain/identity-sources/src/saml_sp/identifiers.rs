@@ -17,7 +17,7 @@ use woad_settings::source_setting;
 use super::feeds::hash;
 use crate::claims::Claims;
 use crate::mapping::{MappingError, SourceAttributes};
-use crate::oidc_upstream::UpstreamIdentity;
+use crate::oidc_upstream::{UpstreamAuthentication, UpstreamIdentity};
 use crate::source::SourceConfig;
 
 /// The format under which a `NameID` without a format is stored.
@@ -108,6 +108,12 @@ pub fn map_assertion(
             session,
             claims,
             used_mfa,
+            authentication: UpstreamAuthentication {
+                time_secs: Some(assertion.authn_instant),
+                acr: assertion.authn_context_class.clone(),
+                ..UpstreamAuthentication::default()
+            },
+            has_partial_profile: false,
         },
         attributes,
     ))

@@ -72,7 +72,7 @@ pub fn build_sign_in_url(
 ) -> String {
     let request = AuthnRequest {
         id: &login_state.request_id(&idp.entity_id),
-        force_authn: login_state.min_auth_time.is_some(),
+        force_authn: login_state.forces_login,
         name_id_format: match source.text(source_setting::NAME_ID) {
             "persistent" => NameId::PERSISTENT,
             "transient" => NameId::TRANSIENT,

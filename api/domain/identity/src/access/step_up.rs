@@ -48,7 +48,7 @@ pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> R
     let is_recent = |auth_time_ms| read.now().0.saturating_sub(auth_time_ms) <= RECENT_SIGN_IN_MS;
     Ok(match &caller.credential {
         CallerCredential::Session(_, hash) => {
-            session::validate(read, realm, hash)?.is_ok_and(|session| is_recent(session.auth_time_ms()))
+            session::validate(read, realm, hash)?.is_ok_and(|session| is_recent(session.self_service_auth_time_ms()))
         }
         CallerCredential::Token(_, token) => token.authentication().0.is_some_and(is_recent),
         CallerCredential::Operator
@@ -84,7 +84,7 @@ pub fn can_add_credential(session: &LiveSession, now: Timestamp, stage: FormStag
         FormStage::Showing => RECENT_SIGN_IN_MS,
         FormStage::Submitting => 2 * RECENT_SIGN_IN_MS,
     };
-    now.0.saturating_sub(session.auth_time_ms()) <= max_age_ms
+    now.0.saturating_sub(session.self_service_auth_time_ms()) <= max_age_ms
 }
 
 /// Enforces [`can_add_credential`] for a user's own session. Tokens with `iam:self.write` are meant for scripts.

@@ -2,6 +2,7 @@
 //! and the outbox.
 
 pub mod audit;
+pub mod delivery_log;
 pub(crate) mod event;
 pub mod outbox;
 pub mod rejection;

@@ -1,10 +1,12 @@
 //! The stored records of event subscriptions. `woad-events` decides what is sent to them.
 
+use std::collections::BTreeMap;
+
 use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId};
 use serde_json::Value;
 
 use crate::clients::client::Clients;
-use crate::ids::{RealmId, UserId};
+use crate::ids::{GroupId, RealmId, UserId};
 use crate::realms::realm::Realm;
 use crate::tables;
 use crate::tokens::keys::KeyCache;
@@ -39,6 +41,30 @@ pub struct Subscription {
     /// The creation time, in milliseconds of cluster time.
     #[prost(uint64, tag = "9")]
     pub created_ms: u64,
+    /// For SCIM: the options that are switched on, if any. Since level 4.
+    #[prost(message, optional, tag = "10")]
+    pub scim: Option<ScimOptions>,
+}
+
+/// The options of a SCIM target.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an independent setting")]
+pub struct ScimOptions {
+    /// Whether the selected groups and their members are sent.
+    #[prost(bool, tag = "1")]
+    pub send_groups: bool,
+    /// Whether users are updated with PATCH instead of PUT.
+    #[prost(bool, tag = "2")]
+    pub patch: bool,
+    /// Whether an existing account or group with the same name is taken over.
+    #[prost(bool, tag = "3")]
+    pub adopt: bool,
+    /// Whether deleted users are only deactivated, and deleted groups only emptied.
+    #[prost(bool, tag = "4")]
+    pub keep_deleted: bool,
+    /// Whether a user's verified email address is sent as their user name.
+    #[prost(bool, tag = "5")]
+    pub email_as_user_name: bool,
 }
 
 /// Subscriptions by realm and ID.
@@ -100,6 +126,35 @@ pub struct DeliveryCursor {
     /// For SCIM: the start of the last completed full reconciliation; zero if one is due.
     #[prost(uint64, tag = "9")]
     pub reconciled_ms: u64,
+    /// For SCIM: the revision at which the running full reconciliation started; zero if none runs. Since level 4.
+    #[prost(uint64, tag = "10")]
+    pub reconcile_revision: u64,
+    /// The number of the last entry in the delivery log. Since level 4.
+    #[prost(uint64, tag = "11")]
+    pub last_log_number: u64,
+    /// The events that the endpoint has rejected since it last accepted one. Since level 4.
+    #[prost(message, optional, tag = "12")]
+    pub rejection_streak: Option<RejectionStreak>,
+    /// For a webhook: the position of the last event that it accepted ahead of earlier ones. Since level 4.
+    #[prost(uint64, tag = "13")]
+    pub reordered_position: u64,
+}
+
+/// Consecutive events that an endpoint has rejected. Until it accepts a later one, the fault may be the endpoint's.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct RejectionStreak {
+    /// The position before the first of the events.
+    #[prost(uint64, tag = "1")]
+    pub after: u64,
+    /// The number of events.
+    #[prost(uint32, tag = "2")]
+    pub length: u32,
+    /// The time of the first rejection.
+    #[prost(uint64, tag = "3")]
+    pub since_ms: u64,
+    /// The time at which the first event is sent again.
+    #[prost(uint64, tag = "4")]
+    pub retry_ms: u64,
 }
 
 /// Delivery cursors by the key of their subscription.
@@ -136,6 +191,57 @@ pub struct ProvisionedUser {
     /// level 4.
     #[prost(bool, tag = "5")]
     pub lost_in_restore: bool,
+    /// The groups that the user may be in at the target, by their IDs there. Since level 4.
+    #[prost(btree_map = "string, message", tag = "6")]
+    pub groups: BTreeMap<String, ProvisionedMembership>,
+    /// Whether the target may have roles that were sent for the user. Since level 4.
+    #[prost(bool, tag = "7")]
+    pub has_roles: bool,
+}
+
+/// A membership that has been, or may have been, provisioned to a SCIM target.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct ProvisionedMembership {
+    /// Whether the target has accepted the membership or rejected it for good, so that it is not sent again.
+    #[prost(bool, tag = "1")]
+    pub is_settled: bool,
+    /// The reason why the target rejected the last change; empty if it accepted it.
+    #[prost(string, tag = "2")]
+    pub rejection: String,
+}
+
+/// A group that has been, or may have been, provisioned to a SCIM target.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct ProvisionedGroup {
+    /// The group's ID at the target; empty if not yet known.
+    #[prost(string, tag = "1")]
+    pub remote_id: String,
+    /// The name that was last sent.
+    #[prost(string, tag = "2")]
+    pub name: String,
+    /// Whether the target has accepted that name.
+    #[prost(bool, tag = "3")]
+    pub is_current: bool,
+    /// The reason why the target rejected the last change; empty if it accepted it.
+    #[prost(string, tag = "4")]
+    pub rejection: String,
+    /// Whether a restore went back to before the group was selected. It is emptied, not deleted.
+    #[prost(bool, tag = "5")]
+    pub lost_in_restore: bool,
+}
+
+/// Provisioned groups by realm, subscription and group ID.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ProvisionedGroups;
+
+impl Table for ProvisionedGroups {
+    type Key = (RealmId, String, GroupId);
+    type Row = ProvisionedGroup;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::PROVISIONED_GROUPS;
+    const NAME: &'static str = "groups at SCIM targets";
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
 /// Returns the key under which a SCIM target's users are recorded. It includes the creation time, because a later

@@ -9,7 +9,7 @@ use super::refresh_tokens::{UsedFamilyScanner, copy_refresh_families};
 use super::retention::keep_longer_retention;
 use super::signing_keys::{copy_signing_keys, copy_vo_signers};
 use super::table_lifecycle::RestoreStep;
-use crate::events::subscription::{self, ProvisionedUsers, Subscriptions};
+use crate::events::subscription::{self, ProvisionedGroups, ProvisionedUsers, Subscriptions};
 use crate::ids::RealmId;
 use crate::lifecycle::erasure;
 use crate::realms::realm;
@@ -73,6 +73,22 @@ pub(crate) fn copy_scim_accounts<'a>(restore_point: &View<'_>, last: &'a View<'a
         Ok(())
     })?;
     Ok(put_steps::<ProvisionedUsers>(&records))
+}
+
+/// Copies the list of groups at each SCIM target, and marks the groups that were selected after the restore point.
+pub(crate) fn copy_scim_groups<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let mut records = Vec::new();
+    if restore_point.level() < ProvisionedGroups::SINCE {
+        return Ok(Vec::new());
+    }
+    for target in restore_point.scan::<Subscriptions>(&(), None, usize::MAX)? {
+        let ledger = (target.key.0.clone(), subscription::provisioning_key(&target));
+        for mut group in last.scan::<ProvisionedGroups>(&ledger, None, usize::MAX)? {
+            group.row.lost_in_restore |= target.row.groups.iter().all(|selected| *selected != group.key.2.0);
+            records.push((group.key, group.row));
+        }
+    }
+    Ok(put_steps::<ProvisionedGroups>(&records))
 }
 
 /// Returns a [`copy_signing_keys`] step for each realm.

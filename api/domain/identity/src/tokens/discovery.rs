@@ -16,6 +16,7 @@ use crate::clients::client::{
     AssertionAlg, AuthMethod, CodeChallengeMethod, ID_TOKEN_ALGS_SINCE, IdTokenAlg, ResponseType,
     SIGNED_USERINFO_SINCE, SupportedGrant,
 };
+use crate::protocols::oauth::authorize::Prompt;
 use crate::realms::realm::{ClientRegistrationPolicy, Realm};
 use crate::tokens::realm_scope::KnownScope;
 use crate::tokens::token::{AARC_CLAIMS, USER_CLAIMS};
@@ -99,7 +100,7 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
         // RFC 9207.
         "authorization_response_iss_parameter_supported": true,
         // Defined by OpenID Connect Initiating User Registration 1.0 §3.1.
-        "prompt_values_supported": ["none", "login", "consent", "select_account"],
+        "prompt_values_supported": Prompt::supported_by(realm).map(Prompt::name).collect::<Vec<_>>(),
         "acr_values_supported": Acr::ALL.map(Acr::name),
         "subject_types_supported": ["public"],
         "id_token_signing_alg_values_supported": id_token_algs,

@@ -33,6 +33,8 @@ pub(crate) fn add_operations(operations: OperationRegistry) -> OperationRegistry
         .with(subscription::DELETE_SUBSCRIPTION, subscriptions::delete)
         .with_domain_body(subscription::ENABLE_SUBSCRIPTION, subscriptions::enable)
         .with(subscription::DISABLE_SUBSCRIPTION, subscriptions::disable)
+        .with(subscription::TEST_SUBSCRIPTION, subscriptions::test)
+        .with(subscription::DELIVERIES, subscriptions::list_deliveries)
         .with(report::REPORT, reports::show)
         .with(access_review::REVIEWS, access_reviews::list)
         .with_domain_body(access_review::CREATE_REVIEW, access_reviews::create)

@@ -21,7 +21,7 @@ use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::authentication::session;
 use woad_identity::protocols::oauth::authorize::{
     self, AuthorizationRequest, AuthorizeContext, AuthorizeDecision, AuthorizeRequestError, CodeSeed, ConsentSource,
-    REQUEST_LIFETIME, RedirectUrl,
+    Prompt, REQUEST_LIFETIME, RedirectUrl,
 };
 use woad_identity::realms::realm::{self, Realms};
 
@@ -31,6 +31,8 @@ use request_source::RequestSource;
 const MAX_LOGGED_CHARS: usize = 256;
 /// The sign-in page.
 const LOGIN_PATH: &str = "/login";
+/// The registration page.
+const REGISTRATION_PATH: &str = "/register";
 /// The consent page.
 const CONSENT_PATH: &str = "/consent";
 /// The step-up page, where a signed-in user presents a second factor.
@@ -41,6 +43,8 @@ const AUP_PATH: &str = "/rules";
 const PATH: &str = "/authorize";
 /// The parameter that carries a pending request from page to page, as a continuation.
 const CONTINUE: &str = "continue";
+/// The parameter that marks the redirect of a posted request.
+const FIRST_VISIT: &str = "posted";
 /// The parameter with the issuer of the identity provider at which the client wants the user to sign in (AARC-G061).
 /// The sign-in page reads it.
 const IDP_HINT: &str = "aarc_idp_hint";
@@ -61,7 +65,7 @@ enum NextStep {
     /// Redirect to the client with an error.
     RedirectWithError(RedirectUrl, authorize::AuthorizeError),
     /// Redirect to one of our pages, with the request as a continuation.
-    ContinueAt(&'static str, String),
+    ContinueAt(String),
     /// No redirect: show an error page.
     ErrorPage(PageErrorKind),
 }
@@ -71,6 +75,8 @@ struct ResolvedRequest {
     request: AuthorizationRequest,
     login_after_ms: Option<u64>,
     continuation: Option<String>,
+    /// Whether the user has seen no page for this request yet.
+    is_first_visit: bool,
 }
 
 impl ResolvedRequest {
@@ -81,7 +87,7 @@ impl ResolvedRequest {
         call: &RawParametersCall,
         source: &RequestSource,
     ) -> Result<Result<Self, NextStep>, AbortError> {
-        let new_request = |request| Self { request, login_after_ms: None, continuation: None };
+        let new_request = |request| Self { request, login_after_ms: None, continuation: None, is_first_visit: true };
         let parsed = match source {
             RequestSource::Plain(parsed) => Ok(parsed.as_ref().clone()),
             RequestSource::Signed(signed, fetched) => signed.verify(read, realm, fetched.as_ref())?,
@@ -117,7 +123,8 @@ impl ResolvedRequest {
             authorize::resume(read, &realm.key, &verified_token.payload, call.page.pushed_request_binding().as_ref())?;
         let login_after_ms = Some(verified_token.issued_ms);
         let continuation = Some(text.to_owned());
-        Ok(request.map(|request| Self { request, login_after_ms, continuation }))
+        let is_first_visit = call.parameters.iter().any(|(name, _)| name == FIRST_VISIT);
+        Ok(request.map(|request| Self { request, login_after_ms, continuation, is_first_visit }))
     }
 
     /// Forwards the request to one of our pages. If it arrived in a continuation, that continuation is reused, because
@@ -132,7 +139,17 @@ impl ResolvedRequest {
             Some(text) => text,
             None => continuation::sign(read, &realm.key, ContinuationKind::Authorization, &self.request.to_bytes())?,
         };
-        Ok(NextStep::ContinueAt(path, text))
+        // These choose only the first page, so that a user who comes back can sign in another way.
+        let hint = self.request.idp_hint().filter(|_| self.is_first_visit);
+        let registers = self.is_first_visit && self.request.prompts().has(Prompt::Create);
+        let (path, parameter) = match (path, hint) {
+            (PATH, _) if registers || hint.is_some() => (PATH, Some((FIRST_VISIT, "true"))),
+            (LOGIN_PATH, Some(hint)) => (LOGIN_PATH, Some((IDP_HINT, hint))),
+            (LOGIN_PATH, None) if registers => (REGISTRATION_PATH, None),
+            _ => (path, None),
+        };
+        let mut url = url::form_urlencoded::Serializer::for_suffix(format!("{path}?{CONTINUE}={text}"), path.len() + 1);
+        Ok(NextStep::ContinueAt(url.extend_pairs(parameter).finish()))
     }
 }
 
@@ -261,15 +278,7 @@ fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep,
             tracing::info!(reason = %error, error = error.code(), "authorization request rejected");
             redirect_to_client(services.page_renderer.as_ref(), &call.page, &url)
         }
-        Ok(NextStep::ContinueAt(path, text)) => {
-            let hint = call
-                .parameters
-                .iter()
-                .find(|(name, value)| path == LOGIN_PATH && name == IDP_HINT && value.len() <= MAX_LOGGED_CHARS);
-            let mut location =
-                url::form_urlencoded::Serializer::for_suffix(format!("{path}?{CONTINUE}={text}"), path.len() + 1);
-            see_other(&location.extend_pairs(hint).finish())
-        }
+        Ok(NextStep::ContinueAt(url)) => see_other(&url),
         Ok(NextStep::ErrorPage(failure)) => {
             tracing::info!(reason = failure.name(), "authorization request rejected");
             if failure == PageErrorKind::UnknownRedirectUri {

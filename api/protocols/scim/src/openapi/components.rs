@@ -141,7 +141,7 @@ fn patch_schema() -> Value {
             "Operations": {
                 "type": "array",
                 "minItems": 1,
-                "maxItems": MAX_OPERATIONS,
+                "description": format!("At most {MAX_OPERATIONS}, except for those that add or remove members by ID."),
                 "items": {
                     "type": "object",
                     "required": ["op"],

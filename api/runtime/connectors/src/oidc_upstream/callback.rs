@@ -9,7 +9,7 @@ use woad_identity_sources::oidc_upstream::{
     self, CallbackError, CallbackParams, LoginDecision, MissingGroupsCause, UnlinkedIdentity, UpstreamIdTokenError,
     UpstreamIdentity, UpstreamLoginState,
 };
-use woad_identity_sources::{AccountChange, Claims, MappingError, SourceAttributes};
+use woad_identity_sources::{AccountChange, Claims, MappingError, NoAccountReason, SourceAttributes};
 
 use crate::connector::SourceConnector;
 use crate::context::{IfNoAccount, SourceRequestContext, WriteMode};
@@ -76,6 +76,14 @@ pub(crate) async fn process_identity(
             return Err(error.into());
         }
     };
+    if identity.has_partial_profile && !is_linking {
+        let has_account = |view: &View<'_>| oidc_upstream::has_account(view, source, &user, account);
+        if source_context.view(Freshness::Linearizable, has_account).await? {
+            user.keep_stored_profile();
+        } else if user.name_and_email().1.is_empty() {
+            return Err(ConnectorError::BadResponse("the profile of a new user could not be fetched".to_owned()).into());
+        }
+    }
     let read = |view: &View<'_>| oidc_upstream::decide_login(view, realm, source, &user, account);
     let mut decision =
         if is_linking { LoginDecision::NoAccount } else { source_context.view(Freshness::Linearizable, read).await? };
@@ -93,6 +101,11 @@ pub(crate) async fn process_identity(
         {
             tracing::info!(realm = %source.realm, manager = %source.id, reason = %error, "no account was created at a first sign-in");
             decision = LoginDecision::NoAccount;
+            if error == NoAccountReason::EmailTaken {
+                source_context
+                    .transact(source, WriteMode::Commit, |tx, _| oidc_upstream::record_email_conflict(tx, source))
+                    .await?;
+            }
         } else if connector.mapping.is_groups_claim_missing(&attributes) {
             record_missing_groups(MissingGroupsCause::ClaimAbsent).await?;
         }

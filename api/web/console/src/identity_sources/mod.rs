@@ -57,6 +57,7 @@ pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
         }
         SourceWarning::CertificateEnds { expires_ms } => with_day("source-certificate-ends", expires_ms),
         SourceWarning::KeyEnds { expires_ms } => with_day("source-key-ends", expires_ms),
+        SourceWarning::EmailConflict { at_ms } => with_day("source-email-conflict", at_ms),
         SourceWarning::NoKey => lang.text("source-no-key"),
         SourceWarning::Waiting { user_count: users } => lang.with("source-waiting", "count", users),
         SourceWarning::SyncFailed => lang.text("source-sync-failed"),

@@ -52,7 +52,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
 /// Checks that the realm lets users change their email address and that this user signed in recently, because password
 /// reset emails go to this address.
 async fn require_change_allowed(request: AuthenticatedRequest) -> Result<AuthenticatedRequest, PageError> {
-    if !email_change::is_available(&request.page.call.realm.row) {
+    if !email_change::is_available_to(&request.page.call.realm.row, &request.session.user().row) {
         return Err(request.page.fail(PageErrorKind::Forbidden));
     }
     recent_login::require(&request).await?;

@@ -1,6 +1,7 @@
 //! `/account/logins/…`: users link and unlink their accounts at other providers.
 
 use axum::response::Response;
+use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Read as _;
 use woad_http::page::{PageCall, PageErrorKind};
@@ -14,8 +15,9 @@ use woad_ui::flash::FlashMessage;
 use woad_ui::menu::MenuSection;
 
 use crate::error::PageError;
-use crate::html::{message_with_text, message_with_two_texts};
-use crate::{login, login_redirect, page};
+use crate::html::{message_with_text, message_with_two_texts, plain};
+use crate::message::{self, PageMessage};
+use crate::{login, login_redirect, page, saved_target};
 
 const ISSUER: &str = "issuer";
 const SUBJECT: &str = "subject";
@@ -72,14 +74,29 @@ pub(crate) async fn link_account(services: Services, call: PageCall) -> Result<R
     if request.is_redisplay() || !request.has_confirmed(&identity.to_linked_identity().subject) {
         return render_link_confirmation(&request, &identity).await;
     }
-    let outcome = match request
-        .transact(|tx| oidc_upstream::link_to_caller(tx, request.realm(), &identity, &request.caller))
-        .await?
-    {
-        Ok(()) => FlashMessage::success(lang.with("provider-linked", "provider", identity.provider.as_str())),
-        Err(_) => FlashMessage::failure(lang.with("provider-not-linked", "provider", identity.provider.as_str())),
+    let linked =
+        request.transact(|tx| oidc_upstream::link_to_caller(tx, request.realm(), &identity, &request.caller)).await?;
+    let text = |key| lang.with(key, "provider", identity.provider.as_str());
+    let mut response = match (linked, request.read(|view| saved_target::load(&request.page, view)).await?) {
+        (Ok(()), Some(target)) => {
+            let message = PageMessage {
+                title: lang.text("provider-linked-title"),
+                text: vec![plain(&text("provider-linked"))],
+                next: Some((target.url(), lang.text("provider-linked-continue"))),
+            };
+            let mut response = message::render(&request.page, StatusCode::OK, message).await?;
+            response
+                .headers_mut()
+                .extend(saved_target::clear_if_reached(&request.page, &target).map(|cookie| (SET_COOKIE, cookie)));
+            response
+        }
+        (Ok(()), None) => {
+            request.redirect_with_outcome("/account", FlashMessage::success(text("provider-linked"))).await?
+        }
+        (Err(_), _) => {
+            request.redirect_with_outcome("/account", FlashMessage::failure(text("provider-not-linked"))).await?
+        }
     };
-    let mut response = request.redirect_with_outcome("/account", outcome).await?;
     response.headers_mut().extend(cookie::UNLINKED_IDENTITY.clear().map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
 }

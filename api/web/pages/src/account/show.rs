@@ -128,7 +128,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
         aup_due: aup.as_ref().filter(|aup| aup.is_due).map(|aup| aup.text.clone()),
         rules: aup.filter(|aup| !aup.is_due).map(|aup| aup.text),
         can_edit: profile::is_editable(&realm.row),
-        can_move: email_change::is_available(&realm.row),
+        can_move: email_change::is_available_to(&realm.row, &user.row),
         factors: factor::is_available(view).then_some(FactorsView::new(lang, &access.factors(id)?)),
         identities: identity_rows::list_rows(lang, &user.row, view.now()),
         providers: provider::list_buttons(&request.page, view, None, None)?,

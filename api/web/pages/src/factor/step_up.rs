@@ -2,15 +2,23 @@
 //! what the session has already verified.
 
 use axum::response::Response;
-use raft_store_core::Freshness;
+use http::StatusCode;
+use raft_store_core::{AbortError, Freshness, Read};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::authentication::required_action::{self, SignInPurpose, StepUpError};
+use woad_identity::authentication::session::LiveSession;
 use woad_identity::authentication::signin::SignInProgress;
 use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::users::access_blocker::AccessBlocker;
+use woad_identity_sources::SourceConfig;
+use woad_identity_sources::oidc_upstream::can_request_mfa;
 use woad_ui::login_redirect::REAUTHENTICATION_URL;
 
 use crate::error::PageError;
+use crate::html::plain;
+use crate::login::provider::start::{MFA, repeat_url};
+use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 use crate::{login, page};
@@ -40,6 +48,17 @@ async fn create_continuation(page_request: &PageRequest, path: &str) -> Result<S
         .await
 }
 
+/// Returns the session's provider, if it can provide a second factor and has not been asked for one.
+fn find_mfa_provider(page_request: &PageRequest, read: &impl Read) -> Result<Option<SourceConfig>, AbortError> {
+    let session = page_request.session(read)?;
+    let Some(upstream) = session.as_ref().and_then(LiveSession::upstream).filter(|upstream| !upstream.mfa_requested)
+    else {
+        return Ok(None);
+    };
+    let providers = SourceConfig::list_providers(read, &page_request.call.realm.key)?;
+    Ok(providers.into_iter().find(|source| source.id.as_str() == upstream.source && can_request_mfa(source)))
+}
+
 async fn start_sign_in(
     page_request: &PageRequest,
     continuation: &str,
@@ -58,6 +77,20 @@ async fn start_sign_in(
         }
         None => Err(StepUpError::ReauthenticationRequired),
     };
+    let lacks_factor = matches!(result, Ok(AccessBlocker::FactorMissing) | Err(StepUpError::ReauthenticationRequired));
+    if lacks_factor
+        && purpose == SignInPurpose::SecondFactor
+        && let Some(source) = page_request.view(Freshness::Local, |view| find_mfa_provider(page_request, view)).await?
+    {
+        // This is a page, because a form may have led here, and browsers do not let our forms redirect to other sites.
+        let text = |key| page_request.lang.with(key, "provider", source.display_name());
+        let message = PageMessage {
+            title: page_request.lang.text("provider-mfa-title"),
+            text: vec![plain(&text("provider-mfa"))],
+            next: Some((repeat_url(&source, "", continuation, &[MFA]), text("provider-sign-in"))),
+        };
+        return message::render(page_request, StatusCode::OK, message).await;
+    }
     match result {
         Ok(missing) => Ok(login::redirect_after_login(
             page_request,

@@ -27,6 +27,7 @@ use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::path::TokenPath;
+use crate::register::providers::{self, ProviderChoice};
 use crate::register::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
 use crate::switch_user::SwitchUserForm;
 use crate::{emailed_link, language_switcher, login_redirect, page};
@@ -60,6 +61,7 @@ enum Invitee {
         form: Box<RegistrationForm>,
         /// The sign-in URL, for a visitor who has an account.
         login: String,
+        providers: Box<ProviderChoice>,
     },
 }
 
@@ -136,10 +138,16 @@ async fn render(
         } else {
             let row = &invite.invitation.row;
             let form_spec = RegistrationFormSpec::for_invitation(page_request);
-            let prefill = RegistrationPrefill { email: row.email.clone(), name: row.name.clone() };
+            let providers = Box::new(ProviderChoice::load(page_request, view, &continuation)?);
+            let name = providers
+                .identity
+                .as_ref()
+                .filter(|_| row.name.is_empty())
+                .map_or(&row.name, |identity| &identity.name);
+            let prefill = RegistrationPrefill { email: row.email.clone(), name: name.clone() };
             let form =
                 RegistrationForm::new(page_request, view, &form_spec, &prefill, binding.token.clone(), errors.clone())?;
-            Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}") }
+            Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}"), providers }
         };
         Ok(InvitationPage {
             text: render_introduction(lang, invite, &layout.organisation),
@@ -168,6 +176,9 @@ pub(crate) async fn show(
     }
     let page_request = PageRequest::new(services, call);
     let (_, invite) = load_invitation(&page_request, &path).await?;
+    if let Some(reloaded) = providers::handle_discard(&page_request) {
+        return Ok(reloaded);
+    }
     render(&page_request, &invite, StatusCode::OK, None, FormErrors::empty()).await
 }
 

@@ -49,8 +49,8 @@ struct LoginPage {
     continuation: Option<String>,
     username: String,
     forgot_password_hint: Safe<String>,
-    /// Whether users can register for an account.
-    can_register: bool,
+    /// The URL of the registration form, if users can register.
+    registration_url: Option<String>,
     /// The URL for signing in with a certificate, if that is possible.
     certificate: Option<String>,
     /// The URL for signing in with a passkey, if that is possible.
@@ -121,7 +121,8 @@ async fn render(
     let redirects_to_client = pending.is_some_and(|pending| pending.redirects_to_client);
     let client = pending.and_then(|pending| pending.client_name.as_deref());
     let realm = &page_request.call.realm.row;
-    let reset_url = forgot_password::page_url(page_request, &state.username);
+    let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
+    let reset_url = forgot_password::page_url(page_request, &state.username, continuation);
     // The forgotten-password text may already link to the help page.
     let help_url = layout
         .help_url
@@ -141,7 +142,7 @@ async fn render(
     let is_form_requested =
         page_request.call.query.get("sll") == Some("y") || page_request.call.parts.method == Method::POST;
     let hides_form = realm.hide_password_form && !providers.is_empty() && !is_form_requested;
-    let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
+    let can_register = !matches!(realm.registration(), Ok(RegistrationMode::Off) | Err(_));
     let template = LoginPage {
         providers,
         discovers_organisation,
@@ -154,7 +155,7 @@ async fn render(
         continuation: return_target.as_ref().map(|return_target| return_target.continuation().to_owned()),
         username: state.username,
         forgot_password_hint,
-        can_register: !matches!(page_request.call.realm.row.registration(), Ok(RegistrationMode::Off) | Err(_)),
+        registration_url: can_register.then(|| format!("/register{query}")),
         certificate,
         passkey_url: passkeys.then(|| format!("/login/passkey{query}")),
         layout: PageLayout { failed: state.status.is_client_error(), help_url, ..layout },

@@ -7,9 +7,9 @@ use woad_identity::authentication::signin::{CompletedSignIn, DEVICE_COOKIE_LIFET
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::users::access_blocker::AccessBlocker;
 
-use crate::page;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
+use crate::{page, saved_target};
 
 /// Returns the path of the page on which the user completes a required action.
 pub(crate) const fn required_action_path(blocker: AccessBlocker) -> &'static str {
@@ -37,7 +37,10 @@ pub(crate) fn redirect_after_login(
     match progress {
         SignInProgress::SignedIn(signed_in) => {
             let destination = return_target.map_or_else(|| "/home".to_owned(), ReturnTarget::url);
-            redirect_with_session(page_request, &to_url(&destination), token, signed_in)
+            let mut response = redirect_with_session(page_request, &to_url(&destination), token, signed_in);
+            let cleared = return_target.and_then(|target| saved_target::clear_if_reached(page_request, target));
+            response.headers_mut().extend(cleared.map(|cookie| (SET_COOKIE, cookie)));
+            response
         }
         SignInProgress::ActionRequired(blocker) => {
             let mut response = page::see_other(&to_url(required_action_path(*blocker)));

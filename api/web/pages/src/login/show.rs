@@ -10,7 +10,7 @@ use super::{LoginPageState, provider, render};
 use crate::error::PageError;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::{language_switcher, page};
+use crate::{language_switcher, page, saved_target};
 
 /// The parameter that prefills the username, as in OpenID Connect.
 const LOGIN_HINT: &str = "login_hint";
@@ -35,6 +35,9 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
                 .view(Freshness::Local, |view| ReturnTarget::open(view, &page_request.call.realm, text))
                 .await?;
             Some(found.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?)
+        }
+        None if page_request.call.query.has("registered") => {
+            page_request.view(Freshness::Local, |view| saved_target::load(&page_request, view)).await?
         }
         None => None,
     };
@@ -68,7 +71,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         _ => None,
     };
     let hint = return_target.as_ref().and_then(ReturnTarget::request).and_then(|pending| pending.request.login_hint());
-    let username = hint.or_else(|| page_request.call.query.get(LOGIN_HINT)).unwrap_or_default().to_owned();
+    let username = page_request.call.query.get(LOGIN_HINT).or(hint).unwrap_or_default().to_owned();
     let state = LoginPageState {
         notice: notice.map(|key| page_request.lang.text(key)),
         error,

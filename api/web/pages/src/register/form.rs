@@ -9,7 +9,7 @@ use woad_identity::lifecycle::aup;
 use woad_identity::realms::realm::{FieldRequirement, ProfileField, ProfileFields};
 use woad_identity::users::user::CertificateIdentity;
 
-use super::bot_check;
+use super::{bot_check, providers};
 use crate::certificate;
 use crate::form_errors::FormErrors;
 use crate::html::aup_acceptance;
@@ -66,6 +66,7 @@ pub(crate) struct GroupOption {
 pub(crate) struct RegistrationForm {
     pub(crate) csrf: String,
     pub(crate) signed_start_time: String,
+    pub(crate) has_provider_account: bool,
     pub(crate) inputs: Vec<FormInput>,
     pub(crate) groups: Vec<GroupOption>,
     pub(crate) notes: Option<FormInput>,
@@ -102,6 +103,7 @@ impl RegistrationForm {
         Ok(Self {
             csrf,
             signed_start_time: bot_check::signed_start_time(page_request, read)?,
+            has_provider_account: providers::read_identity(page_request, read)?.is_some(),
             inputs: build_inputs(lang, form, spec, prefill),
             groups: group_options(lang, &spec.groups, &field_value(GROUP)),
             notes: build_notes_input(lang, spec, field_value(NOTES)),

@@ -3,6 +3,7 @@
 
 mod bot_check;
 mod form;
+pub(crate) mod providers;
 mod show;
 mod status;
 mod submission;
@@ -23,15 +24,16 @@ use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
 use woad_identity::realms::realm::RegistrationMode;
+use woad_ui::urls;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::html::{message_with_text, message_with_two_texts};
+use crate::html::message_with_text;
 use crate::layout::PageLayout;
-use crate::login::provider;
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
-use crate::{page, support};
+use crate::{page, saved_target, support};
+use providers::ProviderChoice;
 
 #[derive(Template)]
 #[template(path = "register.html")]
@@ -42,8 +44,10 @@ struct RegisterPage {
     next_steps_key: &'static str,
     /// A notice that the visitor is signed in, and so already has an account.
     member: Option<Safe<String>>,
-    /// The provider account to which the new account will be linked.
-    linked_account_notice: Option<Safe<String>>,
+    providers: ProviderChoice,
+    login_url: String,
+    /// Whether an application or a page is waiting for the visitor.
+    has_destination: bool,
     error: Option<String>,
     form: RegistrationForm,
 }
@@ -55,10 +59,9 @@ async fn render(
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let next_steps_key = match page_request.call.realm.row.registration() {
-        Ok(RegistrationMode::Approval) => "register-course-approval",
-        Ok(RegistrationMode::Open) => "register-course-open",
-        Ok(RegistrationMode::Off) | Err(_) => return render_closed(page_request).await,
+    let Ok(mode @ (RegistrationMode::Approval | RegistrationMode::Open)) = page_request.call.realm.row.registration()
+    else {
+        return render_closed(page_request).await;
     };
     let binding = page_request.bind_csrf().await?;
     let lang = page_request.lang;
@@ -68,21 +71,24 @@ async fn render(
         let member = page_request
             .session(view)?
             .map(|session| message_with_text(lang, "register-signed-in", "user", &session.user().row.user_name));
-        let identity = provider::read_unlinked_identity(page_request, view)?.filter(|identity| identity.can_register);
-        let prefill = identity
+        let continuation = saved_target::load_continuation(page_request, view)?;
+        let providers = ProviderChoice::load(page_request, view, &continuation)?;
+        let next_steps_key = match mode {
+            _ if providers.is_required => "register-course-provider",
+            RegistrationMode::Open if providers.identity.is_some() => "register-course-linked",
+            RegistrationMode::Open => "register-course-open",
+            RegistrationMode::Approval | RegistrationMode::Off => "register-course-approval",
+        };
+        let prefill = providers
+            .identity
             .as_ref()
             .map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() })
             .unwrap_or_default();
         let form_spec = RegistrationFormSpec::for_public(page_request, view)?;
         Ok(RegisterPage {
-            linked_account_notice: identity.map(|value| {
-                message_with_two_texts(
-                    lang,
-                    "provider-register",
-                    ("provider", &value.provider),
-                    ("name", value.display_label()),
-                )
-            }),
+            providers,
+            login_url: urls::build("/login", &[("continue", &continuation)]),
+            has_destination: !continuation.is_empty(),
             title: lang.with("register-title", "organisation", layout.organisation.as_str()),
             next_steps_key,
             member,

@@ -5,13 +5,13 @@ use http::StatusCode;
 use woad_http::Services;
 use woad_http::page::PageCall;
 
-use super::render;
+use super::{providers, render};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::plain;
-use crate::language_switcher;
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
+use crate::{language_switcher, saved_target};
 
 /// Shows the form or, after it has been submitted, the next steps.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -19,8 +19,12 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         return Ok(switched);
     }
     let page_request = PageRequest::new(services, call);
+    if let Some(reloaded) = providers::handle_discard(&page_request) {
+        return Ok(reloaded);
+    }
     if page_request.call.query.get("done") != Some("sent") {
-        return render(&page_request, StatusCode::OK, None, FormErrors::empty()).await;
+        let response = render(&page_request, StatusCode::OK, None, FormErrors::empty()).await?;
+        return Ok(saved_target::save(response, page_request.call.query.get("continue").unwrap_or_default()));
     }
     let lang = page_request.lang;
     let paragraphs = ["register-sent", "register-sent-nothing"].map(|key| plain(&lang.text(key)));

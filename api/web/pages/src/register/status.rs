@@ -12,9 +12,10 @@ use woad_identity::lifecycle::registration::{RegistrationRequest, RequestStatus}
 
 use super::verify_email::LinkedRegistration;
 use crate::error::PageError;
-use crate::html::{message_with_text, plain};
+use crate::html::{message_with_text, message_with_two_texts, plain};
 use crate::i18n::Lang;
 use crate::layout::PageLayout;
+use crate::login::provider::start::sign_in_url_for;
 use crate::page_request::PageRequest;
 use crate::{login_redirect, page, time_format};
 
@@ -56,12 +57,31 @@ struct StatusText {
     next: Option<(String, String)>,
 }
 
-fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, path: &str) -> StatusText {
+fn describe_status(
+    lang: Lang,
+    linked: &LinkedRegistration,
+    organisation: &str,
+    path: &str,
+    login_url: String,
+) -> StatusText {
     let row: &RegistrationRequest = &linked.request.row;
     let render_message = |key| message_with_text(lang, key, "organisation", organisation);
     match linked.status {
         RequestStatus::New => {
-            StatusText { title: "confirm-title", text: vec![render_message("confirm-text")], next: None }
+            // Anyone can register with another's address, and confirming gives the linked account access.
+            let linked = row.account_elsewhere.as_ref().map(|account| {
+                message_with_two_texts(
+                    lang,
+                    "confirm-linked",
+                    ("provider", &account.issuer),
+                    ("name", &account.subject),
+                )
+            });
+            StatusText {
+                title: "confirm-title",
+                text: [render_message("confirm-text")].into_iter().chain(linked).collect(),
+                next: None,
+            }
         }
         RequestStatus::Confirmed => {
             let since = lang.with("confirm-since", "day", time_format::format_date(lang, row.created_ms).text);
@@ -75,8 +95,10 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
             let (key, url, label_key) = if linked.sets_password {
                 let url = path.replacen("/register/confirm/", "/link/", 1);
                 ("confirm-approved-here", url, "link-title-password")
+            } else if row.account_elsewhere.is_some() {
+                ("confirm-approved-linked", login_url, "login-title")
             } else {
-                ("confirm-approved", "/login".to_owned(), "login-title")
+                ("confirm-approved", login_url, "login-title")
             };
             let paragraphs = vec![message_with_text(lang, key, "user", &row.user_name)];
             StatusText { title: "confirm-approved-title", text: paragraphs, next: Some((url, lang.text(label_key))) }
@@ -122,8 +144,13 @@ pub(super) async fn render(
     let continuation = login_redirect::create_continuation(page_request, path).await?;
     let template = page_request.view(Freshness::Local, |view| {
         let layout = page_request.layout(view)?;
-        let StatusText { title, text: paragraphs, next: mut next_link } =
-            describe_status(lang, linked, &layout.organisation, path);
+        let StatusText { title, text: paragraphs, next: mut next_link } = describe_status(
+            lang,
+            linked,
+            &layout.organisation,
+            path,
+            sign_in_url_for(page_request, view, row.account_elsewhere.as_ref())?,
+        );
         let prompt = match (linked.status, row.matching_user()?) {
             (RequestStatus::New, _) => Some(ApplicantPrompt::ConfirmRegistration {
                 name: row.full_name(),

@@ -2,19 +2,17 @@
 
 use axum::response::Response;
 use http::StatusCode;
-use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision};
 use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::registration::{self, NewRegistration};
+use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Services, cookie};
 use woad_identity::ids::{RequestId, UserId};
 use woad_identity::realms::realm;
 
-use super::{RegistrationFormSpec, RegistrationSubmission, bot_check, render, to_form_errors};
+use super::{RegistrationFormSpec, RegistrationSubmission, bot_check, providers, render, to_form_errors};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::login::provider;
 use crate::page;
 use crate::page_request::PageRequest;
 
@@ -34,10 +32,13 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let form_error = Some(page_request.lang.text("register-expired"));
         return render(&page_request, StatusCode::FORBIDDEN, form_error, FormErrors::empty()).await;
     }
-    let identity =
-        page_request.view(Freshness::Local, |view| provider::read_unlinked_identity(&page_request, view)).await?;
-    let account_elsewhere =
-        identity.filter(|identity| identity.can_register).map(|identity| identity.to_linked_identity());
+    let account_elsewhere = match page_request
+        .view(Freshness::Local, |view| providers::read_submitted_account(&page_request, view))
+        .await?
+    {
+        Ok(account) => account,
+        Err(error) => return render(&page_request, StatusCode::BAD_REQUEST, Some(error), FormErrors::empty()).await,
+    };
     let new = match RegistrationSubmission::parse(&page_request, &form_spec) {
         Ok(RegistrationSubmission(new)) => NewRegistration { upstream_account: account_elsewhere, ..new },
         Err(errors) => return render(&page_request, StatusCode::BAD_REQUEST, None, errors).await,
@@ -55,13 +56,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(registration::submit(tx, &realm, &new, id, user_id, &randomness, &caller)?.map(Some))
     });
     match result.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
-        Ok(_) => {
-            let mut response = page::see_other("/register?done=sent");
-            // The next user of this browser must not inherit the external identity.
-            let cleared = new.upstream_account.as_ref().and_then(|_| cookie::UNLINKED_IDENTITY.clear());
-            response.headers_mut().extend(cleared.map(|cookie| (SET_COOKIE, cookie)));
-            Ok(response)
-        }
+        Ok(_) => Ok(providers::discard_identity(&page_request, page::see_other("/register?done=sent"))),
         Err(error) => {
             let (form_error, errors) = to_form_errors(page_request.lang, &form_spec, &error);
             render(&page_request, StatusCode::BAD_REQUEST, form_error, errors).await

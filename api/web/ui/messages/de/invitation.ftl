@@ -11,6 +11,7 @@ invitation-others-first = Ein anderes Mitglied möchte diese Einladung nutzen, d
 invitation-member = Sie haben hier ein Konto?
 invitation-submit = Mitmachen
 invitation-known = Mit dieser Adresse gibt es schon ein Konto. Melden Sie sich damit an und nehmen Sie die Einladung dort an.
+invitation-linked = Sie brauchen kein Passwort. Melden Sie sich mit dem Konto an, das Sie gerade verwendet haben.
 
 # The page for sending invitations.
 invite-title = Jemanden einladen

@@ -2,6 +2,9 @@
 register-title = Mitmachen bei { $organisation }
 register-course-approval = Füllen Sie dieses Formular aus. Sie bekommen dann eine Mail, um Ihre Adresse zu bestätigen, und jemand entscheidet über Ihren Antrag.
 register-course-open = Füllen Sie dieses Formular aus. Sie bekommen dann eine Mail, um Ihre Adresse zu bestätigen, und können Ihr Passwort wählen.
+register-or-password = Oder erstellen Sie ein Konto mit Passwort.
+register-course-provider = Melden Sie sich zuerst mit einem Konto an, das Sie bereits haben.
+register-course-linked = Füllen Sie dieses Formular aus. Sie erhalten dann eine E-Mail, um Ihre Adresse zu bestätigen.
 register-signed-in = Sie sind als { $user } angemeldet und haben hier ein Konto.
 register-member = Sie haben ein Konto?
 register-given-name = Vorname
@@ -40,6 +43,7 @@ register-closed-general = Konten werden für Leute angelegt, die die Organisatio
 
 confirm-title = Sind Sie das?
 confirm-text = Jemand hat mit Ihrer Adresse ein Konto bei { $organisation } beantragt.
+confirm-linked = Das Konto { $name } bei { $provider } kann sich dann hier unter Ihrer Adresse anmelden. Bestätigen Sie nur, wenn Sie sich gerade damit registriert haben.
 confirm-submit = Ja, bestätigen
 confirm-not-you = Wenn Sie es nicht waren, schließen Sie diese Seite: Dann geschieht nichts.
 confirm-waits-title = Ihre Adresse ist bestätigt
@@ -48,6 +52,7 @@ confirm-since = Ihr Antrag ist vom { $day }. Diese Seite zeigt immer, wie weit e
 confirm-approved-title = Sie haben ein Konto
 confirm-approved = Ihr Benutzername ist { $user }. Wir haben Ihnen eine Mail mit einem Link geschickt, mit dem Sie Ihr Passwort wählen.
 confirm-approved-here = Ihr Benutzername ist { $user }. Wählen Sie jetzt Ihr Passwort.
+confirm-approved-linked = Ihr Benutzername ist { $user }. Melden Sie sich mit dem Konto an, mit dem Sie sich registriert haben.
 confirm-member-title = Sind Sie schon Mitglied?
 confirm-member = Wer entscheidet, vermutet, dass Sie hier schon ein Konto haben. Wenn ja, melden Sie sich damit an und kommen Sie auf diese Seite zurück: Dann behalten Sie ein Konto, und es bekommt, was Sie beantragt haben.
 confirm-member-right = Sie sind als { $user } angemeldet. Dieses Konto bekommt die beantragten Gruppen und das, was hier steht. Machen Sie nur weiter, wenn es Ihnen gehört: Sonst könnten sich andere damit als Sie anmelden.

@@ -39,6 +39,7 @@ requests-waits-on = { $name } wartet weiter. { $reason }
 requests-name-taken = Den Benutzernamen hat schon jemand.
 requests-email-taken = Diese E-Mail-Adresse hat schon ein Mitglied.
 requests-certificate-taken = Dieses Zertifikat hat schon ein Mitglied.
+requests-linked-account = Anmeldung mit
 requests-explain-erased = Adresse oder Zertifikat gehörten jemandem, der gelöscht wurde. Die Betreiber dieses Dienstes können sie zurückgeben.
 requests-explain-other = So wie beantragt ließ sich das Konto nicht anlegen.
 

@@ -11,6 +11,7 @@ invitation-others-first = Another member has asked to use this invitation, which
 invitation-member = You have an account here?
 invitation-submit = Join
 invitation-known = There is an account with this address already. Sign in to it, and accept the invitation there.
+invitation-linked = You need no password. Sign in with the account that you have just used.
 
 # The page for sending invitations.
 invite-title = Invite somebody

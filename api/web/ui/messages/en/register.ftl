@@ -2,6 +2,9 @@
 register-title = Join { $organisation }
 register-course-approval = Fill in this form. You then get a mail to confirm your address, and somebody decides on your application.
 register-course-open = Fill in this form. You then get a mail to confirm your address, and can choose your password.
+register-or-password = Or create an account with a password.
+register-course-provider = To begin, sign in with an account that you already have.
+register-course-linked = Fill in this form. You will then get an email to confirm your address.
 register-signed-in = You are signed in as { $user }, and have an account here.
 register-member = You have an account?
 register-given-name = First name
@@ -40,6 +43,7 @@ register-closed-general = Accounts are made for people whom the organisation kno
 
 confirm-title = Is this you?
 confirm-text = Somebody applied for an account at { $organisation } with your address.
+confirm-linked = The account { $name } at { $provider } will be able to sign in here under your address. Confirm only if you have just registered with it.
 confirm-submit = Yes, confirm
 confirm-not-you = If it was not you, close this page: nothing happens then.
 confirm-waits-title = Your address is confirmed
@@ -48,6 +52,7 @@ confirm-since = You applied on { $day }. This page always shows how far your app
 confirm-approved-title = You have an account
 confirm-approved = Your user name is { $user }. We have sent you a mail with a link by which you choose your password.
 confirm-approved-here = Your user name is { $user }. Now choose your password.
+confirm-approved-linked = Your user name is { $user }. Sign in with the account that you used to register.
 confirm-member-title = Are you a member already?
 confirm-member = Whoever decides thinks that you may have an account here. If so, sign in to it and come back to this page: then you keep one account, and it gets what you applied for.
 confirm-member-right = You are signed in as { $user }. This account gets the groups that you applied for, and what stands here. Go on only if it is yours: whoever owns it could sign in as you.

@@ -39,6 +39,7 @@ requests-waits-on = { $name } still waits. { $reason }
 requests-name-taken = Somebody else has the user name.
 requests-email-taken = A member has this e-mail address already.
 requests-certificate-taken = A member has this certificate already.
+requests-linked-account = Signs in with
 requests-explain-erased = Address or certificate were those of somebody who was erased. The operators of this service can give them back.
 requests-explain-other = The account could not be made as it was applied for.
 

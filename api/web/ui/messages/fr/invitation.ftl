@@ -11,6 +11,7 @@ invitation-others-first = Un autre membre a demandé à utiliser cette invitatio
 invitation-member = Vous avez déjà un compte ici ?
 invitation-submit = Rejoindre
 invitation-known = Un compte existe déjà avec cette adresse. Connectez-vous avec ce compte pour accepter l’invitation.
+invitation-linked = Aucun mot de passe n’est nécessaire. Connectez-vous avec le compte que vous venez d’utiliser.
 
 # The page for sending invitations.
 invite-title = Inviter quelqu’un

@@ -2,6 +2,9 @@
 register-title = Rejoindre { $organisation }
 register-course-approval = Remplissez ce formulaire. Vous recevrez un message pour confirmer votre adresse, puis votre demande sera examinée.
 register-course-open = Remplissez ce formulaire. Vous recevrez un message pour confirmer votre adresse, puis vous choisirez votre mot de passe.
+register-or-password = Ou créez un compte avec un mot de passe.
+register-course-provider = Pour commencer, connectez-vous avec un compte que vous avez déjà.
+register-course-linked = Remplissez ce formulaire. Vous recevrez ensuite un e-mail pour confirmer votre adresse.
 register-signed-in = Vous utilisez le compte { $user } : vous avez donc déjà un compte ici.
 register-member = Vous avez déjà un compte ?
 register-given-name = Prénom
@@ -40,6 +43,7 @@ register-closed-general = Les comptes sont réservés aux personnes que l’orga
 
 confirm-title = Est-ce bien vous ?
 confirm-text = Quelqu’un a demandé un compte chez { $organisation } avec votre adresse.
+confirm-linked = Le compte { $name } chez { $provider } pourra se connecter ici sous votre adresse. Ne confirmez que si vous venez de vous inscrire avec ce compte.
 confirm-submit = Oui, confirmer
 confirm-not-you = Si ce n’était pas vous, fermez cette page : il ne se passera rien.
 confirm-waits-title = Votre adresse est confirmée
@@ -48,6 +52,7 @@ confirm-since = Vous avez fait votre demande le { $day }. Cette page indique tou
 confirm-approved-title = Vous avez un compte
 confirm-approved = Votre nom d’utilisateur est { $user }. Nous vous avons envoyé par e-mail un lien pour choisir votre mot de passe.
 confirm-approved-here = Votre nom d’utilisateur est { $user }. Choisissez maintenant votre mot de passe.
+confirm-approved-linked = Votre nom d’utilisateur est { $user }. Connectez-vous avec le compte utilisé pour votre inscription.
 confirm-member-title = Êtes-vous déjà membre ?
 confirm-member = Vous avez peut-être déjà un compte ici. Si c’est le cas, connectez-vous avec ce compte et revenez à cette page : vous garderez un seul compte, qui recevra ce que vous avez demandé.
 confirm-member-right = Vous utilisez le compte { $user }. Il recevra les groupes que vous avez demandés et les informations ci-dessous. Ne continuez que s’il est à vous : son titulaire pourrait se connecter à votre place.

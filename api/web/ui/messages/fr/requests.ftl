@@ -39,6 +39,7 @@ requests-waits-on = { $name } attend toujours. { $reason }
 requests-name-taken = Ce nom d’utilisateur est déjà pris.
 requests-email-taken = Un membre a déjà cette adresse e-mail.
 requests-certificate-taken = Un membre a déjà ce certificat.
+requests-linked-account = Se connecte avec
 requests-explain-erased = L’adresse ou le certificat appartenait à quelqu’un dont les données ont été effacées. Les exploitants du service peuvent les rendre utilisables.
 requests-explain-other = Le compte n’a pas pu être créé tel que demandé.
 

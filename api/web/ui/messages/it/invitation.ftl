@@ -11,6 +11,7 @@ invitation-others-first = Un altro membro ha chiesto di usare questo invito, inv
 invitation-member = Ha già un account qui?
 invitation-submit = Entra
 invitation-known = Esiste già un account con questo indirizzo. Acceda con quello e accetti lì l’invito.
+invitation-linked = Non serve una password. Acceda con l’account che ha appena usato.
 
 # The page for sending invitations.
 invite-title = Invita qualcuno

@@ -2,6 +2,9 @@
 register-title = Entra in { $organisation }
 register-course-approval = Compili questo modulo. Riceverà un’e-mail per confermare l’indirizzo, poi la Sua richiesta sarà esaminata.
 register-course-open = Compili questo modulo. Riceverà un’e-mail per confermare l’indirizzo, poi potrà scegliere la password.
+register-or-password = Oppure crei un account con una password.
+register-course-provider = Per iniziare, acceda con un account che possiede già.
+register-course-linked = Compili questo modulo. Riceverà poi un’e-mail per confermare il Suo indirizzo.
 register-signed-in = Sta usando l’account { $user }, quindi ha già un account qui.
 register-member = Ha già un account?
 register-given-name = Nome
@@ -40,6 +43,7 @@ register-closed-general = Gli account sono riservati alle persone che l’organi
 
 confirm-title = La richiesta è Sua?
 confirm-text = Qualcuno ha richiesto un account presso { $organisation } con il Suo indirizzo.
+confirm-linked = L’account { $name } presso { $provider } potrà accedere qui con il Suo indirizzo. Confermi solo se lo ha appena usato per registrarsi.
 confirm-submit = Sì, confermo
 confirm-not-you = Se non è Sua, chiuda questa pagina: non succederà nulla.
 confirm-waits-title = Il Suo indirizzo è confermato
@@ -48,6 +52,7 @@ confirm-since = Ha inviato la richiesta il giorno { $day }. Questa pagina mostra
 confirm-approved-title = Ha un account
 confirm-approved = Il Suo nome utente è { $user }. Le abbiamo inviato un’e-mail con un link per scegliere la password.
 confirm-approved-here = Il Suo nome utente è { $user }. Ora scelga la password.
+confirm-approved-linked = Il Suo nome utente è { $user }. Acceda con l’account usato per la registrazione.
 confirm-member-title = È già membro?
 confirm-member = Forse ha già un account qui. In questo caso acceda con quello e torni a questa pagina: terrà un solo account, che riceverà ciò che ha richiesto.
 confirm-member-right = Sta usando l’account { $user }. Riceverà i gruppi che ha richiesto e i dati qui sotto. Prosegua solo se è Suo: chi lo possiede potrebbe accedere al posto Suo.

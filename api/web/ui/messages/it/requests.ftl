@@ -39,6 +39,7 @@ requests-waits-on = { $name } è ancora in attesa. { $reason }
 requests-name-taken = Il nome utente è già in uso.
 requests-email-taken = Un membro ha già questo indirizzo e-mail.
 requests-certificate-taken = Un membro ha già questo certificato.
+requests-linked-account = Accede con
 requests-explain-erased = L’indirizzo o il certificato apparteneva a qualcuno i cui dati sono stati cancellati. I gestori del servizio possono renderlo di nuovo utilizzabile.
 requests-explain-other = Non è stato possibile creare l’account come richiesto.
 

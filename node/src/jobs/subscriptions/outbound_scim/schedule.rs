@@ -1,84 +1,137 @@
-//! Keeps a SCIM target up to date. Users named in events are sent immediately; in between, reconciliation passes cover
-//! all users.
+//! The order of work for a SCIM target: first the removals of access, then the users named in events, and in between
+//! reconciliation passes over all users.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
-use raft_store_core::{DAY_MS, Freshness, StoreError, Timestamp};
+use raft_store_core::{DAY_MS, Read as _, StoreError, Timestamp};
 use tokio::time::Instant;
-use woad_events::scim::{ProvisioningOutcome, ReconcileCursor};
-use woad_events::{DeliveryAttempt, DeliveryTarget, PublishedEvent};
-use woad_identity::UserId;
+use woad_events::scim::ReconcileCursor;
+use woad_events::{DeliveryAttempt, DeliveryTarget, EVENT_BATCH_SIZE, PublishedEvent};
 
-use super::requests::ScimClient;
+use super::client::ScimClient;
+use super::state::{ReconcilePass, ReconciliationState};
+use super::turn::{ScimTurn, SyncMode};
 use crate::jobs::JobContext;
-use crate::jobs::subscriptions::send::TURN_DURATION;
+use crate::jobs::subscriptions::send::SendError;
 
-/// The interval between passes, which detect memberships and roles that start or expire by time.
+/// The interval between passes, which retry failed items and find changes that no event names a user for.
 const PASS_INTERVAL: Duration = Duration::from_secs(300);
 /// The interval between full passes, which resend every user and so repair changes made at the target.
 const FULL_PASS_INTERVAL_MS: u64 = DAY_MS;
 
-/// The state of the passes over all users for one SCIM target. A new leader has no such state, so it starts with a
-/// pass.
-#[derive(Default)]
-pub(in crate::jobs::subscriptions) struct ReconciliationState {
-    /// The progress of the current pass, with its start time if it is a full pass.
-    current: Option<(ReconcileCursor, Option<Timestamp>)>,
-    /// When the next pass is due. `None`: immediately.
-    next_due: Option<Instant>,
-    /// The last event that existed when this leader first served the target.
-    inherited_until: Option<u64>,
-    /// The users who are named in inherited events and have already been resent.
-    resent: BTreeSet<UserId>,
-}
-
-impl ReconciliationState {
-    /// Records the realm's last event, if this is this leader's first turn.
-    pub(in crate::jobs::subscriptions) fn record_first_turn(&mut self, last_event: u64) {
-        self.inherited_until.get_or_insert(last_event);
-    }
-
-    /// Returns whether a user must be sent regardless of the ledger, because a previous leader may have acted on this
-    /// event without recording it.
-    fn must_resend(&self, event: &PublishedEvent, user: UserId) -> bool {
-        self.inherited_until.is_some_and(|until| event.position <= until) && !self.resent.contains(&user)
-    }
-
-    pub(in crate::jobs::subscriptions) const fn is_in_progress(&self) -> bool {
-        self.current.is_some()
-    }
-
-    pub(in crate::jobs::subscriptions) fn is_due(&self) -> bool {
-        self.is_in_progress() || self.next_due.is_none_or(|next| next <= Instant::now())
-    }
-}
-
-/// Sends a user if that is due. Returns whether the turn can continue.
-async fn sync_user(
-    client: &ScimClient<'_>,
-    user: UserId,
-    force: bool,
-    attempt: &mut DeliveryAttempt,
-) -> Result<bool, StoreError> {
-    let ScimClient { ctx, target } = client;
-    let Some(task) =
-        ctx.store().view(&ctx.request(), Freshness::Local, |view| target.plan_task(view, user, force)).await?.value
-    else {
-        return Ok(true);
-    };
-    ctx.store().transact(&ctx.request(), |tx| target.record_outcome(tx, &task, &ProvisioningOutcome::Started)).await?;
-    match client.sync(&task).await {
-        Ok(outcome) => {
-            ctx.store().transact(&ctx.request(), |tx| target.record_outcome(tx, &task, &outcome)).await?;
-            attempt.delivered += 1;
-            ctx.record_success();
-            Ok(true)
+impl ScimTurn<'_> {
+    /// Starts a pass if one is due. A full pass that another leader started keeps its revision, so that it does not
+    /// resend the users whom it has already sent.
+    fn start_pass_if_due(&mut self, now: Timestamp, revision: u64) {
+        let target = self.client.target;
+        let is_full_due = target.cursor.reconciled_ms + FULL_PASS_INTERVAL_MS <= now.0;
+        let is_new_full = is_full_due && target.cursor.reconcile_revision == 0;
+        let is_due = self.state.pass.is_none() && (self.state.is_pass_due() || is_full_due);
+        if is_due || (is_new_full && target.is_upgraded) {
+            if is_new_full {
+                self.attempt.reconcile_revision = revision;
+            }
+            let full_since = is_full_due.then_some((now, self.attempt.reconcile_revision));
+            self.state.pass = Some(ReconcilePass { cursor: ReconcileCursor::default(), full_since });
+            self.state.next_pass = Some(Instant::now() + PASS_INTERVAL);
+            self.state.sent_groups.clear();
         }
-        Err(error) => {
-            attempt.failure = error.into_failure();
-            Ok(false)
+    }
+
+    /// Reads ahead of the cursor, so that removing access does not wait for a backlog of other changes.
+    async fn send_removals(&mut self) -> Result<(), SendError> {
+        let target = self.client.target;
+        loop {
+            let position = self.state.scanned_until.max(target.cursor.position);
+            let events = self.client.read(|view| target.read_events_after(view, position)).await?;
+            for event in &events {
+                if let Some(user) = event.affected_user() {
+                    self.sync_user(user, if event.can_revoke_role() { SyncMode::Changes } else { SyncMode::Removals })
+                        .await?;
+                }
+                self.state.scanned_until = event.resume_after;
+                if event.needs_full_scan() {
+                    self.state.next_pass = None;
+                    self.state.removal_pass = Some(ReconcileCursor::default());
+                }
+            }
+            if events.len() < EVENT_BATCH_SIZE || self.is_over() {
+                return Ok(());
+            }
         }
+    }
+
+    async fn continue_removal_pass(&mut self) -> Result<(), SendError> {
+        let Some(cursor) = self.state.removal_pass else { return Ok(()) };
+        let (users, next) = self.client.read(|view| self.client.target.next_users(view, cursor)).await?;
+        for user in users {
+            self.sync_user(user, SyncMode::Removals).await?;
+            self.state.removal_pass = Some(cursor.advance_past(user));
+            if self.is_over() {
+                return Ok(());
+            }
+        }
+        self.state.removal_pass = next;
+        Ok(())
+    }
+
+    /// Sends the users that events name. Returns whether all events were processed.
+    async fn send_events(&mut self, events: &[PublishedEvent]) -> Result<bool, SendError> {
+        for event in events {
+            if let Some(user) = event.affected_user() {
+                let resend = self.state.must_resend(event, user);
+                self.sync_user(user, if resend { SyncMode::Resend } else { SyncMode::Additions }).await?;
+                self.state.resent.extend(resend.then_some(user));
+            }
+            self.attempt.position = event.position;
+            if self.is_over() {
+                return Ok(false);
+            }
+        }
+        Ok(events.len() < EVENT_BATCH_SIZE)
+    }
+
+    /// Continues the current pass, and keeps its position after each user.
+    async fn continue_pass(&mut self) -> Result<(), SendError> {
+        let target = self.client.target;
+        let Some(pass) = self.state.pass else { return Ok(()) };
+        let (users, next) = self.client.read(|view| target.next_users(view, pass.cursor)).await?;
+        for user in users {
+            let resend = match pass.full_since {
+                Some((_, revision)) => !self.client.read(|view| target.was_sent_after(view, user, revision)).await?,
+                None => false,
+            };
+            self.sync_user(user, if resend { SyncMode::Resend } else { SyncMode::Changes }).await?;
+            self.state.pass = Some(ReconcilePass { cursor: pass.cursor.advance_past(user), ..pass });
+            if self.is_over() {
+                return Ok(());
+            }
+        }
+        self.state.pass = next.map(|cursor| ReconcilePass { cursor, ..pass });
+        if let (None, Some((started_at, _))) = (next, pass.full_since) {
+            self.attempt.reconcile_started_at = Some(started_at);
+            self.attempt.reconcile_revision = 0;
+        }
+        Ok(())
+    }
+
+    async fn run(&mut self, events: &[PublishedEvent], now: Timestamp, revision: u64) -> Result<(), SendError> {
+        self.send_removals().await?;
+        self.start_pass_if_due(now, revision);
+        self.sync_groups().await?;
+        self.continue_removal_pass().await?;
+        if self.state.removal_pass.is_some() {
+            return Ok(());
+        }
+        if let Some(retry @ (_, user)) = self.state.due_retry() {
+            self.sync_user(user, SyncMode::Changes).await?;
+            self.state.retries.remove(&retry);
+        }
+        // Under a rate limit, a turn never gets past its users.
+        self.flush_additions(false).await?;
+        let is_up_to_date = self.send_events(events).await?;
+        self.continue_pass().await?;
+        self.flush_additions(is_up_to_date && self.state.pass.is_none()).await
     }
 }
 
@@ -87,45 +140,13 @@ pub(in crate::jobs::subscriptions) async fn run_turn(
     target: &DeliveryTarget,
     now: Timestamp,
     events: &[PublishedEvent],
-    reconciliation: &mut ReconciliationState,
+    state: &mut ReconciliationState,
 ) -> Result<DeliveryAttempt, StoreError> {
     let client = ScimClient { ctx, target };
-    let mut attempt = DeliveryAttempt::start(target);
-    let started = Instant::now();
-    for event in events {
-        if let Some(user) = event.affected_user() {
-            let resend = reconciliation.must_resend(event, user);
-            if !sync_user(&client, user, resend, &mut attempt).await? {
-                return Ok(attempt);
-            }
-            reconciliation.resent.extend(resend.then_some(user));
-        }
-        attempt.position = event.position;
-        reconciliation.next_due = reconciliation.next_due.filter(|_| !event.needs_full_scan());
-        if started.elapsed() >= TURN_DURATION {
-            break;
-        }
+    let (groups, revision) = client.read(|view| Ok((target.load_remote_groups(view)?, view.revision().0))).await?;
+    let mut turn = ScimTurn { client, state, groups, attempt: DeliveryAttempt::start(target), started: Instant::now() };
+    if let Err(error) = turn.run(events, now, revision).await {
+        error.end_attempt(&mut turn.attempt)?;
     }
-    let is_full_due = target.cursor.reconciled_ms + FULL_PASS_INTERVAL_MS <= now.0;
-    if !reconciliation.is_in_progress() && (reconciliation.is_due() || is_full_due) {
-        reconciliation.current = Some((ReconcileCursor::default(), is_full_due.then_some(now)));
-        reconciliation.next_due = Some(Instant::now() + PASS_INTERVAL);
-    }
-    let Some((pass, full)) = reconciliation.current else { return Ok(attempt) };
-    let (users, next) =
-        ctx.store().view(&ctx.request(), Freshness::Local, |view| target.next_users(view, pass)).await?.value;
-    for user in users {
-        if !sync_user(&client, user, full.is_some(), &mut attempt).await? {
-            return Ok(attempt);
-        }
-        // Yield, so that a user who has left the selection meanwhile need not wait until a slow target has received all
-        // users.
-        if started.elapsed() >= TURN_DURATION && attempt.delivered != 0 {
-            reconciliation.current = Some((pass.advance_past(user), full));
-            return Ok(attempt);
-        }
-    }
-    reconciliation.current = next.map(|next| (next, full));
-    attempt.reconcile_started_at = full.filter(|_| next.is_none());
-    Ok(attempt)
+    Ok(turn.attempt)
 }

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision};
 
 use super::STEP_TIMEOUT_MS;
 use super::record::{PendingSignIn, SignInPurpose, advance};
@@ -13,7 +13,7 @@ use super::validation::{InvalidPendingSignInError, LivePendingSignIn, validate};
 use crate::access::{Caller, WriteAccess};
 use crate::authentication::continuation::{self, ContinuationKind};
 use crate::authentication::factor::{self, AddFactorError, FirstFactorOptions, NewPasskey, RecoveryCodes, TotpSecret};
-use crate::authentication::session::Amr;
+use crate::authentication::session::{Amr, AuthenticationEvidence};
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
 use crate::text::mailbox;
@@ -190,9 +190,14 @@ pub fn add_factor(
         Ok(is_first) => is_first,
         Err(reason) => return fail(reason.into()),
     };
+    let mut record = PendingSignIn { purpose: SignInPurpose::Session.stored(), ..pending.record };
     // An additional factor proves nothing new, and must not make an old sign-in look recent.
-    let methods = if Amr::is_multi_factor(&pending.record.methods()?) { &[][..] } else { &[method] };
-    let record = PendingSignIn { purpose: SignInPurpose::Session.stored(), ..pending.record };
-    advance(tx, &realm.key, token, next, record, methods)?;
+    if !Amr::is_multi_factor(&record.methods()?) {
+        // A sign-in at a provider can be of any age, so a first factor must not do so either.
+        let upstream = record.evidence.iter().find(|evidence| evidence.upstream.is_some());
+        let time = upstream.map_or(tx.now(), |evidence| Timestamp(evidence.authenticated_at_ms));
+        record.evidence.push(AuthenticationEvidence::new(method, time));
+    }
+    advance(tx, &realm.key, token, next, record, &[])?;
     Ok(TxDecision::Commit(Ok(is_first)))
 }

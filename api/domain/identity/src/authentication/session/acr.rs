@@ -27,6 +27,13 @@ impl Acr {
         }
     }
 
+    /// Returns the `acr` claim of a sign-in: its own class, or else the class that an upstream provider asserted. The
+    /// classes for MFA and certificates are never taken from a provider, because clients rely on Woad to verify those.
+    pub(crate) fn claim_value<'a>(methods: &[Amr], upstream: &'a str) -> Option<&'a str> {
+        let is_usable = !upstream.is_empty() && Self::from_name(upstream).is_none_or(|class| class == Self::Password);
+        Self::from_methods(methods).map(Self::name).or(is_usable.then_some(upstream))
+    }
+
     /// Returns the class with this name.
     pub(crate) fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|acr| acr.name() == name)

@@ -74,7 +74,7 @@ pub(crate) fn create(
         ..Session::default()
     };
     let fresh = params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, now));
-    row.set_evidence(earlier.iter().copied().chain(fresh).collect());
+    row.set_evidence(earlier.iter().cloned().chain(fresh).collect());
     super::upstream_saml_logout::index_session(tx, &realm.key, &row)?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Sessions>((realm.key.clone(), params.hash), row.clone())?;

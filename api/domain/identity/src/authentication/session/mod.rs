@@ -9,6 +9,7 @@ mod create;
 mod list;
 mod record;
 mod terminate;
+mod upstream_evidence;
 mod upstream_saml_logout;
 mod validation;
 
@@ -23,6 +24,7 @@ pub use list::SessionId;
 pub(crate) use list::list;
 pub use record::{Amr, AuthenticationEvidence, SamlIdpSession, Session, Sessions, SessionsByUser, SessionsOfUser};
 pub use terminate::{SessionNotFoundError, revoke_all_access, sign_out, terminate};
+pub use upstream_evidence::UpstreamEvidence;
 pub(crate) use upstream_saml_logout::SamlNameIds;
 pub use upstream_saml_logout::{set_idp_session, terminate_for_idp};
 pub use validation::{InvalidSessionError, LiveSession, is_touch_due, touch, validate, validate_ignoring_blockers};

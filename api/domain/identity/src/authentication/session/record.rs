@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp};
 
 use super::list::SessionId;
+use super::upstream_evidence::UpstreamEvidence;
 use crate::ids::{RealmId, UserId};
 use crate::opaque_token::TokenHash;
 use crate::tables;
@@ -76,21 +77,24 @@ impl Amr {
 }
 
 /// The method and time of one successful authentication.
-#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+#[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct AuthenticationEvidence {
     /// An [`Amr`].
     #[prost(int32, tag = "1")]
     pub method: i32,
-    /// When the user authenticated, cluster time in ms.
+    /// When the user authenticated, cluster time in ms; zero if an upstream provider did not say.
     #[prost(uint64, tag = "2")]
     pub authenticated_at_ms: u64,
+    /// The details of a sign-in at an upstream provider.
+    #[prost(message, optional, boxed, tag = "3")]
+    pub upstream: Option<Box<UpstreamEvidence>>,
 }
 
 impl AuthenticationEvidence {
     /// Creates the evidence for a method at a given time.
     #[must_use]
     pub const fn new(amr: Amr, authenticated_at: Timestamp) -> Self {
-        Self { method: amr.stored(), authenticated_at_ms: authenticated_at.0 }
+        Self { method: amr.stored(), authenticated_at_ms: authenticated_at.0, upstream: None }
     }
 
     /// Returns the authentication method.
@@ -137,7 +141,7 @@ pub struct Session {
     /// When the session began, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
-    /// When the user last authenticated, cluster time in ms.
+    /// When the user last authenticated, cluster time in ms; zero if an upstream provider did not say.
     #[prost(uint64, tag = "3")]
     pub auth_time_ms: u64,
     /// When the session was last used, to within [`super::TOUCH_INTERVAL_MS`]; cluster time in ms.
@@ -203,7 +207,11 @@ impl Session {
         }
         self.amr
             .iter()
-            .map(|method| AuthenticationEvidence { method: *method, authenticated_at_ms: self.auth_time_ms })
+            .map(|method| AuthenticationEvidence {
+                method: *method,
+                authenticated_at_ms: self.auth_time_ms,
+                upstream: None,
+            })
             .collect()
     }
 
@@ -217,7 +225,7 @@ impl Session {
             }
         }
         let is_simultaneous = evidence.len() == self.amr.len()
-            && evidence.iter().all(|proof| proof.authenticated_at_ms == self.auth_time_ms);
+            && evidence.iter().all(|proof| proof.authenticated_at_ms == self.auth_time_ms && proof.upstream.is_none());
         self.separate_evidence = if is_simultaneous { Vec::new() } else { evidence };
     }
 

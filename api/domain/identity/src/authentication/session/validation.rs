@@ -3,8 +3,10 @@
 use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp, Tx, TxDecision};
 
 use super::TOUCH_INTERVAL_MS;
+use super::acr::Acr;
 use super::list::SessionId;
 use super::record::{Amr, Session, Sessions};
+use super::upstream_evidence::UpstreamEvidence;
 use crate::ids::RealmId;
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::{RealmNotBefore, Realms};
@@ -77,10 +79,47 @@ impl LiveSession {
         &self.user
     }
 
-    /// Returns when the user authenticated, cluster time in ms.
+    /// Returns when the user authenticated, cluster time in ms; zero if an upstream provider did not say.
     #[must_use]
     pub const fn auth_time_ms(&self) -> u64 {
         self.row.auth_time_ms
+    }
+
+    /// Returns the details of the sign-in at an upstream provider, if the session began at one.
+    #[must_use]
+    pub fn upstream(&self) -> Option<&UpstreamEvidence> {
+        self.row.separate_evidence.iter().find_map(|evidence| evidence.upstream.as_deref())
+    }
+
+    /// Returns the upstream provider's authentication context class; empty if there is none.
+    pub(crate) fn upstream_acr(&self) -> &str {
+        self.upstream().map_or("", |upstream| &upstream.acr)
+    }
+
+    /// Returns the value of the `acr` claim.
+    pub(crate) fn acr(&self) -> Option<&str> {
+        Acr::claim_value(&self.amr, self.upstream_acr())
+    }
+
+    /// Returns when the user last authenticated here or returned from a provider, cluster time in ms.
+    pub(crate) fn sign_in_time_ms(&self) -> u64 {
+        self.auth_time_ms().max(self.upstream().map_or(0, |upstream| upstream.received_ms))
+    }
+
+    /// Returns whether the user is known to have authenticated at or after a time, allowing for a provider's clock skew.
+    pub(crate) fn is_authenticated_since(&self, time_ms: u64) -> bool {
+        self.auth_time_ms() != 0
+            && self.sign_in_time_ms() >= time_ms
+            && self.auth_time_ms() + UpstreamEvidence::CLOCK_SKEW_MS >= time_ms
+    }
+
+    /// Returns the authentication time by which users' changes to their own credentials are allowed.
+    pub(crate) fn self_service_auth_time_ms(&self) -> u64 {
+        if self.upstream().is_some_and(|upstream| upstream.is_presumed_recent) {
+            self.sign_in_time_ms()
+        } else {
+            self.auth_time_ms()
+        }
     }
 
     /// Returns the authentication methods that the user passed.

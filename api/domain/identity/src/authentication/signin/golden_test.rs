@@ -22,7 +22,7 @@ fn record_encodings_are_stable() {
         created_revision: 6,
         ip: "192.0.2.1".into(),
         user_agent: "Browser/1".into(),
-        separate_evidence: vec![AuthenticationEvidence { method: 1, authenticated_at_ms: 7 }],
+        separate_evidence: vec![AuthenticationEvidence { method: 1, authenticated_at_ms: 7, upstream: None }],
         inherited_sid: "before".into(),
         idp_session: None,
     };
@@ -40,7 +40,7 @@ fn record_encodings_are_stable() {
     let pending = PendingSignIn {
         user: vec![1; 16],
         expires_ms: 1,
-        evidence: vec![AuthenticationEvidence { method: 1, authenticated_at_ms: 2 }],
+        evidence: vec![AuthenticationEvidence { method: 1, authenticated_at_ms: 2, upstream: None }],
         return_to: "continuation".into(),
         ..PendingSignIn::default()
     };

@@ -39,7 +39,7 @@ pub use outcome::{CompletedSignIn, NewSession, SignInProgress};
 pub use passkey::{PasskeySignInError, with_passkey};
 pub use password_begin::{PasswordChecker, SignInAttempt, ThrottledError, begin};
 pub use password_complete::{PasswordProof, PasswordSignInError, complete};
-pub use provider::with_provider;
+pub use provider::{ProviderSignIn, with_provider};
 pub use throttle::{
     COUNTER_LIFETIME_MS, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
     FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_FACTOR_CODE_ATTEMPTS, FREE_USER_CODE_ATTEMPTS,

@@ -75,18 +75,28 @@ pub(super) fn start_session_or_pending(
     new: &NewSession,
     caller: &Caller,
 ) -> Result<SignInProgress, AbortError> {
+    let evidence = new.params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, tx.now())).collect();
+    start_with_evidence(tx, realm, context, new, evidence, caller)
+}
+
+/// Like [`start_session_or_pending`], with the given evidence for the methods in `new`.
+pub(super) fn start_with_evidence(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    context: SignInContext<'_>,
+    new: &NewSession,
+    evidence: Vec<AuthenticationEvidence>,
+    caller: &Caller,
+) -> Result<SignInProgress, AbortError> {
     let Some(required_action) = context.required_action else {
-        let completed = begin_session(tx, realm, context, new, &[], caller)?;
+        let mut new = new.clone();
+        new.params.amr.clear();
+        let completed = begin_session(tx, realm, context, &new, &evidence, caller)?;
         return Ok(SignInProgress::SignedIn(Box::new(completed)));
     };
     let user = context.user.id();
-    let now = tx.now();
-    let row = PendingSignIn {
-        user: user.0.to_vec(),
-        evidence: new.params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, now)).collect(),
-        return_to: new.return_to.clone(),
-        ..PendingSignIn::default()
-    };
+    let row =
+        PendingSignIn { user: user.0.to_vec(), evidence, return_to: new.return_to.clone(), ..PendingSignIn::default() };
     required_action::create(tx, &realm.key, new.params.hash, row)?;
     let mut changes = Map::new();
     changes.insert("missing".into(), required_action.name().into());

@@ -142,7 +142,11 @@ impl ScheduleCursor {
             let Ok(AuditEventBody { event_name, object, changes, .. }) = serde_json::from_slice(&event.body) else {
                 continue;
             };
-            let user = if event_name.starts_with("user.") {
+            if event_name == "idm.update" {
+                // The time for which its sign-ins are trusted may have changed.
+                self.scan = InitialScan::default();
+            }
+            let user = if event_name.starts_with("user.") || changes.get("identity_manager").is_some() {
                 Some(&*object)
             } else {
                 changes.get("user").and_then(|id| id.as_str())

@@ -11,6 +11,7 @@ use crate::ids::RealmId;
 use crate::users::admin_role::{self, RoleGrants, RoleHolder, RolesOfHolder};
 use crate::users::app_role::{CatalogueCache, RoleAssignments, RoleName, effective};
 use crate::users::group::Memberships;
+use crate::users::identity_source::login_expiry_ms;
 use crate::users::{group, user};
 
 pub(super) fn holder_exists(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<bool, AbortError> {
@@ -32,7 +33,10 @@ pub(super) fn list_upcoming(
     }
     let event_at = |due_ms| ScheduledEvent { due_ms, created_revision: 0 };
     if let RoleHolder::User(id) = holder {
-        events.extend(user::get(view, realm, id)?.map(|user| (Transition::AccountEnd, event_at(user.row.end_time_ms))));
+        if let Some(user) = user::get(view, realm, id)? {
+            events.insert(Transition::AccountEnd, event_at(user.row.end_time_ms));
+            events.extend(login_expiry_ms(view, &user)?.map(|due_ms| (Transition::UpstreamLoginEnd, event_at(due_ms))));
+        }
         for StoredRecord { key: (.., group), row, .. } in group::list_memberships(view, realm, id)? {
             events.insert(Transition::MembershipStart(group), event_at(row.starts_ms));
             events.insert(Transition::MembershipEnd(group), event_at(row.expires_ms));
@@ -72,6 +76,9 @@ pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvent
         (Transition::AccountEnd, RoleHolder::User(id)) => {
             user::get(read, realm, id)?.is_some_and(|user| user.row.end_time_ms == due_ms)
         }
+        (Transition::UpstreamLoginEnd, RoleHolder::User(id)) => {
+            user::get(read, realm, id)?.map(|user| login_expiry_ms(read, &user)).transpose()?.flatten() == Some(due_ms)
+        }
         (Transition::MembershipStart(group), RoleHolder::User(id)) => {
             load_membership(id, *group)?.is_some_and(|stored| stored.row.starts_ms == due_ms)
         }
@@ -107,6 +114,7 @@ pub(super) fn record_transition(
     let id = holder.to_string();
     let (name, object, details) = match transition {
         Transition::AccountEnd => ("user.expire", id, json!({ "ends_ms": due_ms })),
+        Transition::UpstreamLoginEnd => ("user.expire_login", id, json!({ "ends_ms": due_ms })),
         Transition::MembershipStart(group) => {
             ("group.start_member", group.to_string(), json!({ "user": id, "starts_ms": due_ms }))
         }

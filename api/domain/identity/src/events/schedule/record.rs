@@ -26,12 +26,15 @@ pub enum Transition {
     AppRoleStart(RoleName),
     /// This application role expires.
     AppRoleEnd(RoleName),
+    /// The user's last sign-in at their identity source is no longer trusted.
+    UpstreamLoginEnd,
 }
 
 impl fmt::Display for Transition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::AccountEnd => f.write_str("account ends"),
+            Self::UpstreamLoginEnd => f.write_str("upstream sign-in expires"),
             Self::MembershipStart(group) => write!(f, "membership in {group} starts"),
             Self::MembershipEnd(group) => write!(f, "membership in {group} ends"),
             Self::RoleEnd(role) => write!(f, "role {role} ends"),
@@ -50,6 +53,7 @@ impl Key for Transition {
             Self::RoleEnd(role) => (4_u8, *role).write(to),
             Self::AppRoleStart(role) => (5_u8, role.clone()).write(to),
             Self::AppRoleEnd(role) => (6_u8, role.clone()).write(to),
+            Self::UpstreamLoginEnd => 7_u8.write(to),
         }
     }
 
@@ -61,6 +65,7 @@ impl Key for Transition {
             4 => Role::read(from).map(Self::RoleEnd),
             5 => RoleName::read(from).map(Self::AppRoleStart),
             6 => RoleName::read(from).map(Self::AppRoleEnd),
+            7 => Ok(Self::UpstreamLoginEnd),
             _ => Err(AbortError::corrupt("kind of a scheduled event")),
         }
     }

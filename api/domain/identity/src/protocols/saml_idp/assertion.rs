@@ -70,7 +70,7 @@ fn build_assertion_content(
     let Some((saml, active)) = active.and_then(|active| Some((active.client.row.saml.clone()?, active))) else {
         return Ok(Err(FailureStatus::RequestDenied));
     };
-    if pending.request.force_authn && session.auth_time_ms() < pending.received_ms {
+    if pending.request.force_authn && !session.is_authenticated_since(pending.received_ms) {
         return Ok(Err(if pending.request.passive { FailureStatus::NoPassive } else { FailureStatus::RequestDenied }));
     }
     let Some(context) = pending.select_authn_context(session.amr()) else {
@@ -85,7 +85,9 @@ fn build_assertion_content(
         encryption_certificate: saml.encrypt.then_some(saml.service_provider.encryption_certificate),
         name_id,
         session_index,
-        authn_instant: session.auth_time_ms() / 1000,
+        // SAML requires a time, even if an upstream provider gave none.
+        authn_instant: if session.auth_time_ms() == 0 { session.sign_in_time_ms() } else { session.auth_time_ms() }
+            / 1000,
         authn_context: context,
     }))
 }

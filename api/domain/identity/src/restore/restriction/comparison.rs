@@ -85,9 +85,11 @@ impl<'a> StateComparison<'a> {
         Ok(client::get(self.restore_point, realm, id)?.is_some() && client::get(self.last_state, realm, id)?.is_some())
     }
 
-    /// Returns the full name of a group at the restore point, or else its ID.
+    /// Returns the full name of a group at the restore point, or else in the last state, or else its ID.
     pub(in crate::restore) fn group_name(&self, realm: &RealmId, id: GroupId) -> Result<String, AbortError> {
-        Ok(group::full_name(self.restore_point, realm, id)?.unwrap_or_else(|| id.to_string()))
+        Ok(group::full_name(self.restore_point, realm, id)?
+            .or(group::full_name(self.last_state, realm, id)?)
+            .unwrap_or_else(|| id.to_string()))
     }
 
     /// Builds the restriction for a reduction of access. Returns `None` if its realm does not exist at the restore

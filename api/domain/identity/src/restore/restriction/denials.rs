@@ -46,14 +46,18 @@ impl Denials {
         Ok(Self { groups, cedar_policies: cedar })
     }
 
-    /// Adds the Cedar policies of the last state. Saving them again restores a ban only if its memberships and roles are
+    /// Adds the denials of the last state. Saving them again restores a ban only if its memberships and roles are
     /// listed too.
     pub(super) fn with_later_policies(
         mut self,
         last: &View<'_>,
         realm: &StoredRecord<Realms>,
     ) -> Result<Self, AbortError> {
-        self.cedar_policies.extend(Self::load(last, realm)?.cedar_policies);
+        if let Some(realm) = last.get::<Realms>(&realm.key)? {
+            let later = Self::load(last, &realm)?;
+            self.groups.extend(later.groups);
+            self.cedar_policies.extend(later.cedar_policies);
+        }
         Ok(self)
     }
 

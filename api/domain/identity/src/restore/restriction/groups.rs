@@ -47,12 +47,15 @@ fn is_denying_role(states: &StateComparison<'_>, realm: &RealmId, role: &RoleNam
 
 fn is_denying_group(states: &StateComparison<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
     let Some(denials) = states.denials(realm) else { return Ok(false) };
-    if denials.has_group(id) || denials.mentions(&states.group_name(realm, id)?) {
-        return Ok(true);
-    }
-    for role in effective::assigned_to_groups(states.restore_point, realm, &[id])? {
-        if is_denying_role(states, realm, &role)? {
+    for view in [states.restore_point, states.last_state] {
+        let Some(name) = group::full_name(view, realm, id)? else { continue };
+        if denials.has_group(id) || denials.mentions(&name) {
             return Ok(true);
+        }
+        for role in effective::assigned_to_groups(view, realm, &[id])? {
+            if is_denying_role(states, realm, &role)? {
+                return Ok(true);
+            }
         }
     }
     Ok(false)
@@ -67,7 +70,8 @@ const fn is_shorter(starts_ms: u64, expires_ms: u64, new_start: u64, new_end: u6
 pub(crate) fn compare_membership(states: &StateComparison<'_>, change: &RowChange<Memberships>) -> ComparisonResult {
     let (realm, user, group) = &change.key;
     let now_ms = states.last_state.now().0;
-    if group::get(states.restore_point, realm, *group)?.is_none() || !states.has_user(realm, *user)? {
+    let is_orphan = change.before.is_some() && group::get(states.restore_point, realm, *group)?.is_none();
+    if is_orphan || !states.has_user(realm, *user)? {
         return Ok(None);
     }
     let name = states.group_name(realm, *group)?;
@@ -141,13 +145,10 @@ fn reduction_for_holder(
 ) -> ComparisonResult {
     Ok(match holder {
         RoleHolder::User(id) => Some(AccessReduction::for_user(id, description)),
-        RoleHolder::Group(id) => match group::full_name(states.last_state, realm, id)? {
-            Some(last_name) => {
-                let name = group::full_name(states.restore_point, realm, id)?.unwrap_or(last_name);
-                Some(AccessReduction::new(format!("group {name}: {description}")))
-            }
-            None => None,
-        },
+        RoleHolder::Group(id) if group::get(states.last_state, realm, id)?.is_some() => {
+            Some(AccessReduction::new(format!("group {}: {description}", states.group_name(realm, id)?)))
+        }
+        RoleHolder::Group(_) => None,
     })
 }
 

@@ -25,6 +25,7 @@ fn record_encodings_are_stable() {
         actors: Vec::new(),
         sid: String::new(),
         claims: None,
+        upstream_acr: String::new(),
     };
     let exchanged = Grant {
         client_id: "fts".into(),

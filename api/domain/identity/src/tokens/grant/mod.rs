@@ -83,6 +83,7 @@ pub(crate) fn authorize_token(
             grant_id: id,
             auth_time_ms: grant.auth_time_ms,
             amr,
+            upstream_acr: grant.upstream_acr.clone(),
             group_limit: groups,
         })
     };

@@ -50,6 +50,9 @@ pub struct Grant {
     /// The effect of the `claims` parameter on ID tokens.
     #[prost(message, optional, boxed, tag = "12")]
     pub claims: Option<Box<ClaimDestinations>>,
+    /// The authentication context class that an upstream provider asserted; empty if there is none. Since level 4.
+    #[prost(string, tag = "13")]
+    pub upstream_acr: String,
 }
 
 impl Grant {
@@ -74,6 +77,7 @@ impl Grant {
             actors: Vec::new(),
             sid: String::new(),
             claims: None,
+            upstream_acr: session.upstream_acr().to_owned(),
         }
     }
 

@@ -75,7 +75,7 @@ struct IdTokenPayload<'a> {
     #[serde(skip_serializing_if = "String::is_empty")]
     at_hash: String,
     #[serde(skip_serializing_if = "Option::is_none")]
-    acr: Option<&'static str>,
+    acr: Option<&'a str>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     amr: Vec<&'static str>,
     #[serde(skip_serializing_if = "str::is_empty")]

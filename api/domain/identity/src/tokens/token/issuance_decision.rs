@@ -39,10 +39,12 @@ pub struct UserSubject {
     pub user: UserId,
     /// The grant that the token is issued under. Revoking it revokes the token.
     pub grant_id: GrantId,
-    /// When the user authenticated, in ms of cluster time.
+    /// When the user authenticated, in ms of cluster time; zero if an upstream provider did not say.
     pub auth_time_ms: u64,
     /// The methods by which the user authenticated.
     pub amr: Vec<Amr>,
+    /// The authentication context class that an upstream provider asserted; empty if there is none.
+    pub upstream_acr: String,
     /// The only groups of the user that the token may include; `None` means all.
     pub group_limit: Option<GroupLimit>,
 }
@@ -175,6 +177,7 @@ pub(super) struct UserLogin {
     pub(super) user: TokenUser,
     pub(super) auth_time_ms: Option<u64>,
     pub(super) amr: Vec<Amr>,
+    upstream_acr: String,
 }
 
 impl TokenSubject {
@@ -204,13 +207,21 @@ impl TokenSubject {
 
     fn to_login(&self, token_user: TokenUser) -> UserLogin {
         match self {
-            Self::User(subject) => {
-                UserLogin { user: token_user, auth_time_ms: Some(subject.auth_time_ms), amr: subject.amr.clone() }
+            Self::User(subject) => UserLogin {
+                user: token_user,
+                auth_time_ms: Some(subject.auth_time_ms).filter(|time| *time != 0),
+                amr: subject.amr.clone(),
+                upstream_acr: subject.upstream_acr.clone(),
+            },
+            Self::Exchanged(subject) => UserLogin {
+                user: token_user,
+                auth_time_ms: subject.auth_time_ms,
+                amr: subject.amr.clone(),
+                upstream_acr: String::new(),
+            },
+            Self::Client => {
+                UserLogin { user: token_user, auth_time_ms: None, amr: Vec::new(), upstream_acr: String::new() }
             }
-            Self::Exchanged(subject) => {
-                UserLogin { user: token_user, auth_time_ms: subject.auth_time_ms, amr: subject.amr.clone() }
-            }
-            Self::Client => UserLogin { user: token_user, auth_time_ms: None, amr: Vec::new() },
         }
     }
 }
@@ -222,8 +233,8 @@ impl UserLogin {
     }
 
     /// Returns the `acr` claim.
-    pub(super) fn acr(&self) -> Option<&'static str> {
-        Acr::from_methods(&self.amr).map(Acr::name)
+    pub(super) fn acr(&self) -> Option<&str> {
+        Acr::claim_value(&self.amr, &self.upstream_acr)
     }
 
     /// Returns the `amr` claim.

@@ -77,6 +77,7 @@ pub fn preview_tokens(
             grant_id: GrantId([0; 16]),
             auth_time_ms: session.auth_time_ms(),
             amr: session.amr().to_vec(),
+            upstream_acr: session.upstream_acr().to_owned(),
             group_limit: None,
         })
     });

@@ -38,8 +38,14 @@ pub fn estimate_size(
     let (Some(user), Ok(scopes)) = (request.user, preview_scopes(read, realm, request)?) else { return Ok(None) };
     let grant = GrantId([0; 16]);
     let amr = vec![Amr::Password, Amr::OneTimePassword];
-    let subject =
-        TokenSubject::User(UserSubject { user, grant_id: grant, auth_time_ms: read.now().0, amr, group_limit: None });
+    let subject = TokenSubject::User(UserSubject {
+        upstream_acr: String::new(),
+        user,
+        grant_id: grant,
+        auth_time_ms: read.now().0,
+        amr,
+        group_limit: None,
+    });
     let client = request.client;
     let method = request.client.row.auth_method()?;
     let input = DecisionInput {

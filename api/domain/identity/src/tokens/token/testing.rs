@@ -177,6 +177,7 @@ impl TokenFixture {
         let realm = self.realm();
         let client = self.authenticate_with_secret(app).unwrap();
         let subject = UserSubject {
+            upstream_acr: String::new(),
             user: uid(user),
             grant_id: GrantId([9; 16]),
             auth_time_ms: START.0 - 5_000,

@@ -180,7 +180,13 @@ impl Fixture {
                 let anonymous = Caller::anonymous(None, "");
                 let outcome = fixture.transact(|tx| {
                     let anna = user::get(tx, &vo(), ANNA)?.unwrap();
-                    crate::authentication::signin::with_provider(tx, &realm, anna, &source_id, &new, None, &anonymous)
+                    let details = crate::authentication::session::UpstreamEvidence::default();
+                    let sign_in = crate::authentication::signin::ProviderSignIn {
+                        source: &source_id,
+                        authenticated_at: None,
+                        details,
+                    };
+                    crate::authentication::signin::with_provider(tx, &realm, anna, &sign_in, &new, None, &anonymous)
                 });
                 matches!(outcome, Ok(SignInProgress::SignedIn(_)))
             }),

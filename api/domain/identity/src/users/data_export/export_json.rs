@@ -195,10 +195,13 @@ to_export_json! {
         idp_session as "institute" = json!(idp_session.as_deref().map(|idp| [&idp.idp_entity_id, &idp.name_id])),
         - inherited_sid user created_revision
     }
-    AuthenticationEvidence { method = amr_names(&[*method]), authenticated_at_ms as "at_ms", }
+    AuthenticationEvidence {
+        method = amr_names(&[*method]), authenticated_at_ms as "at_ms",
+        upstream = json!(upstream.as_deref().map(|upstream| [&upstream.source, &upstream.acr])),
+    }
     RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current_hash previous_hash seed bound_thumbprint }
     Grant {
-        client_id, scope, audience, auth_time_ms, amr = amr_names(amr), actors,
+        client_id, scope, audience, auth_time_ms, amr = amr_names(amr), actors, upstream_acr,
         - user created_revision audience_open subject_client sid claims
     }
     Consent { approvals, exchange, }

@@ -49,6 +49,7 @@ fn record_encoding_is_stable() {
         settings_revision: 11,
         feeds: vec![MetadataFeed { url: "u".into(), idp_count: 2, valid_until_ms: 3, last_error: "f".into() }],
         generation: 13,
+        email_conflict_ms: 0,
     };
     let idp = SamlIdpRecord {
         entity_id: "e".into(),

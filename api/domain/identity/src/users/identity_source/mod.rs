@@ -73,3 +73,10 @@ pub(crate) fn is_unconfirmed(read: &impl Read, user: &StoredRecord<Users>) -> Re
         Some(validity_ms) => managed.authenticated_ms.saturating_add(validity_ms) <= read.now().0,
     })
 }
+
+/// Returns the time from which a user must sign in at their identity source again, if the source sets a limit.
+pub(crate) fn login_expiry_ms(read: &impl Read, user: &StoredRecord<Users>) -> Result<Option<u64>, AbortError> {
+    let (Some(managed), Some(id)) = (&user.row.managed, user.row.source_id()?) else { return Ok(None) };
+    let validity_ms = get(read, user.realm_id(), &id)?.map_or(0, |source| source.row.login_validity_ms);
+    Ok((validity_ms != 0).then(|| managed.authenticated_ms.saturating_add(validity_ms)))
+}

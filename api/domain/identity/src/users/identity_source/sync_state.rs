@@ -133,6 +133,10 @@ pub struct SyncState {
     #[prost(uint64, tag = "13")]
     #[serde(skip)]
     pub generation: u64,
+    /// When a first sign-in last created no account because the email address was taken. Since level 4.
+    #[prost(uint64, tag = "14")]
+    #[serde(skip)]
+    pub email_conflict_ms: u64,
 }
 
 /// Synchronisation states by realm and identity source.

@@ -106,6 +106,9 @@ fn list_details(lang: Lang, registration: &ResolvedRegistration) -> Vec<(String,
         let label = ProfileField::parse(&entry.field).map(|field| profile_inputs::label(lang, &field));
         details.push((label.unwrap_or_else(|| entry.field.clone()), entry.value.clone()));
     }
+    if let Some(account) = &row.account_elsewhere {
+        details.push((lang.text("requests-linked-account"), format!("{} ({})", account.subject, account.issuer)));
+    }
     if let Some(certificate) = &row.certificate {
         let subject = DistinguishedName::parse(&certificate.subject);
         let subject = subject.map_or_else(|_| certificate.subject.clone(), |name| name.to_openssl_form());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use axum::response::Response;
 use http::header::SET_COOKIE;
-use raft_store_core::{Freshness, TxDecision, View};
+use raft_store_core::{Freshness, Read as _, TxDecision, View};
 use woad_connectors::oidc_upstream::{UpstreamLoginError, UpstreamLoginOutcome, handle_callback};
 use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::metrics::SignInOutcome;
@@ -16,19 +16,20 @@ use woad_identity::authentication::signin::SignInProgress;
 use woad_identity::events::rejection::RejectionKind;
 use woad_identity::realms::realm;
 use woad_identity::text::to_single_line;
+use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity_sources::oidc_upstream::{
-    self, CallbackParams, UpstreamIdTokenError, UpstreamIdentity, UpstreamLoginState,
+    self, CallbackError, CallbackParams, UnlinkedIdentity, UpstreamIdTokenError, UpstreamIdentity, UpstreamLoginState,
 };
 use woad_identity_sources::{MappingError, SourceConfig, SourceKind};
 use woad_ui::urls;
 
 use super::failure::ProviderFailureReason;
-use super::start::redirect_to_hinted;
+use super::start::{FORCE_LOGIN, MFA, redirect_to_hinted, repeat_url};
 use crate::error::PageError;
 use crate::login::{new_session, record_rejection, redirect_after_login};
-use crate::page;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
+use crate::{page, saved_target};
 
 /// Redirects a posted response to `GET`. A cross-site post arrives without our cookies; the browser sends them when it
 /// follows this redirect.
@@ -104,7 +105,42 @@ async fn sign_in_user(
         SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
         SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
     });
+    // Only now is it known that this user needs a second factor. The provider may have one; and to add one here, the
+    // sign-in there must be recent. Until then the browser does not get the pending sign-in.
+    if progress == SignInProgress::ActionRequired(AccessBlocker::FactorMissing) {
+        let now = page_request.view(Freshness::Local, |view| Ok(view.now().seconds())).await?;
+        let repeat =
+            |demands| page::see_other(&repeat_url(source, &identity.account.issuer, &session.return_to, demands));
+        if oidc_upstream::can_request_mfa(source) && !identity.authentication.mfa_requested {
+            return Ok(repeat(&[MFA]));
+        }
+        if !identity.authentication.is_recent(source, now) {
+            return Ok(repeat(&[MFA, FORCE_LOGIN]));
+        }
+    }
     Ok(redirect_after_login(page_request, &token, &progress, return_target.as_ref(), str::to_owned))
+}
+
+/// Redirects a user whose upstream account is not linked to the page where they link it or create an account.
+async fn redirect_unlinked(
+    page_request: &PageRequest,
+    unlinked: &UnlinkedIdentity,
+    is_linking: bool,
+    continuation: &str,
+) -> Result<Response, PageError> {
+    let realm = &page_request.call.realm;
+    let load =
+        |view: &View<'_>| Ok((unlinked.to_cookie(view, &realm.key)?, ReturnTarget::open(view, realm, continuation)?));
+    let (cookie_value, return_target) = page_request.view(Freshness::Local, load).await?;
+    let mut response = match return_target.map(|target| target.url()) {
+        _ if is_linking => page::see_other("/account/logins/link"),
+        Some(url) if unlinked.can_register && url.starts_with("/invitation/") => page::see_other(&url),
+        _ => saved_target::save(page::see_other("/login/welcome"), continuation),
+    };
+    response
+        .headers_mut()
+        .extend(cookie::UNLINKED_IDENTITY.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
+    Ok(response)
 }
 
 async fn process_response(
@@ -151,19 +187,12 @@ pub(crate) async fn complete_sign_in(
     continuation: &str,
     outcome: Result<UpstreamLoginOutcome, UpstreamLoginError>,
 ) -> Result<Response, PageError> {
-    let realm = &page_request.call.realm;
     let rejection = match outcome {
         Ok(UpstreamLoginOutcome::Linked(identity)) => {
             return sign_in_user(page_request, source, &identity, continuation).await;
         }
         Ok(UpstreamLoginOutcome::Unlinked(unlinked)) => {
-            let cookie_value = page_request.view(Freshness::Local, |view| unlinked.to_cookie(view, &realm.key)).await?;
-            let mut response =
-                page::see_other(if login_state.is_linking { "/account/logins/link" } else { "/login/welcome" });
-            response
-                .headers_mut()
-                .extend(cookie::UNLINKED_IDENTITY.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
-            return Ok(response);
+            return redirect_unlinked(page_request, &unlinked, login_state.is_linking, continuation).await;
         }
         Err(UpstreamLoginError::Connector(error)) if error.is_internal() => return Err(page_request.unavailable(error)),
         Err(rejection) => rejection,
@@ -175,6 +204,10 @@ pub(crate) async fn complete_sign_in(
         UpstreamLoginError::InsufficientClaims(MappingError::GroupOverage(_)) => ProviderFailureReason::GroupsOmitted,
         UpstreamLoginError::InsufficientClaims(MappingError::MissingId(_)) if source.kind == SourceKind::Saml => {
             ProviderFailureReason::NoIdentifier
+        }
+        UpstreamLoginError::InvalidIdToken(UpstreamIdTokenError::InvalidClaim("auth_time"))
+        | UpstreamLoginError::InvalidCallback(CallbackError::NotReauthenticated) => {
+            ProviderFailureReason::NotReauthenticated
         }
         UpstreamLoginError::AmbiguousIdentity => ProviderFailureReason::Ambiguous,
         UpstreamLoginError::InvalidIdToken(UpstreamIdTokenError::UnexpectedIssuer(_)) => {

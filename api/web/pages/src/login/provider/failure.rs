@@ -32,10 +32,12 @@ pub(crate) enum ProviderFailureReason {
     NoIdentifier,
     /// The provider sent identifiers that belong to different users.
     Ambiguous,
+    /// The provider was asked to authenticate the user again, and did not.
+    NotReauthenticated,
 }
 
 impl ProviderFailureReason {
-    const ALL: [Self; 9] = [
+    const ALL: [Self; 10] = [
         Self::Unavailable,
         Self::Declined,
         Self::InvalidResponse,
@@ -45,6 +47,7 @@ impl ProviderFailureReason {
         Self::AccountInactive,
         Self::NoIdentifier,
         Self::Ambiguous,
+        Self::NotReauthenticated,
     ];
 
     const fn message_key(self) -> &'static str {
@@ -58,6 +61,7 @@ impl ProviderFailureReason {
             Self::AccountInactive => "provider-stopped",
             Self::NoIdentifier => "saml-no-identifier",
             Self::Ambiguous => "saml-ambiguous",
+            Self::NotReauthenticated => "provider-not-recent",
         }
     }
 

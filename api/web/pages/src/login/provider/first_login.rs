@@ -6,14 +6,15 @@
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{AbortError, Freshness, Read};
+use raft_store_core::{AbortError, Freshness, Read, View};
+use woad_enrolment::registration::is_awaiting_approval;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
 use woad_identity::realms::realm::RegistrationMode;
 use woad_identity_sources::oidc_upstream::UnlinkedIdentity;
 
 use crate::error::PageError;
-use crate::html::{escape_text, internal_link, message_with_two_texts};
+use crate::html::{escape_text, internal_link, message_with_text, message_with_two_texts};
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
 use crate::{language_switcher, layout, support};
@@ -41,6 +42,17 @@ pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<R
         .view(Freshness::Local, |view| read_unlinked_identity(&page_request, view))
         .await?
         .ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
+    let is_waiting =
+        |view: &View<'_>| is_awaiting_approval(view, &realm.key, &identity.email, &identity.to_linked_identity());
+    if page_request.view(Freshness::Local, is_waiting).await? {
+        let text = vec![message_with_text(lang, "confirm-waits", "organisation", &layout::organisation_name(realm))];
+        return message::render(
+            &page_request,
+            StatusCode::OK,
+            PageMessage { title: lang.text("confirm-waits-title"), text, next: None },
+        )
+        .await;
+    }
     let link = internal_link("/account/logins/link", &lang.text("provider-welcome-link"));
     let mut paragraphs = vec![
         message_with_two_texts(

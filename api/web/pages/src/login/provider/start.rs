@@ -8,19 +8,26 @@ use raft_store_core::{AbortError, Freshness, Read, View};
 use woad_connectors::SourceConnector;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath, cookie};
-use woad_identity_sources::oidc_upstream::{UpstreamLoginState, is_accepted_issuer};
+use woad_identity::protocols::oauth::authorize::LoginRequirements;
+use woad_identity::users::user::LinkedIdentity;
+use woad_identity_sources::oidc_upstream::{UnlinkedIdentity, UpstreamLoginState, is_accepted_issuer};
 use woad_identity_sources::{SourceConfig, source_setting};
 use woad_ui::urls;
 
 use super::failure::ProviderFailureReason;
 use crate::error::PageError;
-use crate::page;
 use crate::page_request::PageRequest;
 use crate::path::SourcePath;
 use crate::return_target::ReturnTarget;
+use crate::{page, saved_target};
 
 /// The parameter that requests linking the provider's account to the signed-in user.
 pub(crate) const LINK: &str = "link";
+
+/// The parameter that asks the provider for a second factor.
+pub(crate) const MFA: &str = "mfa";
+/// The parameter that asks the provider for a new sign-in.
+pub(crate) const FORCE_LOGIN: &str = "again";
 
 /// A button that leads to an identity provider.
 pub(crate) struct ProviderButton {
@@ -28,10 +35,34 @@ pub(crate) struct ProviderButton {
     pub(crate) text: String,
     /// A warning that the provider is unreachable.
     pub(crate) warning: Option<String>,
+    /// Whether a user without an account can get one after signing in there.
+    pub(crate) accepts_new_users: bool,
 }
 
 pub(crate) fn start_path(source: &SourceConfig) -> String {
     format!("/login/with/{}", source.id)
+}
+
+/// Returns the URL that repeats a sign-in at the provider with this issuer, with [`MFA`] or [`FORCE_LOGIN`] set.
+pub(crate) fn repeat_url(source: &SourceConfig, issuer: &str, continuation: &str, demands: &[&str]) -> String {
+    let demands = demands.iter().map(|name| (*name, "true"));
+    urls::build(
+        &start_path(source),
+        &[("continue", continuation), ("idp", issuer)].into_iter().chain(demands).collect::<Vec<_>>(),
+    )
+}
+
+/// Returns the sign-in URL for a user who has this account at a provider.
+pub(crate) fn sign_in_url_for(
+    page_request: &PageRequest,
+    read: &impl Read,
+    account: Option<&LinkedIdentity>,
+) -> Result<String, AbortError> {
+    let continuation = saved_target::load_continuation(page_request, read)?;
+    Ok(urls::build(
+        "/login",
+        &[("continue", &continuation), ("aarc_idp_hint", account.map_or("", |account| &account.issuer))],
+    ))
 }
 
 /// Lists the provider buttons of the sign-in page for `continuation` or, if that is `None`, the buttons for
@@ -52,6 +83,7 @@ pub(crate) fn list_buttons(
         let (key, parameter) = continuation
             .map_or(("provider-link", (LINK, "true")), |continuation| ("provider-sign-in", ("continue", continuation)));
         ProviderButton {
+            accepts_new_users: UnlinkedIdentity::can_register_through(source),
             href: urls::build(&start_path(source), &[parameter]),
             text: lang.with(key, "provider", source.display_name()),
             warning: connector
@@ -82,6 +114,27 @@ pub(in crate::login) fn redirect_to_hinted(
     }
 }
 
+fn load_requirements(
+    page_request: &PageRequest,
+    read: &impl Read,
+    return_target: Option<&ReturnTarget>,
+) -> Result<LoginRequirements, AbortError> {
+    let mut requirements = match return_target.and_then(ReturnTarget::request) {
+        Some(pending) => LoginRequirements::from_request(read, &page_request.call.realm.key, &pending.request)?,
+        None => LoginRequirements::default(),
+    };
+    requirements.needs_mfa |= page_request.call.query.has(MFA);
+    // A signed-in user is sent to the sign-in page only to re-authenticate. But if the time of their sign-in is
+    // unknown, their session at the provider may be recent enough.
+    let is_too_old = page_request
+        .session(read)?
+        .is_some_and(|session| session.auth_time_ms() != 0 || requirements.max_age.is_none());
+    if page_request.call.query.has(FORCE_LOGIN) || (return_target.is_some() && is_too_old) {
+        requirements.max_age = Some(0);
+    }
+    Ok(requirements)
+}
+
 /// Starts a sign-in at a provider. Nothing is stored: the state that the callback needs is in a cookie.
 pub(crate) async fn start_sign_in(
     services: Services,
@@ -93,28 +146,21 @@ pub(crate) async fn start_sign_in(
     let is_requested = |source: &SourceConfig| source.kind.is_provider() && source.id.as_str() == path.source;
     let load = |view: &View<'_>| {
         let connector = SourceConnector::list_enabled(&page_request.services, view, &realm.key, is_requested)?.pop();
-        Ok((
-            connector,
-            ReturnTarget::open(view, realm, continuation)?,
-            page_request.session(view)?.is_some(),
-            view.now().seconds(),
-        ))
+        let return_target = ReturnTarget::open(view, realm, continuation)?;
+        let requirements = load_requirements(&page_request, view, return_target.as_ref())?;
+        Ok((connector, return_target, requirements, view.now().seconds()))
     };
-    let (connector, return_target, is_signed_in, now) = page_request.view(Freshness::Linearizable, load).await?;
+    let (connector, return_target, requirements, now) = page_request.view(Freshness::Linearizable, load).await?;
     let connector = connector.ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     if return_target.is_none() && !continuation.is_empty() {
         return Err(page_request.fail(PageErrorKind::Stale));
     }
-    // A signed-in user is sent to the sign-in page only to re-authenticate.
-    let needs_reauthentication = |return_target: &ReturnTarget| {
-        is_signed_in || return_target.request().is_some_and(|pending| pending.request.requires_recent_login())
-    };
-    let reauthenticate_since = return_target.as_ref().is_some_and(needs_reauthentication).then_some(now);
     let login_state = UpstreamLoginState::new(
         connector.source(),
         &page_request.random()?,
         page_request.call.query.has(LINK),
-        reauthenticate_since,
+        requirements,
+        now,
         continuation,
     );
     let location = if connector.source().kind.is_oauth() {

@@ -12,10 +12,10 @@ use woad_identity::protocols::saml_idp::{LOGOUT_PATH, ReceivedMessage, SamlError
 
 use super::metadata::{load_identity_provider, reject};
 use crate::error::PageError;
+use crate::login::provider::redirect_to_logout;
 use crate::page;
 use crate::page_request::PageRequest;
 use crate::saml::page::{SIGNED_OUT_URL, generate_message_id, render_external_logout};
-use crate::saml::sp::redirect_to_idp_logout;
 
 const REQUEST: &str = "SAMLRequest";
 const ROUND: &str = "round";
@@ -63,11 +63,8 @@ async fn handle_logout_request(
         Err(reason) => return reject(page_request, &reason).await,
     };
     let next = page_request.view(Freshness::Local, |view| round_url(view, &realm.key, &round)).await?;
-    let idp_redirect = if let Some(session) = &terminated {
-        redirect_to_idp_logout(page_request, session, &next).await?
-    } else {
-        None
-    };
+    let idp_redirect =
+        if let Some(session) = &terminated { redirect_to_logout(page_request, session, &next).await? } else { None };
     Ok(idp_redirect.unwrap_or_else(|| page::see_other(&next)))
 }
 

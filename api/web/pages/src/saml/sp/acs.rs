@@ -21,6 +21,7 @@ use super::{SamlMessageError, discovery, reject_sign_in};
 use crate::error::PageError;
 use crate::login::provider::callback::{self, clear_login_state, complete_sign_in, load_login_state};
 use crate::login::provider::failure::ProviderFailureReason;
+use crate::login::provider::start::{FORCE_LOGIN, repeat_url};
 use crate::page;
 use crate::page_request::PageRequest;
 
@@ -111,6 +112,13 @@ async fn consume_response(
     .await;
     if matches!(outcome, Err(UpstreamLoginError::InvalidCallback(CallbackError::StateMismatch))) {
         return reject_sign_in(page_request, &SamlMessageError::WrongBrowser).await;
+    }
+    // SAML has no equivalent of `max_age`, so a new sign-in is forced once the existing one has proved too old.
+    if !login_state.forces_login
+        && matches!(outcome, Err(UpstreamLoginError::InvalidCallback(CallbackError::NotReauthenticated)))
+    {
+        let continuation = login_state.continuation(&verified.relay_state);
+        return Ok(page::see_other(&repeat_url(source, &verified.assertion.issuer, continuation, &[FORCE_LOGIN])));
     }
     let should_remember = matches!(outcome, Ok(UpstreamLoginOutcome::Linked(_) | UpstreamLoginOutcome::Unlinked(_)))
         && source.is_on(source_setting::FEDERATION);

@@ -132,6 +132,11 @@ pub(crate) async fn single_logout_get(services: Services, call: PageCall) -> Res
         )
         .await;
     }
+    resume_after_logout(&page_request).await
+}
+
+/// Redirects a user who returns from signing out at a provider to their destination.
+pub(crate) async fn resume_after_logout(page_request: &PageRequest) -> Result<Response, PageError> {
     let realm = &page_request.call.realm.key;
     let cookie_value = page_request.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default();
     let next = page_request

@@ -11,7 +11,7 @@ pub(crate) use acs::{acs_get, acs_post};
 pub(crate) use authn_request::indigo_login;
 pub(crate) use authn_request::{build_sign_in_url, redirect_to_hinted};
 pub(crate) use discovery::{list_idps, show_discovery};
-pub(crate) use logout::{redirect_to_idp_logout, single_logout_get, single_logout_post};
+pub(crate) use logout::{redirect_to_idp_logout, resume_after_logout, single_logout_get, single_logout_post};
 pub(crate) use metadata::{default_metadata, metadata};
 
 use std::sync::Arc;

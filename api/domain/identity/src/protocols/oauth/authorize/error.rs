@@ -89,6 +89,9 @@ pub enum AuthorizeError {
     /// A user signed in for this request, but not the requested one.
     #[error("the user who signed in is not the requested user")]
     DifferentUser,
+    /// The user signed in for this request at a provider that did not prove a recent authentication.
+    #[error("the identity provider of the user did not confirm a recent authentication")]
+    UnknownAuthTime,
     /// With `prompt=none`: the user's consent is needed.
     #[error("consent is required")]
     ConsentRequired,
@@ -125,7 +128,7 @@ impl AuthorizeError {
             Self::InvalidScope(_) => "invalid_scope",
             Self::InvalidTarget(_) => "invalid_target",
             Self::AccessDenied => "access_denied",
-            Self::LoginRequired | Self::DifferentUser => "login_required",
+            Self::LoginRequired | Self::DifferentUser | Self::UnknownAuthTime => "login_required",
             Self::ConsentRequired => "consent_required",
             Self::AupUnsigned | Self::SecondFactorRequired => "interaction_required",
             Self::UnmetAcr => "unmet_authentication_requirements",

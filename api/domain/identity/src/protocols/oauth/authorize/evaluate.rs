@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::error::{AuthorizeError, AuthorizePageError, AuthorizeRedirectError};
+use super::login_requirements::effective_max_age;
 use super::parameters::invalid_parameter;
 use super::prompt::Prompt;
 use super::redirect::{RedirectUrl, is_custom_scheme};
@@ -10,7 +11,7 @@ use super::request::AuthorizationRequest;
 use super::response_target::{ResponseTarget, find_client_and_target};
 use crate::RecordKey as _;
 use crate::access;
-use crate::authentication::session::{Acr, LiveSession};
+use crate::authentication::session::LiveSession;
 use crate::authentication::{backchannel_logout, factor};
 use crate::clients::client::{AuthMethod, Client, Clients, CodeChallengeMethod, GrantType, ResponseType};
 use crate::ids::UserId;
@@ -178,6 +179,8 @@ pub(super) fn evaluate_with(
     let Some(session) = session else {
         return Ok(if silent {
             target.build_error_response(AuthorizeError::LoginRequired)
+        } else if context.session.is_some_and(|session| has_signed_in_since_request(session, context)) {
+            target.build_error_response(AuthorizeError::UnknownAuthTime)
         } else {
             let hint = request.login_hint().map(str::to_owned);
             AuthorizeDecision::Login(Box::new(LoginPrompt {
@@ -253,6 +256,9 @@ pub(super) fn check_client(
     if let Some(error) = check_transport(row, target, request) {
         return Ok(Err(error));
     }
+    if request.prompts().has(Prompt::Create) && Prompt::supported_by(realm).all(|prompt| prompt != Prompt::Create) {
+        return Ok(Err(invalid_parameter("prompt", "create is not supported, because registration is closed")));
+    }
     let method = row.code_challenge_method;
     let required = row.auth_method()? == AuthMethod::None
         || is_custom_scheme(&target.registered_uri)
@@ -302,7 +308,7 @@ pub(crate) fn check_authentication_level(
     {
         return Ok(Err(AuthorizeError::SecondFactorRequired));
     }
-    Ok(if request.accepts_acr(Acr::from_methods(session.amr())) { Ok(()) } else { Err(AuthorizeError::UnmetAcr) })
+    Ok(if request.accepts_acr(session.acr()) { Ok(()) } else { Err(AuthorizeError::UnmetAcr) })
 }
 
 /// Rejects scopes that no user could be granted, before a user signs in for them.
@@ -343,7 +349,7 @@ fn is_requested_subject(session: &LiveSession, request: &AuthorizationRequest) -
 
 /// Returns whether the user signed in after the request was made.
 fn has_signed_in_since_request(session: &LiveSession, context: &AuthorizeContext<'_>) -> bool {
-    context.login_after_ms.is_some_and(|after| session.auth_time_ms() >= after)
+    context.login_after_ms.is_some_and(|after| session.sign_in_time_ms() >= after)
 }
 
 /// Returns whether a session belongs to the requested user, and its sign-in is recent enough for the request and the
@@ -358,13 +364,13 @@ pub(crate) fn is_session_acceptable(
     if !is_requested_subject(session, request) {
         return false;
     }
-    if has_signed_in_since_request(session, context) {
-        return true;
+    let max_age_ms = effective_max_age(client, request).map(|seconds| u64::from(seconds) * 1000);
+    if let Some(requested_ms) = context.login_after_ms.filter(|_| has_signed_in_since_request(session, context)) {
+        return max_age_ms.is_none_or(|max| session.is_authenticated_since(requested_ms.saturating_sub(max)));
     }
-    if request.prompts().has(Prompt::Login) || request.prompts().has(Prompt::SelectAccount) {
+    if [Prompt::Login, Prompt::SelectAccount, Prompt::Create].into_iter().any(|prompt| request.prompts().has(prompt)) {
         return false;
     }
-    let max_age = request.max_age().or(Some(client.default_max_age).filter(|age| *age != 0));
-    let age_ms = read.now().0.saturating_sub(session.auth_time_ms());
-    max_age.is_none_or(|max| age_ms <= u64::from(max) * 1000)
+    let auth_time_ms = session.auth_time_ms();
+    max_age_ms.is_none_or(|max| auth_time_ms != 0 && read.now().0.saturating_sub(auth_time_ms) <= max)
 }

@@ -9,6 +9,7 @@ mod claims;
 mod error;
 mod evaluate;
 mod incoming;
+mod login_requirements;
 mod par;
 mod parameters;
 pub(crate) mod pkce;
@@ -32,6 +33,7 @@ pub use evaluate::{
 };
 pub(crate) use evaluate::{check_authentication_level, check_scopes, grantable_scopes, is_session_acceptable};
 pub use incoming::{IncomingRequest, SignedRequest};
+pub use login_requirements::LoginRequirements;
 pub use par::{PUSHED_REQUEST_LIFETIME_SECONDS, PushedRequest, PushedRequests, RequestUri, open_pushed, push, resume};
 pub use prompt::{Prompt, PromptSet};
 pub(crate) use redirect::find_registered_uri;

@@ -1,5 +1,7 @@
 //! The `prompt` parameter (OpenID Connect Core §3.1.2.1).
 
+use crate::realms::realm::{Realm, RegistrationMode};
+
 /// A value of the `prompt` parameter, which selects the pages that the client wants shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Prompt {
@@ -11,10 +13,12 @@ pub enum Prompt {
     Consent,
     /// Let the user select an account. Woad shows the login page.
     SelectAccount,
+    /// Show the registration page (Initiating User Registration via OpenID Connect 1.0).
+    Create,
 }
 
 impl Prompt {
-    const ALL: [Self; 4] = [Self::None, Self::Login, Self::Consent, Self::SelectAccount];
+    const ALL: [Self; 5] = [Self::None, Self::Login, Self::Consent, Self::SelectAccount, Self::Create];
 
     /// Returns the value as it appears in the parameter.
     #[must_use]
@@ -24,7 +28,14 @@ impl Prompt {
             Self::Login => "login",
             Self::Consent => "consent",
             Self::SelectAccount => "select_account",
+            Self::Create => "create",
         }
+    }
+
+    /// Returns the values that a realm supports.
+    pub(crate) fn supported_by(realm: &Realm) -> impl Iterator<Item = Self> {
+        let can_register = realm.registration().is_ok_and(|mode| mode != RegistrationMode::Off);
+        Self::ALL.into_iter().filter(move |prompt| can_register || *prompt != Self::Create)
     }
 
     const fn bit(self) -> u32 {
@@ -33,6 +44,7 @@ impl Prompt {
             Self::Login => 2,
             Self::Consent => 4,
             Self::SelectAccount => 8,
+            Self::Create => 16,
         }
     }
 }
@@ -78,7 +90,7 @@ mod tests {
         assert!(both.has(Prompt::Login) && both.has(Prompt::Consent) && !both.has(Prompt::None));
         assert!(PromptSet::parse("none").unwrap().has(Prompt::None));
         assert_eq!(PromptSet::parse(""), Some(PromptSet::default()));
-        for bad in ["none login", "login none", "LOGIN", "create", "login,consent"] {
+        for bad in ["none login", "login none", "LOGIN", "none create", "login,consent"] {
             assert_eq!(PromptSet::parse(bad), None, "{bad}");
         }
     }

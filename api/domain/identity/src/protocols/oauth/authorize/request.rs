@@ -107,6 +107,8 @@ pub(super) struct RequestFields {
     dpop_key: Option<String>,
     #[prost(message, optional, boxed, tag = "28")]
     claim_destinations: Option<Box<ClaimDestinations>>,
+    #[prost(string, optional, tag = "29")]
+    idp_hint: Option<String>,
 }
 
 impl std::fmt::Debug for AuthorizationRequest {
@@ -225,6 +227,7 @@ impl RequestFields {
         if parameters.get("state").is_some_and(|state| state.len() > MAX_OPAQUE_BYTES) {
             return Err(invalid_parameter("state", "too long"));
         }
+        self.idp_hint = get_hint(parameters, "aarc_idp_hint");
         self.dpop_key = get_bounded(parameters, "dpop_jkt", THUMBPRINT_LEN)?;
         self.parse_common(parameters)
     }
@@ -299,11 +302,14 @@ impl AuthorizationRequest {
         if PromptSet::from_bits(fields.prompts).has(Prompt::None) {
             return Err(invalid_parameter("prompt", "none is not allowed in a device authorization request"));
         }
+        if PromptSet::from_bits(fields.prompts).has(Prompt::Create) {
+            return Err(invalid_parameter("prompt", "create is not allowed in a device authorization request"));
+        }
         Ok(Self(fields))
     }
 
     /// Encodes the request as a continuation's payload. For a pushed request, the payload holds only the reference to
-    /// the stored request and the fields that the login pages show.
+    /// the stored request and the fields that the login pages need.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         if self.0.pushed_hash.is_empty() {
@@ -316,6 +322,9 @@ impl AuthorizationRequest {
             login_hint,
             ui_locales,
             pushed_hash: pushed,
+            prompts: self.0.prompts,
+            max_age: self.0.max_age,
+            prefers_second_factor: self.0.prefers_second_factor,
             ..RequestFields::default()
         }
         .encode_to_vec()
@@ -387,10 +396,10 @@ impl AuthorizationRequest {
         self.0.state.as_deref()
     }
 
-    /// Returns whether the client limits how long ago the user may have authenticated.
+    /// Returns the issuer or entity ID of the provider at which the client wants the user to sign in (AARC-G061).
     #[must_use]
-    pub const fn requires_recent_login(&self) -> bool {
-        self.0.max_age.is_some() || self.prompts().has(Prompt::Login)
+    pub fn idp_hint(&self) -> Option<&str> {
+        self.0.idp_hint.as_deref()
     }
 
     /// Returns the user that the client expects, to prefill the login page. This is untrusted input.
@@ -448,7 +457,9 @@ impl AuthorizationRequest {
         self.0.code_challenge.as_deref()
     }
 
-    pub(super) const fn prompts(&self) -> PromptSet {
+    /// Returns the values of `prompt`.
+    #[must_use]
+    pub const fn prompts(&self) -> PromptSet {
         PromptSet::from_bits(self.0.prompts)
     }
 
@@ -461,9 +472,9 @@ impl AuthorizationRequest {
     }
 
     /// Returns whether a login with this authentication context class satisfies the request.
-    pub(super) fn accepts_acr(&self, acr: Option<Acr>) -> bool {
+    pub(super) fn accepts_acr(&self, acr: Option<&str>) -> bool {
         let essential = &self.0.essential_acr;
-        essential.is_empty() || acr.is_some_and(|acr| essential.iter().any(|name| name == acr.name()))
+        essential.is_empty() || acr.is_some_and(|acr| essential.iter().any(|name| name == acr))
     }
 
     pub(super) fn subject(&self) -> Option<&str> {

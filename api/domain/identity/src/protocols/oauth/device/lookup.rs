@@ -114,7 +114,13 @@ pub(super) fn build_prompt(
     // A login after the device's request is a login for this request.
     let context = AuthorizeContext { request: &request, session: Some(session), login_after_ms: Some(code.created_ms) };
     if !authorize::is_session_acceptable(read, &client.row, session, &context) {
-        return Ok(Err(UserCodeError::LoginRequired));
+        // Another sign-in at the same provider would not yield a time either.
+        let is_hopeless = session.auth_time_ms() == 0 && session.self_service_auth_time_ms() >= code.created_ms;
+        return Ok(Err(if is_hopeless {
+            UserCodeError::Denied(AuthorizeError::UnknownAuthTime)
+        } else {
+            UserCodeError::LoginRequired
+        }));
     }
     if let Err(error) = authorize::check_authentication_level(read, &realm.row, &client, session, &request)? {
         return Ok(Err(UserCodeError::Denied(error)));

@@ -151,6 +151,7 @@ pub fn redeem(
         actors,
         sid: String::new(),
         claims: None,
+        upstream_acr: String::new(),
     };
     let refresh = refresh::create_family(tx, realm, client, presented.grant_id, record, presented.refresh_secret)?;
     Ok(TxDecision::Commit(build_outcome(Some(refresh))))

@@ -1,7 +1,12 @@
 //! `/access/receivers`: lists the event subscriptions. With the `name` parameter, shows one subscription.
 
+mod deliveries;
+mod scim_options;
+
 use axum::response::Response;
-use woad_events::{EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionKind, SubscriptionView};
+use woad_events::{
+    EnableSubscriptionRequest, ScimSettings, SetSubscriptionRequest, SubscriptionKind, SubscriptionView,
+};
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
@@ -92,7 +97,9 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
             .filter(|subscription| subscription.kind == SubscriptionKind::Webhook)
             .map(|_| checkbox_input(lang, "new-key", ["subscriptions-new-key", ""])),
     ];
-    form_inputs.into_iter().flatten().collect()
+    let options = is_kind(&[SubscriptionKind::Scim])
+        .then(|| scim_options::build_inputs(lang, subscription.and_then(|subscription| subscription.scim)));
+    form_inputs.into_iter().flatten().chain(options.into_iter().flatten()).collect()
 }
 
 fn list_panel(request: &AuthenticatedRequest, subscriptions: &[SubscriptionView], can_manage: bool) -> Panel {
@@ -122,7 +129,10 @@ fn list_panel(request: &AuthenticatedRequest, subscriptions: &[SubscriptionView]
             .collect();
         parts.extend([
             PanelPart::Heading(lang.text("subscriptions-new")),
-            PanelPart::Form(PanelForm::post(request, "new", form_inputs, "panel-save")),
+            PanelPart::Form(
+                PanelForm::post(request, "new", form_inputs, "panel-save")
+                    .with_hidden(scim_options::MARKER_FIELD, "true"),
+            ),
         ]);
     }
     Panel {
@@ -156,11 +166,12 @@ fn detail_panel(request: &AuthenticatedRequest, subscription: &SubscriptionView,
         &["panel-state", "subscriptions-position", "subscriptions-behind", "subscriptions-delivered"],
         [row].into_iter(),
     ));
-    if subscription.kind == SubscriptionKind::Scim {
-        parts.push(PanelPart::Links(vec![(
-            urls::build("/reports/refused-people", &[("receiver", id)]),
-            lang.text("report-rejected-users"),
-        )]));
+    parts.push(PanelPart::Links(vec![(
+        urls::build("/reports/refused-people", &[("receiver", id)]),
+        lang.text("report-rejected-users"),
+    )]));
+    if can_manage && subscription.kind == SubscriptionKind::Webhook && matches!(subscription.state, "on" | "failing") {
+        parts.push(PanelPart::Buttons(vec![ActionButton::new(lang.text("subscriptions-test"), "test", id)]));
     }
     if can_manage {
         let reconcile = (subscription.kind == SubscriptionKind::Scim)
@@ -177,7 +188,8 @@ fn detail_panel(request: &AuthenticatedRequest, subscription: &SubscriptionView,
             PanelPart::Form(
                 PanelForm::post(request, "set", build_inputs(lang, Some(subscription)), "panel-save")
                     .with_hidden("name", id)
-                    .with_hidden("kind", subscription.kind.name()),
+                    .with_hidden("kind", subscription.kind.name())
+                    .with_hidden(scim_options::MARKER_FIELD, "true"),
             ),
             PanelPart::Buttons(
                 disable_button
@@ -208,7 +220,14 @@ async fn render(
         .unwrap_or_default();
     let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
     let panel = match subscriptions.iter().find(|subscription| subscription.id == id) {
-        Some(subscription) => detail_panel(request, subscription, can_manage),
+        Some(subscription) => {
+            let log =
+                panel::query(request, |view| woad_events::list_deliveries(view, request.realm(), id, &request.caller))
+                    .await?;
+            let mut panel = detail_panel(request, subscription, can_manage);
+            panel.parts.extend(deliveries::build_parts(request.lang(), &log.unwrap_or_default()));
+            panel
+        }
         None if id.is_empty() => list_panel(request, &subscriptions, can_manage),
         None => return Err(request.page.fail(PageErrorKind::NotFound)),
     };
@@ -226,8 +245,14 @@ async fn save(request: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<
     let realm = request.realm();
     let caller = &request.caller;
     let random = request.page.random()?;
+    let kind = SubscriptionKind::from_name(field_value(request, "kind")).unwrap_or_default();
     let fields = SetSubscriptionRequest {
-        kind: SubscriptionKind::from_name(field_value(request, "kind")).unwrap_or_default(),
+        kind,
+        scim: if kind == SubscriptionKind::Scim {
+            scim_options::parse(request.form(), is_new)
+        } else {
+            ScimSettings::default()
+        },
         url: field_value(request, "url").to_owned(),
         events: panel::field_lines(request, "lines-events"),
         client_id: optional_value(request, "application"),
@@ -270,6 +295,14 @@ async fn submit(services: Services, call: PageCall) -> Result<Response, PageErro
             let options = EnableSubscriptionRequest { after, reconcile: request.form().has("reconcile") };
             panel::transact(&request, |tx| woad_events::enable(tx, realm, id, options, caller)).await?
         }
+        "test" => match panel::transact(&request, |tx| woad_events::request_test(tx, realm, id, caller)).await? {
+            Ok(()) => {
+                return request
+                    .redirect_with_outcome(&href(id), FlashMessage::success(lang.text("subscriptions-test-queued")))
+                    .await;
+            }
+            error => error,
+        },
         "off" => panel::transact(&request, |tx| woad_events::disable(tx, realm, id, caller)).await?,
         "delete" if request.has_confirmed(id) => {
             let result = panel::transact(&request, |tx| woad_events::delete(tx, realm, id, caller)).await?;

@@ -1,37 +1,18 @@
-//! Determines the desired state of each user at a SCIM target. The target receives a user's current state, whatever the
-//! event was.
-//!
-//! The users that a target has, or may have, are recorded before they are sent. A user who leaves the selection is
-//! therefore deactivated there, and a target to which no user was ever assigned receives no request.
+//! The desired state of each user at a SCIM target, and the record of what the target has.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 use serde_json::{Value, json};
-use woad_identity::events::subscription::{ProvisionedUser, ProvisionedUsers, provisioning_key};
+use woad_identity::clients::client::Clients;
+use woad_identity::events::subscription::{ProvisionedUser, ProvisionedUsers, ScimOptions, provisioning_key};
 use woad_identity::users::app_role::CatalogueCache;
-use woad_identity::users::user::Users;
-use woad_identity::{ClientId, RecordKey as _, UserId, text, unchecked};
+use woad_identity::users::user::{User, Users};
+use woad_identity::{ClientId, UserId, unchecked};
 
-use super::delivery::DeliveryTarget;
-use super::published_event::{LOST_EVENT, PublishedEvent};
+use crate::delivery::DeliveryTarget;
+use crate::delivery_log::shorten_response;
 
-/// The number of users that one step of a reconciliation examines.
-const USERS_PER_STEP: usize = 50;
-/// Events after which any user may have entered or left the selection.
-const FULL_SCAN_EVENTS: [&str; 12] = [
-    LOST_EVENT,
-    "app_role.define",
-    "app_role.delete",
-    "client.delete",
-    "group.delete",
-    "group.expire_app_role",
-    "group.grant_app_role",
-    "group.start_app_role",
-    "group.withdraw_app_role",
-    "receiver.set",
-    "restore.repeat",
-    "user.erase",
-];
+const REMOTE_IDS_PER_PAGE: usize = 1_000;
 
 /// The desired state of a user at a SCIM target.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,55 +34,38 @@ pub struct ProvisioningTask {
     pub desired: DesiredScimUser,
     /// The user's ID at the target: empty if it is unknown, and `None` if the user was never sent.
     pub remote_id: Option<String>,
+    /// The user's `userName` at the target; `None` for a deleted user.
+    pub user_name: Option<String>,
+    /// Whether the previous attempt for this user failed too.
+    pub has_failed_before: bool,
     user: UserId,
+    /// Whether the user is sent regardless of what the target last accepted.
+    is_forced: bool,
 }
 
-/// The outcome of a provisioning task.
+/// The outcome of sending a user, a group or a membership.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ProvisioningOutcome {
-    /// A request is about to be sent. Until its outcome is recorded, the target may have the user in either state.
+    /// A request is about to be sent. Until its outcome is recorded, the target may have the item in either state.
     Started,
-    /// The target has the user in the desired state, under this ID.
+    /// The target has the item in the desired state, under this ID.
     Accepted(String),
-    /// The target does not have the user.
+    /// The target does not have the item.
     Absent,
-    /// The target rejected this user for the given reason. Provisioning continues with the other users.
+    /// The target rejected the item's content for the given reason. Provisioning continues with the other items.
     Rejected(String),
+    /// The target works, but failed for this item. Provisioning continues, and the item is retried.
+    Failed(String),
 }
 
-/// The position of a full reconciliation, which scans first the realm's users and then the users that the target has.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ReconcileCursor {
-    in_provisioned_users: bool,
-    after: Option<UserId>,
-}
-
-impl ReconcileCursor {
-    /// Returns the cursor that follows this user of the current step.
-    #[must_use]
-    pub const fn advance_past(self, user: UserId) -> Self {
-        Self { after: Some(user), ..self }
-    }
-}
-
-impl PublishedEvent {
-    /// Returns the user that the event may have changed.
-    #[must_use]
-    pub fn affected_user(&self) -> Option<UserId> {
-        match self.name.as_str() {
-            "group.add_member" | "group.remove_member" | "group.start_member" | "group.expire_member" => {
-                UserId::parse(self.detail("user")).ok()
-            }
-            name if name.starts_with("user.") => UserId::parse(&self.object).ok(),
-            _ => None,
-        }
-    }
-
-    /// Returns whether all users must be scanned to find those that the event affects.
-    #[must_use]
-    pub fn needs_full_scan(&self) -> bool {
-        FULL_SCAN_EVENTS.contains(&self.name.as_str())
-    }
+/// Returns a user's display name, which some targets require.
+fn display_name(user: &User) -> String {
+    let full_name = user.name.as_ref().map(|name| format!("{} {}", name.given, name.family)).unwrap_or_default();
+    [&user.display_name, full_name.trim()]
+        .into_iter()
+        .find(|name| !name.is_empty())
+        .unwrap_or(&user.user_name)
+        .to_owned()
 }
 
 fn hash_resource(resource: &Value) -> Vec<u8> {
@@ -109,7 +73,31 @@ fn hash_resource(resource: &Value) -> Vec<u8> {
 }
 
 impl DeliveryTarget {
-    fn provisioned_user_key(&self, user: UserId) -> (woad_identity::RealmId, String, UserId) {
+    /// Returns the options of a SCIM target.
+    #[must_use]
+    pub fn scim_options(&self) -> ScimOptions {
+        self.subscription.row.scim.unwrap_or_default()
+    }
+
+    fn remote_user_name(&self, user: &User) -> String {
+        let email = user.primary_email().filter(|email| email.verified && self.scim_options().email_as_user_name);
+        email.map_or(&user.user_name, |email| &email.value).clone()
+    }
+
+    fn load_client(&self, read: &impl Read) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+        ClientId::parse(&self.subscription.row.application)
+            .map_or(Ok(None), |id| unchecked::client::get(read, &self.realm.key, &id))
+    }
+
+    /// Returns the next page of provisioned users after `after`, each with their ID at the target.
+    pub fn list_remote_ids(&self, view: &View<'_>, after: Option<UserId>) -> Result<Vec<(UserId, String)>, AbortError> {
+        let prefix = (self.realm.key.clone(), provisioning_key(&self.subscription));
+        let after = after.map(|user| self.provisioned_user_key(user));
+        let page = view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), REMOTE_IDS_PER_PAGE)?;
+        Ok(page.into_iter().map(|sent| (sent.key.2, sent.row.remote_id)).collect())
+    }
+
+    pub(super) fn provisioned_user_key(&self, user: UserId) -> (woad_identity::RealmId, String, UserId) {
         (self.realm.key.clone(), provisioning_key(&self.subscription), user)
     }
 
@@ -119,6 +107,7 @@ impl DeliveryTarget {
         read: &impl Read,
         user: &StoredRecord<Users>,
         external_id: &str,
+        had_roles: bool,
     ) -> Result<Option<Value>, AbortError> {
         let (realm, id) = &user.key;
         let row = &user.row;
@@ -140,16 +129,18 @@ impl DeliveryTarget {
         if (roles.is_empty() && !is_member()?) || !unchecked::user::can_act(read, user)? {
             return Ok(None);
         }
+        // Without a client, the roles at the target are its own.
+        let sends_roles = had_roles || !subscription.application.is_empty();
         let name = row.name.clone().unwrap_or_default();
         let mut resource = json!({
             "schemas": ["urn:ietf:params:scim:schemas:core:2.0:User"],
             "externalId": external_id,
-            "userName": row.user_name,
+            "userName": self.remote_user_name(row),
             "active": true,
-            "displayName": row.display_name,
+            "displayName": display_name(row),
             "name": { "givenName": name.given, "familyName": name.family },
             "emails": row.primary_email().map(|email| json!([{ "value": email.value, "type": "work", "primary": true }])),
-            "roles": roles.iter().map(|role| json!({ "value": role })).collect::<Vec<_>>(),
+            "roles": sends_roles.then(|| roles.iter().map(|role| json!({ "value": role })).collect::<Vec<_>>()),
         });
         if let Some(members) = resource.as_object_mut() {
             members.retain(|_, value| !value.is_null() && *value != "");
@@ -166,21 +157,19 @@ impl DeliveryTarget {
         force: bool,
     ) -> Result<Option<ProvisioningTask>, AbortError> {
         let realm = &self.realm.key;
-        let client = ClientId::parse(&self.subscription.row.application)
-            .ok()
-            .map(|id| unchecked::client::get(read, realm, &id))
-            .transpose()?;
-        let external_id = client
-            .flatten()
+        let external_id = self
+            .load_client(read)?
             .map_or(Ok(user_id), |client| unchecked::client::pairwise_subject(read, &client, user_id))?
             .to_string();
         let sent = read.get::<ProvisionedUsers>(&self.provisioned_user_key(user_id))?.map(|stored| stored.row);
-        let desired = match unchecked::user::get(read, realm, user_id)? {
+        let user = unchecked::user::get(read, realm, user_id)?;
+        let desired = match &user {
             Some(user) => self
-                .build_resource(read, &user, &external_id)?
+                .build_resource(read, user, &external_id, sent.as_ref().is_some_and(|sent| sent.has_roles))?
                 .map_or(DesiredScimUser::Inactive, DesiredScimUser::Active),
             // This user was lost in a restore, not deleted, so their data at the target is kept.
             None if sent.as_ref().is_some_and(|sent| sent.lost_in_restore) => DesiredScimUser::Inactive,
+            None if self.scim_options().keep_deleted => DesiredScimUser::Inactive,
             None => DesiredScimUser::Deleted,
         };
         let is_due = match (&desired, &sent) {
@@ -192,42 +181,12 @@ impl DeliveryTarget {
         Ok(is_due.then(|| ProvisioningTask {
             external_id,
             desired,
+            user_name: user.map(|user| self.remote_user_name(&user.row)),
+            has_failed_before: sent.as_ref().is_some_and(|sent| !sent.rejection.is_empty()),
+            is_forced: force,
             remote_id: sent.map(|sent| sent.remote_id),
             user: user_id,
         }))
-    }
-
-    /// Returns the users for the next step of a reconciliation, and the next cursor unless the scan is complete.
-    pub fn next_users(
-        &self,
-        view: &View<'_>,
-        cursor: ReconcileCursor,
-    ) -> Result<(Vec<UserId>, Option<ReconcileCursor>), AbortError> {
-        let realm = &self.realm.key;
-        let mut users: Vec<UserId> = if cursor.in_provisioned_users {
-            let prefix = (realm.clone(), provisioning_key(&self.subscription));
-            let after = cursor.after.map(|user| self.provisioned_user_key(user));
-            view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?
-                .into_iter()
-                .map(|sent| sent.user_id())
-                .collect()
-        } else {
-            unchecked::user::list(view, realm, cursor.after, USERS_PER_STEP)?
-                .into_iter()
-                .map(|user| user.id())
-                .collect()
-        };
-        let next = match users.last() {
-            Some(last) if users.len() == USERS_PER_STEP => Some(ReconcileCursor { after: Some(*last), ..cursor }),
-            _ => (!cursor.in_provisioned_users).then_some(ReconcileCursor { in_provisioned_users: true, after: None }),
-        };
-        if cursor.in_provisioned_users {
-            // Users that still exist were handled in the first phase.
-            let keep_if_deleted =
-                |user: UserId| unchecked::user::get(view, realm, user).map(|stored| stored.is_none().then_some(user));
-            users = users.into_iter().filter_map(|user| keep_if_deleted(user).transpose()).collect::<Result<_, _>>()?;
-        }
-        Ok((users, next))
     }
 
     /// Records the state of a user at the target.
@@ -242,19 +201,42 @@ impl DeliveryTarget {
         let digest =
             if let DesiredScimUser::Active(resource) = &task.desired { hash_resource(resource) } else { Vec::new() };
         let previous = old.clone().unwrap_or_default();
+        let has_roles = self.is_upgraded
+            && matches!(&task.desired, DesiredScimUser::Active(resource) if resource.pointer("/roles/0").is_some());
         let new = match outcome {
             // Without a digest, the user is sent again as soon as their desired state is active.
-            ProvisioningOutcome::Started => {
-                Some(ProvisionedUser { active: previous.active || !digest.is_empty(), digest: Vec::new(), ..previous })
-            }
+            ProvisioningOutcome::Started => Some(ProvisionedUser {
+                active: true,
+                digest: Vec::new(),
+                has_roles: has_roles || previous.has_roles,
+                ..previous
+            }),
             ProvisioningOutcome::Accepted(id) => {
                 let active = !digest.is_empty();
                 let rejection = String::new();
                 let lost_in_restore = previous.lost_in_restore && !active;
-                Some(ProvisionedUser { remote_id: id.clone(), active, digest, rejection, lost_in_restore })
+                let has_roles = if active { has_roles } else { previous.has_roles };
+                let mut groups = previous.groups;
+                if task.is_forced || *id != previous.remote_id {
+                    for membership in groups.values_mut() {
+                        membership.is_settled = false;
+                    }
+                }
+                Some(ProvisionedUser {
+                    remote_id: id.clone(),
+                    digest,
+                    active,
+                    rejection,
+                    lost_in_restore,
+                    groups,
+                    has_roles,
+                })
             }
             ProvisioningOutcome::Rejected(reason) => {
-                Some(ProvisionedUser { digest, rejection: text::to_single_line(reason, 200), ..previous })
+                Some(ProvisionedUser { digest, rejection: shorten_response(reason), ..previous })
+            }
+            ProvisioningOutcome::Failed(reason) => {
+                Some(ProvisionedUser { rejection: shorten_response(reason), ..previous })
             }
             ProvisioningOutcome::Absent => None,
         };
