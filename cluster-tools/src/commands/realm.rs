@@ -16,6 +16,7 @@ use crate::admin::{AdminClient, ApiCall};
 use crate::connection::ConnectionArgs;
 use crate::error::CliError;
 use crate::input;
+use crate::output::print_note;
 use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
 
 /// The maximum size of a logo file that `woadctl` reads. It exceeds the node's limit, so the node reports an oversized
@@ -131,11 +132,29 @@ async fn update(operator: &OperatorContext, args: UpdateRealmArgs) -> Result<(),
         Some(path) => Some(STANDARD.encode(input::read_bytes(path, MAX_LOGO_BYTES)?)),
         None => args.no_logo.then(String::new),
     };
+    let affects_signing =
+        ["default_profile", "access_token_alg"].iter().any(|name| args.settings.values.contains_key(*name));
     let settings = Some(JsonObject(args.settings.values)).filter(|settings| !settings.0.is_empty());
     let hosts = (!args.hosts.is_empty()).then_some(args.hosts);
     let body = UpdateRealmRequest { display_name: args.display_name, hosts, logo_png, settings };
     if input::merge_fields(None, &body)?.is_empty() {
         return Err(empty_update_error("realm update"));
     }
-    operator.call_and_show(ApiCall::with_body(&UPDATE, &[&args.realm], &body), render_realm).await
+    let realm = operator.call(ApiCall::with_body(&UPDATE, &[&args.realm], &body)).await?;
+    operator.output.print(&realm, render_realm)?;
+    if affects_signing {
+        warn_about_wlcg_algorithm(&args.realm, realm.get("settings").unwrap_or(&Value::Null));
+    }
+    Ok(())
+}
+
+/// The algorithm is not switched, because other services may have been configured for the current one (ADR 0034).
+fn warn_about_wlcg_algorithm(realm: &str, settings: &Value) {
+    let algorithm = format_cell(settings, "access_token_alg");
+    if format_cell(settings, "default_profile") == "wlcg" && algorithm != "RS256" {
+        print_note(&format!(
+            "Warning: access tokens are signed with {algorithm}, but StoRM WebDAV accepts only RS256. To switch, run: \
+             woadctl realm update {realm} --access-token-alg RS256"
+        ));
+    }
 }

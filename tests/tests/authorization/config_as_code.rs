@@ -43,7 +43,7 @@ impl Fixture {
 
     async fn accepts_secret(&self, secret: &str) -> Result<bool> {
         let todo = Client { id: "todo".to_owned(), secret: secret.to_owned() };
-        Ok(self.cluster.nodes[0].https.request_token(&todo, "storage.read:/lab").await?.status == 200)
+        Ok(self.cluster.nodes[0].https.request_token(&todo, "storage.read:/lab/").await?.status == 200)
     }
 }
 

@@ -3,7 +3,9 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{
@@ -11,6 +13,10 @@ use woad_tests::{
 };
 
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(90);
+
+pub(crate) fn decode_claims(token: &str) -> Result<Value> {
+    Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1).context("no JWT")?)?)?)
+}
 
 pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,

@@ -7,6 +7,7 @@ mod events;
 mod fixture;
 mod outbound_scim;
 mod receiver;
+mod site_tokens;
 mod sites;
 mod token_roles;
 mod unreliable_delivery;

@@ -1,19 +1,13 @@
 //! Tests of roles in tokens.
 
-use anyhow::{Context as _, Result, ensure};
-use base64::Engine as _;
-use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use serde_json::{Value, json};
+use anyhow::{Result, ensure};
+use serde_json::json;
 use woad_tests::{Browser, ClientType, TestApplication, quick_or_full};
 
-use crate::fixture::Fixture;
+use crate::fixture::{Fixture, decode_claims};
 
 /// The longest header line that nginx accepts by default.
 const NGINX_MAX_HEADER_BYTES: usize = 8192;
-
-fn decode_claims(token: &str) -> Result<Value> {
-    Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1).context("no JWT")?)?)?)
-}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn token_contains_only_the_roles_for_its_audience() -> Result<()> {

@@ -134,7 +134,7 @@ async fn proof_for_another_request_yields_no_token() {
         ("a private key", proof_with_header(json!({"jwk": merge_json(key.jwk.clone(), &json!({"d": "AA"}))}))),
         ("no id", proof_with_claims(json!({"jti": null}))),
         ("lower-case method", proof_with_claims(json!({"htm": "post"}))),
-        ("a query", proof_with_claims(json!({"htu": format!("{url}?a=b")}))),
+        ("the path only in the query", proof_with_claims(json!({"htu": format!("https://{HOST_NAME}/?/token")}))),
         ("another path", proof_with_claims(json!({"htu": format!("{url}s")}))),
         ("another host", proof_with_claims(json!({"htu": "https://elsewhere.example/token"}))),
         ("without TLS", proof_with_claims(json!({"htu": url.replace("https", "http")}))),
@@ -147,7 +147,7 @@ async fn proof_for_another_request_yields_no_token() {
     assert_eq!(fixture.post_with_proofs("/token", "reader", GRANT, &[&key.proof(), &key.proof()]).await.status, 400);
     assert_eq!(fixture.revision(), before);
     let non_canonical_proof =
-        proof_with_claims(json!({"htu": format!("HTTPS://{}:443/token", HOST_NAME.to_uppercase())}));
+        proof_with_claims(json!({"htu": format!("HTTPS://{}:443/token?a=b#c", HOST_NAME.to_uppercase())}));
     assert_eq!(
         fixture.post_with_proofs("/token", "reader", GRANT, &[&non_canonical_proof]).await.json()["token_type"],
         "DPoP"

@@ -1,7 +1,7 @@
 //! `/logout` (OpenID Connect RP-Initiated Logout 1.0), and the sign-out buttons of our own pages.
 //!
-//! The session is terminated without confirmation if the request has an ID token of the session's user, or comes from
-//! one of our own forms. Otherwise, the user is asked to confirm.
+//! The session is terminated without confirmation if a valid request has an ID token of the session's user, or comes
+//! from one of our own forms. Otherwise, the user is asked to confirm.
 
 use askama::Template;
 use askama::filters::Safe;

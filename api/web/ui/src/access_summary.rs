@@ -31,12 +31,13 @@ pub struct PermissionLine {
 
 /// The scopes that disclose user data to a client, with the messages that name the data, in display order. A scope may
 /// be followed by a path.
-const DISCLOSING_SCOPES: [(&str, &str); 11] = [
+const DISCLOSING_SCOPES: [(&str, &str); 12] = [
     ("profile", "learns-name"),
     ("profile", "learns-profile"),
     ("email", "learns-email"),
     ("phone", "learns-phone"),
     ("address", "learns-address"),
+    ("groups", GROUPS_MESSAGE),
     ("wlcg.groups", GROUPS_MESSAGE),
     ("entitlements", GROUPS_MESSAGE),
     ("eduperson_entitlement", GROUPS_MESSAGE),
@@ -236,6 +237,7 @@ mod tests {
             ("openid profile", JwtProfile::Wlcg, "It learns your name and profile."),
             ("openid claim:name claim:picture claim:nickname", JwtProfile::Wlcg, "It learns your name and picture."),
             ("openid", JwtProfile::Kc, "It learns your groups."),
+            ("openid groups", JwtProfile::Wlcg, "It learns your groups."),
             ("entitlements wlcg.groups:/a", JwtProfile::Aarc, "It learns your groups."),
         ] {
             assert_eq!(summarise(Lang::En, scopes, profile), [expected], "{scopes} {profile:?}");

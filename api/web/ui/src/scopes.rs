@@ -184,7 +184,7 @@ fn find_message(scope: &str) -> ScopeMessage<'_> {
         "eduperson_entitlement" | "entitlements" => "scope-entitlements",
         "eduperson_assurance" => "scope-assurance",
         "ssh-keys" => "scope-ssh-keys",
-        "wlcg.groups" => "scope-groups",
+        "groups" | "wlcg.groups" => "scope-groups",
         "compute.read" => "scope-compute-read",
         "compute.create" => "scope-compute-create",
         "compute.modify" => "scope-compute-modify",

@@ -5,8 +5,10 @@ use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, Timestamp, Vi
 use url::{Host, Url};
 use woad_identity::clients::client::{Client, Clients, GrantType, has_unknown_role_audience};
 use woad_identity::realms::realm::{Realm, Realms};
+use woad_identity::tokens::keys::SigningAlg;
 use woad_identity::tokens::scope::system::ScopePrivilege;
 use woad_identity::tokens::scope_policy::RealmPolicies;
+use woad_identity::tokens::token::JwtProfile;
 use woad_identity::users::identity_source;
 use woad_identity::users::user::Users;
 use woad_identity::{RealmId, RecordKey as _, access, unchecked};
@@ -21,7 +23,7 @@ const OLD_SECRET_MS: u64 = 730 * DAY_MS;
 const USERS_CURSOR: &str = "users.";
 
 /// The code, description and remedy of each finding.
-pub const WEAKNESSES: [(&str, &str, &str); 15] = [
+pub const WEAKNESSES: [(&str, &str, &str); 16] = [
     (
         "no-second-factor",
         "Administrators are not required to use a second factor.",
@@ -43,6 +45,11 @@ pub const WEAKNESSES: [(&str, &str, &str); 15] = [
         "long-tokens",
         "Its access tokens live longer than six hours.",
         "Shorten their lifetime, and let it refresh them.",
+    ),
+    (
+        "wlcg-algorithm",
+        "Its WLCG access tokens are not signed with RS256, so StoRM WebDAV rejects them.",
+        "If a site runs StoRM: woadctl realm update --access-token-alg RS256.",
     ),
     ("old-secret", "Its secret is older than two years.", "Rotate the secret."),
     (
@@ -138,9 +145,17 @@ fn is_exempt_from_owners(
         && (row.dynamically_registered || unchecked::client::has_owners(view, &key.0, &key.1)?))
 }
 
+fn is_rejected_by_storm(realm: &Realm, profile: JwtProfile) -> Result<bool, AbortError> {
+    Ok(profile == JwtProfile::Wlcg && realm.access_token_alg()? != SigningAlg::Rs256)
+}
+
 fn realm_rows(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<ReportRow>, AbortError> {
     let administrators = unchecked::user::active_administrators(view, &realm.key)?.len();
-    let checks = [("no-second-factor", realm.row.second_factor_for == 0), ("one-administrator", administrators < 2)];
+    let checks = [
+        ("no-second-factor", realm.row.second_factor_for == 0),
+        ("one-administrator", administrators < 2),
+        ("wlcg-algorithm", is_rejected_by_storm(&realm.row, realm.row.default_profile()?)?),
+    ];
     let mut rows = finding_rows(None, &realm.row.display_name, &checks);
     for policy in view.all::<RealmPolicies>(&realm.key)? {
         let checks = [("parents-open", policy.row.to_fields()?.leaves_parents_open())];
@@ -165,6 +180,9 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &StoredRecord<Clients>) -
     let has_users = client.row.saml.is_none()
         && client.row.grant_types.len() > usize::from(client.row.allows_grant(GrantType::ClientCredentials));
     checks.push(("all-roles", has_users && client.row.has_all_role_audiences()));
+    let default_profile = realm.default_profile()?;
+    let profile = JwtProfile::choose(&client.row.scopes()?, default_profile);
+    checks.push(("wlcg-algorithm", profile != default_profile && is_rejected_by_storm(realm, profile)?));
     checks.push(("unverified-sector", access::has_unverified_sector(&client.row)));
     let id = client.client_id().as_str();
     let mut rows = finding_rows(Some(id), &client.row.client_name, &checks);

@@ -48,7 +48,7 @@ pub struct ValidatedLogout {
     pub redirect: Option<RedirectUrl>,
 }
 
-/// Evaluates a logout request. Invalid or inconsistent parameters are ignored.
+/// Evaluates a logout request. With invalid or inconsistent parameters, the user is asked to confirm.
 ///
 /// # Errors
 /// When storage fails.
@@ -78,7 +78,10 @@ pub fn evaluate(
         (Some(client), Some(uri)) => build_redirect(read, &realm.key, client, uri, params.state)?,
         _ => None,
     };
-    Ok(ValidatedLogout { user: hinted.map(|hint| hint.user), client, redirect })
+    // A request with an error must not sign the user out without confirmation (RP-Initiated Logout §4).
+    let is_redirect_rejected = redirect.is_none() && params.post_logout_redirect_uri.is_some_and(|uri| !uri.is_empty());
+    let user = hinted.filter(|_| !is_redirect_rejected).map(|hint| hint.user);
+    Ok(ValidatedLogout { user, client, redirect })
 }
 
 /// The claims of an ID token hint that are used here.
@@ -237,6 +240,17 @@ mod tests {
         }
         flow.fixture.disable_client("web");
         assert_eq!(redirect_for(None, Some("web"), BYE), None);
+    }
+
+    #[test]
+    fn unregistered_redirect_uri_needs_the_users_confirmation() {
+        let flow = setup();
+        let (hint, _) = issue_tokens(&flow);
+        for (uri, user) in [(None, Some(ANNA)), (Some(""), Some(ANNA)), (Some("https://rp.example/other"), None)] {
+            let params =
+                LogoutParams { id_token_hint: Some(&hint), post_logout_redirect_uri: uri, ..LogoutParams::default() };
+            assert_eq!(evaluate_params(&flow, &params).user, user, "{uri:?}");
+        }
     }
 
     #[test]

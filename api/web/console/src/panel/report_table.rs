@@ -71,6 +71,7 @@ const WEAKNESSES: &[(&str, [&str; 2])] = &[
     ("old-secret", ["weak-old-secret", "weak-old-secret-remedy"]),
     ("power-by-secret", ["weak-power-by-secret", "weak-power-by-secret-remedy"]),
     ("owner-exempt", ["weak-owner-exempt", "weak-owner-exempt-remedy"]),
+    ("wlcg-algorithm", ["weak-wlcg-algorithm", "weak-wlcg-algorithm-remedy"]),
     ("all-roles", ["weak-all-roles", "weak-all-roles-remedy"]),
     ("unverified-sector", ["weak-unverified-sector", "weak-unverified-sector-remedy"]),
     ("unresolved-reference", ["weak-unresolved-reference", "weak-unresolved-reference-remedy"]),

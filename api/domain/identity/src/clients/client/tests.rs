@@ -144,7 +144,7 @@ fn a_secret_may_expire() {
 fn an_update_keeps_omitted_fields_and_is_audited() {
     let fixture = TestRealm::new();
     fixture.add_client("robot", "openid", ClientPatch::default());
-    let change = patch(json!({"allow_introspection": true, "scope": "openid storage.read:/a/"}));
+    let change = patch(json!({"allow_introspection": true, "scope": "openid storage.read:/%61"}));
     let realm = fixture.realm();
     let row = fixture.transact(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap();
     assert_eq!((row.client_name.as_str(), row.scope.as_str()), ("Client robot", "openid storage.read:/a"));

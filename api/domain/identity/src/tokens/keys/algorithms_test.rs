@@ -165,7 +165,9 @@ fn eddsa_is_available_only_while_an_operator_allows_it() {
     fixture.transact(|tx| allow_eddsa(tx, &vo(), &generated, &root())).unwrap();
     create_client(&fixture, "a", "EdDSA", "client_secret_basic").unwrap();
     assert!(is_eddsa_listed());
-    assert_eq!(verify_like_a_client(&fixture, &issue_id_token(&fixture, "a").unwrap(), Algorithm::EdDSA)["kid"], "ed1");
+    let id_token = issue_id_token(&fixture, "a").unwrap();
+    verify_like_a_client(&fixture, &id_token, Algorithm::EdDSA);
+    assert_eq!(decode_header(&id_token).unwrap().kid.as_deref(), Some("ed1"));
     fixture.transact(|tx| revoke(tx, &vo(), &generated.kid, &root())).unwrap();
     assert!(!is_eddsa_listed());
     assert_eq!(issue_id_token(&fixture, "a"), Err(KeyUnavailableError::NoActiveKey(SigningAlg::EdDsa)));

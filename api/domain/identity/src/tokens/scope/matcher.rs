@@ -1,5 +1,6 @@
 //! Determines which held scopes cover a requested scope.
 
+use std::borrow::Cow;
 use std::sync::OnceLock;
 
 use regex::Regex;
@@ -31,8 +32,9 @@ pub(crate) fn capability_set_group(scope: &Scope) -> Option<&str> {
 enum ScopeKind<'a> {
     /// Compared byte for byte.
     Equal,
-    /// Compared by prefix and path.
-    Path(&'a str, ScopePath),
+    /// Compared by prefix and path. A final `/` limits the path to a directory, and so excludes a file with that name
+    /// (WLCG profile §2.2.1).
+    Path { prefix: &'a str, path: ScopePath, is_directory: bool },
     /// Compared as a WLCG group scope.
     Groups,
 }
@@ -55,7 +57,8 @@ fn classify<'a>(scope: &'a str, path_scopes: &[String]) -> Result<ScopeKind<'a>,
             return Err(InvalidScopeError::Path);
         }
         if let Some(path) = rest.strip_prefix(':') {
-            return Ok(ScopeKind::Path(prefix, ScopePath::parse(path)?));
+            let is_directory = path != "/" && path.ends_with('/');
+            return Ok(ScopeKind::Path { prefix, path: ScopePath::parse(path)?, is_directory });
         }
     }
     Ok(ScopeKind::Equal)
@@ -69,9 +72,21 @@ fn classify<'a>(scope: &'a str, path_scopes: &[String]) -> Result<ScopeKind<'a>,
 /// group scope.
 pub fn canonicalise(scope: &Scope, path_scopes: &[String]) -> Result<Scope, InvalidScopeError> {
     match classify(scope.as_str(), path_scopes)? {
-        ScopeKind::Path(prefix, path) => Scope::parse(&format!("{prefix}:{}", path.as_str())),
+        ScopeKind::Path { prefix, path, is_directory } => {
+            Scope::parse(&format!("{prefix}:{}{}", path.as_str(), if is_directory { "/" } else { "" }))
+        }
         ScopeKind::Equal | ScopeKind::Groups => Ok(scope.clone()),
     }
+}
+
+/// Returns a canonical scope without the final `/` of its path. Policies use this form, so that they treat a directory
+/// and a file of the same name alike, and so that adding a `/` avoids no denial.
+pub(crate) fn strip_directory_slash(scope: &Scope) -> Cow<'_, Scope> {
+    let has_path = |scope: &&str| {
+        scope.split_once(':').is_some_and(|(_, path)| !path.ends_with('/') && ScopePath::parse(path).is_ok())
+    };
+    let stripped = scope.as_str().strip_suffix('/').filter(has_path).and_then(|text| Scope::parse(text).ok());
+    stripped.map_or(Cow::Borrowed(scope), Cow::Owned)
 }
 
 /// A list of held scopes, each parsed once, because a request may contain as many scopes as a client may hold.
@@ -93,7 +108,7 @@ impl<'a> HeldScopes<'a> {
 
     /// Returns whether one of the held scopes covers `requested`. A malformed scope is never allowed.
     ///
-    /// - Path scopes cover the path itself and everything below it.
+    /// - Path scopes cover the path itself and everything below it, but `/a/` does not cover `/a`.
     /// - `wlcg.groups` covers every well-formed group scope; a scope with a group covers only itself.
     /// - `wlcg.capabilityset` covers itself and the set of every group.
     /// - `scim:write` covers itself and `iam:self.write`, which is a part of it.
@@ -130,8 +145,12 @@ fn covers(
                 || self_service_scope(held_scope.as_str()) == Some(requested.as_str())
                 || parse_single_claim(requested.as_str()).is_some_and(|(_, parent)| parent == held_scope.as_str())
         }
-        (ScopeKind::Path(held_prefix, held), ScopeKind::Path(requested_prefix, requested)) => {
-            held_prefix == requested_prefix && held.contains(requested)
+        (
+            ScopeKind::Path { prefix: held_prefix, path: held, is_directory: holds_directory },
+            ScopeKind::Path { prefix, path, is_directory },
+        ) => {
+            let adds_file = *holds_directory && !is_directory && path.contains(held);
+            held_prefix == prefix && held.contains(path) && !adds_file
         }
         (ScopeKind::Groups, ScopeKind::Groups) => *held_scope == requested || held_scope.as_str() == WLCG_GROUPS,
         _ => false,
@@ -162,6 +181,11 @@ mod tests {
             ("profile", "claim:sub", false),
             ("storage.read:/", "storage.read:/a/b", true),
             ("storage.read:/a", "storage.read:/a/", true),
+            ("storage.create:/a/", "storage.create:/a", false),
+            ("storage.create:/a/", "storage.create:/%61", false),
+            ("storage.create:/a/", "storage.create:/a/", true),
+            ("storage.create:/a/", "storage.create:/a/b", true),
+            ("storage.create:/a/", "storage.create:/ab", false),
             ("storage.read:/a", "storage.read:/ab", false),
             ("storage.read:/a", "storage.read:/", false),
             ("storage.read:/", "storage.modify:/", false),
@@ -213,6 +237,6 @@ mod tests {
         ] {
             assert_eq!(canonicalise(&scope(text), &[]), Err(error), "{text}");
         }
-        assert_eq!(canonicalise(&scope("storage.write:/a/"), &[]).unwrap().as_str(), "storage.write:/a");
+        assert_eq!(canonicalise(&scope("storage.write:/a/"), &[]).unwrap().as_str(), "storage.write:/a/");
     }
 }

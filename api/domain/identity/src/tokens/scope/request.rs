@@ -99,7 +99,7 @@ mod tests {
     #[test]
     fn request_order_is_preserved() {
         let client_scopes = "wlcg.groups storage.read:/ openid";
-        let candidate = "storage.read:/b/ wlcg.groups:/x openid storage.read:/a storage.read:/b";
+        let candidate = "storage.read:/%62 wlcg.groups:/x openid storage.read:/a storage.read:/b";
         assert_eq!(granted(client_scopes, candidate).unwrap(), "storage.read:/b wlcg.groups:/x openid storage.read:/a");
     }
 

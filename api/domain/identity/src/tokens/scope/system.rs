@@ -24,7 +24,7 @@ const fn restricted_scope(value: &'static str) -> SystemScope {
 }
 
 /// The system scopes, in the order in which discovery lists them.
-pub const SYSTEM_SCOPES: [SystemScope; 23] = [
+pub const SYSTEM_SCOPES: [SystemScope; 24] = [
     default_scope("openid"),
     default_scope("profile"),
     default_scope("email"),
@@ -35,6 +35,8 @@ pub const SYSTEM_SCOPES: [SystemScope; 23] = [
     optional_scope("eduperson_entitlement"),
     optional_scope("entitlements"),
     optional_scope("eduperson_assurance"),
+    // Not in INDIGO IAM. Many applications request it for the claim of the same name.
+    optional_scope("groups"),
     restricted_scope("scim"),
     restricted_scope("scim:read"),
     restricted_scope("scim:write"),

@@ -9,7 +9,7 @@ use super::kinds::{MatchingPolicy, PolicyRule};
 use super::limits::{MAX_COMPILED_PATTERN_BYTES, MAX_PATTERN_DEPTH, MAX_POLICY_SCOPE_BYTES};
 use super::record::ScopePolicy;
 use super::regex_cache::get_or_compile;
-use crate::tokens::scope::{InvalidScopeError, Scope, ScopePath, canonicalise};
+use crate::tokens::scope::{InvalidScopeError, Scope, ScopePath, canonicalise, strip_directory_slash};
 
 /// The reason a regular expression is invalid. It does not repeat the expression's text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -48,7 +48,9 @@ pub(crate) fn to_stored_form(matching: MatchingPolicy, text: &str) -> Result<Str
         return Err(PolicyScopeError::Empty);
     }
     match matching {
-        MatchingPolicy::Equal => Ok(canonicalise(&Scope::parse(text)?, &[])?.as_str().to_owned()),
+        MatchingPolicy::Equal => {
+            Ok(strip_directory_slash(&canonicalise(&Scope::parse(text)?, &[])?).as_str().to_owned())
+        }
         MatchingPolicy::Path => {
             let scope = Scope::parse(text)?;
             let (prefix, path) = split_path_scope(scope.as_str()).ok_or(PolicyScopeError::MissingPath)?;
@@ -156,9 +158,13 @@ impl ScopeMatcher {
     /// Returns whether the policy matches a canonical scope. A path that is not in normal form is below no permitted
     /// path, and is assumed to be below every denied path.
     pub(super) fn matches(&self, rule: PolicyRule, requested: &Scope) -> bool {
-        self.matches_as_written(rule, requested)
-            || (rule == PolicyRule::Deny
-                && strip_path_parameters(requested).is_some_and(|scope| self.matches_as_written(rule, &scope)))
+        let matches = |scope: &Scope| {
+            self.matches_as_written(rule, scope)
+                || (rule == PolicyRule::Deny
+                    && strip_path_parameters(scope).is_some_and(|scope| self.matches_as_written(rule, &scope)))
+        };
+        let stripped = strip_directory_slash(requested);
+        matches(requested) || (*stripped != *requested && matches(&stripped))
     }
 
     fn matches_as_written(&self, rule: PolicyRule, requested: &Scope) -> bool {

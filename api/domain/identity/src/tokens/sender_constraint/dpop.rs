@@ -28,7 +28,7 @@ pub enum DpopError {
     #[error("DPoP: the proof must be signed with the key in its header, using a supported algorithm")]
     InvalidSignature,
     /// The proof is for another request.
-    #[error("DPoP: htm and htu must be this request's method and URL, without the query")]
+    #[error("DPoP: htm and htu must be this request's method and URL")]
     RequestMismatch,
     /// The proof is for another access token.
     #[error("DPoP: ath must be the hash of the access token")]
@@ -119,14 +119,14 @@ impl DpopProof {
 }
 
 /// Returns whether `htu` is this path at the issuer or at another of the realm's hosts. A proxy's information about the
-/// request is not used.
+/// request is not used. A query and a fragment are ignored (RFC 9449 §4.3).
 fn is_expected_url(htu: &str, realm: &Realm, path: &str) -> bool {
     let Ok(url) = Url::parse(htu) else { return false };
     let has_origin = |origin: &str| {
         Url::parse(origin).is_ok_and(|expected| expected[..Position::BeforePath] == url[..Position::BeforePath])
     };
     let mut hosts = realm.hosts.iter().chain([&realm.certificate_host]);
-    let url_path = &url[Position::BeforePath..];
+    let url_path = url.path();
     (url_path == path || crate::tokens::endpoints::resolve_issuer_relative(&realm.issuer, url_path) == Some(path))
         && (has_origin(&realm.issuer) || hosts.any(|host| has_origin(&format!("https://{host}"))))
 }

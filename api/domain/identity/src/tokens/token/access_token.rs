@@ -8,7 +8,7 @@ use super::group_limit::PROXY_GROUPS;
 use super::issuance_decision::{DelegatedSubject, ExchangedSubject, IssueTokenError, TokenPermit, UserLogin};
 use super::jti::Jti;
 use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE};
-use super::user_claims::ROLES;
+use super::user_claims::{GROUPS, ROLES};
 use super::wlcg_claims::{self, WLCG_VERSION};
 use super::{act, roles};
 use crate::authentication::session::Amr;
@@ -173,6 +173,8 @@ fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
     let include_authn_info = permit.include_authn_info;
     let mut out = user_login.user.token_claims(&permit.scopes, profile);
     out.retain(|name, _| match (profile, name.as_str()) {
+        // The list can be too long for a header, so the scope alone does not add it.
+        (_, GROUPS) => include_authn_info,
         // INDIGO IAM's WLCG access tokens always carry attributes, and never the organisation's name.
         (JwtProfile::Aarc, _) | (JwtProfile::Wlcg, "attr") => true,
         (JwtProfile::Kc, name) => name == ROLES,

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
@@ -95,7 +95,8 @@ pub fn issue_id_token(
     random: [u8; 16],
 ) -> Result<String, IdTokenError> {
     let binding = ResponseBinding {
-        kid: signer.kid(),
+        // Nodes of release 0.3 accept an ID token as a hint only if it repeats its header's key ID.
+        kid: signer.kid().filter(|_| permit.level < ClusterLevel::RELEASE_0_4),
         // Deliberately not in the format of an access token's ID.
         jti: BASE64_URL_SAFE_NO_PAD.encode(random),
         at_hash: signer.compute_at_hash(request.access_token),
@@ -220,7 +221,8 @@ pub fn verify_id_token(
         Ok(claims) => claims,
         Err(error) => return Ok(Err(error)),
     };
-    let is_own = claims.kid == kid && !FOREIGN_CLAIMS.iter().any(|name| claims.other_claims.contains_key(*name));
+    let is_own = (claims.kid.is_none() || claims.kid == kid)
+        && !FOREIGN_CLAIMS.iter().any(|name| claims.other_claims.contains_key(*name));
     let (true, Ok(subject), Ok(client)) = (is_own, UserId::parse(&claims.sub), ClientId::parse(&claims.aud)) else {
         return Ok(Err(TokenVerificationError::Malformed));
     };

@@ -7,7 +7,7 @@ use super::active::{ActiveToken, InactiveTokenReason, check_active};
 use super::profile::JwtProfile;
 use super::roles;
 use super::scope_evaluation::{current_client_scopes, current_user_scopes};
-use super::user_claims::{ROLES, TokenUser, is_user_claim};
+use super::user_claims::{GROUPS, ROLES, TokenUser, is_user_claim};
 use super::verify::{AccessClaims, VerifiedToken, verify};
 use super::wlcg_claims::{WLCG_GROUPS, retain_current};
 use crate::RecordKey as _;
@@ -233,16 +233,19 @@ fn build_fields(
 }
 
 /// Builds the user claims, with their current values: for an `iam` token those that its scopes release, and for other
-/// profiles those that the token itself contains.
+/// profiles those that the token itself contains and, with the scope `groups`, the groups.
 fn build_user_claims(claims: &AccessClaims, scopes: &ScopeList, token_user: &TokenUser) -> Map<String, Value> {
     let profile = JwtProfile::from_claims(claims);
     let mut out = token_user.token_claims(scopes, profile);
-    out.retain(|name, _| claims.other_claims.contains_key(name) || (profile == JwtProfile::Iam && name != "attr"));
-    for claim in ["groups", ROLES, WLCG_GROUPS] {
+    let is_requested = |name: &str| name == GROUPS && scopes.has(GROUPS);
+    out.retain(|name, _| {
+        claims.other_claims.contains_key(name) || is_requested(name) || (profile == JwtProfile::Iam && name != "attr")
+    });
+    for claim in [GROUPS, ROLES, WLCG_GROUPS] {
         if claims.other_claims.contains_key(claim) && (claim != ROLES || profile == JwtProfile::Kc) {
             out.remove(claim);
             let groups = retain_current(&claims.string_array(claim), token_user.groups());
-            if !groups.is_empty() {
+            if !groups.is_empty() || is_requested(claim) {
                 out.insert(claim.into(), groups.into());
             }
         }

@@ -1,6 +1,6 @@
 //! The single place that decides whether a token with these scopes may be issued to this client for this user now.
 
-use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp};
+use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Timestamp};
 
 use super::group_limit::GroupLimit;
 use super::jti::GrantId;
@@ -8,8 +8,6 @@ use super::profile::JwtProfile;
 use super::roles::TokenRoles;
 use super::scope_evaluation::{EvaluationInput, OPENID, ScopeSource, evaluate};
 use super::user_claims::TokenUser;
-use crate::RecordKey as _;
-use crate::access;
 use crate::authentication::session::{Acr, Amr};
 use crate::clients::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
@@ -19,6 +17,7 @@ use crate::tokens::audience::Audience;
 use crate::tokens::scope::{ClaimDestinations, ScopeList, ScopeRequestError};
 use crate::tokens::sender_constraint::{Confirmation, MissingBindingError};
 use crate::users::access_blocker::UserBlockedError;
+use crate::{RecordKey as _, access};
 
 /// The subject of a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -168,6 +167,7 @@ pub struct TokenPermit {
     pub(super) sector: String,
     pub(super) now: Timestamp,
     pub(super) revision: Revision,
+    pub(super) level: ClusterLevel,
     pub(super) incarnation_tag: Option<IncarnationTag>,
 }
 
@@ -423,6 +423,7 @@ pub(super) fn decide_with(
         sector,
         now: read.now(),
         revision: read.revision(),
+        level: read.level(),
         incarnation_tag: restore::current_tag(read)?,
     }))
 }

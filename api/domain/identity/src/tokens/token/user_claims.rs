@@ -27,7 +27,7 @@ const USER_DATA_CLAIMS: [&str; 14] = [
     "name",
     "preferred_username",
     "organisation_name",
-    "groups",
+    GROUPS,
     ROLES,
     "email",
     "email_verified",
@@ -66,12 +66,15 @@ pub(crate) const USER_CLAIMS: [&str; 25] = [
     "phone_number_verified",
     "address",
     "organisation_name",
-    "groups",
+    GROUPS,
     ROLES,
     "wlcg.groups",
     "attr",
     ASSURANCE,
 ];
+/// The claim for the full names of the user's groups, and the scope that releases it.
+pub(super) const GROUPS: &str = "groups";
+
 /// The claim for application roles or, in the `kc` profile, for groups.
 pub(super) const ROLES: &str = "roles";
 /// The claim that lists the applications that the roles belong to.
@@ -212,6 +215,7 @@ impl TokenUser {
 
     fn token_claims_by_scope(&self, scopes: &ScopeList, profile: JwtProfile) -> Map<String, Value> {
         let mut out = Map::new();
+        self.add_groups(&mut out, scopes);
         if profile == JwtProfile::Aarc {
             self.add_affiliation(&mut out, scopes);
             return out;
@@ -221,7 +225,7 @@ impl TokenUser {
             insert_if_present(&mut out, "preferred_username", &self.row.user_name);
             insert_if_present(&mut out, "organisation_name", &self.organisation);
             if profile == JwtProfile::Iam && !self.groups.is_empty() {
-                out.insert("groups".into(), self.group_names());
+                out.insert(GROUPS.into(), self.group_names());
             }
         }
         if profile == JwtProfile::Kc {
@@ -259,7 +263,7 @@ impl TokenUser {
             out.insert("updated_at".into(), Timestamp(row.modified_ms).seconds().into());
             insert_if_present(&mut out, "organisation_name", &self.organisation);
             if profile == JwtProfile::Iam && !self.groups.is_empty() {
-                out.insert("groups".into(), self.group_names());
+                out.insert(GROUPS.into(), self.group_names());
             }
         }
         if scopes.has("email")
@@ -280,6 +284,7 @@ impl TokenUser {
         {
             out.insert("address".into(), build_address_claim(postal));
         }
+        self.add_groups(&mut out, scopes);
         self.add_attributes(&mut out, scopes);
         match profile {
             JwtProfile::Aarc => self.add_affiliation(&mut out, scopes),
@@ -310,6 +315,14 @@ impl TokenUser {
             }
             JwtProfile::Aarc | JwtProfile::Iam => Vec::new(),
             JwtProfile::Kc => self.groups.iter().map(|group| group.full_name.clone()).collect(),
+        }
+    }
+
+    /// Adds the claim that the scope `groups` releases in every profile. An empty list is included, because some
+    /// applications reject a user who lacks the claim.
+    fn add_groups(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
+        if scopes.has(GROUPS) {
+            out.insert(GROUPS.into(), self.group_names());
         }
     }
 

@@ -332,7 +332,7 @@ fn id_token_has_the_user_auth_time_and_methods() {
     assert_eq!(claims["auth_time"], START.0 / 1000 - 5);
     assert_eq!(claims["amr"], json!(["pwd"]));
     assert_eq!(claims["acr"], "urn:oasis:names:tc:SAML:2.0:ac:classes:PasswordProtectedTransport");
-    assert_eq!(claims["kid"], "es1");
+    assert_eq!(claims.get("kid"), None);
     assert_eq!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap(), 600);
     assert_eq!(claims["groups"], json!(["cms", "cms/ALARM", "cms/uscms"]));
     let plain_claims = decode_claims(&fixture.issue_id_token(&permit));
