@@ -6,10 +6,11 @@ from typing import Annotated
 import uvicorn
 from fastapi import Depends, FastAPI, HTTPException, Request
 
-from woad_verify import RefusedError, Token, Verifier
+from woad_verify import WLCG_ANY_AUDIENCE, RefusedError, Token, Verifier
 
 ADDRESS = "https://storage.example.org"
-verifier = Verifier(environ["ISSUER"], ADDRESS, environ["CLIENT_ID"], environ["CLIENT_SECRET"])
+# Omit WLCG_ANY_AUDIENCE to accept only tokens that were requested for this service.
+verifier = Verifier(environ["ISSUER"], [ADDRESS, WLCG_ANY_AUDIENCE], environ["CLIENT_ID"], environ["CLIENT_SECRET"])
 
 
 def reader(request: Request) -> Token:
@@ -19,7 +20,9 @@ def reader(request: Request) -> Token:
             header("authorization", ""), dpop=header("dpop"), method=request.method, url=ADDRESS + path
         )
     except RefusedError as error:
-        raise HTTPException(503 if error.reason == "stale" else 401) from None
+        if error.reason == "stale":
+            raise HTTPException(503) from None
+        raise HTTPException(401, headers={"WWW-Authenticate": error.challenge(header("authorization", ""))}) from None
     if not token.allows("storage.read", path):
         raise HTTPException(403)
     return token

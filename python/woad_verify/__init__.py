@@ -6,6 +6,7 @@ nothing passes.
 
 from ._known import NotReadError
 from ._token import Token
-from ._verifier import RefusedError, Verifier
+from ._verifier import WLCG_ANY_AUDIENCE, RefusedError, Verifier
+from ._verifier_set import VerifierSet
 
-__all__ = ["NotReadError", "RefusedError", "Token", "Verifier"]
+__all__ = ["WLCG_ANY_AUDIENCE", "NotReadError", "RefusedError", "Token", "Verifier", "VerifierSet"]

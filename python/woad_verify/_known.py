@@ -76,8 +76,13 @@ class Source:
         since, cursor = kept.position if kept else 0, ""
         while cursor is not None:
             page = new.signed(self._ask("/revocations", {"since": since, "page": cursor}), ["revocations+jwt"])
-            asked = [self.issuer, self.client_id, since, cursor]
-            if [page[name] for name in ("iss", "aud", "since", "page")] != asked:
+            if page["iss"] != self.issuer:
+                raise ValueError(
+                    f"the configured issuer is {json.dumps(self.issuer)}, "
+                    f"but the realm's issuer is {json.dumps(page['iss'])}: they must match exactly"
+                )
+            asked = [self.client_id, since, cursor]
+            if [page[name] for name in ("aud", "since", "page")] != asked:
                 raise ValueError("the list is not the one that was asked for")
             if old and page["position"] < old.position:
                 raise ValueError("the list is older than the one before")

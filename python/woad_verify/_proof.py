@@ -2,10 +2,10 @@
 
 import heapq
 import json
-import re
 import threading
 
 from ._jws import LEEWAY, MALFORMED, Claims, hashed, header, public_key, signed
+from ._uri import normalise_url
 
 # Proofs that are remembered. Beyond so many in two minutes they are rejected.
 MOST_PROOFS = 1_000_000
@@ -31,8 +31,9 @@ class Used:
         try:
             found = header(text[:MAX_BYTES])
             proof = signed(text[:MAX_BYTES], public_key(found["jwk"], found["alg"]))
-            expected = ["dpop+jwt", key, request[0], re.split("[?#]", request[1])[0], hashed(token.encode(), 32)]
-            fits = [found["typ"], thumbprint(found["jwk"]), proof["htm"], proof["htu"], proof["ath"]] == expected
+            expected = ["dpop+jwt", key, request[0], normalise_url(request[1]), hashed(token.encode(), 32)]
+            url = normalise_url(proof["htu"])
+            fits = [found["typ"], thumbprint(found["jwk"]), proof["htm"], url, proof["ath"]] == expected
             fits = fits and len(text) <= MAX_BYTES and abs(proof["iat"] - now) <= LEEWAY
             name = hashed(f"{key} {proof['jti']}".encode(), 16)
         except (*MALFORMED, OverflowError):

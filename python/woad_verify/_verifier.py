@@ -12,6 +12,9 @@ from ._proof import Used
 from ._token import Token, texts
 
 MAX_TOKEN = 8192
+# The audience of WLCG tokens that are meant for every service. A verifier accepts it only if it is among its audiences,
+# because any service that receives such a token can use it at the others.
+WLCG_ANY_AUDIENCE = "https://wlcg.cern.ch/jwt/v1/any"
 
 
 class RefusedError(Exception):
@@ -23,6 +26,22 @@ class RefusedError(Exception):
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
         self.reason = reason
+
+    def challenge(self, authorization: str) -> str:
+        """The WWW-Authenticate header for a 401 response to a request with this Authorization header.
+
+        It offers both schemes, and reports the error in the scheme that the request used (RFC 9449 §7.2).
+        """
+        dpop = 'DPoP algs="ES256 RS256 PS256 EdDSA"'
+        match authorization.partition(" ")[0].lower():
+            case "bearer":
+                return f'Bearer error="invalid_token", {dpop}'
+            case "dpop" if self.reason == "unproved":
+                return f'Bearer, {dpop}, error="invalid_dpop_proof"'
+            case "dpop":
+                return f'Bearer, {dpop}, error="invalid_token"'
+            case _:
+                return f"Bearer, {dpop}"
 
 
 def concerns(claims: Claims) -> tuple[int, list[str]]:
@@ -76,7 +95,9 @@ class Verifier:
                 try:
                     self.refresh()
                 except NotReadError as error:
-                    logging.getLogger("woad_verify").warning("keys and revocations were not read: %s", error)
+                    logging.getLogger("woad_verify").warning(
+                        "keys and revocations were not read: %s (issuer %s)", error, self._source.issuer
+                    )
                 time.sleep(max(1, min(30, self._longest / 4)))
 
         threading.Thread(target=run, name="woad_verify", daemon=True).start()

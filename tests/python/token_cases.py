@@ -15,8 +15,10 @@ from typing import Any
 
 import jwt
 from cryptography.hazmat.primitives.asymmetric import ec
+from token_tables import PERMISSIONS, PROOF_URLS
 
 URL = "https://storage.example.org/data"
+ANY_AUDIENCE = "https://wlcg.cern.ch/jwt/v1/any"
 
 
 def new_key() -> dict[str, str]:
@@ -115,11 +117,39 @@ def cases(key: dict[str, str], good: str) -> list[dict[str, Any]]:
             "bound in an unknown way": token({"cnf": {"kid": "1"}}),
         },
     }
-    return [
+    single = [
         {"name": name, "expected": expected, "at": now, "method": "GET", "url": URL + "?x=1"}
         | ({"authorization": f"Bearer {case}"} if isinstance(case, str) else case)
         for expected, named in all_cases.items()
         for name, case in named.items()
+    ]
+
+    def create_case(expected: object, changes: dict[str, object], **fields: object) -> dict[str, Any]:
+        return {"expected": expected, "at": now, "authorization": f"Bearer {token(changes)}", **fields}
+
+    for changes, call, allowed, denied in PERMISSIONS:
+        single += [create_case(last in allowed, changes, call=[*call.split(), last]) for last in allowed + denied]
+    for url, matching, others in PROOF_URLS:
+        for htu in matching + others:
+            result = "passed" if htu in matching else "unproved"
+            single.append(create_case(result, {}, name=htu, method="GET", url=url) | proof(htu=htu))
+    dpop = 'DPoP algs="ES256 RS256 PS256 EdDSA"'
+    for authorization, challenge in [
+        ("", f"Bearer, {dpop}"),
+        ("Basic YTpi", f"Bearer, {dpop}"),
+        (f"bearer {bound}", f'Bearer error="invalid_token", {dpop}'),
+        ("DPoP none", f'Bearer, {dpop}, error="invalid_token"'),
+        (f"DPoP {bound}", f'Bearer, {dpop}, error="invalid_dpop_proof"'),
+    ]:
+        single.append(create_case(challenge, {}, authorization=authorization, challenge=True))
+    return [
+        *single,
+        *(case | {"set": True} for case in single),
+        # Only the realm's verifier in the set accepts this audience. The set's other verifier is never refreshed.
+        create_case("audience", {"aud": ANY_AUDIENCE}),
+        create_case("passed", {"aud": ANY_AUDIENCE}, set=True),
+        create_case("stale", {"iss": "https://stale.example.org"}, set=True),
+        *(create_case("invalid", {"iss": iss}, set=True) for iss in (claims["iss"] + "/", [claims["iss"]], ...)),
     ]
 
 

@@ -7,11 +7,14 @@ import json
 import sys
 from typing import Any
 
-from woad_verify import NotReadError, RefusedError, Verifier
+from woad_verify import WLCG_ANY_AUDIENCE, NotReadError, RefusedError, Verifier, VerifierSet
 
 issuer, audience, client_id, secret = sys.argv[1:]
 usual = Verifier(issuer, audience, client_id, secret)
-patient = Verifier(issuer, audience, client_id, secret, max_list_age=2 * 86_400, max_keys_age=2 * 86_400)
+patient = Verifier(
+    issuer, [audience, WLCG_ANY_AUDIENCE], client_id, secret, max_list_age=2 * 86_400, max_keys_age=2 * 86_400
+)
+verifier_set = VerifierSet([patient, Verifier("https://stale.example.org", audience, client_id, secret)])
 
 
 def refreshed() -> bool:
@@ -28,9 +31,12 @@ def checked(case: dict[str, Any]) -> object:
     certificate = case["certificate"].encode() if "certificate" in case else None
     try:
         verifier = patient if case.get("patient") else usual
-        token = verifier.check(case["authorization"], certificate=certificate, now=case["at"], **given)
+        check = verifier_set.check if case.get("set") else verifier.check
+        token = check(case["authorization"], certificate=certificate, now=case["at"], **given)
     except RefusedError as error:
-        return error.reason
+        return error.challenge(case["authorization"]) if case.get("challenge") else error.reason
+    if "call" in case:
+        return getattr(token, case["call"][0])(*case["call"][1:])
     if "path" in case:
         return token.allows("storage.read", case["path"])
     return token.is_in(case["group"]) if "group" in case else "passed"

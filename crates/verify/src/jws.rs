@@ -28,6 +28,12 @@ pub(crate) fn parse_header(text: &str) -> Option<Map<String, Value>> {
     (!header.contains_key("crit")).then_some(header)
 }
 
+/// Returns the `iss` claim without verifying the signature. Use it only to select a verifier.
+pub(crate) fn parse_unverified_issuer(text: &str) -> Option<String> {
+    let claims: Value = serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(text.split('.').nth(1)?).ok()?).ok()?;
+    claims.get("iss")?.as_str().map(str::to_owned)
+}
+
 impl VerificationKey {
     /// Creates a key, or returns `None` if the JWK is not a public key for this algorithm.
     pub(crate) fn new(jwk: &Jwk, algorithm: &Value) -> Option<Self> {

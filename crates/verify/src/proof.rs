@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use crate::jws::{self, VerificationKey};
 use crate::settings::CLOCK_SKEW_SECS;
+use crate::uri::normalise_url;
 
 /// Maximum number of remembered proofs. If more arrive within two minutes, they are rejected.
 const MAX_PROOFS: usize = 1_000_000;
@@ -60,7 +61,8 @@ impl ReplayCache {
         let proof: DpopClaims = VerificationKey::new(&jwk, header.get("alg")?)?.verify(text)?;
         let issued_at = std::time::Duration::try_from_secs_f64(proof.iat).ok()?.as_secs();
         let is_valid = jwk.thumbprint(ThumbprintHash::SHA256).ok()? == thumbprint
-            && (proof.htm.as_str(), Some(proof.htu.as_str())) == (request.method, request.url.split(['?', '#']).next())
+            && proof.htm == request.method
+            && normalise_url(&proof.htu) == normalise_url(request.url)
             && proof.ath == jws::sha256_base64url(token.as_bytes())
             && issued_at.abs_diff(now_secs) <= CLOCK_SKEW_SECS;
         let mut used = self.0.lock();

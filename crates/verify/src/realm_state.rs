@@ -26,6 +26,14 @@ pub enum NotRead {
     /// one.
     #[error("the revocation list cannot be trusted")]
     List,
+    /// The realm's issuer differs from [`Settings::issuer`], for example by a final slash.
+    #[error("the configured issuer is {configured:?}, but the realm's issuer is {actual:?}: they must match exactly")]
+    IssuerMismatch {
+        /// The issuer in the settings.
+        configured: String,
+        /// The issuer in the revocation list.
+        actual: String,
+    },
 }
 
 /// Public keys by key ID.
@@ -128,8 +136,10 @@ impl RealmState {
                     .text()
                     .await?;
             let page: RevocationPage = keys.verify(&text, &[Some("revocations+jwt")]).ok_or(NotRead::List)?;
-            let matches_request =
-                (&page.iss, &page.aud, page.since, &page.cursor) == (&settings.issuer, id, since, &cursor);
+            if page.iss != settings.issuer {
+                return Err(NotRead::IssuerMismatch { configured: settings.issuer.clone(), actual: page.iss });
+            }
+            let matches_request = (&page.aud, page.since, &page.cursor) == (id, since, &cursor);
             if !matches_request || old.is_some_and(|old| page.position < old.revocations.position) {
                 return Err(NotRead::List);
             }

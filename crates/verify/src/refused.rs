@@ -23,3 +23,18 @@ pub enum Refused {
     #[error("unproved")]
     Unproved,
 }
+
+impl Refused {
+    /// Returns the `WWW-Authenticate` header for a 401 response to a request with this `Authorization` header. It
+    /// offers both schemes, and reports the error in the scheme that the request used (RFC 9449 §7.2).
+    #[must_use]
+    pub fn challenge(self, authorization: &str) -> String {
+        const DPOP: &str = r#"DPoP algs="ES256 RS256 PS256 EdDSA""#;
+        match authorization.split(' ').next().unwrap_or_default().to_ascii_lowercase().as_str() {
+            "bearer" => format!(r#"Bearer error="invalid_token", {DPOP}"#),
+            "dpop" if self == Self::Unproved => format!(r#"Bearer, {DPOP}, error="invalid_dpop_proof""#),
+            "dpop" => format!(r#"Bearer, {DPOP}, error="invalid_token""#),
+            _ => format!("Bearer, {DPOP}"),
+        }
+    }
+}

@@ -5,6 +5,10 @@ use std::time::Duration;
 /// The tolerated clock skew, in seconds.
 pub(crate) const CLOCK_SKEW_SECS: u64 = 60;
 
+/// The audience of WLCG tokens that are meant for every service. A verifier accepts it only if it is among
+/// [`Settings::audiences`], because any service that receives such a token can use it at the others.
+pub const WLCG_ANY_AUDIENCE: &str = "https://wlcg.cern.ch/jwt/v1/any";
+
 /// The configuration of a verifier: the realm, the accepted audiences, the client credentials and the freshness limits.
 #[derive(Clone)]
 #[non_exhaustive]

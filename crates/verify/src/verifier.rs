@@ -37,6 +37,11 @@ fn unix_seconds(time: SystemTime) -> u64 {
     time.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
 }
 
+/// Splits an `Authorization` header into its scheme and a token of acceptable size.
+pub(crate) fn split_authorization(header: &str) -> Result<(&str, &str), Refused> {
+    header.split_once(' ').filter(|(_, text)| text.len() <= MAX_TOKEN_BYTES).ok_or(Refused::Invalid)
+}
+
 /// Returns the revision at which a token was issued, and all keys under which a revocation list entry could apply to
 /// it.
 fn revocation_keys(token: &Token) -> Option<(u64, Vec<String>)> {
@@ -69,6 +74,10 @@ impl Verifier {
         }))
     }
 
+    pub(crate) fn issuer(&self) -> &str {
+        &self.0.settings.issuer
+    }
+
     /// Fetches the keys, and the revocations since the last refresh.
     ///
     /// # Errors
@@ -87,7 +96,7 @@ impl Verifier {
         let shortest = self.0.settings.max_list_age.min(self.0.settings.max_keys_age);
         loop {
             if let Err(error) = self.refresh().await {
-                tracing::warn!(%error, "keys and revocations were not read");
+                tracing::warn!(%error, issuer = self.issuer(), "keys and revocations were not read");
             }
             tokio::time::sleep((shortest / 4).clamp(Duration::from_secs(1), Duration::from_secs(30))).await;
         }
@@ -114,18 +123,13 @@ impl Verifier {
         };
         let state = self.0.state.read().clone().filter(is_fresh).ok_or(Refused::Stale)?;
 
-        let (scheme, text) = request
-            .authorization
-            .split_once(' ')
-            .filter(|(_, text)| text.len() <= MAX_TOKEN_BYTES)
-            .ok_or(Refused::Invalid)?;
+        let (scheme, text) = split_authorization(request.authorization)?;
         let uses_dpop_scheme = scheme.eq_ignore_ascii_case("DPoP");
         let claims = state
             .keys
             .verify(text, &[None, Some("at+jwt")])
             .filter(|_| uses_dpop_scheme || scheme.eq_ignore_ascii_case("Bearer"));
-        let token =
-            claims.map(Token).filter(|token| token.string_claim("iss") == settings.issuer).ok_or(Refused::Invalid)?;
+        let token = claims.map(Token).filter(|token| token.issuer() == settings.issuer).ok_or(Refused::Invalid)?;
         let (revision, lookup_keys) = revocation_keys(&token).ok_or(Refused::Invalid)?;
         let time_claim = |claim| token.0.get(claim).map(Value::as_u64);
         let (Some(Some(expires_at)), Some(not_before)) = (time_claim("exp"), time_claim("nbf").unwrap_or(Some(0)))

@@ -13,7 +13,7 @@ use woad_tests::{
     Browser, Client, ClientType, ExternalProgram, TestApplication, TokenSet, eventually, find_program, find_python,
     free_address, quick_or_full, skip_test, tools,
 };
-use woad_verify::{Request, Settings, Verifier};
+use woad_verify::{Request, Settings, Token, Verifier, VerifierSet, WLCG_ANY_AUDIENCE};
 
 use crate::fixture::{Fixture, TIMEOUT};
 
@@ -33,6 +33,18 @@ fn with_verifier_wheel(fixture: &Fixture, program: ExternalProgram) -> Result<Ex
     Ok(program.env("PYTHONPATH", wheel).env("SSL_CERT_FILE", fixture.write_file("woad.pem", fixture.cluster.ca.pem())?))
 }
 
+/// Calls the method of `token` that a case specifies as a list of its name and arguments.
+fn call_token_method(token: &Token, call: &Value) -> Option<bool> {
+    match call.as_array()?.iter().filter_map(Value::as_str).collect::<Vec<_>>()[..] {
+        ["allows", scope, path] => Some(token.allows(scope, path)),
+        ["can_stat", path] => Some(token.can_stat(path)),
+        ["can_create_directory", path] => Some(token.can_create_directory(path)),
+        ["has_scope", scope] => Some(token.has_scope(scope)),
+        ["has_role", role] => Some(token.has_role(role)),
+        _ => None,
+    }
+}
+
 /// The outcome of a verifier's refresh.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum RefreshOutcome {
@@ -43,6 +55,7 @@ enum RefreshOutcome {
 struct VerifierPair {
     default_verifier: Verifier,
     long_cache_verifier: Verifier,
+    verifier_set: VerifierSet,
     python: Child,
     python_output: BufReader<ChildStdout>,
 }
@@ -56,13 +69,18 @@ impl VerifierPair {
         let default_settings = Settings::new(issuer, AUDIENCE, id, secret);
         let mut long_cache_settings = default_settings.clone();
         [long_cache_settings.max_list_age, long_cache_settings.max_keys_age] = [Duration::from_secs(2 * DAY_SECS); 2];
+        long_cache_settings.audiences.push(WLCG_ANY_AUDIENCE.to_owned());
+        let long_cache_verifier = Verifier::new(long_cache_settings, http.clone());
+        let stale_verifier =
+            Verifier::new(Settings::new("https://stale.example.org", AUDIENCE, id, secret), http.clone());
         let mut python = with_verifier_wheel(fixture, ExternalProgram::python(python, "token_checker.py"))?
             .args([issuer, AUDIENCE, id, secret])
             .spawn_piped()?;
         let python_output = BufReader::new(python.stdout.take().context("no output")?);
         Ok(Self {
-            default_verifier: Verifier::new(default_settings, http.clone()),
-            long_cache_verifier: Verifier::new(long_cache_settings, http),
+            default_verifier: Verifier::new(default_settings, http),
+            verifier_set: VerifierSet::new([long_cache_verifier.clone(), stale_verifier])?,
+            long_cache_verifier,
             python,
             python_output,
         })
@@ -97,8 +115,15 @@ impl VerifierPair {
         };
         let verifier = if case["patient"] == true { &self.long_cache_verifier } else { &self.default_verifier };
         let check_time = UNIX_EPOCH + Duration::from_secs(case["at"].as_u64().context("no time")?);
-        let rust_result = match (verifier.check_at(&request, check_time), case_field("path"), case_field("group")) {
+        let outcome = if case["set"] == true {
+            self.verifier_set.check_at(&request, check_time)
+        } else {
+            verifier.check_at(&request, check_time)
+        };
+        let rust_result = match (outcome, case_field("path"), case_field("group")) {
+            (Err(error), ..) if case["challenge"] == true => json!(error.challenge(request.authorization)),
             (Err(error), ..) => json!(error.to_string()),
+            (Ok(token), ..) if case["call"].is_array() => json!(call_token_method(&token, &case["call"])),
             (Ok(token), Some(path), _) => json!(token.allows("storage.read", path)),
             (Ok(token), _, Some(group)) => json!(token.is_in(group)),
             (Ok(_), ..) => json!("passed"),
@@ -282,6 +307,9 @@ async fn the_examples_of_both_libraries_run() -> Result<()> {
     let Some(python) = find_python() else { return skip_test("no Python") };
     let fixture = Fixture::new(1).await?;
     let token = obtain_client_token(&fixture, &fixture.todo_client).await?;
+    let form = [("grant_type", "client_credentials"), ("scope", "storage.read:/data"), ("audience", WLCG_ANY_AUDIENCE)];
+    let response = fixture.cluster.nodes[0].https.post_as_client("/token", &fixture.todo_client, &form).await?;
+    let any_audience_token = TokenSet::from_response(response)?.access_token;
     let http = reqwest::Client::builder().no_proxy().build()?;
     let example_program = |name: &str| {
         let script = repository_path(&format!("python/examples/{name}"));
@@ -308,8 +336,21 @@ async fn the_examples_of_both_libraries_run() -> Result<()> {
             fetch_status("/data2", &token).await == Some(403) && fetch_status("/data/run3", "none").await == Some(401),
             "{service}"
         );
+        ensure!(fetch_status("/data/run3", &any_audience_token).await == Some(200), "{service}");
+        let response = http.get(format!("http://{address}/data")).send().await?;
+        ensure!(response.status() == 401 && response.headers().contains_key("www-authenticate"), "{service}");
     }
     fixture.cluster.finish().await
+}
+
+#[tokio::test]
+async fn python_verifier_set_keeps_its_issuers_independent() -> Result<()> {
+    let Some(python) = find_python() else { return skip_test("no Python") };
+    ExternalProgram::python(&python, "several_issuers.py")
+        .env("PYTHONPATH", repository_path("python"))
+        .output(TIMEOUT)
+        .await
+        .map(drop)
 }
 
 #[test]
