@@ -109,6 +109,24 @@ macro_rules! client_fields {
             #[stored(bool, tag = "76", since = 3, limits = any)]
             approved_for_everybody: bool,
 
+            /// Whether only the members of the access groups and the holders of the access roles may use the client.
+            /// With neither, no user may.
+            #[shown(label = "access restricted", option = "restrict-access", value = Switch)]
+            #[stored(bool, tag = "90", since = 4, limits = any)]
+            restrict_access: bool,
+
+            /// A group whose members may use the client if access is restricted; can be repeated. An empty value
+            /// removes all groups.
+            #[shown(label = "access groups", option = "access-group", value = Texts("GROUP"))]
+            #[stored(string repeated, tag = "91", since = 4, limits = access_list)]
+            access_groups: Vec<String>,
+
+            /// A role of the client whose holders may use it if access is restricted; can be repeated. An empty value
+            /// removes all roles.
+            #[shown(label = "access roles", option = "access-role", value = Texts("ROLE"))]
+            #[stored(string repeated, tag = "92", since = 4, limits = access_list)]
+            access_roles: Vec<String>,
+
             /// Whether the client gets tokens only for users who signed in with a second factor.
             #[shown(label = "requires MFA", option = "require-mfa" | "require-second-factor", value = Switch)]
             #[stored(bool, tag = "77", since = 3, limits = any)]

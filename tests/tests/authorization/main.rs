@@ -2,6 +2,7 @@
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod authzen;
+mod client_access;
 mod config_as_code;
 mod events;
 mod fixture;

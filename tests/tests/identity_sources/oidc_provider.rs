@@ -281,3 +281,15 @@ async fn accounts_outlive_their_organisation() -> Result<()> {
     }
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn user_who_arrives_through_a_provider_is_denied_a_restricted_client() -> Result<()> {
+    let (fixture, provider) = start_with_provider(&json!({})).await?;
+    fixture.woadctl("group create main staff")?;
+    fixture.woadctl("client update main portal --restrict-access --access-group staff")?;
+    let (browser, page) = provider.log_in(&fixture, "op", &mira_claims()).await?;
+    ensure!(has_session(&browser) && page_contains(&page, "You do not have access"), "{page:?}");
+    fixture.woadctl("member add main staff mira")?;
+    provider.sign_in(&fixture, "op", &mira_claims()).await?;
+    fixture.cluster.finish().await
+}

@@ -207,3 +207,20 @@ async fn only_a_session_participant_can_terminate_the_session() -> Result<()> {
     }
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn restricted_service_provider_gets_no_assertion_about_an_outsider() -> Result<()> {
+    let key = SamlKey::new()?;
+    let (fixture, mut browser, _) = start_signed_in([&key, &key]).await?;
+    let url = fetch_redirect(&mut browser, "/saml/idp/sso", Some(&authn_request_form("", ""))).await?;
+    let reply_with_code = fetch_redirect(&mut browser, &url, None).await?;
+    let body = json!({ "restrict_access": true }).to_string();
+    let admin = &fixture.cluster.nodes[0].admin;
+    admin.send("PATCH", "/v1/realms/main/clients/wiki", "application/json", body.into()).await?.expect_status(200)?;
+
+    assert_error_status(&browser.open(&reply_with_code).await?, "RequestDenied")?;
+    ensure!(browser.open("/saml/idp/start/wiki").await?.response()?.status == 403);
+    let page = browser.submit(&authn_request_form("", "")).await?;
+    assert_error_status(&browser.submit(&page.form("abort")?).await?, "RequestDenied")?;
+    fixture.finish().await
+}

@@ -1,6 +1,6 @@
 //! Deliberate bugs for test-only builds, which prove that the access simulator (`tests/access`) can fail.
 //!
-//! Each one switches off the fix for a fault that Woad once had. As with [the store's](raft_store_core::mutant), a build
+//! Each one switches off a check, most of which Woad once lacked. As with [the store's](raft_store_core::mutant), a build
 //! without the `mutants` feature contains none of them.
 
 /// The environment variable that selects the process's mutant by its [`Mutant::name`].
@@ -21,6 +21,8 @@ raft_store_core::mutants! {
     RolesOfAnyAudience = "roles-of-any-audience",
     /// An audience's MFA requirement does not apply to other clients.
     AudienceMfaIgnored = "audience-mfa-ignored",
+    /// An audience's access restriction does not apply to other clients.
+    AudienceAccessIgnored = "audience-access-ignored",
     /// A role that needs MFA can be used in a session that started with one factor.
     RoleWithoutStepUp = "role-without-step-up",
     /// VOMS and the certificate grant ignore that an identity source has removed the user.

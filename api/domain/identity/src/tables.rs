@@ -280,6 +280,7 @@ pub(crate) const CLIENTS_BY_ROLE_AUDIENCE: IndexId = IndexId(181);
 pub(crate) const SCHEDULED_EVENTS_BY_TIME: IndexId = IndexId(182);
 pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);
 pub(crate) const BINDINGS_BY_EXTERNAL_ID: IndexId = IndexId(184);
+pub(crate) const CLIENTS_BY_ACCESS_GROUP: IndexId = IndexId(185);
 pub(crate) const REQUEST_BY_LINK: IndexId = IndexId(144);
 pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);
 pub(crate) const REQUESTS_BY_EMAIL: IndexId = IndexId(146);
@@ -337,6 +338,7 @@ pub(crate) const SUBSCRIPTIONS_OF_REALM: SetId = SetId(167);
 pub(crate) const ORGANISATIONS_OF_REALM: SetId = SetId(168);
 pub(crate) const CLIENTS_WITH_ROLE_AUDIENCE: SetId = SetId(181);
 pub(crate) const BINDINGS_OF_DIRECTORY_GROUP: SetId = SetId(184);
+pub(crate) const CLIENTS_WITH_ACCESS_GROUP: SetId = SetId(185);
 
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);
 pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);

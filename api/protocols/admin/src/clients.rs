@@ -1,7 +1,8 @@
 //! Handlers for the clients of a realm.
 
 use axum::Json;
-use raft_store_core::{AbortError, Freshness, StoredRecord, Tx, View};
+use http::StatusCode;
+use raft_store_core::{AbortError, Freshness, Read, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -13,17 +14,37 @@ use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
 use woad_identity::clients::client::registration::ClientRegistration;
 use woad_identity::clients::client::{
-    self, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, RevocationScope, to_object,
+    self, Client, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, RevocationScope, to_object,
 };
 use woad_identity::transaction_step::TransactionStep;
-use woad_identity::{ClientId, RecordKey as _, UserId};
+use woad_identity::{ClientId, RealmId, RecordKey as _, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};
 use crate::path::ClientPath;
 use crate::responses::CreatedResponse;
 
-fn to_client_object(client: &StoredRecord<Clients>) -> Result<ClientObject, AbortError> {
-    to_object(client.client_id(), &client.row)
+/// Converts a client for a response, which shows groups by name.
+pub(crate) fn to_client_object(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &ClientId,
+    row: &Client,
+) -> Result<ClientObject, AbortError> {
+    let mut object = to_object(id, row)?;
+    object.access_groups = client::access_group_names(read, realm, row)?;
+    Ok(object)
+}
+
+/// Checks that the access groups exist, and names the missing one in the error.
+pub(crate) fn validate_access_groups(
+    read: &impl Read,
+    realm: &RealmId,
+    fields: &ClientPatch,
+) -> Result<Result<(), Problem>, AbortError> {
+    Ok(client::find_unknown_access_group(read, realm, fields)?.map_or(Ok(()), |name| {
+        Err(Problem::new(StatusCode::NOT_FOUND, format!("access_groups: there is no group {name:?}"))
+            .with_kind("no-such-group"))
+    }))
 }
 
 /// A newly created client.
@@ -58,7 +79,11 @@ pub(crate) struct ClientView {
 }
 
 impl ClientView {
-    fn load(access: ReadAccess<'_, View<'_>>, client: &StoredRecord<Clients>) -> Result<Self, AbortError> {
+    fn load(
+        view: &View<'_>,
+        access: ReadAccess<'_, View<'_>>,
+        client: &StoredRecord<Clients>,
+    ) -> Result<Self, AbortError> {
         // A deleted user has no name, so the ID is shown instead.
         let get_user_name = |id: UserId| {
             Ok::<_, AbortError>(access.user(id)?.map_or_else(|| id.to_string(), |user| user.row.user_name))
@@ -67,7 +92,7 @@ impl ClientView {
         let registration = access.registration(id)?;
         let user_id = registration.as_ref().map(ClientRegistration::registrant).transpose()?.flatten();
         Ok(Self {
-            client: to_client_object(client)?,
+            client: to_client_object(view, client.realm_id(), id, &client.row)?,
             owners: access.owners(id)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
             blocked_owners: access.blocked_owners(client)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
             registered_by: user_id.map(get_user_name).transpose()?,
@@ -120,8 +145,11 @@ pub(crate) async fn create(
     let key = call.idempotency_key(realm.as_str())?;
     let secret = ClientSecret::from_random(&call.random_bytes()?);
     let result = call.transact(|tx| {
-        let create_client =
-            |tx: &mut Tx<'_>| Ok(client::create(tx, &call.load_realm(tx)?, &new, &secret, &call.caller).into_result()?);
+        let create_client = |tx: &mut Tx<'_>| {
+            let realm = call.load_realm(tx)?;
+            validate_access_groups(tx, &realm.key, &new.fields)??;
+            Ok(client::create(tx, &realm, &new, &secret, &call.caller).into_result()?)
+        };
         create_once(tx, key.as_ref(), |_| id.to_string(), create_client)
     });
     let result = result.await?;
@@ -149,7 +177,8 @@ fn parse_client_id(path: &ClientPath) -> Result<ClientId, Problem> {
 async fn load_client_object(call: &ClusterCall, id: &ClientId, freshness: Freshness) -> Result<ClientObject, Problem> {
     call.read_at(freshness, |view| {
         let realm = call.load_realm(view)?.key;
-        Ok(to_client_object(&call.authorize_read(view, &realm)?.client(id)?.ok_or_else(client_not_found)?)?)
+        let client = call.authorize_read(view, &realm)?.client(id)?.ok_or_else(client_not_found)?;
+        Ok(to_client_object(view, &realm, id, &client.row)?)
     })
     .await
 }
@@ -172,7 +201,8 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ClientPage>, Problem> {
         let realm = call.load_realm(view)?.key;
         let records = call.authorize_read(view, &realm)?.clients(after.as_ref(), count)?;
         let next = records.last().filter(|_| records.len() == count).map(|last| last.client_id().to_string());
-        Ok(ClientPage { clients: records.iter().map(to_client_object).collect::<Result<_, _>>()?, next })
+        let clients = records.iter().map(|client| to_client_object(view, &realm, client.client_id(), &client.row));
+        Ok(ClientPage { clients: clients.collect::<Result<_, _>>()?, next })
     });
     page.await.map(Json)
 }
@@ -183,7 +213,7 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, ClientPath>) -> Result<Json<
     let view = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
-        Ok(ClientView::load(access, &access.client(&id)?.ok_or_else(client_not_found)?)?)
+        Ok(ClientView::load(view, access, &access.client(&id)?.ok_or_else(client_not_found)?)?)
     });
     view.await.map(Json)
 }
@@ -192,17 +222,13 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, ClientPath>) -> Result<Json<
 pub(crate) async fn update(call: AdminCall<ClientPatch, ClientPath>) -> Result<Json<ClientObject>, Problem> {
     let id = parse_client_id(&call.path)?;
     validate_redirect_uris(&call.body)?;
-    let row =
-        call.transact(|tx| Ok(client::update(tx, &call.load_realm(tx)?, &id, &call.body, &call.caller).into_result()?));
-    to_response(&id, &row.await?.value)
-}
-
-fn to_response(id: &ClientId, row: &client::Client) -> Result<Json<ClientObject>, Problem> {
-    let client_object = to_object(id, row).map_err(|corrupt| {
-        tracing::error!(%corrupt, client_id = %id, "cannot convert a client record for the response");
-        Problem::from(raft_store_core::StoreError::Stopped)
+    let updated = call.transact(|tx| {
+        let realm = call.load_realm(tx)?;
+        validate_access_groups(tx, &realm.key, &call.body)??;
+        let row = client::update(tx, &realm, &id, &call.body, &call.caller).into_result()?;
+        Ok(to_client_object(tx, &realm.key, &id, &row)?)
     });
-    client_object.map(Json)
+    Ok(Json(updated.await?.value))
 }
 
 /// Handles `POST /v1/realms/{realm}/clients/{client}/enable`.
@@ -217,11 +243,12 @@ pub(crate) async fn disable(call: AdminCall<EmptyBody, ClientPath>) -> Result<Js
 
 async fn set_active(call: &ClusterCall, path: &ClientPath, active: bool) -> Result<Json<ClientObject>, Problem> {
     let id = parse_client_id(path)?;
-    let row = call.transact(|tx| {
+    let updated = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
-        Ok(client::set_active(tx, &realm, &id, active, &call.caller).into_result()?)
+        let row = client::set_active(tx, &realm, &id, active, &call.caller).into_result()?;
+        Ok(to_client_object(tx, &realm, &id, &row)?)
     });
-    to_response(&id, &row.await?.value)
+    Ok(Json(updated.await?.value))
 }
 
 /// Handles `DELETE /v1/realms/{realm}/clients/{client}`.

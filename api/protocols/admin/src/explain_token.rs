@@ -6,8 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::explain::ExplainTokenRequest;
 use woad_http::Problem;
-use woad_identity::ClientId;
-use woad_identity::RecordKey as _;
+use woad_identity::access::{AccessSubject, check_client_access};
 use woad_identity::clients::client::{Client, GrantType};
 use woad_identity::protocols::oauth::exchange::{self, ExchangeError, ScopeCheckOutcome};
 use woad_identity::tokens::audience::Audience;
@@ -16,6 +15,7 @@ use woad_identity::tokens::scope_policy::ScopePolicyDecision;
 use woad_identity::tokens::token::{
     self, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict, TokenExplanation, explain,
 };
+use woad_identity::{ClientId, RecordKey as _};
 
 use crate::call::{AdminCall, bad_request, client_not_found};
 use crate::users::UserRef;
@@ -206,7 +206,11 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
         };
         let preview =
             PreviewRequest { client: &client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
-        let explained = explain(view, &realm, &preview)?;
+        let mut explained = explain(view, &realm, &preview)?;
+        let subject = user.map_or(AccessSubject::Client(&client), AccessSubject::User);
+        if let Err(denial) = check_client_access(view, &client, audience.values(), subject)? {
+            explained.outcome = explained.outcome.and(Err(denial.into()));
+        }
         let Some(from) = &from else {
             return Ok((explained, None, token::estimate_size(view, &realm, &preview, &audience)?));
         };

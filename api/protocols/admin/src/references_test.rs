@@ -41,6 +41,7 @@ PUT /groups/name:zebra/members/name:ann | /groups/name:zebra/members ann | not e
 PUT /groups/name:zebra/managers/name:ann | /groups/name:zebra/managers ann | removed
 POST /roles {"role":"auditor","group":"zebra"} | /roles auditor | removed
 POST /application-roles/assignments {"role":"wiki/editor","group":"zebra"} | /configuration/sections/roles zebra | removed
+PATCH /clients/wiki {"restrict_access":true,"access_groups":["/Zebra"]} | /clients/wiki zebra | removed
 PUT /organisations?group=zebra {"name":"Zoo"} | /organisations Zoo | removed
 POST /invitations {"email":"new@example.org","groups":["zebra"]} | /invitations zebra | removed
 POST /reviews {"name":"Yearly","group":"zebra","ends_ms":$SOON} | /reviews zebra | removed
@@ -69,6 +70,7 @@ const TO_ROLES: &str = r#"
 PATCH /clients/wiki/policies {"files":{"ban.cedar":"forbid (principal in Role::\"zebra\", action, resource);"}} | /clients/wiki/policies zebra | Cedar policies of client wiki (ban.cedar)
 POST /application-roles/assignments {"role":"wiki/zebra","user":"ann"} | /reports/access?user=ann zebra | removed
 POST /application-roles/assignments {"role":"wiki/zebra","group":"staff"} | /reports/access?user=ann zebra | removed
+PATCH /clients/wiki {"restrict_access":true,"access_roles":["wiki/zebra"]} | /clients/wiki zebra | removed
 PUT /application-roles?role=wiki/editor {"includes":["zebra"]} && POST /application-roles/assignments {"role":"wiki/editor","user":"ann"} | /reports/access?user=ann zebra | removed
 "#;
 

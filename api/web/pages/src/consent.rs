@@ -17,6 +17,7 @@ use woad_identity::realms::realm;
 use woad_identity::tokens::consent::ConsentDuration;
 use woad_identity::tokens::scope::ScopeList;
 
+use crate::access_denied::AccessDeniedPage;
 use crate::client_summary::{self, ClientSummary};
 use crate::error::{DefaultPageRenderer, PageError};
 use crate::html::{escape_text, message_with_text};
@@ -54,6 +55,7 @@ struct RememberOption {
 /// The response to give, based on the request, the client and the session.
 enum ConsentStep {
     Show(Box<ConsentPage>),
+    AccessDenied(Box<AccessDeniedPage>),
     Login,
     SecondFactor,
     Aup,
@@ -72,10 +74,11 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     let pending = load_pending(&page_request, &continuation).await?;
     page_request.set_language(pending.request.ui_locales());
     let next = page_request.view(Freshness::Linearizable, |view| next_step(&page_request, view, &pending)).await?;
+    let redirects_to_client = true;
     Ok(match next {
-        ConsentStep::Show(template) => {
-            let redirects_to_client = true;
-            page::render_redirecting(StatusCode::OK, template.as_ref(), redirects_to_client)
+        ConsentStep::Show(template) => page::render_redirecting(StatusCode::OK, template.as_ref(), redirects_to_client),
+        ConsentStep::AccessDenied(template) => {
+            page::render_redirecting(StatusCode::FORBIDDEN, template.as_ref(), redirects_to_client)
         }
         ConsentStep::Login => page::see_other(&pending.login_url()),
         ConsentStep::SecondFactor => page::see_other(&factor::step_up_url(&pending.text)),
@@ -115,7 +118,20 @@ fn next_step(
         (AuthorizeDecision::Consent(prompt), Some(session)) => {
             ConsentStep::Show(Box::new(build_page(page_request, read, pending, &prompt, &session)?))
         }
-        (AuthorizeDecision::Consent(_) | AuthorizeDecision::Login(_), _) => ConsentStep::Login,
+        (AuthorizeDecision::ClientAccessDenied(denial), Some(session)) => {
+            tracing::info!(client_id = pending.request.client_id(), error = %denial, "authorization request rejected");
+            ConsentStep::AccessDenied(Box::new(AccessDeniedPage::build(
+                page_request,
+                read,
+                &denial,
+                &session,
+                &pending.text,
+                None,
+            )?))
+        }
+        (AuthorizeDecision::Consent(_) | AuthorizeDecision::ClientAccessDenied(_) | AuthorizeDecision::Login(_), _) => {
+            ConsentStep::Login
+        }
         (AuthorizeDecision::SecondFactor, _) => ConsentStep::SecondFactor,
         (AuthorizeDecision::SignAup, _) => ConsentStep::Aup,
         (AuthorizeDecision::Grant(_), _) => ConsentStep::Authorize,
@@ -257,6 +273,7 @@ fn respond_without_code(
     match evaluation {
         AuthorizeDecision::Login(_) => Ok(page::see_other(&pending.login_url())),
         AuthorizeDecision::SecondFactor => Ok(page::see_other(&factor::step_up_url(&pending.text))),
+        AuthorizeDecision::ClientAccessDenied(_) => Ok(page::see_other(&pending.authorize_url())),
         AuthorizeDecision::SignAup => Ok(page::see_other(&aup::page_url(Some(&pending.text)))),
         AuthorizeDecision::RedirectError { url, error } => {
             tracing::info!(client_id = pending.request.client_id(), %error, "authorization request rejected");

@@ -5,6 +5,7 @@
 //! form carries a CSRF token proving that it was shown to this browser, every response to a form is a redirect (303) or
 //! the same page with the errors, and no page allows any script but our own.
 
+mod access_denied;
 mod account;
 mod aup;
 mod certificate;

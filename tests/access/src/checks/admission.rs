@@ -121,6 +121,11 @@ fn find_excess(facts: &Facts, user: Option<UserId>, token: &TokenContent) -> Opt
     let Some(client) = facts.clients.get(&token.client).filter(|client| client.is_enabled) else {
         return Some("tokens of a disabled or deleted client".into());
     };
+    if let Some(target) =
+        [&token.client, &token.audience].into_iter().find(|id| user.is_some_and(|user| !facts.admits(id, user)))
+    {
+        return Some(format!("access to {target}"));
+    }
     let allows_scope = |scope: &str| match user {
         Some(user) => client.scopes.contains(scope) && facts.allows_scope(user, scope),
         None => facts.allows_client_scope(client, scope),

@@ -195,6 +195,9 @@ impl RealmCopy<'_> {
             }
         }
         for mut client in self.target.list::<Clients>() {
+            if client.row.dynamically_registered {
+                client.row.access_groups = client.row.access_group_ids().map(|id| groups[&id].to_string()).collect();
+            }
             client.row.owner_scope =
                 Vec::from_iter(self.facts.clients[client.key.1.as_str()].owner_scopes.clone()).join(" ");
             self.put::<Clients>(&client.key, &client.row);

@@ -170,7 +170,7 @@ impl DependencyCollector<'_> {
                 self.add_named("second_factor");
                 self.add_named("service account");
             }
-            Access::Permit(client) => self.add_named(format!("client {client}:")),
+            Access::Permit(client) | Access::SignIn(client) => self.add_named(format!("client {client}:")),
             Access::ActiveAccount | Access::Scope(_) | Access::TokenExchange(_) => {}
         }
         for rule in &self.facts.rules {
@@ -181,7 +181,10 @@ impl DependencyCollector<'_> {
                     self.add_named(format!("scope policy {id}:"));
                     self.add_condition(user, condition);
                 }
-                (Rule::Cedar { client, condition, .. }, Access::Permit(application)) if client == application => {
+                (Rule::Cedar { client, condition, .. }, Access::Permit(application))
+                | (Rule::ClientAccess(client, condition), Access::SignIn(application))
+                    if client == application =>
+                {
                     self.add_condition(user, condition);
                 }
                 (Rule::MfaGroup(group), Access::ExemptionFromMfa) => self.add_membership(user, *group),

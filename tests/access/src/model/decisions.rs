@@ -49,6 +49,8 @@ pub(crate) enum Access {
     Scope(&'static str),
     /// The Cedar policies of this client permit the user's request.
     Permit(String),
+    /// The user may sign in to this client.
+    SignIn(String),
     /// The subject may exchange the tokens of this client.
     TokenExchange(String),
 }
@@ -137,6 +139,13 @@ impl Facts {
                 || (!client.owners.is_empty() && client.owners.iter().all(is_allowed)))
     }
 
+    /// Returns whether a client or audience admits a user (`docs/administer/client-access.md`).
+    pub(crate) fn admits(&self, client: &str, user: UserId) -> bool {
+        let is_listed =
+            |rule: &Rule| matches!(rule, Rule::ClientAccess(id, users) if id == client && self.meets(user, users));
+        self.clients.get(client).is_none_or(|facts| !facts.is_restricted) || self.rules.iter().any(is_listed)
+    }
+
     fn has_permit(&self, user: UserId, application: &str) -> bool {
         is_permitted(self.rules.iter().filter_map(|rule| match rule {
             Rule::Cedar { client, denies, condition } if client == application && self.meets(user, condition) => {
@@ -173,6 +182,7 @@ impl Facts {
             SCOPES.iter().filter(|(scope, _)| self.allows_scope(user, scope)).map(|(scope, _)| Access::Scope(scope)),
         );
         access.extend(self.enabled_clients().filter(|id| self.has_permit(user, id)).cloned().map(Access::Permit));
+        access.extend(self.enabled_clients().filter(|id| self.admits(id, user)).cloned().map(Access::SignIn));
         access
     }
 

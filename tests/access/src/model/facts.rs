@@ -94,6 +94,7 @@ pub(crate) struct ClientFacts {
     pub(crate) is_enabled: bool,
     pub(crate) is_self_registered: bool,
     pub(crate) requires_mfa: bool,
+    pub(crate) is_restricted: bool,
     pub(crate) has_client_credentials: bool,
     pub(crate) has_password_grant: bool,
     pub(crate) scopes: BTreeSet<String>,

@@ -126,10 +126,15 @@ impl Facts {
     fn load_clients(&mut self, view: &View<'_>) -> LoadResult {
         let owners = scan::<ClientOwners>(view)?;
         for StoredRecord { key: (_, id), row, .. } in scan::<Clients>(view)? {
+            let roles =
+                row.access_roles.iter().map(|name| Condition::AppRole(RoleName::from_stored(id.as_str(), name)));
+            let admitted = row.access_group_ids().map(Condition::Group).chain(roles);
+            self.rules.extend(admitted.map(|condition| Rule::ClientAccess(id.to_string(), condition)));
             let facts = ClientFacts {
                 is_enabled: row.active,
                 is_self_registered: row.dynamically_registered,
                 requires_mfa: row.require_second_factor,
+                is_restricted: row.restrict_access,
                 has_client_credentials: row.allows_grant(GrantType::ClientCredentials),
                 has_password_grant: row.allows_grant(GrantType::Password),
                 scopes: row.scope.split_whitespace().map(str::to_owned).collect(),

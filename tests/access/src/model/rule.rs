@@ -104,6 +104,8 @@ pub(crate) enum Rule {
     Includes(RoleName, RoleName),
     /// The first client's tokens may carry the user's roles in the second.
     RoleAudience(String, String),
+    /// The restricted client admits these users.
+    ClientAccess(String, Condition),
     DefaultGroup(GroupId),
     RegistrationGroup(GroupId),
     MfaGroup(GroupId),
@@ -125,7 +127,9 @@ impl Rule {
         let source = |id: &str| Object::Source(id.to_owned());
         match self {
             Self::ScopePolicy { condition, .. } => condition.target().into_iter().collect(),
-            Self::Cedar { client: id, condition, .. } => condition.target().into_iter().chain([client(id)]).collect(),
+            Self::Cedar { client: id, condition, .. } | Self::ClientAccess(id, condition) => {
+                condition.target().into_iter().chain([client(id)]).collect()
+            }
             Self::Exchange { origin, destination, .. } => {
                 origin.iter().chain(destination).map(|id| client(id)).collect()
             }

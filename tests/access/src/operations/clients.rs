@@ -64,6 +64,31 @@ pub(super) const OPERATIONS: &[Operation] = &[
             &ClientPatch { require_second_factor: Some(call.word(1) == "require"), ..ClientPatch::default() },
         )
     }),
+    Operation::new("let <client> <gain|gain|lose> the access group <group>", ClientAdministrator, 4, |world, call| {
+        let groups = edit(load(world, call)?.access_groups, call.word(1), &call.group(2)?.to_string());
+        update(
+            world,
+            call,
+            &ClientPatch { restrict_access: Some(true), access_groups: Some(groups), ..ClientPatch::default() },
+        )
+    }),
+    Operation::new("let <client> <gain|gain|lose> the access role <role>", ClientAdministrator, 3, |world, call| {
+        let roles = edit(load(world, call)?.access_roles, call.word(1), call.role(2)?.name());
+        update(
+            world,
+            call,
+            &ClientPatch { restrict_access: Some(true), access_roles: Some(roles), ..ClientPatch::default() },
+        )
+    }),
+    Operation::new("open <client> to all users", ClientAdministrator, 7, |world, call| {
+        let patch = ClientPatch {
+            restrict_access: Some(false),
+            access_groups: Some(Vec::new()),
+            access_roles: Some(Vec::new()),
+            ..ClientPatch::default()
+        };
+        update(world, call, &patch)
+    }),
     Operation::new("let <client> <gain|gain|lose> the owner <user>", ClientAdministrator, 6, |world, call| {
         let (id, user) = (call.client(0)?, call.user(2)?);
         match call.word(1) {

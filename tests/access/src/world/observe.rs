@@ -122,6 +122,10 @@ impl Observer<'_> {
             return Ok(access);
         }
         access.push(Access::ActiveAccount);
+        for client in self.clients {
+            let decision = access::check_client_access(view, client, &[], access::AccessSubject::User(*id))?;
+            access.extend(decision.is_ok().then(|| Access::SignIn(client.key.1.to_string())));
+        }
         access.extend((!factor::is_required(view, &self.realm.row, user)?).then_some(Access::ExemptionFromMfa));
         access.extend(
             unchecked::group::effective_groups(view, realm, *id)?.iter().map(|group| Access::Membership(group.id)),

@@ -3,7 +3,9 @@
 
 use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, Timestamp, View};
 use url::{Host, Url};
-use woad_identity::clients::client::{Client, Clients, GrantType, has_unknown_role_audience};
+use woad_identity::clients::client::{
+    Client, Clients, GrantType, find_undefined_access_role, has_unknown_role_audience,
+};
 use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::tokens::keys::SigningAlg;
 use woad_identity::tokens::scope::system::ScopePrivilege;
@@ -192,6 +194,13 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &StoredRecord<Clients>) -
         &format!("client {id} (role_audiences)"),
         &[("unresolved-reference", is_unresolved)],
     ));
+    if let Some(role) = find_undefined_access_role(view, client.realm_id(), client.client_id())? {
+        rows.extend(finding_rows(
+            Some(id),
+            &format!("client {id} (access_roles): role {role}"),
+            &[("unresolved-reference", true)],
+        ));
+    }
     for defect in list_ineffective_policies(view, client)? {
         rows.extend(finding_rows(Some(id), &defect, &[("ineffective-policy", true)]));
     }

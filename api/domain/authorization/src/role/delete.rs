@@ -20,9 +20,11 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, caller: &Caller
     if old.needs_approval {
         require_operator(tx, realm, caller)?;
     }
-    if let Some(referrers) = unchecked::references::list_blockers(tx, realm, &ReferenceTarget::Role(role.clone()))? {
+    let target = ReferenceTarget::Role(role.clone());
+    if let Some(referrers) = unchecked::references::list_blockers(tx, realm, &target)? {
         return AuthorizationError::RoleInUse(referrers).into_result();
     }
+    unchecked::references::remove_references(tx, realm, &target, caller)?;
     store_catalogue(tx, realm, role.application(), catalogue)?;
     Ok(unchecked::record_event(tx, &write_access, "app_role.delete", &role.to_string(), Value::Null)?)
 }

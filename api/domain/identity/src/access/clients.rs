@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read};
 use super::authorize;
 use super::caller::Caller;
 use super::permission::Permission;
-use crate::clients::client::{Client, GrantType};
+use crate::clients::client::{self, Client, GrantType};
 use crate::ids::{ClientId, RealmId};
 use crate::mutant::Mutant;
 use crate::protocols::oauth::exchange;
@@ -42,6 +42,10 @@ pub(crate) fn authorize_dependant_deletion(
 ) -> Result<(), AbortError> {
     if Mutant::ApprovalDeletedWithClient.is_active() {
         return Ok(());
+    }
+    // Any user could get tokens for the audience of a deleted client, so its owners cannot delete it.
+    if client::get(read, realm, id)?.is_some_and(|client| client.row.restrict_access) {
+        authorize(read, realm, caller, Permission::ManageClients)?;
     }
     if CatalogueCache::new(read, realm).get(id.as_str())?.roles.values().any(|role| role.needs_approval) {
         authorize(read, realm, caller, Permission::Operate)?;

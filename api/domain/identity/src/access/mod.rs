@@ -27,6 +27,7 @@ mod account_part;
 mod audience;
 mod batch_check;
 mod caller;
+mod client_access;
 mod client_owners;
 mod clients;
 mod context;
@@ -47,6 +48,8 @@ mod user_summary;
 #[cfg(test)]
 mod audience_test;
 #[cfg(test)]
+mod client_access_test;
+#[cfg(test)]
 mod escalation_test;
 #[cfg(test)]
 mod roles_test;
@@ -64,6 +67,8 @@ pub use account_part::AccountPart;
 pub(crate) use audience::{can_carry_roles, requires_second_factor, roles_require_second_factor};
 pub use batch_check::check_permissions;
 pub use caller::{Caller, Principal};
+pub(crate) use client_access::NO_EXPIRY;
+pub use client_access::{AccessSubject, ClientAccessDenial, check_client_access};
 pub use client_owners::has_unverified_sector;
 pub(crate) use client_owners::{
     can_claim_client, can_delete_own_client, check_owner_update, check_privileged_update, check_sector, sector_host,

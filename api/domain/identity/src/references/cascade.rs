@@ -8,6 +8,7 @@ use super::find::list_referrers;
 use super::reference::{Reference, ReferenceTarget, ReferrerKind};
 use crate::access::{Caller, WriteAccess};
 use crate::clients::cedar_policies::{BINDINGS_SINCE, GroupNameMarker, PolicySets};
+use crate::clients::client::access_lists;
 use crate::events::subscription::{DeliveryCursors, Subscriptions};
 use crate::ids::{RealmId, SourceId};
 use crate::mutant::Mutant;
@@ -77,6 +78,10 @@ fn remove_reference(
             write_access.record_event(tx, "idm.update", name, changes)
         }
         (ReferrerKind::CedarPolicies, ReferenceTarget::Group(_)) => invalidate_compiled_policies(tx, realm, name),
+        (ReferrerKind::Client, ReferenceTarget::Group(_) | ReferenceTarget::Role(_)) => {
+            let changes = access_lists::remove_entry(tx, realm, name, &reference.target)?;
+            changes.map_or(Ok(()), |changes| write_access.record_event(tx, "client.update", name, changes))
+        }
         // The others are keyed or indexed by their target, whose own deletion removes them.
         _ => Ok(()),
     }

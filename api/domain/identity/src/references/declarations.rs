@@ -43,6 +43,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Group, Restrict, &[t::VOS, t::VO_SIGNERS]),
     // A scope policy that denies prevents the deletion instead: see `Reference::on_delete`.
     (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GRANTED_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
+    (Group, Cascade, &[t::CLIENTS]),
     (Group, Invalidate, &[t::MEMBERSHIPS, t::GROUP_REMAINS, t::USERS, t::HELD_END_TIMES, t::HELD_ROLE_ENDS]),
     (Group, Invalidate, &[t::INVITATIONS, t::REGISTRATION_REQUESTS, t::GROUP_REQUESTS, t::EXPIRY_NOTICES]),
     (Group, Invalidate, &[t::PROVISIONED_GROUPS]),
@@ -54,6 +55,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Client, Invalidate, &[t::SESSION_CLIENTS, t::LAST_USES, t::CLIENT_STATS]),
     (Client, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
     (Role, Restrict, &[t::POLICY_VERSIONS, t::POLICY_FILES]),
+    (Role, Cascade, &[t::CLIENTS]),
     (Role, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::HELD_ROLE_ENDS]),
     (Role, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
     // A scope is a string that services interpret, with or without its description in the realm. Removing a denial with

@@ -10,7 +10,7 @@ use super::settings::{resolve_group, visit_realm, visit_source};
 use crate::RecordKey as _;
 use crate::clients::cedar_policies;
 use crate::clients::cedar_policies::{POLICY_EXTENSION, PolicyFiles, PolicySets};
-use crate::clients::client::{Clients, ClientsWithRoleAudience};
+use crate::clients::client::{Clients, ClientsWithAccessGroup, ClientsWithRoleAudience, access_lists};
 use crate::events::subscription::{Subscriptions, SubscriptionsOfRealm};
 use crate::ids::{ClientId, GroupId, RealmId, SourceId, UserId};
 use crate::protocols::oauth::exchange;
@@ -193,6 +193,11 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
                 let (_, _, role) = &assignment.key;
                 add(ReferrerKind::RoleAssignment, role.to_string(), "");
             }
+            if read.level() >= ClusterLevel::RELEASE_0_4 {
+                for client in read.all::<ClientsWithAccessGroup>(&(realm.clone(), *id))? {
+                    add(ReferrerKind::Client, client.client_id().to_string(), access_lists::GROUPS_FIELD);
+                }
+            }
             if let Some(organisation) = organisation::get(read, realm, *id)? {
                 add(ReferrerKind::Organisation, organisation.row.name, "");
             }
@@ -211,6 +216,12 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
             }
         }
         ReferenceTarget::Role(role) => {
+            if let Ok(id) = ClientId::parse(role.application())
+                && let Some(client) = read.get::<Clients>(&(realm.clone(), id))?
+                && client.row.access_roles.iter().any(|name| name == role.name())
+            {
+                add(ReferrerKind::Client, role.application().to_owned(), access_lists::ROLES_FIELD);
+            }
             let created_revision = CatalogueCache::new(view, realm).find_role(role)?.map(|role| role.created_revision);
             for catalogue in view.scan::<RoleCatalogues>(realm, None, usize::MAX)? {
                 for (name, other) in &catalogue.row.roles {

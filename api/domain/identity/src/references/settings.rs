@@ -40,7 +40,7 @@ fn to_id(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String
 }
 
 /// Returns the full name for an entry, unless that name would be read back as another group's ID.
-fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
+pub(crate) fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
     let Some(id) = resolve_group(read, realm, entry)? else { return Ok(None) };
     let Some(name) = group::full_name(read, realm, id)? else { return Ok(None) };
     Ok((resolve_group(read, realm, &name)? == Some(id)).then_some(name))

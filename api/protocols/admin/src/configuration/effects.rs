@@ -4,11 +4,10 @@ use raft_store_core::{DAY_MS, Read as _, Tx, View};
 use serde_json::Value;
 use woad_admin_api::configuration::{ConfigSection, FieldDifference, PlanAction, PlanStep};
 use woad_authorization::role;
-use woad_identity::GroupId;
-use woad_identity::RecordKey as _;
 use woad_identity::lifecycle::aup;
 use woad_identity::references::{OnDelete, ReferenceTarget, ReferrerKind, Referrers};
 use woad_identity::users::group::GroupList;
+use woad_identity::{GroupId, RecordKey as _};
 
 use super::item::{ConfigContext, ConfigResult, StoredItem};
 use super::section::GROUP_NAME;
@@ -162,7 +161,14 @@ fn describe_change(
         {
             "its users can no longer sign in".to_owned()
         }
+        (ConfigSection::Clients, "restrict_access") if *to == true => {
+            "users without one of its access groups or roles lose access".to_owned()
+        }
+        (ConfigSection::Clients, "restrict_access") => "all users get access".to_owned(),
         _ if removed.is_empty() => return Ok(None),
+        (ConfigSection::Clients, "access_groups" | "access_roles") => {
+            format!("no longer gives access: {}", removed.join(", "))
+        }
         (ConfigSection::Roles, "groups") => {
             let groups =
                 removed.iter().map(|group| describe_members(view, context, group)).collect::<ConfigResult<Vec<_>>>()?;

@@ -14,7 +14,7 @@ use woad_http::{Problem, run_blocking};
 use woad_identity::access::Permission;
 use woad_identity::clients::client;
 use woad_identity::realms::applied_config;
-use woad_identity::{GroupId, transaction_step};
+use woad_identity::{ClientId, GroupId, transaction_step};
 
 use super::item::{ConfigContext, ConfigResult, StoredItem, compute_fingerprint};
 use super::plan::{SimulatedStep, attribute_authors, find_unchanged, reverts_manual_change, simulate_step};
@@ -117,6 +117,12 @@ impl SimulatedItem<'_> {
             if client::has_unknown_role_audience(view, &context.realm, &[audience.to_owned()])? {
                 self.reject(format!("role_audiences: there is no client {audience}"));
             }
+        }
+        if self.desired.section == ConfigSection::Clients
+            && let Ok(id) = ClientId::parse(&self.desired.name)
+            && let Some(role) = client::find_undefined_access_role(view, &context.realm, &id)?
+        {
+            self.reject(format!("access_roles: there is no role {id}/{role}"));
         }
         if item.map(|item| item.fields).as_ref() != self.item_after_step.as_ref().map(|item| &item.fields) {
             self.reject("A later step renames or deletes this item or something that it refers to".to_owned());

@@ -162,6 +162,7 @@ fn next_step(evaluation: AuthorizeDecision) -> NextStep {
         AuthorizeDecision::Login(_)
         | AuthorizeDecision::SecondFactor
         | AuthorizeDecision::SignAup
+        | AuthorizeDecision::ClientAccessDenied(_)
         | AuthorizeDecision::Consent(_)
         | AuthorizeDecision::Grant(_) => NextStep::ErrorPage(PageErrorKind::BadRequest),
     }
@@ -231,7 +232,9 @@ fn evaluate(
             AuthorizeDecision::Login(_) => resolved.forward_to(tx, &realm, LOGIN_PATH)?,
             AuthorizeDecision::SecondFactor => resolved.forward_to(tx, &realm, STEP_UP_PATH)?,
             AuthorizeDecision::SignAup => resolved.forward_to(tx, &realm, AUP_PATH)?,
-            AuthorizeDecision::Consent(_) => resolved.forward_to(tx, &realm, CONSENT_PATH)?,
+            AuthorizeDecision::Consent(_) | AuthorizeDecision::ClientAccessDenied(_) => {
+                resolved.forward_to(tx, &realm, CONSENT_PATH)?
+            }
             other => next_step(other),
         },
     };

@@ -8,8 +8,7 @@ use woad_http::{
     AUTH_FAILURE_EVENT, CertificateAuthError, ClientCertError, OAuthError, OAuthErrorCode, PasswordPoolError,
     RateLimitError, UnavailableError,
 };
-use woad_identity::authentication::signin::PasswordSignInError;
-use woad_identity::authentication::signin::ThrottledError;
+use woad_identity::authentication::signin::{PasswordSignInError, ThrottledError};
 use woad_identity::clients::client::ClientAuthError;
 use woad_identity::protocols::oauth::code::RedeemCodeError;
 use woad_identity::protocols::oauth::device::{INTERVAL_SECONDS, PollError};
@@ -226,9 +225,10 @@ pub(crate) fn map_issue_denial(denial: &IssueTokenError, client_id: &str) -> OAu
         IssueTokenError::GrantTypeNotAllowed(_) | IssueTokenError::PublicClient | IssueTokenError::OwnerInactive => {
             OAuthError::new(OAuthErrorCode::UnauthorizedClient, description)
         }
-        IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) | IssueTokenError::SecondFactorRequired => {
-            OAuthError::new(OAuthErrorCode::InvalidGrant, description)
-        }
+        IssueTokenError::UserNotFound
+        | IssueTokenError::UserBlocked(_)
+        | IssueTokenError::ClientAccessDenied(_)
+        | IssueTokenError::SecondFactorRequired => OAuthError::new(OAuthErrorCode::InvalidGrant, description),
         IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => {
             OAuthError::new(OAuthErrorCode::InvalidRequest, description)
         }

@@ -21,7 +21,6 @@ use woad_identity::tokens::token::{
 use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity::users::user::Users;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::client_summary;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::{isolate, message_with_html};
@@ -29,7 +28,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice};
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::page;
+use woad_ui::{client_summary, page};
 
 use super::html::code_html;
 use super::lookup::{self, NameMatch, with_candidates};
@@ -89,6 +88,7 @@ fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option
         IssueTokenError::GrantTypeNotAllowed(_) | IssueTokenError::PublicClient => "policy-explain-not-itself",
         IssueTokenError::OwnerInactive => "policy-explain-owner",
         IssueTokenError::UserNotFound => "policy-no-user",
+        IssueTokenError::ClientAccessDenied(_) => "policy-explain-restricted",
         IssueTokenError::SecondFactorRequired => "policy-explain-factor",
         IssueTokenError::TooLarge => "policy-explain-too-large",
         IssueTokenError::UserBlocked(stopped) => match stopped.blocker {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_identity::access::ReadAccess;
+use woad_identity::access::{AccessSubject, ReadAccess, check_client_access};
 use woad_identity::clients::client::Clients;
 use woad_identity::{ClientId, RecordKey as _, UserId};
 use woad_ui::client_summary;
@@ -42,8 +42,9 @@ fn to_link(client: &StoredRecord<Clients>) -> Option<ClientLink> {
 }
 
 /// Lists the clients that a user uses, most recent first, and then the organisation's clients by name, starting after
-/// `after`.
+/// `after`. Clients that do not admit the user are omitted.
 pub(super) fn list_links(
+    view: &View<'_>,
     reader: ReadAccess<'_, View<'_>>,
     user: UserId,
     after: Option<&ClientId>,
@@ -55,8 +56,13 @@ pub(super) fn list_links(
         .get(PAGE_SIZE.saturating_sub(1))
         .filter(|_| clients.len() > PAGE_SIZE)
         .map(|last| last.client_id().clone());
-    let first = used.iter().filter(|_| after.is_none()).filter_map(|access| to_link(&access.client));
-    let others =
-        clients.iter().take(PAGE_SIZE).filter(|client| !used_ids.contains(client.client_id())).filter_map(to_link);
-    Ok(ClientLinks { links: first.chain(others).collect(), next })
+    let first = used.iter().filter(|_| after.is_none()).map(|access| &access.client);
+    let others = clients.iter().take(PAGE_SIZE).filter(|client| !used_ids.contains(client.client_id()));
+    let mut links = Vec::new();
+    for client in first.chain(others) {
+        if check_client_access(view, client, &[], AccessSubject::User(user))?.is_ok() {
+            links.extend(to_link(client));
+        }
+    }
+    Ok(ClientLinks { links, next })
 }

@@ -46,7 +46,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             return Ok(HomePage { layout, heading, text: message, tasks: Vec::new(), links: Vec::new(), paging });
         }
         let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
-        let client_links = clients::list_links(reader, request.user_id(), after.as_ref())?;
+        let client_links = clients::list_links(view, reader, request.user_id(), after.as_ref())?;
         let tasks = if after.is_none() { tasks::list(&request, view)? } else { Vec::new() };
         let (heading, message) = match (tasks.len(), client_links.links.is_empty()) {
             (0, true) => (lang.text("home-nothing"), lang.text("home-nothing-text")),

@@ -18,6 +18,7 @@ use http::StatusCode;
 use raft_store_core::{Freshness, StoredRecord, Tx, TxDecision};
 use woad_http::DeviceCodeStep;
 use woad_http::page::PageErrorKind;
+use woad_identity::access::ClientAccessDenial;
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::authentication::signin::ThrottledError;
@@ -26,6 +27,7 @@ use woad_identity::protocols::oauth::device::UserCodeError;
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::{Caller, TxResult};
 
+use crate::access_denied::AccessDeniedPage;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::layout::PageLayout;
@@ -113,6 +115,20 @@ async fn render_code_entry(
     Ok(page::render(status, &template))
 }
 
+async fn render_access_denied(
+    page_request: &PageRequest,
+    entered: &str,
+    denial: &ClientAccessDenial,
+) -> Result<Response, PageError> {
+    let continuation = create_continuation(page_request, entered).await?;
+    let template = page_request.view(Freshness::Linearizable, |view| {
+        let Some(session) = page_request.session(view)? else { return Ok(None) };
+        AccessDeniedPage::build(page_request, view, denial, &session, &continuation, Some(entered)).map(Some)
+    });
+    let Some(template) = template.await? else { return redirect_to_login(page_request, entered).await };
+    Ok(page::render(StatusCode::FORBIDDEN, &template))
+}
+
 /// Builds the response when the user cannot be asked about a code: a redirect to sign in first, or the error and a form
 /// for another code.
 async fn handle_user_code_error(
@@ -147,6 +163,9 @@ async fn handle_user_code_error(
         }
         UserCodeError::Denied(AuthorizeError::SecondFactorRequired) => {
             return Ok(page::see_other(&factor::step_up_url(&create_continuation(page_request, entered).await?)));
+        }
+        UserCodeError::Denied(AuthorizeError::ClientAccessDenied(denial)) => {
+            return render_access_denied(page_request, entered, &denial).await;
         }
         UserCodeError::Denied(_) => (StatusCode::FORBIDDEN, "device-rejected"),
     };

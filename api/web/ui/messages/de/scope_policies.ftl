@@ -194,6 +194,7 @@ policy-explain-ended = Das Konto ist abgelaufen.
 policy-explain-password = Zuerst muss ein neues Passwort gewählt werden.
 policy-explain-unsigned = Zuerst müssen die Nutzungsregeln unterschrieben werden.
 policy-explain-factor = Die Person muss sich zuerst mit einem zweiten Faktor anmelden.
+policy-explain-restricted = Der Zugang zum Client ist beschränkt, und die Person hat keine der zugelassenen Gruppen oder Rollen.
 policy-explain-profile = Zuerst muss das Profil vervollständigt werden.
 policy-explain-too-large = Das Token wäre zu groß: Bitten Sie um weniger Berechtigungen.
 policy-block-parents = Auch die Ordner darüber verbieten

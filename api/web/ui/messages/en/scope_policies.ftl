@@ -194,6 +194,7 @@ policy-explain-ended = The account has ended.
 policy-explain-password = A new password has to be chosen first.
 policy-explain-unsigned = The rules of use have to be signed first.
 policy-explain-factor = The person has to sign in with a second factor first.
+policy-explain-restricted = The client is restricted, and the user has none of its access groups or roles.
 policy-explain-profile = The profile has to be completed first.
 policy-explain-too-large = The token would be too large: ask for fewer scopes.
 policy-block-parents = Also forbid the folders above

@@ -194,6 +194,7 @@ policy-explain-ended = Le compte a pris fin.
 policy-explain-password = Il faut d’abord choisir un nouveau mot de passe.
 policy-explain-unsigned = Il faut d’abord signer la charte d’utilisation.
 policy-explain-factor = La personne doit d’abord se connecter avec un second facteur.
+policy-explain-restricted = L’accès au client est restreint, et la personne n’a aucun des groupes ou rôles autorisés.
 policy-explain-profile = Il faut d’abord compléter le profil.
 policy-explain-too-large = Le jeton serait trop grand : demandez moins de scopes.
 policy-block-parents = Interdire aussi les dossiers parents

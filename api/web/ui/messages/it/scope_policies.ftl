@@ -194,6 +194,7 @@ policy-explain-ended = L’account è scaduto.
 policy-explain-password = Prima va scelta una nuova password.
 policy-explain-unsigned = Prima vanno firmate le regole d’uso.
 policy-explain-factor = La persona deve prima accedere con un secondo fattore.
+policy-explain-restricted = L’accesso al client è limitato e l’utente non ha nessuno dei gruppi o ruoli ammessi.
 policy-explain-profile = Prima va completato il profilo.
 policy-explain-too-large = Il token sarebbe troppo grande: chieda meno scope.
 policy-block-parents = Vieta anche le cartelle superiori

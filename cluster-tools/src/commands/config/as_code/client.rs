@@ -65,7 +65,10 @@ fn affected_items(items: &[DesiredItem], steps: &[PlanStep]) -> Vec<DesiredItem>
     let is_affected = |item: &DesiredItem| match item.section {
         ConfigSection::Realm | ConfigSection::Scopes | ConfigSection::Aup => false,
         ConfigSection::Groups => renames,
-        ConfigSection::Clients => deleted.contains(&ConfigSection::Clients) && has_field(item, "role_audiences"),
+        ConfigSection::Clients => {
+            (deleted.contains(&ConfigSection::Clients) && has_field(item, "role_audiences"))
+                || ((renames || !deleted.is_empty()) && has_field(item, "restrict_access"))
+        }
         ConfigSection::ApplicationPolicies => {
             renames || planned.contains(&(ConfigSection::Clients, item.name.as_str()))
         }

@@ -6,6 +6,7 @@ use super::ensure;
 use crate::checks::{Transition, differences};
 use crate::model::ClientFacts;
 use crate::outcome::CheckResult;
+use woad_identity::users::admin_role::Role;
 
 pub(super) fn check(transition: &Transition<'_>) -> CheckResult {
     let Transition { before, after, authority, .. } = transition;
@@ -76,6 +77,11 @@ fn check_owner_change(
     ensure(
         if privileges.is_empty() { is_owner || has_token } else { is_owner && !authority.lacks_factor },
         format_args!("changed the client {id}"),
+    )?;
+    let is_restricted = new.is_some_and(|new| new.is_restricted);
+    ensure(
+        is_restricted == old.is_restricted || authority.has(Role::ClientAdministrator),
+        format_args!("changed who may sign in to {id}"),
     )?;
     let keeps_restrictions = new.is_none_or(|new| {
         (new.is_enabled, new.requires_mfa) == (old.is_enabled, old.requires_mfa) && new.owners.is_superset(&old.owners)

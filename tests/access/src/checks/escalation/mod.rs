@@ -91,9 +91,13 @@ fn check_rules(transition: &Transition<'_>) -> CheckResult {
     // An identity source may create the group for which a setting waits.
     let resolves_name = authority.source.is_some()
         && before.rules.difference(&after.rules).any(|rule| matches!(rule, Rule::UnresolvedGroup(_)));
+    let manages_client =
+        |rule: &Rule| matches!(rule, Rule::ClientAccess(id, _) if authority.can_control_client(before, id));
     for rule in after.rules.difference(&before.rules) {
         ensure(
-            authority.is_administrator() || (resolves_name && matches!(rule, Rule::DefaultGroup(_))),
+            authority.is_administrator()
+                || manages_client(rule)
+                || (resolves_name && matches!(rule, Rule::DefaultGroup(_))),
             format_args!("added {rule:?}"),
         )?;
     }
@@ -102,7 +106,7 @@ fn check_rules(transition: &Transition<'_>) -> CheckResult {
         let is_allowed = match rule {
             Rule::NeedsApproval(_) => authority.is_operator || (is_cascade && authority.is_clock),
             Rule::UnresolvedGroup(_) if resolves_name => true,
-            _ if authority.is_administrator() => true,
+            _ if authority.is_administrator() || manages_client(rule) => true,
             // The actor could create the object again without the denial.
             Rule::Exchange { denies: true, .. }
             | Rule::ScopePolicy { denies: true, condition: Condition::Group(_), .. } => {

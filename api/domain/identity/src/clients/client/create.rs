@@ -6,8 +6,8 @@ use serde_json::json;
 use super::field_enums::{AuthMethod, IdTokenAlg};
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};
-use super::role_audiences;
 use super::secret::{self, ClientSecret};
+use super::{access_lists, role_audiences};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
@@ -86,7 +86,12 @@ pub fn create(
     access::require_rank(tx, &realm.key, caller, PrivilegeHolder::Client(row))?;
     access::authorize_client_extension(tx, &realm.key, caller, None, row)?;
     remove_references(tx, &realm.key, &ReferenceTarget::Client(new.id.to_string()), caller)?;
-    let changes = json!({"name": row.client_name, "scope": row.scope, "grant_types": new.fields.grant_types});
+    let mut changes = json!({"name": row.client_name, "scope": row.scope, "grant_types": new.fields.grant_types});
+    if let Some(fields) = changes.as_object_mut().filter(|_| row.restrict_access) {
+        fields.insert("restrict_access".into(), true.into());
+        fields.insert(access_lists::GROUPS_FIELD.into(), json!(row.access_groups));
+        fields.insert(access_lists::ROLES_FIELD.into(), json!(row.access_roles));
+    }
     write_access.record_event(tx, "client.create", new.id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(created)))
 }
@@ -117,6 +122,9 @@ pub(super) fn create_unchecked(
         ..Client::default()
     };
     if let Err(invalid) = new.fields.apply(&mut row, &realm.row, tx.level())? {
+        return Ok(Err(invalid.into()));
+    }
+    if let Err(invalid) = access_lists::bind(tx, &realm.key, &new.id, &new.fields, &mut row)? {
         return Ok(Err(invalid.into()));
     }
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, &new.fields)? {

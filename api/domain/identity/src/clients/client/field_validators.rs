@@ -68,6 +68,10 @@ pub(super) fn client_ids(ids: &[String], _: &Realm) -> ValidationResult {
     )
 }
 
+pub(super) fn access_list(entries: &[String], _: &Realm) -> ValidationResult {
+    require(entries.len() <= MAX_LIST, "must have at most 100 entries")
+}
+
 /// Returns a validator for a lifetime, up to a realm-specific or global maximum.
 pub(super) fn at_most(longest: fn(&Realm) -> u32) -> impl Fn(&u32, &Realm) -> ValidationResult {
     move |seconds, realm| require(*seconds <= longest(realm), "must not exceed the maximum lifetime for this field")

@@ -15,8 +15,15 @@ use crate::{TxResult, fail, text};
 
 /// Fields that an import must not drop: without them the client would authenticate more weakly, or see more, than
 /// before.
-const SECURITY_FIELDS: [&str; 6] =
-    ["token_endpoint_auth_method", "jwk", "jwks_uri", "code_challenge_method", "pairwise_sector", "scope"];
+const SECURITY_FIELDS: [&str; 7] = [
+    "token_endpoint_auth_method",
+    "jwk",
+    "jwks_uri",
+    "code_challenge_method",
+    "pairwise_sector",
+    "scope",
+    "restrict_access",
+];
 /// Maximum number of characters of a value that a note quotes.
 const MAX_NOTE_VALUE_CHARS: usize = 200;
 

@@ -82,6 +82,12 @@ pub struct ClientObject {
     pub rfc9068_access_tokens: bool,
     pub approved_for_everybody: bool,
     pub require_second_factor: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub restrict_access: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub access_groups: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub access_roles: Vec<String>,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub backchannel_logout_uri: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -218,6 +224,9 @@ pub fn to_object(id: &ClientId, row: &Client) -> Result<ClientObject, AbortError
         rfc9068_access_tokens: row.rfc9068_access_tokens,
         approved_for_everybody: row.approved_for_everybody,
         require_second_factor: row.require_second_factor,
+        restrict_access: row.restrict_access,
+        access_groups: row.access_groups.clone(),
+        access_roles: row.access_roles.clone(),
         backchannel_logout_uri: row.backchannel_logout_uri.clone(),
         pairwise_sector: row.pairwise_sector.clone(),
         subject_type: (!row.pairwise_sector.is_empty()).then_some("pairwise"),

@@ -1,5 +1,7 @@
 //! OAuth clients. A client record holds INDIGO IAM's whole client object.
 
+mod access_index;
+pub(crate) mod access_lists;
 mod assertion;
 mod auth_patch;
 mod authenticate;
@@ -41,6 +43,8 @@ mod tests;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, View};
 
+pub(crate) use access_index::ClientsWithAccessGroup;
+pub use access_lists::{access_group_names, find_undefined_access_role, find_unknown_access_group};
 pub use assertion::{
     ASSERTION_TYPE, Assertion, AssertionError, LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_LIFETIME_SECONDS,
 };

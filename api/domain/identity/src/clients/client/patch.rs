@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::field_enums::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
 use super::field_validators::{
-    MAX_LIST, any, at_most, client_ids, description, lockable, page, redirects, sector, server,
+    MAX_LIST, access_list, any, at_most, client_ids, description, lockable, page, redirects, sector, server,
 };
 use super::record::Client;
 use super::{key_set, role_audiences, secret, uris};
@@ -121,7 +121,8 @@ macro_rules! declare {
             pub saml_attributes: Option<Vec<String>>,
             #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
             pub saml_encrypt: Option<bool>,
-            /// Whether `role_audiences` may list clients that don't exist yet, as in a file that creates them later.
+            /// Whether `role_audiences` and `access_roles` may list clients and roles that do not exist yet, as in a
+            /// file that creates them later.
             #[serde(skip)]
             pub allows_forward_references: bool,
             $(

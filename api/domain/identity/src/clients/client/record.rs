@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, Marker, MarkerId, Table, TableId, Timestamp};
 
+use super::access_index::{ClientsByAccessGroup, ClientsWithAccessGroup};
 use super::field_enums::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
 use super::home_page::ClientsWithHomePage;
 use super::role_audiences::{ClientsByRoleAudience, ClientsWithRoleAudience};
@@ -282,8 +283,8 @@ pub struct Clients;
 impl Table for Clients {
     type Key = (RealmId, ClientId);
     type Row = Client;
-    type Indexes = (ClientsWithHomePage, ClientsByRoleAudience);
-    type Sets = (ClientsWithRoleAudience,);
+    type Indexes = (ClientsWithHomePage, ClientsByRoleAudience, ClientsByAccessGroup);
+    type Sets = (ClientsWithRoleAudience, ClientsWithAccessGroup);
     const ID: TableId = tables::CLIENTS;
     const NAME: &'static str = "clients";
 }

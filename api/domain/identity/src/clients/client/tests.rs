@@ -12,7 +12,9 @@ fn patch(json: serde_json::Value) -> ClientPatch {
 
 #[test]
 fn declared_fields_are_stored_and_returned() {
-    let sent = CLIENT_FIELDS.iter().map(|field| {
+    // The access lists refer to other records: see `access/client_access_test.rs`.
+    let fields = CLIENT_FIELDS.iter().filter(|field| !matches!(field.value, FieldType::Texts("GROUP" | "ROLE")));
+    let sent = fields.map(|field| {
         let value = match field.value {
             FieldType::Switch => json!(true),
             FieldType::Number | FieldType::Seconds | FieldType::Milliseconds => json!(7),

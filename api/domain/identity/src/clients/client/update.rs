@@ -7,7 +7,7 @@ use super::error::ClientOperationError;
 use super::indigo_format::to_object;
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::Client;
-use super::{put, registration, role_audiences};
+use super::{access_lists, put, registration, role_audiences};
 use crate::access::{self, Caller, PrivilegeHolder};
 use crate::ids::ClientId;
 use crate::realms::realm::Realms;
@@ -30,6 +30,9 @@ pub fn update(
     let Some(stored) = super::get(tx, &realm.key, id)? else { return fail(ClientOperationError::NotFound) };
     let mut row = stored.row.clone();
     if let Err(invalid) = patch.apply(&mut row, &realm.row, tx.level())? {
+        return fail(ClientOperationError::Other(invalid));
+    }
+    if let Err(invalid) = access_lists::bind(tx, &realm.key, id, patch, &mut row)? {
         return fail(ClientOperationError::Other(invalid));
     }
     if row == stored.row {

@@ -6,6 +6,7 @@ use woad_saml::{AssertionContent, FailureStatus};
 use super::attributes::{build_attributes, build_name_id};
 use super::logout::build_session_index;
 use super::request::PendingSamlRequest;
+use crate::access::{self, AccessSubject};
 use crate::authentication::backchannel_logout;
 use crate::authentication::session::LiveSession;
 use crate::clients::client::{GrantType, registration};
@@ -70,6 +71,9 @@ fn build_assertion_content(
     let Some((saml, active)) = active.and_then(|active| Some((active.client.row.saml.clone()?, active))) else {
         return Ok(Err(FailureStatus::RequestDenied));
     };
+    if access::check_client_access(tx, &active.client, &[], AccessSubject::User(active.user.key.1))?.is_err() {
+        return Ok(Err(FailureStatus::RequestDenied));
+    }
     if pending.request.force_authn && !session.is_authenticated_since(pending.received_ms) {
         return Ok(Err(if pending.request.passive { FailureStatus::NoPassive } else { FailureStatus::RequestDenied }));
     }

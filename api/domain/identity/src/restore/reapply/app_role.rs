@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, Read, Tx};
 
+use crate::clients::client::access_lists;
 use crate::ids::RealmId;
 use crate::references::ReferenceTarget;
 use crate::references::find::list_blockers;
@@ -44,7 +45,9 @@ pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Resul
     let key = (realm.clone(), role.application().to_owned());
     let mut catalogue = CatalogueCache::new(tx, realm).get(role.application())?.clone();
     let Some(mut definition) = catalogue.roles.remove(role.name()) else { return Ok(false) };
-    if list_blockers(tx.unguarded(), realm, &ReferenceTarget::Role(role.clone()))?.is_some() {
+    let target = ReferenceTarget::Role(role.clone());
+    access_lists::remove_entry(tx, realm, role.application(), &target)?;
+    if list_blockers(tx.unguarded(), realm, &target)?.is_some() {
         // The restore has brought back a policy that names the role. A successor without holders keeps that policy
         // valid, and stops an unrelated role from taking the name.
         definition.created_revision = tx.revision().0;

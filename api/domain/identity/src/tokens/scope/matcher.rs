@@ -1,6 +1,5 @@
 //! Determines which held scopes cover a requested scope.
 
-use std::borrow::Cow;
 use std::sync::OnceLock;
 
 use regex::Regex;
@@ -32,9 +31,8 @@ pub(crate) fn capability_set_group(scope: &Scope) -> Option<&str> {
 enum ScopeKind<'a> {
     /// Compared byte for byte.
     Equal,
-    /// Compared by prefix and path. A final `/` limits the path to a directory, and so excludes a file with that name
-    /// (WLCG profile §2.2.1).
-    Path { prefix: &'a str, path: ScopePath, is_directory: bool },
+    /// Compared by prefix and path.
+    Path(&'a str, ScopePath),
     /// Compared as a WLCG group scope.
     Groups,
 }
@@ -57,8 +55,7 @@ fn classify<'a>(scope: &'a str, path_scopes: &[String]) -> Result<ScopeKind<'a>,
             return Err(InvalidScopeError::Path);
         }
         if let Some(path) = rest.strip_prefix(':') {
-            let is_directory = path != "/" && path.ends_with('/');
-            return Ok(ScopeKind::Path { prefix, path: ScopePath::parse(path)?, is_directory });
+            return Ok(ScopeKind::Path(prefix, ScopePath::parse(path)?));
         }
     }
     Ok(ScopeKind::Equal)
@@ -72,21 +69,9 @@ fn classify<'a>(scope: &'a str, path_scopes: &[String]) -> Result<ScopeKind<'a>,
 /// group scope.
 pub fn canonicalise(scope: &Scope, path_scopes: &[String]) -> Result<Scope, InvalidScopeError> {
     match classify(scope.as_str(), path_scopes)? {
-        ScopeKind::Path { prefix, path, is_directory } => {
-            Scope::parse(&format!("{prefix}:{}{}", path.as_str(), if is_directory { "/" } else { "" }))
-        }
+        ScopeKind::Path(prefix, path) => Scope::parse(&format!("{prefix}:{path}")),
         ScopeKind::Equal | ScopeKind::Groups => Ok(scope.clone()),
     }
-}
-
-/// Returns a canonical scope without the final `/` of its path. Policies use this form, so that they treat a directory
-/// and a file of the same name alike, and so that adding a `/` avoids no denial.
-pub(crate) fn strip_directory_slash(scope: &Scope) -> Cow<'_, Scope> {
-    let has_path = |scope: &&str| {
-        scope.split_once(':').is_some_and(|(_, path)| !path.ends_with('/') && ScopePath::parse(path).is_ok())
-    };
-    let stripped = scope.as_str().strip_suffix('/').filter(has_path).and_then(|text| Scope::parse(text).ok());
-    stripped.map_or(Cow::Borrowed(scope), Cow::Owned)
 }
 
 /// A list of held scopes, each parsed once, because a request may contain as many scopes as a client may hold.
@@ -145,12 +130,8 @@ fn covers(
                 || self_service_scope(held_scope.as_str()) == Some(requested.as_str())
                 || parse_single_claim(requested.as_str()).is_some_and(|(_, parent)| parent == held_scope.as_str())
         }
-        (
-            ScopeKind::Path { prefix: held_prefix, path: held, is_directory: holds_directory },
-            ScopeKind::Path { prefix, path, is_directory },
-        ) => {
-            let adds_file = *holds_directory && !is_directory && path.contains(held);
-            held_prefix == prefix && held.contains(path) && !adds_file
+        (ScopeKind::Path(held_prefix, held), ScopeKind::Path(requested_prefix, requested)) => {
+            held_prefix == requested_prefix && held.covers(requested)
         }
         (ScopeKind::Groups, ScopeKind::Groups) => *held_scope == requested || held_scope.as_str() == WLCG_GROUPS,
         _ => false,

@@ -18,6 +18,5 @@ pub use matcher::{HeldScopes, canonicalise};
 pub use request::{CheckedScope, ScopeRequestError, check_requested};
 
 pub(crate) use claim::{governing_scope, scope_for_claim};
-pub(crate) use matcher::strip_directory_slash;
 pub(crate) use path::ScopePath;
 pub(crate) use request::GrantedScopes;

@@ -2,6 +2,7 @@
 //! §2.2.1).
 
 use std::borrow::Cow;
+use std::fmt;
 
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
@@ -12,17 +13,28 @@ const ALWAYS_ENCODED: &AsciiSet = &CONTROLS.add(b' ').add(b'"');
 /// Everything but the separator and the unreserved characters (RFC 3986 §2.3).
 const NOT_UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
-/// An absolute path without `.` or `..` segments, empty segments, final `/` or encodings of any of these.
+/// An absolute path without `.` or `..` segments, empty segments or encodings of any of these.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ScopePath(String);
+pub(crate) struct ScopePath {
+    /// The path without a final `/`, unless it is the root.
+    name: String,
+    /// Whether a final `/` limits the path to a directory, and so excludes a file with that name.
+    is_directory: bool,
+}
+
+impl fmt::Display for ScopePath {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", self.name, if self.is_directory { "/" } else { "" })
+    }
+}
 
 impl ScopePath {
-    /// Parses a path. One final `/` is dropped and percent-encodings are normalised (RFC 3986 §6.2.2); anything else
-    /// that is not normal is rejected rather than repaired.
+    /// Parses a path. Percent-encodings are normalised (RFC 3986 §6.2.2); anything else that is not normal is rejected
+    /// rather than repaired.
     pub(crate) fn parse(text: &str) -> Result<Self, InvalidScopeError> {
         let rest = text.strip_prefix('/').ok_or(InvalidScopeError::Path)?;
         if rest.is_empty() {
-            return Ok(Self("/".to_owned()));
+            return Ok(Self { name: "/".to_owned(), is_directory: false });
         }
         let rest = rest.strip_suffix('/').unwrap_or(rest);
         for segment in rest.split('/') {
@@ -32,31 +44,34 @@ impl ScopePath {
         }
         let path = normalise_encodings(text.strip_suffix('/').unwrap_or(text), char::to_ascii_uppercase);
         // dCache parses the path as a URI, and would read `/secret?x` as `/secret`.
-        Ok(Self(if path.contains(['?', '#']) { path.replace('?', "%3F").replace('#', "%23") } else { path }))
-    }
-
-    pub(crate) fn as_str(&self) -> &str {
-        &self.0
+        let name = if path.contains(['?', '#']) { path.replace('?', "%3F").replace('#', "%23") } else { path };
+        Ok(Self { name, is_directory: text.ends_with('/') })
     }
 
     /// Returns the path as a storage service reads it.
     pub(crate) fn decoded(&self) -> Cow<'_, str> {
-        percent_decode_str(&self.0).decode_utf8_lossy()
+        percent_decode_str(&self.name).decode_utf8_lossy()
     }
 
-    /// Returns whether `other` is this path or is below it.
+    /// Returns whether `other` is this path or is below it, regardless of a final `/`.
     pub(crate) fn contains(&self, other: &Self) -> bool {
-        self.0 == "/"
+        self.name == "/"
             || other
                 .decoded()
                 .strip_prefix(&*self.decoded())
                 .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     }
 
+    /// Returns whether permission for this path includes `other`. `/a/` contains `/a`, but does not cover it.
+    pub(crate) fn covers(&self, other: &Self) -> bool {
+        let adds_file = self.is_directory && !other.is_directory && other.contains(self);
+        self.contains(other) && !adds_file
+    }
+
     /// Returns the ways in which the author of a regular expression may have written this path: decoded, and with the
     /// fewest or the most encodings in either letter case. The result is empty if there is only one way.
     pub(crate) fn spellings(&self) -> Vec<String> {
-        if self.0.bytes().all(|byte| byte == b'/' || is_unreserved(byte)) {
+        if self.name.bytes().all(|byte| byte == b'/' || is_unreserved(byte)) {
             return Vec::new();
         }
         let decoded = self.decoded().into_owned();
@@ -119,7 +134,7 @@ mod tests {
         for (input, expected) in [
             ("/", "/"),
             ("/a", "/a"),
-            ("/a/", "/a"),
+            ("/a/", "/a/"),
             ("/a/b.c", "/a/b.c"),
             ("/a%20b", "/a%20b"),
             ("/a;v=1", "/a;v=1"),
@@ -130,7 +145,7 @@ mod tests {
             ("/...", "/..."),
             ("/a..b", "/a..b"),
         ] {
-            assert_eq!(ScopePath::parse(input).unwrap().as_str(), expected, "{input}");
+            assert_eq!(ScopePath::parse(input).unwrap().to_string(), expected, "{input}");
         }
         for bad in [
             "",
@@ -222,8 +237,8 @@ mod tests {
             if let (Ok(held), Ok(requested)) = (ScopePath::parse(&held), ScopePath::parse(&requested))
                 && held.contains(&requested)
             {
-                prop_assert!(resolve_segments(requested.as_str()).starts_with(&resolve_segments(held.as_str())));
-                let (held, requested) = (decoded(held.as_str()), decoded(requested.as_str()));
+                prop_assert!(resolve_segments(&requested.name).starts_with(&resolve_segments(&held.name)));
+                let (held, requested) = (decoded(&held.name), decoded(&requested.name));
                 prop_assert!(resolve_segments(&requested).starts_with(&resolve_segments(&held)));
             }
         }

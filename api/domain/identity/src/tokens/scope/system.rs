@@ -23,7 +23,7 @@ const fn restricted_scope(value: &'static str) -> SystemScope {
     SystemScope { value, restricted: true, default: false }
 }
 
-/// The system scopes, in the order in which discovery lists them.
+/// The system scopes, in the order in which discovery lists them. INDIGO's API numbers them, so new ones go last.
 pub const SYSTEM_SCOPES: [SystemScope; 24] = [
     default_scope("openid"),
     default_scope("profile"),
@@ -35,8 +35,6 @@ pub const SYSTEM_SCOPES: [SystemScope; 24] = [
     optional_scope("eduperson_entitlement"),
     optional_scope("entitlements"),
     optional_scope("eduperson_assurance"),
-    // Not in INDIGO IAM. Many applications request it for the claim of the same name.
-    optional_scope("groups"),
     restricted_scope("scim"),
     restricted_scope("scim:read"),
     restricted_scope("scim:write"),
@@ -53,6 +51,8 @@ pub const SYSTEM_SCOPES: [SystemScope; 24] = [
     restricted_scope("voms:read"),
     // For client administrators, who must not have `iam:admin.write`. Nodes of 0.2 grant it only to administrators.
     restricted_scope("iam:admin.clients"),
+    // Not in INDIGO IAM. Many applications request it for the claim of the same name.
+    optional_scope("groups"),
 ];
 
 /// The privilege that a scope gives a token in the realm itself, which determines the users who may have the scope.

@@ -9,7 +9,7 @@ use super::kinds::{MatchingPolicy, PolicyRule};
 use super::limits::{MAX_COMPILED_PATTERN_BYTES, MAX_PATTERN_DEPTH, MAX_POLICY_SCOPE_BYTES};
 use super::record::ScopePolicy;
 use super::regex_cache::get_or_compile;
-use crate::tokens::scope::{InvalidScopeError, Scope, ScopePath, canonicalise, strip_directory_slash};
+use crate::tokens::scope::{InvalidScopeError, Scope, ScopePath, canonicalise};
 
 /// The reason a regular expression is invalid. It does not repeat the expression's text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -48,13 +48,11 @@ pub(crate) fn to_stored_form(matching: MatchingPolicy, text: &str) -> Result<Str
         return Err(PolicyScopeError::Empty);
     }
     match matching {
-        MatchingPolicy::Equal => {
-            Ok(strip_directory_slash(&canonicalise(&Scope::parse(text)?, &[])?).as_str().to_owned())
-        }
+        MatchingPolicy::Equal => Ok(canonicalise(&Scope::parse(text)?, &[])?.as_str().to_owned()),
         MatchingPolicy::Path => {
             let scope = Scope::parse(text)?;
             let (prefix, path) = split_path_scope(scope.as_str()).ok_or(PolicyScopeError::MissingPath)?;
-            Ok(format!("{prefix}:{}", ScopePath::parse(path)?.as_str()))
+            Ok(format!("{prefix}:{}", ScopePath::parse(path)?))
         }
         MatchingPolicy::Regexp => {
             compile_pattern(text)?;
@@ -94,15 +92,27 @@ fn parse_path_scope(scope: &str) -> Option<(&str, ScopePath)> {
     Some((prefix, ScopePath::parse(path).ok()?))
 }
 
-/// Returns whether two scopes are equal once their paths are percent-decoded.
-fn is_same_scope(left: &str, other: &str) -> bool {
-    if !left.contains('%') && !other.contains('%') {
-        return left == other;
+/// Returns whether a policy's path applies to a requested one. A denial ignores a final `/`.
+fn applies_to(rule: PolicyRule, listed: &ScopePath, requested: &ScopePath) -> bool {
+    if rule == PolicyRule::Deny { listed.contains(requested) } else { listed.covers(requested) }
+}
+
+/// Returns whether a policy's scope is the requested one, in any spelling of its path.
+fn is_same_scope(rule: PolicyRule, listed: &str, requested: &str) -> bool {
+    if ![listed, requested].iter().any(|scope| scope.contains('%') || scope.ends_with('/')) {
+        return listed == requested;
     }
-    match (parse_path_scope(left), parse_path_scope(other)) {
-        (Some(left), Some(other)) => left.0 == other.0 && left.1.decoded() == other.1.decoded(),
-        _ => left == other,
+    match (parse_path_scope(listed), parse_path_scope(requested)) {
+        (Some((name, listed)), Some((requested_name, requested))) => {
+            name == requested_name && requested.contains(&listed) && applies_to(rule, &listed, &requested)
+        }
+        _ => listed == requested,
     }
+}
+
+/// Returns a scope without the final `/` of its path, unless that is the root.
+fn strip_final_slash(scope: &str) -> &str {
+    scope.strip_suffix('/').filter(|stripped| parse_path_scope(stripped).is_some()).unwrap_or(scope)
 }
 
 /// Returns the scope as read by a server that removes path parameters: `/secret;x/a` is `/secret/a`. Returns `None` if
@@ -149,7 +159,7 @@ impl ScopeMatcher {
         match self {
             Self::Equal(scopes) => scopes.iter().flat_map(|scope| Scope::parse(scope)).collect(),
             Self::Path { paths, .. } => {
-                paths.iter().flat_map(|(name, path)| Scope::parse(&format!("{name}:{}", path.as_str()))).collect()
+                paths.iter().flat_map(|(name, path)| Scope::parse(&format!("{name}:{path}"))).collect()
             }
             Self::All | Self::Regexp(_) => Vec::new(),
         }
@@ -158,33 +168,30 @@ impl ScopeMatcher {
     /// Returns whether the policy matches a canonical scope. A path that is not in normal form is below no permitted
     /// path, and is assumed to be below every denied path.
     pub(super) fn matches(&self, rule: PolicyRule, requested: &Scope) -> bool {
-        let matches = |scope: &Scope| {
-            self.matches_as_written(rule, scope)
-                || (rule == PolicyRule::Deny
-                    && strip_path_parameters(scope).is_some_and(|scope| self.matches_as_written(rule, &scope)))
-        };
-        let stripped = strip_directory_slash(requested);
-        matches(requested) || (*stripped != *requested && matches(&stripped))
+        self.matches_as_written(rule, requested)
+            || (rule == PolicyRule::Deny
+                && strip_path_parameters(requested).is_some_and(|scope| self.matches_as_written(rule, &scope)))
     }
 
     fn matches_as_written(&self, rule: PolicyRule, requested: &Scope) -> bool {
         match self {
             Self::All => true,
-            Self::Equal(scopes) => scopes.iter().any(|scope| is_same_scope(scope, requested.as_str())),
+            Self::Equal(scopes) => scopes.iter().any(|scope| is_same_scope(rule, scope, requested.as_str())),
             Self::Path { paths, block_parents } => {
                 split_path_scope(requested.as_str()).is_some_and(|(prefix, path)| {
                     let mut same_prefix = paths.iter().filter(|(held, _)| held == prefix);
                     match ScopePath::parse(path) {
-                        Ok(path) => {
-                            same_prefix.any(|(_, held)| held.contains(&path) || (*block_parents && path.contains(held)))
-                        }
+                        Ok(path) => same_prefix
+                            .any(|(_, held)| applies_to(rule, held, &path) || (*block_parents && path.contains(held))),
                         Err(_) => rule == PolicyRule::Deny && same_prefix.next().is_some(),
                     }
                 })
             }
             Self::Regexp(patterns) => {
                 let is_match = |scope: &str| patterns.iter().any(|pattern| pattern.is_match(scope));
-                is_match(requested.as_str())
+                // A permit for `/home/.*` must not match `/home/`, which is the whole directory.
+                is_match(strip_final_slash(requested.as_str()))
+                    || (rule == PolicyRule::Deny && is_match(requested.as_str()))
                     || parse_path_scope(requested.as_str()).is_some_and(|(prefix, path)| {
                         path.spellings().iter().any(|path| is_match(&format!("{prefix}:{path}")))
                     })

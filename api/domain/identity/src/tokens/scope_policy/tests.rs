@@ -105,7 +105,7 @@ fn duplicate_policy_is_rejected() {
     assert_eq!(add_deny_policy(MatchingPolicy::Equal, &["b", "a", "b"]), Ok(PolicyId(2)));
     assert_eq!(add_deny_policy(MatchingPolicy::Equal, &["a", "b"]), Err(CreatePolicyError::Duplicate(PolicyId(2))));
     assert_eq!(add_deny_policy(MatchingPolicy::Regexp, &["a", "b"]), Ok(PolicyId(3)));
-    assert_eq!(add_deny_policy(MatchingPolicy::Path, &["storage.read:/a/"]), Ok(PolicyId(4)));
+    assert_eq!(add_deny_policy(MatchingPolicy::Path, &["storage.read:/%61"]), Ok(PolicyId(4)));
     assert_eq!(
         add_deny_policy(MatchingPolicy::Path, &["storage.read:/a"]),
         Err(CreatePolicyError::Duplicate(PolicyId(4)))
@@ -160,7 +160,7 @@ fn update_and_delete_check_the_revision() {
     let update_policy = |fields: &PolicyFields, read_revision: Option<Revision>| {
         fixture.transact(|tx| update(tx, &vo(), id, fields, read_revision, &root())).map(|row| row.to_fields().unwrap())
     };
-    let other = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/a/"]);
+    let other = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/%61"]);
     let normalised = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/a"]);
     assert_eq!(update_policy(&other, Some(read_revision)), Ok(normalised.clone()));
     assert_eq!(update_policy(&other, Some(read_revision)), Err(UpdatePolicyError::RevisionMismatch));
@@ -190,7 +190,7 @@ fn scopes_match_according_to_the_matching_policy() {
         (Equal, "compute.read", "compute.read", true),
         (Equal, "compute.read", "compute.reader", false),
         (Equal, "storage.read:/", "storage.read:/a", false),
-        (Equal, "storage.read:/a/", "storage.read:/a", true),
+        (Equal, "storage.read:/a/", "storage.read:/a/", true),
         (Equal, "storage.read:/a", "storage.read:/a/", true),
         (Regexp, "storage.read:/a", "storage.read:/a/", true),
         (Equal, "https://a.example", "https://a.example/", false),
@@ -216,6 +216,18 @@ fn scopes_match_according_to_the_matching_policy() {
         for rule in [PolicyRule::Permit, PolicyRule::Deny] {
             assert_eq!(matches(rule, matching, &[scope], requested), expected, "{matching:?} {scope} {requested}");
         }
+    }
+}
+
+#[test]
+fn a_final_slash_widens_no_permit_and_narrows_no_denial() {
+    for (matching, scope, requested) in [
+        (MatchingPolicy::Equal, "storage.create:/a/", "storage.create:/a"),
+        (MatchingPolicy::Path, "storage.create:/a/", "storage.create:/a"),
+        (MatchingPolicy::Regexp, "storage.read:/home/[^s]*", "storage.read:/home/"),
+    ] {
+        assert!(!matches(PolicyRule::Permit, matching, &[scope], requested), "{scope}");
+        assert!(matches(PolicyRule::Deny, matching, &[scope], requested), "{scope}");
     }
 }
 

@@ -2,15 +2,17 @@
 
 use raft_store_core::{AbortError, Marker, MarkerId, Read, Revision, StoredRecord};
 
+use super::group_limit::{GroupLimit, to_access_subject};
 use super::revoked_token::RevokedTokens;
 use super::verify::VerifiedToken;
 use super::{owner_limits, revoked_grant};
+use crate::access::{self, AccessSubject};
 use crate::clients::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::realms::realm::RealmNotBefore;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user::{self, UserNotBefore, Users};
-use crate::{restore, tables};
+use crate::{RecordKey, restore, tables};
 
 /// A marker that invalidates all earlier access tokens, codes and refresh families of one user and client.
 #[derive(Clone, Copy, Debug)]
@@ -69,6 +71,9 @@ pub enum InactiveTokenReason {
     /// An access blocker applies to the token's user.
     #[error("the token's user is blocked: {0}")]
     UserBlocked(AccessBlocker),
+    /// The client or an audience does not admit the token's subject.
+    #[error("the token's subject has no access to its client or audience")]
+    ClientAccessDenied,
 }
 
 impl InactiveTokenReason {
@@ -76,7 +81,11 @@ impl InactiveTokenReason {
     /// identity source finds the user again.
     pub(super) const fn is_permanent(self) -> bool {
         match self {
-            Self::NotYetValid | Self::ClientSuspended | Self::OwnerInactive | Self::UserBlocked(_) => false,
+            Self::NotYetValid
+            | Self::ClientSuspended
+            | Self::OwnerInactive
+            | Self::UserBlocked(_)
+            | Self::ClientAccessDenied => false,
             Self::Expired
             | Self::AfterRestorePoint
             | Self::OtherCluster
@@ -186,6 +195,25 @@ pub fn check_active(
         {
             Err(InactiveTokenReason::OwnerInactive)
         }
+        Some(client) if !has_client_access(read, &client, &client, token)? => {
+            Err(InactiveTokenReason::ClientAccessDenied)
+        }
         Some(client) => Ok(ActiveToken { client, user }),
     })
+}
+
+/// Returns whether the subject of `client`'s token has access to `target` and to the token's audiences.
+pub(super) fn has_client_access(
+    read: &impl Read,
+    target: &StoredRecord<Clients>,
+    client: &StoredRecord<Clients>,
+    token: &VerifiedToken,
+) -> Result<bool, AbortError> {
+    let limit = GroupLimit::from_claims(&token.claims);
+    let subject_client =
+        token.subject_client.as_ref().map_or(Ok(None), |id| client::get(read, client.realm_id(), id))?;
+    let service = AccessSubject::Client(subject_client.as_ref().unwrap_or(client));
+    let subject = token.user.map_or(service, |user| to_access_subject(user, limit.as_ref()));
+    let audiences = token.claims.aud.as_ref().map_or(&[][..], |aud| aud.values());
+    Ok(access::check_client_access(read, target, audiences, subject)?.is_ok())
 }

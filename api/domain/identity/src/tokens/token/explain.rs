@@ -4,6 +4,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::issuance_decision::{IssueTokenError, compute_lifetime};
 use super::profile::JwtProfile;
+use super::roles::seconds_until;
 use super::scope_evaluation::{EvaluationInput, ScopeSource, ScopeVerdict, evaluate};
 use crate::clients::client::{Clients, GrantType};
 use crate::ids::UserId;
@@ -59,6 +60,7 @@ fn build_input<'a>(request: &PreviewRequest<'a>) -> Result<EvaluationInput<'a>, 
         exchanged: request.grant_type == GrantType::TokenExchange,
         subject_client: None,
         grant_type: request.grant_type,
+        audiences: &[],
         scopes: ScopeSource::Request(request.scopes),
     })
 }
@@ -99,7 +101,8 @@ pub fn explain(
     Ok(TokenExplanation {
         outcome,
         profile: evaluation.profile,
-        lifetime: compute_lifetime(&request.client.row, &realm.row, request.expires_in),
+        lifetime: compute_lifetime(&request.client.row, &realm.row, request.expires_in)
+            .min(seconds_until(evaluation.access_expiry, read.now())),
         groups,
         scopes: evaluation.scopes.into_iter().map(|(scope, verdict)| ScopeExplanation { scope, verdict }).collect(),
     })

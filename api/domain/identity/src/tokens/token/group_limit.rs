@@ -2,6 +2,8 @@
 
 use super::verify::AccessClaims;
 use super::wlcg_claims::TokenGroup;
+use crate::access::AccessSubject;
+use crate::ids::UserId;
 
 /// The claim that lists these groups. Token exchange and introspection reveal no others.
 pub(super) const PROXY_GROUPS: &str = "proxy_groups";
@@ -28,4 +30,9 @@ impl GroupLimit {
     pub(super) fn names(&self) -> &[String] {
         &self.0
     }
+}
+
+/// Returns a token's user as the subject of an access check.
+pub(super) fn to_access_subject(user: UserId, limit: Option<&GroupLimit>) -> AccessSubject<'_> {
+    limit.map_or(AccessSubject::User(user), |limit| AccessSubject::LimitedUser(user, limit.names()))
 }

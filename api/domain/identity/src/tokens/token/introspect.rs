@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
-use super::active::{ActiveToken, InactiveTokenReason, check_active};
+use super::active::{ActiveToken, InactiveTokenReason, check_active, has_client_access};
 use super::profile::JwtProfile;
 use super::roles;
 use super::scope_evaluation::{current_client_scopes, current_user_scopes};
@@ -11,6 +11,7 @@ use super::user_claims::{GROUPS, ROLES, TokenUser, is_user_claim};
 use super::verify::{AccessClaims, VerifiedToken, verify};
 use super::wlcg_claims::{WLCG_GROUPS, retain_current};
 use crate::RecordKey as _;
+use crate::access::{self, AccessSubject};
 use crate::clients::client::AuthenticatedClient;
 use crate::protocols::oauth::refresh::{self, ActiveRefreshToken, RefreshTokenError};
 use crate::realms::realm::Realms;
@@ -109,6 +110,10 @@ fn introspect_access_token(
         Ok(active) => active,
         Err(reason) => return Ok(Introspection::Inactive(reason.into())),
     };
+    // The caller is about to accept the token, even if its audience does not name the caller.
+    if caller.record().restrict_access && !has_client_access(read, caller.stored(), &client, &token)? {
+        return Ok(Introspection::Inactive(InactiveTokenReason::ClientAccessDenied.into()));
+    }
     let (scopes, token_user) = match user {
         None => {
             (current_client_scopes(read, realm, &client, token.subject_client.as_ref(), &token.claims.scopes())?, None)
@@ -150,6 +155,11 @@ fn introspect_refresh_token(
     }
     if caller.record().introspect_own_audience_only && client.key.1 != *caller.id() {
         return Ok(Introspection::Inactive(IntrospectionInactiveReason::AudienceMismatch));
+    }
+    if let GrantSubject::User(user) = &subject
+        && access::check_client_access(read, &client, &[], AccessSubject::User(user.id()))?.is_err()
+    {
+        return Ok(Introspection::Inactive(InactiveTokenReason::ClientAccessDenied.into()));
     }
     let granted = family.row.grant()?.scopes()?;
     let (scopes, sub, name) = match subject {

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Ti
 use super::group_limit::GroupLimit;
 use super::jti::GrantId;
 use super::profile::JwtProfile;
-use super::roles::TokenRoles;
+use super::roles::{TokenRoles, seconds_until};
 use super::scope_evaluation::{EvaluationInput, OPENID, ScopeSource, evaluate};
 use super::user_claims::TokenUser;
 use crate::authentication::session::{Acr, Amr};
@@ -123,6 +123,9 @@ pub enum IssueTokenError {
     /// An access blocker applies to the user.
     #[error(transparent)]
     UserBlocked(#[from] UserBlockedError),
+    /// The client or an audience is restricted to other users.
+    #[error(transparent)]
+    ClientAccessDenied(#[from] access::ClientAccessDenial),
     /// The client, an audience or a role requires a second factor, and the user gave the grant without one.
     #[error("this client, an audience or a role requires a second factor: sign in again with a browser")]
     SecondFactorRequired,
@@ -362,6 +365,7 @@ pub(super) fn decide_with(
         subject_client: exchanged
             .and_then(|subject| if let DelegatedSubject::Client(id) = &subject.subject { Some(id) } else { None }),
         grant_type: request.grant_type,
+        audiences: request.audience.values(),
         scopes: match request.subject {
             TokenSubject::Client => ScopeSource::Request(request.scopes),
             TokenSubject::User(_) | TokenSubject::Exchanged(_) => {
@@ -394,8 +398,8 @@ pub(super) fn decide_with(
     {
         return Ok(Err(IssueTokenError::SecondFactorRequired));
     }
-    // A token must not outlive any role that it contains.
-    let roles_seconds_left = roles.seconds_left(read.now());
+    // A token must not outlive any role that it contains, or the access that it was issued for.
+    let seconds_left = roles.seconds_left(read.now()).min(seconds_until(evaluation.access_expiry, read.now()));
     let nbf = evaluation.profile.has_nbf(settings.include_nbf);
     Ok(Ok(TokenPermit {
         issuer: settings.issuer.clone(),
@@ -407,13 +411,13 @@ pub(super) fn decide_with(
         scopes,
         audience: request.audience.clone(),
         roles,
-        lifetime: compute_lifetime(client, settings, request.expires_in).min(roles_seconds_left),
+        lifetime: compute_lifetime(client, settings, request.expires_in).min(seconds_left),
         profile: evaluation.profile,
         nbf_offset: nbf.then_some(settings.nbf_offset_seconds),
         include_authn_info: settings.include_authn_info,
         id_token_lifetime: match client.id_token_validity_seconds {
-            0 => settings.id_token_seconds.min(roles_seconds_left),
-            seconds => seconds.min(roles_seconds_left),
+            0 => settings.id_token_seconds.min(seconds_left),
+            seconds => seconds.min(seconds_left),
         },
         require_auth_time: client.require_auth_time,
         rfc9068: client.rfc9068_access_tokens,

@@ -9,11 +9,10 @@ use serde_json::{Map, Value, json};
 use super::profile::JwtProfile;
 use super::user_claims::{REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF, TokenUser};
 use super::verify::AccessClaims;
-use crate::RecordKey as _;
-use crate::access;
 use crate::clients::client::Clients;
 use crate::ids::ClientId;
 use crate::users::app_role::{CatalogueCache, EffectiveAppRole};
+use crate::{RecordKey as _, access};
 
 /// The roles that a user has in some applications.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,6 +21,11 @@ pub(super) struct TokenRoles(Vec<EffectiveAppRole>);
 /// Returns the applications whose roles an access token has: its audiences, or its own client if it has no audience.
 pub(super) fn target_applications<'a>(audience: &'a [String], client: &'a str) -> Vec<&'a str> {
     if audience.is_empty() { vec![client] } else { audience.iter().map(String::as_str).collect() }
+}
+
+/// Returns the lifetime in seconds of a token that must expire at `expiry`, at least one.
+pub(super) fn seconds_until(expiry: Timestamp, now: Timestamp) -> u32 {
+    u32::try_from(expiry.seconds().saturating_sub(now.seconds())).unwrap_or(u32::MAX).max(1)
 }
 
 impl TokenRoles {
@@ -63,8 +67,7 @@ impl TokenRoles {
             .0
             .chunk_by(|left, right| left.role == right.role)
             .filter_map(|assignments| assignments.iter().map(effective_expiry).max());
-        let remaining = Timestamp(expiries.min().unwrap_or(u64::MAX)).seconds().saturating_sub(now.seconds());
-        u32::try_from(remaining).unwrap_or(u32::MAX).max(1)
+        seconds_until(Timestamp(expiries.min().unwrap_or(u64::MAX)), now)
     }
 
     /// Returns the roles' names, qualified by their applications.

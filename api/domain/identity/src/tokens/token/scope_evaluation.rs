@@ -1,14 +1,15 @@
 //! Evaluates which scopes a token gets, with a reason for each. The decision to issue a token and its explanation share
 //! this evaluation, which also runs the checks of the client and the user.
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 
 use super::client_and_user_checks::{check_client, load_user};
-use super::group_limit::GroupLimit;
+use super::group_limit::{GroupLimit, to_access_subject};
 use super::issuance_decision::IssueTokenError;
 use super::owner_limits;
 use super::profile::JwtProfile;
 use super::user_claims::TokenUser;
+use crate::access::{self, AccessSubject, NO_EXPIRY};
 use crate::clients::client::{self, AuthMethod, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
 use crate::realms::realm::Realms;
@@ -45,6 +46,7 @@ pub(super) struct EvaluationInput<'a> {
     /// The other client that is the subject, if any.
     pub(super) subject_client: Option<&'a ClientId>,
     pub(super) grant_type: GrantType,
+    pub(super) audiences: &'a [String],
     pub(super) scopes: ScopeSource<'a>,
 }
 
@@ -103,6 +105,8 @@ pub(super) struct TokenEvaluation {
     pub(super) scopes: Vec<(Scope, ScopeVerdict)>,
     pub(super) profile: JwtProfile,
     pub(super) user: Option<TokenUser>,
+    /// When the subject's access to the client or to an audience expires.
+    pub(super) access_expiry: Timestamp,
 }
 
 impl TokenEvaluation {
@@ -139,14 +143,21 @@ pub(super) fn evaluate(
     let path_scopes = realm.row.path_scopes.as_slice();
     let profile = JwtProfile::choose(&client_scopes, realm.row.default_profile()?);
     let (token_user, user_error) = load_user(read, realm, input)?;
-    let mut error = check_client(input).or(user_error);
+    let subject_client = input.subject_client.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
+    let service = subject_client.as_ref().unwrap_or(input.client);
+    let subject = input.user.map_or(AccessSubject::Client(service), |user| to_access_subject(user, input.group_limit));
+    let (access_expiry, access_error) = match access::check_client_access(read, input.client, input.audiences, subject)?
+    {
+        Ok(expiry) => (expiry, None),
+        Err(denial) => (NO_EXPIRY, Some(denial.into())),
+    };
+    let mut error = check_client(input).or(user_error).or(access_error);
     let scopes = match (input.user, &token_user) {
         (None, _) => {
             let mut verdicts = evaluate_scopes(&client_scopes, path_scopes, input.scopes, |_| ScopeVerdict::HELD);
-            let subject_client = input.subject_client.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
-            let subject = subject_client.as_ref().unwrap_or(input.client);
+
             // The owners are not present, just like a user whose token is refreshed.
-            if !owner_limits::apply(read, realm, subject, AccessMethod::RefreshToken, &mut verdicts)? {
+            if !owner_limits::apply(read, realm, service, AccessMethod::RefreshToken, &mut verdicts)? {
                 error.get_or_insert(IssueTokenError::OwnerInactive);
             }
             verdicts
@@ -168,7 +179,7 @@ pub(super) fn evaluate(
         // The user does not exist, so no scopes are granted.
         (Some(_), None) => Vec::new(),
     };
-    Ok(TokenEvaluation { error, scopes, profile, user: token_user })
+    Ok(TokenEvaluation { error, scopes, profile, user: token_user, access_expiry })
 }
 
 /// Returns the scopes of an issued token that its client and its user may still have, in the token's order.

@@ -8,12 +8,11 @@ use serde_json::Value;
 use woad_admin_api::Secret;
 use woad_admin_api::configuration::ItemFields;
 use woad_http::Problem;
-use woad_identity::ClientId;
-use woad_identity::RecordKey as _;
 use woad_identity::clients::client::{
     self, ClientPatch, ClientSecret, MAX_PAGE, MIN_SECRET_CHARS, NewClient, RevocationScope,
 };
 use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::{ClientId, RecordKey as _};
 
 use super::NamePage;
 use crate::call::bad_request;
@@ -56,7 +55,8 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
     if stored.row.dynamically_registered {
         return Err(bad_request("This client was registered dynamically and belongs to its registrant").into());
     }
-    let mut fields = to_non_empty_fields(&client::to_object(&stored.key.1, &stored.row)?);
+    let mut fields =
+        to_non_empty_fields(&crate::clients::to_client_object(read, &context.realm, &stored.key.1, &stored.row)?);
     fields.retain(|name, _| SETTABLE_FIELDS.contains_key(name));
     fields.extend((!stored.row.active).then(|| (DISABLED.to_owned(), true.into())));
     let secrets_set_at_ms = stored.row.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or_default();
@@ -127,6 +127,7 @@ pub(super) fn write(
         fields.role_audiences = None;
     }
     crate::clients::validate_redirect_uris(&fields)?;
+    crate::clients::validate_access_groups(tx, &realm.key, &fields)??;
     let read_service_provider = |tx: &Tx<'_>| {
         ConfigResult::Ok(
             context

@@ -68,7 +68,7 @@ pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortEr
     Ok(next.into_iter().take_while(|stored| stored.row.expires_at_ms <= now).map(|stored| stored.key).collect())
 }
 
-/// Deletes those of these clients that are still unused, and returns their number.
+/// Deletes those of these clients that are still unused and not restricted, and returns their number.
 ///
 /// # Errors
 /// When storage fails.
@@ -79,14 +79,20 @@ pub fn expire(
 ) -> Result<TxDecision<usize>, AbortError> {
     let mut deleted: BTreeMap<&RealmId, Vec<&str>> = BTreeMap::new();
     for key in clients {
-        let expires_ms = tx.get::<Registrations>(key)?.map_or(0, |stored| stored.row.expires_at_ms);
-        if expires_ms != 0 && expires_ms <= tx.now().0 {
+        let now = tx.now().0;
+        let expired = tx.get::<Registrations>(key)?.filter(|stored| (1..=now).contains(&stored.row.expires_at_ms));
+        let Some(StoredRecord { row: registration, .. }) = expired else { continue };
+        if client::get(tx, &key.0, &key.1)?.is_some_and(|client| client.row.restrict_access) {
+            // Deleting the client would lift its restriction: a federation member registers again with the same ID.
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+            let _ = tx.put::<Registrations>(key.clone(), ClientRegistration { expires_at_ms: 0, ..registration })?;
+        } else {
             client::delete_unchecked(tx, &key.0, &key.1, caller)?;
             deleted.entry(&key.0).or_default().push(key.1.as_str());
         }
     }
     let count = deleted.values().map(Vec::len).sum();
-    if count == 0 {
+    if !tx.has_written() {
         return Ok(TxDecision::NoWrite(0));
     }
     for (realm, clients) in deleted {

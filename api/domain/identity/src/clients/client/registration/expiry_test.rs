@@ -161,3 +161,22 @@ fn a_new_registration_token_revokes_the_previous_ones() {
     fixture.transact(|tx| set_token(tx, &vo(), &client.id, None, &root())).unwrap();
     assert!(!can_read(token.reveal()));
 }
+
+#[test]
+fn a_restricted_client_neither_expires_nor_can_be_deleted_by_its_owner() {
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
+    let anna = session_caller(&fixture, ANNA);
+    let registered = register_client(&fixture, &web_metadata(), &anna).unwrap();
+    let anonymous = register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
+    let realm = fixture.realm();
+    let patch = client::ClientPatch { restrict_access: Some(true), ..Default::default() };
+    for id in [&registered.id, &anonymous.id] {
+        fixture.transact(|tx| client::update(tx, &realm, id, &patch, &root())).unwrap();
+    }
+    let request = ManagementRequest { id: &registered.id, token: None };
+    assert!(fixture.store.run(|tx| remove(tx, &vo(), request, &anna)).is_err());
+    fixture.advance_seconds(DAY_SECS);
+    assert_eq!(fixture.expire_clients(), 0);
+    assert!(fixture.client_exists(&registered) && fixture.client_exists(&anonymous));
+    assert_eq!(fixture.store.with_view(list_expired).unwrap(), []);
+}

@@ -5,6 +5,7 @@
 //! redirect.
 
 use super::response_target::RequestedTarget;
+use crate::access::ClientAccessDenial;
 use crate::clients::client::RequestObjectError;
 use crate::ids::ClientId;
 use crate::tokens::token::IssueTokenError;
@@ -83,6 +84,9 @@ pub enum AuthorizeError {
     /// The user or the realm denied the request.
     #[error("access denied")]
     AccessDenied,
+    /// The client or an audience is restricted to other users.
+    #[error(transparent)]
+    ClientAccessDenied(#[from] ClientAccessDenial),
     /// With `prompt=none`: no user is signed in, another user than the requested one is, or the sign-in is too old.
     #[error("sign-in is required")]
     LoginRequired,
@@ -127,7 +131,7 @@ impl AuthorizeError {
             Self::RegistrationNotSupported => "registration_not_supported",
             Self::InvalidScope(_) => "invalid_scope",
             Self::InvalidTarget(_) => "invalid_target",
-            Self::AccessDenied => "access_denied",
+            Self::AccessDenied | Self::ClientAccessDenied(_) => "access_denied",
             Self::LoginRequired | Self::DifferentUser | Self::UnknownAuthTime => "login_required",
             Self::ConsentRequired => "consent_required",
             Self::AupUnsigned | Self::SecondFactorRequired => "interaction_required",
@@ -149,6 +153,7 @@ impl From<IssueTokenError> for AuthorizeError {
                 Self::AupUnsigned
             }
             IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) => Self::AccessDenied,
+            IssueTokenError::ClientAccessDenied(denial) => denial.into(),
             IssueTokenError::SecondFactorRequired => Self::SecondFactorRequired,
             IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => Self::TokenNotIssuable(message),
         }

@@ -9,8 +9,7 @@ use super::prompt::Prompt;
 use super::redirect::{RedirectUrl, is_custom_scheme};
 use super::request::AuthorizationRequest;
 use super::response_target::{ResponseTarget, find_client_and_target};
-use crate::RecordKey as _;
-use crate::access;
+use crate::access::{AccessSubject, ClientAccessDenial};
 use crate::authentication::session::LiveSession;
 use crate::authentication::{backchannel_logout, factor};
 use crate::clients::client::{AuthMethod, Client, Clients, CodeChallengeMethod, GrantType, ResponseType};
@@ -20,6 +19,7 @@ use crate::tokens::consent;
 use crate::tokens::grant::Grant;
 use crate::tokens::scope::{ScopeList, check_requested};
 use crate::tokens::token::{self, IssueTokenError, PreviewRequest};
+use crate::{RecordKey as _, access};
 
 /// The next step for an authorization request.
 #[derive(Clone, Debug)]
@@ -39,6 +39,8 @@ pub enum AuthorizeDecision {
     SecondFactor,
     /// The user is signed in, but must sign the realm's acceptable use policy.
     SignAup,
+    /// The user is signed in, but has no access to the client or to an audience.
+    ClientAccessDenied(ClientAccessDenial),
     /// The user must be asked for consent.
     Consent(Box<ConsentPrompt>),
     /// Nothing more is needed: [`super::approve()`] issues the code.
@@ -190,8 +192,11 @@ pub(super) fn evaluate_with(
             }))
         });
     };
-    match check_authentication_level(read, &realm.row, &client, session, request)? {
+    match check_admission(read, &realm.row, &client, session, request)? {
         Ok(()) => {}
+        Err(AuthorizeError::ClientAccessDenied(denial)) if !silent => {
+            return Ok(AuthorizeDecision::ClientAccessDenied(denial));
+        }
         Err(AuthorizeError::SecondFactorRequired) if !silent => return Ok(AuthorizeDecision::SecondFactor),
         Err(error) => return Ok(target.build_error_response(error)),
     }
@@ -289,9 +294,10 @@ fn check_transport(client: &Client, target: &ResponseTarget, request: &Authoriza
     }
 }
 
-/// Checks that a session's authentication satisfies the client, the request and the realm's current settings. A request
-/// can only raise the requirements of the other two, because anyone can change it in the browser's URL.
-pub(crate) fn check_authentication_level(
+/// Checks that the session's user has access to the client and the audiences, and then that their authentication
+/// satisfies the client, the request and the realm's current settings. A request can only raise the requirements of the
+/// other two, because anyone can change it in the browser's URL.
+pub(crate) fn check_admission(
     read: &impl Read,
     realm: &Realm,
     client: &StoredRecord<Clients>,
@@ -299,6 +305,11 @@ pub(crate) fn check_authentication_level(
     request: &AuthorizationRequest,
 ) -> Result<Result<(), AuthorizeError>, AbortError> {
     let user = session.user();
+    if let Err(denial) =
+        access::check_client_access(read, client, request.audience().values(), AccessSubject::User(user.id()))?
+    {
+        return Ok(Err(denial.into()));
+    }
     if !session.has_second_factor()
         && factor::is_available(read)
         && (access::requires_second_factor(read, client, &request.audience())?

@@ -177,6 +177,7 @@ impl FlowFixture {
             AuthorizeDecision::ErrorPage(request_error) => format!("page: {request_error}"),
             AuthorizeDecision::Login(_) => "login".to_owned(),
             AuthorizeDecision::SecondFactor => "second factor".to_owned(),
+            AuthorizeDecision::ClientAccessDenied(denial) => format!("no access to {}", denial.client.key.1),
             AuthorizeDecision::SignAup => "rules".to_owned(),
             AuthorizeDecision::Consent(_) => "consent".to_owned(),
             AuthorizeDecision::Grant(_) => "grant".to_owned(),

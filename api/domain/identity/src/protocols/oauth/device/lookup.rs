@@ -122,7 +122,7 @@ pub(super) fn build_prompt(
             UserCodeError::LoginRequired
         }));
     }
-    if let Err(error) = authorize::check_authentication_level(read, &realm.row, &client, session, &request)? {
+    if let Err(error) = authorize::check_admission(read, &realm.row, &client, session, &request)? {
         return Ok(Err(UserCodeError::Denied(error)));
     }
     let user = session.user().key.1;

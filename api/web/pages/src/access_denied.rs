@@ -1,0 +1,65 @@
+//! The page for a user whom a restricted client does not admit. It offers to request access.
+
+use askama::Template;
+use askama::filters::Safe;
+use raft_store_core::{AbortError, Read};
+use url::form_urlencoded::Serializer;
+use woad_identity::access::ClientAccessDenial;
+use woad_identity::authentication::csrf;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::clients::client;
+
+use crate::client_summary;
+use crate::html::message_with_text;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
+use crate::switch_user::SwitchUserForm;
+
+#[derive(Template)]
+#[template(path = "access_denied.html")]
+pub(crate) struct AccessDeniedPage {
+    layout: PageLayout,
+    title: Safe<String>,
+    csrf: String,
+    switch_user: SwitchUserForm,
+    /// For each group that gives access, the URL and the text of the link that requests membership.
+    request_links: Vec<(String, Safe<String>)>,
+    contacts: Option<Safe<String>>,
+    /// The code that a device shows; `None` if the request came through the browser.
+    user_code: Option<String>,
+}
+
+impl AccessDeniedPage {
+    /// Builds the page. `continuation` resumes the request after another user has signed in.
+    pub(crate) fn build(
+        page_request: &PageRequest,
+        read: &impl Read,
+        denial: &ClientAccessDenial,
+        session: &LiveSession,
+        continuation: &str,
+        user_code: Option<&str>,
+    ) -> Result<Self, AbortError> {
+        let lang = page_request.lang;
+        let realm = &page_request.call.realm.key;
+        let to_link = |group: &String| {
+            let query = Serializer::new(String::new()).append_pair("group", group).finish();
+            (format!("/account/groups?{query}#join"), message_with_text(lang, "access-denied-request", "group", group))
+        };
+        let contacts = denial.client.row.contacts.join(", ");
+        Ok(Self {
+            layout: page_request.layout(read)?,
+            title: message_with_text(
+                lang,
+                "access-denied-client",
+                "client",
+                client_summary::display_name(&denial.client),
+            ),
+            csrf: csrf::issue_token(read, realm, session.hash())?,
+            switch_user: SwitchUserForm::new(lang, session, continuation.to_owned()),
+            request_links: client::access_group_names(read, realm, &denial.client.row)?.iter().map(to_link).collect(),
+            contacts: (!contacts.is_empty())
+                .then(|| message_with_text(lang, "consent-contacts", "contacts", &contacts)),
+            user_code: user_code.map(str::to_owned),
+        })
+    }
+}
