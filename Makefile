@@ -62,7 +62,8 @@ test-full: test ## run all tests at their full size
 
 .PHONY: test-sites
 test-sites: ARGS = --run-ignored only -E 'binary(authorization) & test(/^sites::/)'
-test-sites: test ## test Keystone and Rucio as docs/integrate/applications configures them
+test-sites: test ## test real applications as docs/integrate/applications configures them (needs micromamba)
+	@$(STEP) 'applications' scripts/sites.sh
 
 .PHONY: providers
 providers: ## test the identity sources, and update the table in docs/administer/identity-sources.md

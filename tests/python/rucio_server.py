@@ -16,6 +16,9 @@ client = {"client_id": asked["client_id"], "client_secret": asked["client_secret
 (folder / "rucio.cfg").write_text(f"""
 [database]
 default = sqlite:///{folder}/rucio.db
+[cache]
+# Disables the cache, which would otherwise use a memcached on this machine.
+url = {folder}/no-memcached.sock
 [api]
 endpoints = accounts
 [oidc]
@@ -36,5 +39,13 @@ identity = f"SUB={asked['subject']}, ISS={issuer}"
 import_module("rucio.core.identity").add_account_identity(identity, kinds.IdentityType.OIDC, mira, "mira@example.org")
 server = import_module("rucio.web.rest.flaskapi.v1.main").application.test_client()
 answers = [server.get("/accounts/mira", headers={"X-Rucio-Auth-Token": token}).status_code for token in asked["tokens"]]
-own = import_module("rucio.core.oidc").request_token("https://storage.example.org", "storage.read:/data", False)
+# The tokens of one transfer, with the scopes that rucio/transfertool/fts3.py requests.
+rse, request_token = import_module("rucio.core.rse"), import_module("rucio.core.oidc").request_token
+storage = rse.add_rse("STORAGE")
+webdav = {"scheme": "davs", "impl": "rucio.rse.protocols.webdav.Default"}
+rse.add_protocol(storage, {**webdav, "hostname": "storage.example.org", "port": 443, "prefix": "/data"})
+own = {"fts": request_token("fts.example.org", "fts", use_cache=False)}
+for purpose, scopes in {"source": ["storage.read"], "destination": ["storage.modify", "storage.read"]}.items():
+    scope = rse.determine_scope_for_rse(storage, scopes, extra_scopes=["offline_access"])
+    own[purpose] = request_token(rse.determine_audience_for_rse(storage), scope, use_cache=False)
 print(json.dumps({"answers": answers, "own": own}))

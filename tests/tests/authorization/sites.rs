@@ -40,15 +40,27 @@ async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
             .access_token,
         );
     }
-    let input = json!({ "client_id": fixture.todo_client.id, "client_secret": fixture.todo_client.secret, "subject": mira.id, "tokens": tokens });
+    let body = json!({ "client_id": "rucio", "client": {
+        "client_name": "Rucio",
+        "grant_types": ["authorization_code", "refresh_token", "client_credentials"],
+        "response_types": ["code"],
+        "redirect_uris": ["https://rucio.example.org/auth/oidc_code"],
+        "scope": "openid profile offline_access fts storage.read:/ storage.modify:/",
+        "allow_introspection": true,
+    }});
+    let rucio = fixture.realm.create_client_from(&node.admin, &body).await?;
+    let input = json!({ "client_id": rucio.id, "client_secret": rucio.secret, "subject": mira.id, "tokens": tokens });
     let result = run_script(&fixture, "rucio_server.py", input).await?;
     ensure!(result["answers"] == json!([200, 401]), "{}", result["answers"]);
-    let own_introspection = node
-        .https
-        .introspect(&fixture.todo_client, result["own"].as_str().context("the service has no token of its own")?)
-        .await?
-        .json()?;
-    ensure!(own_introspection["scope"] == "storage.read:/data", "{own_introspection}");
+    for (purpose, expected) in [
+        ("fts", "fts"),
+        ("source", "offline_access storage.read:/data"),
+        ("destination", "offline_access storage.modify:/data storage.read:/data"),
+    ] {
+        let token = result["own"][purpose].as_str().with_context(|| format!("Rucio has no {purpose} token"))?;
+        let introspection = node.https.introspect(&rucio, token).await?.json()?;
+        ensure!(introspection["scope"] == expected, "{purpose}: {introspection}");
+    }
     fixture.cluster.finish().await
 }
 
