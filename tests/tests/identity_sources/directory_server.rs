@@ -91,8 +91,13 @@ impl DirectoryServer {
             .enumerate()
             .map(|(index, part)| if index % 2 == 1 { fill(part) } else { part.to_owned() });
         fs::write(dir.path().join("dse.ldif"), parts.collect::<String>())?;
-        let child =
-            Command::new(PROGRAM).args(["-d", "0", "-D", &root]).stdin(Stdio::null()).kill_on_drop(true).spawn()?;
+        // The default PID file is /dev/null, which the server would make writable only by root.
+        let pid_file = format!("{root}/pid");
+        let child = Command::new(PROGRAM)
+            .args(["-d", "0", "-D", &root, "-i", &pid_file])
+            .stdin(Stdio::null())
+            .kill_on_drop(true)
+            .spawn()?;
         eventually("389 listens", TIMEOUT, async || TcpStream::connect(address).await.ok()).await?;
         let password = Slapd::BIND_PASSWORD;
         let settings = json!({
