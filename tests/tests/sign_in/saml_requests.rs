@@ -222,5 +222,5 @@ async fn restricted_service_provider_gets_no_assertion_about_an_outsider() -> Re
     ensure!(browser.open("/saml/idp/start/wiki").await?.response()?.status == 403);
     let page = browser.submit(&authn_request_form("", "")).await?;
     assert_error_status(&browser.submit(&page.form("abort")?).await?, "RequestDenied")?;
-    fixture.finish().await
+    fixture.cluster.finish().await
 }

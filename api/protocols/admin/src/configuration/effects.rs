@@ -167,7 +167,7 @@ fn describe_change(
         (ConfigSection::Clients, "restrict_access") => "all users get access".to_owned(),
         _ if removed.is_empty() => return Ok(None),
         (ConfigSection::Clients, "access_groups" | "access_roles") => {
-            format!("no longer gives access: {}", removed.join(", "))
+            format!("these no longer admit users while it is restricted: {}", removed.join(", "))
         }
         (ConfigSection::Roles, "groups") => {
             let groups =

@@ -37,7 +37,10 @@ pub(super) fn bind(
     // A list without effect would make an open client look restricted.
     let has_entries = !row.access_groups.is_empty() || !row.access_roles.is_empty();
     if has_entries && !row.restrict_access {
-        return invalid("restrict_access", "must be true unless access_groups and access_roles are empty");
+        return invalid(
+            "restrict_access",
+            "set it to true, or clear access_groups and access_roles to admit all users",
+        );
     }
     if let Some(entries) = &patch.access_groups {
         let mut ids = BTreeSet::new();
@@ -58,7 +61,7 @@ pub(super) fn bind(
                 Some(role) if patch.allows_forward_references || catalogues.find_role(&role)?.is_some() => {
                     names.insert(role.name().to_owned())
                 }
-                _ => return invalid(ROLES_FIELD, "must be existing roles of this client"),
+                _ => return invalid(ROLES_FIELD, "must be existing roles of this client: see woadctl app-role create"),
             };
         }
         row.access_roles = names.into_iter().collect();

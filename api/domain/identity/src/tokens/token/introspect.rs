@@ -20,6 +20,9 @@ use crate::tokens::keys::{KeyCache, TokenVerificationError};
 use crate::tokens::scope::{HeldScopes, ScopeList};
 use crate::tokens::sender_constraint::Confirmation;
 
+/// The number of response fields that RFC 7662 §2.2 defines.
+const STANDARD_FIELD_COUNT: usize = 12;
+
 /// The reason an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IntrospectionDenial {
@@ -212,7 +215,7 @@ fn build_fields(
     let mut user_claims =
         token_user.map_or_else(Map::new, |token_user| build_user_claims(&token.claims, scopes, token_user));
     let claims = token.claims;
-    let mut out = Map::new();
+    let mut out = Map::with_capacity(STANDARD_FIELD_COUNT + user_claims.len());
     out.insert("active".into(), true.into());
     if !visible.is_empty() {
         out.insert("scope".into(), visible.to_string().into());
