@@ -190,6 +190,30 @@ fn patch_paths_are_parsed() {
     }
 }
 
+/// The attributes that Entra ID compares with strings that have no quotes.
+const ID_ATTRIBUTES: [&str; 3] = ["id", "externalId", "manager"];
+
+#[test]
+fn unquoted_value_of_an_id_is_a_string() {
+    for path in ID_ATTRIBUTES {
+        for word in ["jyoung", "false", "42"] {
+            let expected = FilterExpr::Compare(path.into(), CompareOp::Eq, Literal::String(word.into()));
+            assert_eq!(parse(&format!("{path} eq {word}")), Ok(expected));
+        }
+    }
+}
+
+/// Builds a comparison as the parser does, which never compares an ID with a boolean or a number.
+fn comparison(path: String, op: CompareOp, value: Literal) -> FilterExpr {
+    let is_id = ID_ATTRIBUTES.iter().any(|name| name.eq_ignore_ascii_case(&path));
+    let value = match value {
+        Literal::Boolean(value) if is_id => Literal::String(value.to_string()),
+        Literal::Number(value) if is_id => Literal::String(value.to_string()),
+        other => other,
+    };
+    FilterExpr::Compare(path, op, value)
+}
+
 fn literals() -> impl Strategy<Value = Literal> {
     prop_oneof![
         any::<String>().prop_map(|text| Literal::String(text.replace('\0', ""))),
@@ -213,7 +237,7 @@ fn expressions() -> impl Strategy<Value = FilterExpr> {
         Just(CompareOp::Le),
     ];
     let leaf = prop_oneof![
-        (path.clone(), op, literals()).prop_map(|(path, op, value)| FilterExpr::Compare(path, op, value)),
+        (path.clone(), op, literals()).prop_map(|(path, op, value)| comparison(path, op, value)),
         path.clone().prop_map(FilterExpr::Present),
     ];
     leaf.prop_recursive(4, 24, 3, move |inner| {
