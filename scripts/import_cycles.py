@@ -23,11 +23,6 @@ KNOWN: dict[str, set[str]] = {
         "saml_sp/service_provider.rs",
     },
     "api/protocols/admin": {
-        "backups.rs",
-        "call.rs",
-        "lib.rs",
-        "node_lifecycle.rs",
-        "operations.rs",
         "users/erasure.rs",
         "users/mod.rs",
     },
@@ -65,11 +60,8 @@ KNOWN: dict[str, set[str]] = {
         "saml/sp/authn_request.rs",
     },
     "cluster-tools": {
-        "admin/mod.rs",
-        "admin/subject.rs",
         "demo/error.rs",
         "error.rs",
-        "output.rs",
     },
     "crates/admission": {
         "connection_limiter.rs",

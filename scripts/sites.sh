@@ -3,7 +3,7 @@
 # applications are installed in the cache, once per version of tests/sites/conda-packages.txt and requirements.txt.
 #
 #   WOAD_BIN_DIR        directory of woad and woadctl; the debug build unless set
-#   WOAD_SITES_PROFILE  the realm's default token profile; iam unless set
+#   WOAD_SITES_PROFILE  the realm's default token profile; wlcg unless set
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh

@@ -19,8 +19,11 @@ pub(crate) struct ConnectionArgs {
         default_value = "/var/lib/woad/woad.sock"
     )]
     pub(crate) socket: PathBuf,
+    /// Whether a saved login takes precedence over the socket, because no socket was specified.
+    #[arg(skip)]
+    pub(crate) prefers_login: bool,
     /// URL of a node's operations listener, instead of its socket: https, or http to a loopback address (such as a
-    /// tunnel). Requires an operator token.
+    /// tunnel). Requires an operator token. For `login`, the URL of the realm.
     #[arg(long, global = true, value_name = "URL")]
     pub(crate) url: Option<String>,
     /// File with the operator token for --url. Default: the variable `WOAD_OPERATOR_TOKEN`.

@@ -17,6 +17,7 @@ use serde_json::{Value, json};
 fn command() -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_woadctl"));
     command
+        .env("WOADCTL_LOGIN_FILE", "/nonexistent/login.json")
         .env_remove("WOAD_OPERATIONS_SOCKET")
         .env_remove("WOAD_OPERATOR_TOKEN")
         .env_remove("WOAD_REALM")

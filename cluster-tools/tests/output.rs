@@ -16,6 +16,7 @@ const ATLAS: &str = "6f1d2c3b-0a9e-4d57-8c11-000000000002";
 
 fn command(line: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_woadctl"));
+    command.env("WOADCTL_LOGIN_FILE", "/nonexistent/login.json");
     for variable in ["WOAD_OPERATIONS_SOCKET", "WOAD_OPERATOR_TOKEN", "WOAD_REALM", "CLICOLOR_FORCE"] {
         command.env_remove(variable);
     }

@@ -1,5 +1,7 @@
-//! Client for a node's admin API: JSON over its operations socket or its operations listener.
+//! Client for a node's admin API: JSON over its operations socket, its operations listener or a realm's URL.
 
+mod api_call;
+pub(crate) mod login;
 mod pagination;
 mod reference;
 mod remote;
@@ -14,23 +16,21 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::Method;
 use http::header::AGE;
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use serde::Serialize;
-use serde_json::{Map, Value};
+use serde_json::Value;
 use tokio::time::sleep;
-use woad_admin_api::Endpoint;
 
+pub(crate) use api_call::ApiCall;
 pub(crate) use pagination::Paginator;
 pub(crate) use reference::{format_reference, is_id};
 pub(crate) use remote::RemoteTransport;
 pub(crate) use subject::RequestSubject;
 
+use self::api_call::{RESPONSE_TIMEOUT, STALE_PARAMETER};
+use self::login::{LoginFile, LoginTransport};
 use crate::connection::ConnectionArgs;
 use crate::error::CliError;
 use crate::output::report_stale_age;
 
-/// The query parameter that `--stale` sets.
-const STALE_PARAMETER: &str = "stale";
 /// The maximum number of attempts of [`AdminClient::call_with_retries`]. A new leader is elected within the first
 /// retries.
 const MAX_ATTEMPTS: u32 = 6;
@@ -38,98 +38,8 @@ const MAX_ATTEMPTS: u32 = 6;
 const INITIAL_BACKOFF: Duration = Duration::from_millis(200);
 /// The connection timeout. It is short because the node is nearby.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-/// The response timeout. Initialising a cluster flushes a few files, and a membership change waits for up to 10 s.
-const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum size of a response. A page of a hundred clients with all their scopes takes a tenth of this.
 const MAX_RESPONSE_BYTES: usize = 64 * 1024 * 1024;
-
-/// A request to the admin API.
-pub(crate) struct ApiCall {
-    pub(crate) method: Method,
-    pub(crate) path: String,
-    pub(crate) body: Option<Value>,
-    /// If a create request is repeated with the same key, the node does not create a duplicate.
-    pub(crate) idempotency_key: Option<String>,
-    /// The node changes the object only if it is still at this revision.
-    pub(crate) if_revision: Option<u64>,
-    /// Whether the node may respond from its local state, without consulting the other nodes.
-    allows_stale: bool,
-    /// The time to wait for the response.
-    timeout: Duration,
-}
-
-impl ApiCall {
-    /// Creates a request without a body. `parts` are the path parameters of the endpoint, in order.
-    pub(crate) fn new<B>(endpoint: &Endpoint<B>, parts: &[&str]) -> Self {
-        let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
-        let allows_stale = endpoint.query.contains(&STALE_PARAMETER);
-        Self {
-            method,
-            path: endpoint.build_path(parts),
-            body: None,
-            idempotency_key: None,
-            if_revision: None,
-            allows_stale,
-            timeout: RESPONSE_TIMEOUT,
-        }
-    }
-
-    /// Creates a request with a JSON body.
-    pub(crate) fn with_body<B: Serialize>(endpoint: &Endpoint<B>, parts: &[&str], body: &B) -> Self {
-        Self { body: serde_json::to_value(body).ok(), ..Self::new(endpoint, parts) }
-    }
-
-    /// Creates a request with untyped fields, which may come from a file. Only the node validates them.
-    pub(crate) fn with_fields<B>(endpoint: &Endpoint<B>, parts: &[&str], fields: Map<String, Value>) -> Self {
-        Self { body: Some(fields.into()), ..Self::new(endpoint, parts) }
-    }
-
-    /// Creates a GET request for a path outside the API, such as a health probe.
-    pub(crate) fn get(path: &str) -> Self {
-        let path = path.to_owned();
-        Self {
-            method: Method::GET,
-            path,
-            body: None,
-            idempotency_key: None,
-            if_revision: None,
-            allows_stale: false,
-            timeout: RESPONSE_TIMEOUT,
-        }
-    }
-
-    /// Adds a query parameter.
-    pub(crate) fn query(self, name: &str, value: &str) -> Self {
-        let separator = if self.path.contains('?') { '&' } else { '?' };
-        let value = utf8_percent_encode(value, NON_ALPHANUMERIC);
-        Self { path: format!("{}{separator}{name}={value}", self.path), ..self }
-    }
-
-    /// Adds a query parameter if it has a value.
-    pub(crate) fn query_opt(self, name: &str, value: Option<impl ToString>) -> Self {
-        value.into_iter().fold(self, |call, value| call.query(name, &value.to_string()))
-    }
-
-    /// Extends the timeout by the time that the node may spend on this request.
-    pub(crate) fn with_extra_time(self, time: Duration) -> Self {
-        Self { timeout: self.timeout + time, ..self }
-    }
-
-    pub(crate) fn if_revision(self, revision: u64) -> Self {
-        Self { if_revision: Some(revision), ..self }
-    }
-
-    pub(crate) fn with_idempotency_key(self, key: String) -> Self {
-        Self { idempotency_key: Some(key), ..self }
-    }
-
-    /// Returns the request headers, except those that describe the body.
-    fn headers(&self) -> impl Iterator<Item = (&'static str, String)> {
-        let key = self.idempotency_key.clone().map(|key| ("idempotency-key", key));
-        let revision = self.if_revision.map(|revision| ("if-match", format!("\"{revision}\"")));
-        key.into_iter().chain(revision)
-    }
-}
 
 /// A client for the admin API of one node.
 pub(crate) struct AdminClient {
@@ -143,6 +53,8 @@ enum Transport {
     Unix(PathBuf),
     /// The node's operations listener.
     Remote(RemoteTransport),
+    /// A realm's URL, with a saved login.
+    Login(Box<LoginTransport>),
 }
 
 /// The node's response.
@@ -167,11 +79,17 @@ struct TransportError {
 }
 
 impl AdminClient {
-    /// Creates a client for the listener at `--url` if that option is given, and otherwise for the socket.
+    /// Creates a client for the listener at `--url` if that option is given, and otherwise for the saved login or the
+    /// socket.
     pub(crate) fn new(connection: &ConnectionArgs) -> Result<Self, CliError> {
-        let transport = match &connection.url {
-            Some(url) => Transport::Remote(RemoteTransport::new(url, connection)?),
-            None => Transport::Unix(connection.socket.clone()),
+        let transport = if let Some(url) = &connection.url {
+            Transport::Remote(RemoteTransport::new(url, connection)?)
+        } else {
+            let file = LoginFile::locate().ok().filter(|_| connection.prefers_login);
+            match file.map(LoginTransport::open).transpose()?.flatten() {
+                Some(login) => Transport::Login(Box::new(login)),
+                None => Transport::Unix(connection.socket.clone()),
+            }
         };
         Ok(Self { transport, reads_stale: connection.stale })
     }
@@ -185,7 +103,15 @@ impl AdminClient {
     pub(crate) fn socket(&self) -> Option<&Path> {
         match &self.transport {
             Transport::Unix(socket) => Some(socket),
-            Transport::Remote(_) => None,
+            Transport::Remote(_) | Transport::Login(_) => None,
+        }
+    }
+
+    /// Returns the realm of the saved login, if this client uses it.
+    pub(crate) fn login_realm(&self) -> Option<&str> {
+        match &self.transport {
+            Transport::Login(login) => Some(login.realm()),
+            Transport::Unix(_) | Transport::Remote(_) => None,
         }
     }
 
@@ -204,6 +130,7 @@ impl AdminClient {
         let result = match &self.transport {
             Transport::Unix(path) => unix::send(path, &call).await,
             Transport::Remote(remote) => remote.send(&call).await,
+            Transport::Login(login) => Box::pin(login.send(&call)).await?,
         };
         let response = result.map_err(|error| {
             if error.may_have_been_sent && !is_read {
@@ -253,20 +180,4 @@ fn wrong_listener_error(remote: &RemoteTransport) -> CliError {
     let reason = "this is not an operations listener. It may be the public port; use the address in `operations.listen` \
         of the node's configuration";
     CliError::Unreachable { endpoint: remote.base_url(), reason: reason.to_owned() }
-}
-
-#[cfg(test)]
-mod tests {
-    use woad_admin_api::client;
-
-    use super::ApiCall;
-
-    #[test]
-    fn call_sends_idempotency_key_and_revision_headers() {
-        let call = ApiCall::new(&client::LIST, &["vo"]).with_idempotency_key("k".to_owned()).if_revision(7);
-        let headers: Vec<_> = call.headers().collect();
-        assert_eq!(headers, [("idempotency-key", "k".to_owned()), ("if-match", "\"7\"".to_owned())]);
-        let call = ApiCall::new(&client::LIST, &["vo"]).query("count", "3").query("after", "a b&");
-        assert_eq!((call.headers().count(), call.path.as_str()), (0, "/v1/realms/vo/clients?count=3&after=a%20b%26"));
-    }
 }

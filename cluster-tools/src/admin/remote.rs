@@ -1,4 +1,4 @@
-//! Transport to a node's operations listener, authenticated with the operator token.
+//! Transport to a node's operations listener, with the operator token, or to a realm's URL, with an access token.
 
 use std::error::Error;
 use std::fs::File;
@@ -23,12 +23,13 @@ const TOKEN_VARIABLE: &str = "WOAD_OPERATOR_TOKEN";
 /// The maximum size of a token or CA file: twice that of a system's CA bundle. A larger file is the wrong file.
 const MAX_FILE_BYTES: u64 = 1024 * 1024;
 
-/// The URL of an operations listener, with the credentials to call it.
+/// The URL of an operations listener or a realm, with the credentials to call it.
+#[derive(Clone)]
 pub(crate) struct RemoteTransport {
     base_url: Url,
     resolver: FailoverResolver,
     client: Client,
-    token: HeaderValue,
+    token: Option<HeaderValue>,
     /// Whether `--ca-file` replaces the system's trusted CAs.
     has_custom_ca: bool,
 }
@@ -36,6 +37,12 @@ pub(crate) struct RemoteTransport {
 impl RemoteTransport {
     /// Validates the URL and reads the token and CA files.
     pub(crate) fn new(url: &str, connection: &ConnectionArgs) -> Result<Self, CliError> {
+        let transport = Self::without_token(url, connection.ca_file.as_deref())?;
+        Ok(Self { token: Some(load_token_header(connection.token_file.as_deref())?), ..transport })
+    }
+
+    /// Validates the URL and reads the CA file.
+    pub(super) fn without_token(url: &str, ca_file: Option<&Path>) -> Result<Self, CliError> {
         if !url.contains("://") {
             // The part before an @ may be a secret.
             let host = Some(url).filter(|url| !url.contains('@')).unwrap_or("HOST:PORT");
@@ -50,7 +57,7 @@ impl RemoteTransport {
             "https" => {}
             "http" if is_loopback(&base_url) => {}
             "http" => {
-                let reason = "--url: the operator token would be sent unencrypted; use https or a tunnel";
+                let reason = "--url: the token would be sent unencrypted; use https or a tunnel";
                 return Err(CliError::Usage(reason.to_owned()));
             }
             _ => return Err(CliError::Usage("--url: must be https, or http to a loopback address".to_owned())),
@@ -63,7 +70,7 @@ impl RemoteTransport {
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
             .retry(reqwest::retry::never());
-        if let Some(path) = &connection.ca_file {
+        if let Some(path) = ca_file {
             let pem = read_file(path)?;
             let roots = Certificate::from_pem_bundle(&pem).unwrap_or_default();
             if roots.is_empty() {
@@ -72,21 +79,35 @@ impl RemoteTransport {
             builder = builder.tls_certs_only(roots);
         }
         let client = builder.build().map_err(|error| CliError::Usage(format!("--url: TLS: {error}")))?;
-        let token = load_token_header(connection.token_file.as_deref())?;
-        let has_custom_ca = connection.ca_file.is_some();
-        Ok(Self { base_url, resolver, client, token, has_custom_ca })
+        Ok(Self { base_url, resolver, client, token: None, has_custom_ca: ca_file.is_some() })
+    }
+
+    /// Returns a transport that sends this token over the same connections.
+    pub(super) fn with_token(&self, token: &str) -> Result<Self, CliError> {
+        Ok(Self { token: Some(to_bearer_header(token.as_bytes())?), ..self.clone() })
     }
 
     /// Sends a request and streams the response, without an overall timeout.
     pub(super) async fn stream(&self, call: &ApiCall) -> Result<StreamingResponse, TransportError> {
-        let response = self.execute(call, Duration::MAX).await?;
+        let response = self.execute(|| self.build_request(call), Duration::MAX).await?;
         let status = response.status().as_u16();
         let chunks = response.bytes_stream().map(|chunk| chunk.map_err(|error| error.to_string()));
         Ok(StreamingResponse { status, chunks: chunks.boxed() })
     }
 
     pub(super) async fn send(&self, call: &ApiCall) -> Result<RawResponse, TransportError> {
-        let response = self.execute(call, call.timeout).await?;
+        let response = self.execute(|| self.build_request(call), call.timeout).await?;
+        self.read_response(response).await
+    }
+
+    /// Posts a form, without a token.
+    pub(super) async fn post_form(&self, path: &str, form: &[(&str, &str)]) -> Result<RawResponse, TransportError> {
+        let url = format!("{}{path}", self.base_url());
+        let response = self.execute(|| self.client.post(&url).form(form), RESPONSE_TIMEOUT).await?;
+        self.read_response(response).await
+    }
+
+    async fn read_response(&self, response: reqwest::Response) -> Result<RawResponse, TransportError> {
         let status = response.status().as_u16();
         let age = parse_age(response.headers());
         let location = self.base_url();
@@ -107,7 +128,11 @@ impl RemoteTransport {
         self.base_url.as_str().trim_end_matches('/').to_owned()
     }
 
-    async fn execute(&self, call: &ApiCall, timeout: Duration) -> Result<reqwest::Response, TransportError> {
+    async fn execute(
+        &self,
+        build_request: impl Fn() -> RequestBuilder,
+        timeout: Duration,
+    ) -> Result<reqwest::Response, TransportError> {
         let location = self.base_url();
         let to_error = |error: &reqwest::Error| {
             let reason = if error.is_connect() { self.describe_connect_error(error) } else { "no response".to_owned() };
@@ -118,7 +143,7 @@ impl RemoteTransport {
             }
         };
         loop {
-            match self.build_request(call).timeout(timeout).send().await {
+            match build_request().timeout(timeout).send().await {
                 Err(error) if error.is_connect() && error.is_timeout() && self.resolver.mark_first_unresponsive() => {}
                 sent => return sent.map_err(|error| to_error(&error)),
             }
@@ -127,7 +152,10 @@ impl RemoteTransport {
 
     fn build_request(&self, call: &ApiCall) -> RequestBuilder {
         let url = format!("{}{}", self.base_url(), call.path);
-        let mut request = self.client.request(call.method.clone(), url).header(AUTHORIZATION, self.token.clone());
+        let mut request = self.client.request(call.method.clone(), url);
+        if let Some(token) = &self.token {
+            request = request.header(AUTHORIZATION, token.clone());
+        }
         for (name, value) in call.headers() {
             request = request.header(name, value);
         }
@@ -211,6 +239,10 @@ fn load_token_header(file: Option<&Path>) -> Result<HeaderValue, CliError> {
         let reason = "contains no valid operator token: expected one line of printable ASCII without spaces";
         return Err(CliError::Usage(format!("{location} {reason}")));
     }
+    to_bearer_header(token)
+}
+
+fn to_bearer_header(token: &[u8]) -> Result<HeaderValue, CliError> {
     let header = Zeroizing::new([b"Bearer ", token].concat());
     let mut header = HeaderValue::from_bytes(&header).map_err(|_| CliError::InvalidResponse)?;
     header.set_sensitive(true);
@@ -230,6 +262,7 @@ mod tests {
         fs::write(&token_file, token).unwrap();
         let connection = ConnectionArgs {
             socket: PathBuf::new(),
+            prefers_login: false,
             url: Some(url.to_owned()),
             token_file: Some(token_file),
             ca_file: None,

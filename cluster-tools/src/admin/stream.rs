@@ -26,6 +26,7 @@ impl AdminClient {
         let response = match &self.transport {
             Transport::Unix(path) => unix::stream(path, &call).await,
             Transport::Remote(remote) => remote.stream(&call).await,
+            Transport::Login(_) => return Err(super::login::operator_only_error()),
         };
         let mut response =
             response.map_err(|error| CliError::Unreachable { endpoint: error.target, reason: error.reason })?;

@@ -2,11 +2,12 @@
 
 use super::{Cli, CliCommand, completion};
 use crate::admin::AdminClient;
+use crate::admin::login::operator_only_error;
 use crate::commands::{
-    OperatorContext, access_report, access_review, app_policy, app_role, audit, aup, backup, client, cluster, compare,
-    config, email, email_template, exchange_policy, explain, export, group, group_manager, import, invitation,
-    join_token, key, lifecycle, log, member, organisation, realm, registration, report, role, scope, scope_policy,
-    settings, setup, source, subscription, support, top, upgrade, user, voms, webhook,
+    OperatorContext, access_report, access_review, app_policy, app_role, audit, aup, backup, claim, client, cluster,
+    compare, config, email, email_template, exchange_policy, explain, export, group, group_manager, import, invitation,
+    join_token, key, lifecycle, log, login, member, organisation, realm, registration, report, role, scope,
+    scope_policy, settings, setup, source, subscription, support, top, upgrade, user, voms, webhook, workload_issuer,
 };
 use crate::demo;
 use crate::error::CliError;
@@ -18,10 +19,19 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Completion(args) => return completion::print_script(&args),
         CliCommand::Man(args) => return completion::write_man_pages(&args),
         CliCommand::Config(config::ConfigCommand::FromIndigo(args)) => return config::from_indigo::run(args),
+        CliCommand::Login(args) => return login::login(&cli.connection, cli.output, args).await,
+        CliCommand::Logout => return login::logout(cli.output).await,
+        CliCommand::Whoami => return login::whoami(&cli.connection, cli.output).await,
         command => command,
     };
     let operator = OperatorContext { admin: AdminClient::new(&cli.connection)?, output: cli.output };
     match command {
+        // These commands continue after a failed request, and would produce a partial result.
+        CliCommand::Import(_) | CliCommand::SupportBundle(_) | CliCommand::Top(_)
+            if operator.admin.login_realm().is_some() =>
+        {
+            Err(operator_only_error())
+        }
         CliCommand::Setup(args) => setup::run(&operator, *args).await,
         CliCommand::Cluster(command) => cluster::run(&operator, command).await,
         CliCommand::Backup(command) => backup::run(&operator, command).await,
@@ -51,6 +61,8 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Source(command) => source::run(&operator, command).await,
         CliCommand::Policy(command) => scope_policy::run(&operator, command).await,
         CliCommand::Scope(command) => scope::run(&operator, command).await,
+        CliCommand::Claim(command) => claim::run(&operator, command).await,
+        CliCommand::WorkloadIssuer(command) => workload_issuer::run(&operator, command).await,
         CliCommand::Exchange(command) => exchange_policy::run(&operator, command).await,
         CliCommand::Voms(command) => voms::run(&operator, command).await,
         CliCommand::Explain(command) => explain::run(&operator, command).await,
@@ -66,6 +78,12 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Top(args) => top::run(&operator, args).await,
         CliCommand::SupportBundle(args) => support::run(&operator, args).await,
         CliCommand::Config(config::ConfigCommand::AsCode(command)) => config::as_code::run(&operator, command).await,
-        CliCommand::Config(_) | CliCommand::Demo(_) | CliCommand::Completion(_) | CliCommand::Man(_) => Ok(()),
+        CliCommand::Config(_)
+        | CliCommand::Demo(_)
+        | CliCommand::Completion(_)
+        | CliCommand::Man(_)
+        | CliCommand::Login(_)
+        | CliCommand::Logout
+        | CliCommand::Whoami => Ok(()),
     }
 }

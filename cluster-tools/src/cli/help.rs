@@ -7,14 +7,15 @@ use clap::Command;
 use super::tree::MAX_HELP_WIDTH;
 
 /// The headings, each with its commands. A test checks that every visible command is in exactly one group.
-const GROUPS: [(&str, &[&str]); 9] = [
+const GROUPS: [(&str, &[&str]); 10] = [
     ("Cluster operation", &["setup", "cluster", "token", "upgrade", "backup", "settings"]),
+    ("Signing in", &["login", "logout", "whoami"]),
     ("Realms", &["realm", "config", "aup", "organisation", "voms"]),
     (
         "Users and groups",
         &["user", "group", "member", "manager", "admin", "source", "registration", "invitation", "lifecycle"],
     ),
-    ("Clients and tokens", &["client", "scope", "exchange", "key"]),
+    ("Clients and tokens", &["client", "scope", "claim", "workload-issuer", "exchange", "key"]),
     ("Authorization", &["role", "policy", "app-role", "app-policy", "access", "review"]),
     ("Events and email", &["subscription", "webhook", "email", "email-template"]),
     ("Import and export", &["import", "export", "compare"]),

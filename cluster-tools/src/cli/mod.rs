@@ -13,10 +13,10 @@ mod tree;
 use clap::{Parser, Subcommand};
 
 use crate::commands::{
-    access_report, access_review, app_policy, app_role, audit, aup, backup, client, cluster, config, email,
+    access_report, access_review, app_policy, app_role, audit, aup, backup, claim, client, cluster, config, email,
     email_template, exchange_policy, explain, export, group, group_manager, import, invitation, join_token, key,
-    lifecycle, log, member, organisation, realm, registration, report, role, scope, scope_policy, settings, setup,
-    source, subscription, support, top, upgrade, user, voms, webhook,
+    lifecycle, log, login, member, organisation, realm, registration, report, role, scope, scope_policy, settings,
+    setup, source, subscription, support, top, upgrade, user, voms, webhook, workload_issuer,
 };
 use crate::connection::ConnectionArgs;
 use crate::demo;
@@ -81,6 +81,12 @@ pub(crate) enum CliCommand {
     /// Manage cluster-wide settings, such as the backup schedule, and their history.
     #[command(subcommand)]
     Settings(settings::SettingsCommand),
+    /// Sign in to the realm at --url with a browser. Later commands use your roles in that realm.
+    Login(login::LoginArgs),
+    /// Revoke and delete the saved login.
+    Logout,
+    /// Show the realm, user and roles of the saved login.
+    Whoami,
     /// Manage realms. Each is an issuer with its own keys and clients.
     #[command(subcommand)]
     Realm(realm::RealmCommand),
@@ -146,6 +152,12 @@ pub(crate) enum CliCommand {
     /// Manage the custom scopes of a realm.
     #[command(subcommand)]
     Scope(scope::ScopeCommand),
+    /// Manage the custom claims of clients and scopes.
+    #[command(subcommand)]
+    Claim(claim::ClaimCommand),
+    /// Manage the platforms whose tokens can authenticate clients, such as Kubernetes.
+    #[command(subcommand)]
+    WorkloadIssuer(workload_issuer::WorkloadIssuerCommand),
     /// Manage token exchange policies, which control which clients may exchange which tokens.
     #[command(subcommand)]
     Exchange(exchange_policy::ExchangeCommand),

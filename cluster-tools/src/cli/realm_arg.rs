@@ -8,6 +8,7 @@
 use std::ffi::{OsStr, OsString};
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::parser::ValueSource;
 use clap::{ArgMatches, Command, Error, FromArgMatches as _};
 
 use super::Cli;
@@ -188,7 +189,11 @@ impl RealmSlot {
 }
 
 fn to_cli(command: &Command, mut matches: ArgMatches) -> Result<Cli, Error> {
-    Cli::from_arg_matches_mut(&mut matches).map_err(|error| error.with_cmd(command))
+    let has_default_socket = matches.value_source("socket") == Some(ValueSource::DefaultValue);
+    let mut cli = Cli::from_arg_matches_mut(&mut matches).map_err(|error| error.with_cmd(command))?;
+    // `setup` always concerns the node on this host.
+    cli.connection.prefers_login = has_default_socket && !matches!(cli.command, super::CliCommand::Setup(_));
+    Ok(cli)
 }
 
 /// Returns the value of `--realm` of the innermost subcommand.

@@ -12,7 +12,7 @@ use super::user::UserArgs;
 use super::{OperatorContext, voms};
 use crate::admin::{ApiCall, format_reference};
 use crate::error::CliError;
-use crate::table::{array_field, extract_rows, render_columns, render_key_values};
+use crate::table::{array_field, extract_rows, render_columns, render_key_values, sanitise_text};
 
 #[derive(Subcommand)]
 pub(crate) enum ExplainCommand {
@@ -47,6 +47,9 @@ pub(crate) struct ExplainTokenArgs {
     /// Explain a token exchange in which the original token belongs to this client.
     #[arg(long, value_name = "CLIENT")]
     from: Option<String>,
+    /// Assume that the user signs in with a second factor. Default: only if the token requires one.
+    #[arg(long, requires = "user")]
+    mfa: bool,
 }
 
 #[derive(Args)]
@@ -83,6 +86,21 @@ pub(super) fn relabel_denial(object: &mut Value, name: &str) {
     }
 }
 
+const CLAIM_SECTIONS: [(&str, &str); 4] = [
+    ("ACCESS TOKEN", "access_token_claims"),
+    ("ID TOKEN", "id_token_claims"),
+    ("USERINFO", "userinfo_claims"),
+    ("SAML ATTRIBUTE", "saml_attributes"),
+];
+
+/// Renders claims with their values as JSON, so that their types are visible.
+fn render_claims(heading: &str, claims: Option<&Value>) -> String {
+    let Some(claims) = claims.and_then(Value::as_object) else { return String::new() };
+    let rows: Vec<_> =
+        claims.iter().map(|(name, value)| vec![sanitise_text(name), sanitise_text(&value.to_string())]).collect();
+    format!("\n{}", render_columns(&[heading, "VALUE"], &rows))
+}
+
 fn render_token(response: &Value) -> String {
     let mut response = response.clone();
     relabel_denial(&mut response, "verdict");
@@ -94,7 +112,11 @@ fn render_token(response: &Value) -> String {
     let scopes = render_columns(&["SCOPE", "OUTCOME", "LEVEL", "POLICY", "RULE", "REASON"], &scopes);
     let optional =
         [("roles", "roles"), ("warning", "warning")].into_iter().filter(|(_, name)| response.get(name).is_some());
-    format!("{}\n{scopes}", render_key_values(response, &TOKEN_FIELDS.into_iter().chain(optional).collect::<Vec<_>>()))
+    let claims = CLAIM_SECTIONS.map(|(heading, name)| render_claims(heading, response.get(name))).concat();
+    format!(
+        "{}\n{scopes}{claims}",
+        render_key_values(response, &TOKEN_FIELDS.into_iter().chain(optional).collect::<Vec<_>>())
+    )
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: ExplainCommand) -> Result<(), CliError> {
@@ -112,8 +134,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ExplainCommand) -> 
             return operator.call_and_show(ApiCall::new(&EXPLAIN_ERROR, &[args.reference.trim()]), render_error).await;
         }
     };
-    let ExplainTokenArgs { realm, client, user, scope, audience, grant, from } = args;
-    let mut body = ExplainTokenRequest { client, user, scope, audience, grant, from };
+    let ExplainTokenArgs { realm, client, user, scope, audience, grant, from, mfa } = args;
+    let mut body = ExplainTokenRequest { client, user, scope, audience, grant, from, mfa };
     let mut response = operator.call(ApiCall::with_body(&EXPLAIN_TOKEN, &[&realm], &body)).await;
     if response.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
         for client in std::iter::once(&mut body.client).chain(&mut body.from) {

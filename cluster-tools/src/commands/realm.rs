@@ -89,9 +89,13 @@ fn render_realm(realm: &Value) -> String {
     format!("{}\n{}", render_key_values(realm, &FIELDS), render_key_values(settings, &labels))
 }
 
-/// Returns the ID of the only realm, for a command that specifies none.
+/// Returns the ID of the login's realm or else of the only realm, for a command that specifies none.
 pub(crate) async fn find_only_realm(connection: &ConnectionArgs) -> Result<String, CliError> {
-    let response = AdminClient::new(connection)?.call(ApiCall::new(&LIST, &[])).await?;
+    let admin = AdminClient::new(connection)?;
+    if let Some(realm) = admin.login_realm() {
+        return Ok(realm.to_owned());
+    }
+    let response = admin.call(ApiCall::new(&LIST, &[])).await?;
     let ids: Vec<String> = array_field(&response, "realms").iter().map(|realm| format_cell(realm, "id")).collect();
     match ids.as_slice() {
         [only] => Ok(only.clone()),

@@ -22,6 +22,7 @@ const PROBLEM: &str = r#"{"type":"urn:woad:problem:KIND","title":"t","status":0,
 fn command(socket: &Path, line: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_woadctl"));
     command
+        .env("WOADCTL_LOGIN_FILE", "/nonexistent/login.json")
         .env_remove("WOAD_OPERATIONS_SOCKET")
         .env_remove("WOAD_OPERATOR_TOKEN")
         .env_remove("WOAD_REALM")

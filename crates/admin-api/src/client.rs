@@ -11,6 +11,14 @@ use crate::optional_fields::fields;
 /// Client fields, keyed by their INDIGO IAM names.
 pub type ClientFields = Map<String, Value>;
 
+/// Returns a warning if a client with these fields admits no user.
+#[must_use]
+pub fn find_warning(id: &str, fields: &ClientFields) -> Option<String> {
+    let is_empty = |name| fields.get(name).and_then(Value::as_array).is_none_or(Vec::is_empty);
+    (fields.get("restrict_access") == Some(&Value::Bool(true)) && is_empty("access_groups") && is_empty("access_roles"))
+        .then(|| format!("no user can use the client {id}: it is restricted, and has no access groups or roles"))
+}
+
 /// The type of application, which determines a new client's defaults. Explicit fields override the defaults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
@@ -26,6 +34,12 @@ pub enum ClientTemplate {
     Desktop,
     /// A service that acts on its own behalf: `client_credentials`, `client_secret_basic`.
     Service,
+    /// The client for `woadctl login`: `device_code`, `refresh_token`, no secret, the scope `iam:admin.cli`. A login
+    /// lasts 12 hours.
+    Woadctl,
+    /// An application behind a reverse proxy with forward authentication: `authorization_code`, no secret, no consent
+    /// page. It needs a forward authentication origin.
+    Proxy,
 }
 
 impl ClientTemplate {
@@ -52,6 +66,20 @@ impl ClientTemplate {
                 "code_challenge_method": "S256",
                 "redirect_uris": ["http://127.0.0.1/callback", "http://localhost/callback"],
                 "scope": user_scopes,
+            }),
+            Self::Woadctl => json!({
+                "grant_types": ["refresh_token", "urn:ietf:params:oauth:grant-type:device_code"],
+                "token_endpoint_auth_method": "none",
+                "scope": crate::login::SCOPES,
+                "access_token_validity_seconds": 900,
+                "refresh_token_validity_seconds": 43_200,
+            }),
+            Self::Proxy => json!({
+                "grant_types": ["authorization_code"],
+                "token_endpoint_auth_method": "none",
+                "code_challenge_method": "S256",
+                "approved_for_everybody": true,
+                "scope": "openid profile email groups",
             }),
             Self::Service => json!({
                 "grant_types": ["client_credentials"],
@@ -85,6 +113,8 @@ fields! {
     RotateSecretRequest {
         /// Whether to also revoke the tokens issued so far. Use this when the secret has leaked.
         end_tokens: bool,
+        /// How long the old secret stays valid, at most 90 days. Default: it stops working immediately.
+        keep_old_seconds: u32,
     }
 }
 
@@ -103,6 +133,8 @@ endpoints! {
     ENABLE: Post "/v1/realms/{realm}/clients/{client}/enable";
     /// Disable a client. Its access tokens are invalid on every node when the call returns.
     DISABLE: Post "/v1/realms/{realm}/clients/{client}/disable";
-    /// Generate a new client secret, shown only once. The old secret stops working.
+    /// Generate a new client secret, shown only once. The old secret stops working, unless it is kept.
     ROTATE_SECRET: Post "/v1/realms/{realm}/clients/{client}/rotate-secret" [Optional RotateSecretRequest];
+    /// Revoke the old secret that a rotation has kept.
+    REVOKE_OLD_SECRET: Post "/v1/realms/{realm}/clients/{client}/revoke-old-secret";
 }

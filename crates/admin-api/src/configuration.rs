@@ -39,8 +39,11 @@ pub enum ConfigSection {
     Settings,
     #[serde(rename = "identity_managers")]
     IdentitySources,
+    WorkloadIssuers,
     Clients,
     Roles,
+    ClientClaims,
+    ScopeClaims,
     ApplicationPolicies,
     ScopePolicies,
     ExchangePolicies,
@@ -62,14 +65,17 @@ pub enum SectionFormat {
 
 impl ConfigSection {
     /// All sections, each with its name in files and its format.
-    pub const ALL: [(Self, &'static str, SectionFormat); 11] = [
+    pub const ALL: [(Self, &'static str, SectionFormat); 14] = [
         (Self::Realm, "realm", SectionFormat::Single),
         (Self::Groups, "groups", SectionFormat::Named),
         (Self::Scopes, "scopes", SectionFormat::Named),
         (Self::Settings, "settings", SectionFormat::Single),
         (Self::IdentitySources, "identity_managers", SectionFormat::Named),
+        (Self::WorkloadIssuers, "workload_issuers", SectionFormat::Named),
         (Self::Clients, "clients", SectionFormat::Named),
         (Self::Roles, "roles", SectionFormat::Named),
+        (Self::ClientClaims, "client_claims", SectionFormat::Named),
+        (Self::ScopeClaims, "scope_claims", SectionFormat::Named),
         (Self::ApplicationPolicies, "application_policies", SectionFormat::Named),
         (Self::ScopePolicies, "scope_policies", SectionFormat::List),
         (Self::ExchangePolicies, "exchange_policies", SectionFormat::List),

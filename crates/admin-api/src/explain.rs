@@ -27,10 +27,13 @@ pub struct ExplainTokenRequest {
     /// The client whose token is exchanged for this one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
+    /// Whether the user signs in with a second factor. Default: only if the token requires one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mfa: bool,
 }
 
 endpoints! {
-    /// Explain which scopes a token would have, and why. Does not issue a token.
+    /// Explain which scopes and claims a token would have, and why. Does not issue a token.
     EXPLAIN_TOKEN: Post "/v1/realms/{realm}/explain-token" [Required ExplainTokenRequest];
     /// Explain a failed request, given the reference on its error page. Any node may have served the request.
     EXPLAIN_ERROR: Get "/v1/errors/{reference}";

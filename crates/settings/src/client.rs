@@ -127,6 +127,12 @@ macro_rules! client_fields {
             #[stored(string repeated, tag = "92", since = 4, limits = access_list)]
             access_roles: Vec<String>,
 
+            /// The origin of an application that a reverse proxy protects with forward authentication, such as
+            /// `https://app.example.org`; can be repeated. An empty value removes all origins.
+            #[shown(label = "forward auth origins", option = "forward-auth-origin", value = Texts("ORIGIN"))]
+            #[stored(string repeated, tag = "93", since = 4, limits = origins)]
+            forward_auth_origins: Vec<String>,
+
             /// Whether the client gets tokens only for users who signed in with a second factor.
             #[shown(label = "requires MFA", option = "require-mfa" | "require-second-factor", value = Switch)]
             #[stored(bool, tag = "77", since = 3, limits = any)]
@@ -151,6 +157,33 @@ macro_rules! client_fields {
             #[shown(label = "certificate-bound tokens", option = "certificate-bound", value = Switch)]
             #[stored(bool, tag = "82", since = 3, limits = any)]
             tls_client_certificate_bound_access_tokens: bool,
+
+            /// Whether the client's DPoP proofs must contain a nonce from this server (RFC 9449 §8).
+            #[shown(label = "requires DPoP nonce", option = "require-dpop-nonce", value = Switch)]
+            #[stored(bool, tag = "97", since = 4, limits = any)]
+            require_dpop_nonce: bool,
+
+            /// Whether the client must follow the FAPI 2.0 Security Profile. This also sets the fields that the
+            /// profile requires.
+            #[shown(label = "FAPI 2.0", option = "fapi2", value = Switch)]
+            #[stored(bool, tag = "98", since = 4, limits = any)]
+            fapi2: bool,
+
+            /// Name of the workload issuer whose tokens authenticate the client, in place of a secret.
+            #[shown(label = "workload issuer", option = "workload-issuer", value = Text("NAME"))]
+            #[stored(string, tag = "99", since = 4, limits = any)]
+            workload_issuer: String,
+
+            /// A claim that the workload's token must have, with its exact value; can be repeated.
+            #[shown(label = "workload claims", option = "workload-claim", value = Texts("CLAIM=VALUE"))]
+            #[stored(string repeated, tag = "100", since = 4, limits = any)]
+            workload_claims: Vec<String>,
+
+            /// An audience of the client's access tokens if it requests none; can be repeated. An empty value removes
+            /// all default audiences.
+            #[shown(label = "default audiences", option = "default-audience", value = Texts("AUDIENCE"))]
+            #[stored(string repeated, tag = "101", since = 4, limits = audiences)]
+            default_audiences: Vec<String>,
 
             /// Host name of the sector for pairwise subject identifiers. Clients in the same sector see user IDs that
             /// no other client sees; if empty, the client sees the users' own IDs.

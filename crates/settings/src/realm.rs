@@ -322,6 +322,12 @@ macro_rules! realm_settings {
             #[shown(label = "own trust marks", option = "federation-trust-marks", value = Text("JWTS"))]
             #[stored(string, tag = "62", since = 3, limits = trust_marks, permission = Operate)]
             federation_trust_marks: String = String::new(),
+
+            /// Space-separated hosts and URLs from which client ID metadata documents are accepted; if empty, none are.
+            /// Removing an entry revokes the tokens of its clients.
+            #[shown(label = "client document sources", option = "client-document-sources", value = Text("SOURCES"))]
+            #[stored(string, tag = "64", since = 4, limits = document_sources, permission = Operate)]
+            client_document_sources: String = String::new(),
         }
     };
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use raft_store_core::{Freshness, StoreError, StoreRequest};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
+use woad_identity::clients::client::{PendingSecretUse, write_secret_uses};
 use woad_identity::lifecycle::activity;
 
 /// The log target of released versions, which operators' log filters may name.
@@ -12,6 +13,9 @@ const LOG_TARGET: &str = "woad::jobs::uses";
 
 /// The interval between writes. A crash loses at most this much activity, which the next use records again.
 const FLUSH_INTERVAL: Duration = Duration::from_secs(60);
+/// The use of a client's only secret is written once an hour.
+const FLUSHES_PER_HOUR: u64 = 60;
+
 /// The number of users and clients that are looked up together, to keep request latency low.
 const LOOKUP_BATCH_SIZE: usize = 1000;
 /// The number of users and clients per transaction. Each takes a few of the 1024 mutations that a transaction may hold.
@@ -19,9 +23,30 @@ const WRITE_BATCH_SIZE: usize = 100;
 
 /// Runs until `stop` is cancelled.
 pub(super) async fn run(services: Services, stop: CancellationToken) {
+    let mut flush_count = 0_u64;
     while tokio::time::timeout(FLUSH_INTERVAL, stop.cancelled()).await.is_err() {
+        flush_count += 1;
+        let tracker = &services.secret_uses;
+        let uses =
+            if flush_count.is_multiple_of(FLUSHES_PER_HOUR) { tracker.drain() } else { tracker.drain_rotating() };
+        flush_secret_uses(&services, &uses).await;
         if let Err(error) = flush(&services).await {
             tracing::debug!(target: LOG_TARGET, %error, "failed to record the last activity of users and clients");
+        }
+    }
+}
+
+/// Records the last uses of client secrets. Those that cannot be written are kept for a later flush.
+async fn flush_secret_uses(services: &Services, uses: &[PendingSecretUse]) {
+    // Client records can be large, so fewer fit in a transaction.
+    for batch in uses.chunks(WRITE_BATCH_SIZE / 10) {
+        let request = StoreRequest::new("uses");
+        if let Err(error) = services.store.transact(&request, |tx| write_secret_uses(tx, batch)).await {
+            tracing::debug!(target: LOG_TARGET, %error, "failed to record the last use of client secrets");
+            for (realm, client, secret_use) in uses {
+                services.secret_uses.record(realm, client.as_str(), *secret_use);
+            }
+            return;
         }
     }
 }

@@ -173,7 +173,7 @@ macro_rules! tuples {
         }
     )*};
 }
-tuples!((), (A), (A, B), (A, B, C), (A, B, C, D));
+tuples!((), (A), (A, B), (A, B, C), (A, B, C, D), (A, B, C, D, E));
 
 /// Implements [`Key`] for newtypes that wrap a key.
 #[macro_export]

@@ -208,7 +208,10 @@ fn list_names(facts: &Facts, kind: &str) -> (Vec<String>, Vec<String>) {
     match kind {
         "user" => (facts.user_names.values().cloned().collect(), to_strings(USER_NAMES)),
         "group" => (facts.groups.keys().map(|id| facts.short_group_name(*id)).collect(), to_strings(GROUP_NAMES)),
-        "client" => (facts.clients.keys().filter(|id| *id != PORTAL).cloned().collect(), to_strings(CLIENT_IDS)),
+        "client" => (
+            facts.clients.keys().filter(|id| *id != PORTAL && !id.starts_with("https://")).cloned().collect(),
+            to_strings(CLIENT_IDS),
+        ),
         "source" => (facts.sources.keys().cloned().collect(), to_strings(&["dir", "uni", "hr"])),
 
         "role" => {

@@ -64,6 +64,24 @@ impl Fixture {
         tools::run(&find_program("woadctl")?.to_string_lossy(), &args)
     }
 
+    /// Runs `woadctl`, and checks that it fails with a message that contains `expected`.
+    pub(crate) fn assert_woadctl_fails(&self, args: &str, expected: &str) -> Result<()> {
+        let result = self.woadctl(args).map_err(|error| format!("{error:#}"));
+        anyhow::ensure!(result.as_ref().is_err_and(|message| message.contains(expected)), "{args}: {result:?}");
+        Ok(())
+    }
+
+    /// Applies a configuration file, and checks that neither it nor an export would then change anything.
+    pub(crate) fn apply_config(&self, text: &str) -> Result<()> {
+        let file = self.write_file("realm.yaml", text)?;
+        self.woadctl(&format!("config apply main --delete --file {}", file.display()))?;
+        for file in [file, self.write_file("export.yaml", &self.woadctl("config export main")?)?] {
+            let plan = self.woadctl(&format!("config plan main --file {}", file.display()))?;
+            anyhow::ensure!(plan.contains("nothing to change"), "{plan}");
+        }
+        Ok(())
+    }
+
     pub(crate) async fn create_user(&self, name: &str) -> Result<TestUser> {
         TestUser::create(&self.cluster.nodes[self.admin_node].admin, &self.realm, name).await
     }

@@ -3,7 +3,9 @@
 
 mod authzen;
 mod client_access;
+mod client_credentials;
 mod config_as_code;
+mod custom_claims;
 mod events;
 mod fixture;
 mod outbound_scim;

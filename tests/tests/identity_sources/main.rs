@@ -6,6 +6,7 @@
 
 mod active_directory;
 mod attribute_endpoint;
+mod client_documents;
 mod console_setup;
 mod directory_server;
 mod fixture;

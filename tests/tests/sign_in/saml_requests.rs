@@ -224,3 +224,28 @@ async fn restricted_service_provider_gets_no_assertion_about_an_outsider() -> Re
     assert_error_status(&browser.submit(&page.form("abort")?).await?, "RequestDenied")?;
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn custom_claim_gives_aws_one_attribute_value_for_each_role() -> Result<()> {
+    const ATTRIBUTE: &str = "https://aws.amazon.com/SAML/Attributes/Role";
+    let key = SamlKey::new()?;
+    let (fixture, mut browser, _) = start_signed_in([&key, &key]).await?;
+    let send = async |method: &str, path: &str, body: Value| {
+        let (admin, path) = (&fixture.cluster.nodes[0].admin, format!("/v1/realms/main/{path}"));
+        admin.send(method, &path, "application/json", body.to_string().into()).await?.expect_status(200)?.json()
+    };
+    let expression = "['dev', user.username] | map('prefix', 'arn:role/') | map('suffix', ',arn:saml-provider/woad')";
+    send("PUT", "clients/wiki/claims/aws", json!({"expression": expression, "type": "list"})).await?;
+    send("PATCH", "clients/wiki", json!({"saml_attributes": [format!("{ATTRIBUTE}=aws")]})).await?;
+
+    let values = ["dev", "alice"].map(|role| format!("arn:role/{role},arn:saml-provider/woad"));
+    let response = decode_response(&browser.submit(&authn_request_form("", "")).await?)?;
+    ensure!(response.contains(&format!(r#"Name="{ATTRIBUTE}""#)), "{response}");
+    ensure!(values.iter().all(|value| response.contains(&format!(">{value}</saml:AttributeValue>"))), "{response}");
+    let preview = send("POST", "explain-token", json!({"client": "wiki", "user": "alice"})).await?;
+    assert_eq!(preview["saml_attributes"], json!({ ATTRIBUTE: values }));
+
+    send("PUT", "clients/wiki/claims/aws", json!({"expression": "attributes.account | first | upper"})).await?;
+    assert_error_status(&browser.submit(&authn_request_form("", "")).await?, "")?;
+    fixture.cluster.finish().await
+}

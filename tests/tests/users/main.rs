@@ -12,3 +12,4 @@ mod roles;
 mod single_use;
 mod suspension;
 mod uniqueness;
+mod woadctl_login;

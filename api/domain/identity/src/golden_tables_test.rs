@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use raft_store_core::{Key as _, Row as _, Table};
 
 use crate::authentication::{backchannel_logout, factor, session};
-use crate::clients::{cedar_policies, client};
+use crate::clients::{cedar_policies, client, workload};
 use crate::events::schedule::{ScheduledEvents, Transition};
 use crate::events::{outbox, stats, subscription};
 use crate::golden::{compare, hex};
@@ -16,7 +16,7 @@ use crate::protocols::{openid_federation, saml_idp};
 use crate::realms::applied_config;
 use crate::restore;
 use crate::testing::{id, vo};
-use crate::tokens::token;
+use crate::tokens::{custom_claim, token};
 use crate::users::admin_role::{Role, RoleHolder};
 use crate::users::app_role::{self, RoleDefinition, RoleName};
 use crate::users::identity_source::GroupBindings;
@@ -225,4 +225,15 @@ fn delivery_and_upstream_records() {
         separate_evidence: vec![evidence], ..Default::default()
     });
     compare("tables-deliveries-and-upstream.txt", &lines);
+}
+
+#[test]
+fn custom_claims_and_workload_issuers() {
+    let mut lines = String::new();
+    let claim = custom_claim::CustomClaim { expression: text("e"), value_type: 2, destinations: 3 };
+    record!(lines, custom_claim::ClaimSets, (vo(), 1, text("wiki")), { claims: [(text("n"), claim)].into() });
+    record!(lines, workload::WorkloadIssuers, (vo(), text("ci")), {
+        issuer: text("i"), jwks: text("k"), max_lifetime_seconds: 3
+    });
+    compare("tables-claims-and-workloads.txt", &lines);
 }

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, IndexId, MarkerId, SetId, Table, TableDescript
 use crate::authentication::{
     backchannel_logout, factor, password, password_reset_link, required_action, session, signin,
 };
-use crate::clients::{cedar_policies, client};
+use crate::clients::{cedar_policies, client, workload};
 use crate::events::{audit, delivery_log, outbox, rejection, schedule, stats, subscription};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure::TraceScanner;
@@ -20,7 +20,7 @@ use crate::realms::realm;
 use crate::restore::restriction::{clients, groups, policies, realms, users};
 use crate::restore::table_lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
 use crate::restore::{hold_deadlines, keep_latest, scrub_records};
-use crate::tokens::{consent, keys, realm_scope, scope_policy, token};
+use crate::tokens::{consent, custom_claim, keys, realm_scope, scope_policy, token};
 use crate::users::{access_review, admin_role, app_role, group, identity_source, organisation, user};
 use crate::{cluster_settings, restore};
 
@@ -235,6 +235,8 @@ tables! {
     // These two hold an endpoint's error messages, which may contain a user's ID, for two weeks.
     201 RECENT_DELIVERIES: delivery_log::RecentDeliveries => Retained, [RollBack], Omit, Unrelated;
     202 REJECTED_EVENTS: delivery_log::RejectedEvents => Retained, [RollBack], Omit, Unrelated;
+    203 CLAIM_SETS: custom_claim::ClaimSets => NoUsers, [List(clients::compare_claim_set)], Omit, Unrelated;
+    204 WORKLOAD_ISSUERS: workload::WorkloadIssuers => NoUsers, [List(clients::compare_workload_issuer)], Omit, Unrelated;
 }
 
 /// Returns the indexes that were added to tables which already had records.
@@ -281,6 +283,8 @@ pub(crate) const SCHEDULED_EVENTS_BY_TIME: IndexId = IndexId(182);
 pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);
 pub(crate) const BINDINGS_BY_EXTERNAL_ID: IndexId = IndexId(184);
 pub(crate) const CLIENTS_BY_ACCESS_GROUP: IndexId = IndexId(185);
+pub(crate) const CLIENTS_BY_WORKLOAD_ISSUER: IndexId = IndexId(186);
+pub(crate) const DOCUMENT_CLIENTS_BY_REALM: IndexId = IndexId(194);
 pub(crate) const REQUEST_BY_LINK: IndexId = IndexId(144);
 pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);
 pub(crate) const REQUESTS_BY_EMAIL: IndexId = IndexId(146);
@@ -339,6 +343,10 @@ pub(crate) const ORGANISATIONS_OF_REALM: SetId = SetId(168);
 pub(crate) const CLIENTS_WITH_ROLE_AUDIENCE: SetId = SetId(181);
 pub(crate) const BINDINGS_OF_DIRECTORY_GROUP: SetId = SetId(184);
 pub(crate) const CLIENTS_WITH_ACCESS_GROUP: SetId = SetId(185);
+pub(crate) const CLIENTS_WITH_WORKLOAD_ISSUER: SetId = SetId(186);
+pub(crate) const WORKLOAD_ISSUERS_OF_REALM: SetId = SetId(187);
+pub(crate) const CLAIM_SETS_OF_KIND: SetId = SetId(188);
+pub(crate) const DOCUMENT_CLIENTS: SetId = SetId(194);
 
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);
 pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);

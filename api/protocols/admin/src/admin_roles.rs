@@ -183,7 +183,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRoleAssignmentsResp
 
 async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Problem> {
     let realm = call.read(|view| call.load_realm(view)).await?.key;
-    let services = &call.node.services;
+    let services = &call.services;
     let check = PermissionCheck { realm: &realm, caller: &call.caller, permission: Permission::ReadRealm };
     let realm_roles =
         services.listings.view_complete_at(&services.store, &call.request, check, call.freshness(), list_realm_roles);

@@ -124,11 +124,11 @@ pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Jso
         Ok((realm, before, planned.terms, view.now()))
     });
     let (realm, before, after, now) = planned.await?;
-    let ClusterCall { node: running, caller, request, .. } = &*call;
+    let ClusterCall { services, caller, request, .. } = &*call;
     let check = PermissionCheck { realm: &realm, caller, permission: Permission::ReadUsers };
     // For each user: whether they are blocked immediately, and whether they must sign soon.
     let counted = scan_table::<Users, _>(
-        &running.services.store,
+        &services.store,
         request,
         check,
         MAX_COUNTED,

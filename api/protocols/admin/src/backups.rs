@@ -1,40 +1,20 @@
 //! Handlers for backups. The node produces a backup and `woadctl` writes it out.
 
-use std::io;
-
 use axum::Json;
 use axum::body::Body;
 use axum::response::{IntoResponse as _, Response};
-use bytes::Bytes;
-use futures::stream::BoxStream;
 use http::header::CONTENT_TYPE;
 use http::{HeaderValue, StatusCode};
-use raft_store_core::cluster::ClusterControl;
-use raft_store_core::store::BoxFuture;
-use raft_store_core::{StoreError, StoreRequest};
+use raft_store_core::StoreError;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
-use woad_admin_api::backup::{BackupStatus, CreateBackupRequest};
+use woad_admin_api::backup::CreateBackupRequest;
 use woad_http::Problem;
-use woad_identity::cluster_settings::BackupSchedule;
 use zeroize::Zeroizing;
 
+use crate::backup_service::{BackupError, BackupStream};
 use crate::call::{AdminCall, bad_request};
 use woad_http::operation::OperationResponse;
-
-/// An error that prevents the node from creating a backup.
-#[derive(Debug, thiserror::Error)]
-pub enum BackupError {
-    /// A recipient is invalid.
-    #[error("{0}")]
-    InvalidRecipient(String),
-    /// The node does not have the cluster key.
-    #[error("this node is sealed: it cannot encrypt a backup without the cluster key")]
-    Sealed,
-    /// The store failed.
-    #[error(transparent)]
-    Store(#[from] StoreError),
-}
 
 impl From<BackupError> for Problem {
     fn from(error: BackupError) -> Self {
@@ -44,29 +24,6 @@ impl From<BackupError> for Problem {
             BackupError::Store(error) => error.into(),
         }
     }
-}
-
-/// The byte stream of a backup's objects.
-pub type BackupStream = BoxStream<'static, io::Result<Bytes>>;
-
-/// Creates backups; implemented by the node.
-pub trait BackupService: Send + Sync {
-    /// Starts a backup of everything that was acknowledged before this call.
-    fn create<'a>(
-        &'a self,
-        request: &'a StoreRequest,
-        recipients: &'a [String],
-    ) -> BoxFuture<'a, Result<BackupStream, BackupError>>;
-    /// Returns the status of scheduled backups, or `None` if there is no schedule or its status is not known yet.
-    fn status(&self) -> Option<BackupStatus>;
-    /// Verifies, before a schedule is saved, that all responding nodes can use its backup target and see the same one.
-    fn verify_target<'a>(
-        &'a self,
-        control: &'a dyn ClusterControl,
-        schedule: &'a BackupSchedule,
-    ) -> BoxFuture<'a, Result<(), String>>;
-    /// Returns the secrets that decrypt this cluster's backups, in hexadecimal, starting with the current one.
-    fn keys(&self) -> Option<Vec<Zeroizing<String>>>;
 }
 
 /// A streamed response body whose length is not known in advance.
@@ -91,7 +48,7 @@ fn backups_unavailable() -> Problem {
 
 /// Handles `POST /v1/backups`.
 pub(crate) async fn create(call: AdminCall<CreateBackupRequest>) -> Result<BackupStreamResponse, Problem> {
-    let backups = call.node.backups.clone().ok_or_else(backups_unavailable)?;
+    let backups = call.node()?.backups.clone().ok_or_else(backups_unavailable)?;
     let stream = backups.create(&call.request, &call.body.recipients).await?;
     tracing::info!(by = call.caller.name(), "backup started");
     Ok(BackupStreamResponse(stream))
@@ -116,7 +73,7 @@ impl Serialize for BackupSecret {
 
 /// Handles `GET /v1/backups/keys`.
 pub(crate) async fn show_keys(call: AdminCall) -> Result<Json<BackupKeysResponse>, Problem> {
-    let backups = call.node.backups.clone().ok_or_else(backups_unavailable)?;
+    let backups = call.node()?.backups.clone().ok_or_else(backups_unavailable)?;
     let secrets = backups.keys().ok_or(BackupError::Sealed)?;
     tracing::warn!(by = call.caller.name(), "the cluster's backup keys were shown");
     Ok(Json(BackupKeysResponse { secrets: secrets.into_iter().map(BackupSecret).collect() }))

@@ -16,18 +16,18 @@ use woad_http::json::parse;
 use woad_http::limits::MAX_JSON_BYTES;
 use woad_http::media_type::MediaType;
 use woad_http::{
-    BodyError, ErrorFormat, IncomingRequest, NoPath, Problem, Rejection, RequirementKind, RouteRequirement,
+    BodyError, ErrorFormat, IncomingRequest, NoPath, Problem, Rejection, RequirementKind, RouteRequirement, Services,
     UnavailableError,
 };
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::events::rejection::RejectionKind;
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::transaction_step::{self, HandlerError, OperationError};
-use woad_identity::{Caller, RealmId};
+use woad_identity::{Caller, RealmId, UserId};
 
 use crate::node_lifecycle::RunningNode;
 use crate::stale_reads::{ResponseAge, STALE};
-use crate::{AdminState, operator_auth};
+use crate::{AdminState, denial, operator_auth};
 
 /// Query parameters that may be empty. An empty `after` lists from the beginning, as if it were omitted.
 const PARAMS_ALLOWING_EMPTY: [&str; 1] = ["after"];
@@ -51,9 +51,13 @@ impl NodeCall {
     }
 }
 
-/// An operator's request to the cluster, before its query is validated and its body is parsed.
+/// A request to the cluster, before its query is validated and its body is parsed.
 pub(crate) struct ClusterCall {
-    pub(crate) node: RunningNode,
+    pub(crate) services: Services,
+    /// `None` unless the caller is an operator.
+    node: Option<RunningNode>,
+    /// The permission with which the caller was admitted.
+    permission: Permission,
     pub(crate) caller: Caller,
     pub(crate) request: StoreRequest,
     headers: HeaderMap,
@@ -73,7 +77,7 @@ struct OptionalRealmPath {
     realm: Option<String>,
 }
 
-/// An operator's request to the cluster, with its query validated and its body parsed. `P` has the path parameters
+/// A request to the cluster, with its query validated and its body parsed. `P` has the path parameters
 /// other than `{realm}`.
 pub(crate) struct AdminCall<B = EmptyBody, P = NoPath> {
     inner: ClusterCall,
@@ -140,7 +144,7 @@ impl RouteRequirement<AdminState> for ClusterCall {
     const KIND: RequirementKind = RequirementKind::Operator;
     const OWN_PATH_PARAMS: &'static [&'static str] = &["realm"];
 
-    async fn admit(admin: &AdminState, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
+    async fn admit(admin: &AdminState, incoming: IncomingRequest) -> Result<Self, Rejection> {
         let caller = authenticate(admin, &incoming)?;
         let running = admin.lifecycle.running().ok_or_else(|| {
             if admin.lifecycle.is_starting_or_stopping() {
@@ -150,6 +154,19 @@ impl RouteRequirement<AdminState> for ClusterCall {
             let detail = "This node belongs to no running cluster: create one (woadctl cluster init), or join one";
             Problem::new(StatusCode::CONFLICT, detail).with_kind("uninitialised")
         })?;
+        let call = Self::from_request(running.services.clone(), caller, Permission::Operate, incoming).await?;
+        Ok(Self { node: Some(running), ..call })
+    }
+}
+
+impl ClusterCall {
+    /// Reads the request of a caller who has been found to have `permission`.
+    pub(crate) async fn from_request(
+        services: Services,
+        caller: Caller,
+        permission: Permission,
+        mut incoming: IncomingRequest,
+    ) -> Result<Self, Rejection> {
         let OptionalRealmPath { realm } =
             incoming.path().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
         let query = parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes());
@@ -158,7 +175,9 @@ impl RouteRequirement<AdminState> for ClusterCall {
         let request = incoming.context.store_request();
         let uri_path = incoming.parts.uri.path().to_owned();
         Ok(Self {
-            node: running,
+            services,
+            node: None,
+            permission,
             caller,
             request,
             headers: incoming.parts.headers,
@@ -169,9 +188,27 @@ impl RouteRequirement<AdminState> for ClusterCall {
             age: ResponseAge::default(),
         })
     }
-}
 
-impl ClusterCall {
+    /// Returns the node, which only an operator's request can control.
+    pub(crate) fn node(&self) -> Result<&RunningNode, Problem> {
+        self.node.as_ref().ok_or_else(denial::operator_only)
+    }
+
+    /// Checks that the caller is an operator, for a field of a request that others must not set.
+    pub(crate) fn authorize_operator(&self, read: &impl Read) -> Result<(), HandlerError<Problem>> {
+        access::authorize(read, &self.realm_id()?, &self.caller, Permission::Operate)?;
+        Ok(())
+    }
+
+    /// Checks that the caller signed in recently, if the credentials that they are changing are their own.
+    pub(crate) fn authorize_credential_change(
+        &self,
+        read: &impl Read,
+        user: UserId,
+    ) -> Result<(), HandlerError<Problem>> {
+        Ok(access::authorize_new_credential(read, &self.realm_id()?, &self.caller, user)?)
+    }
+
     /// Validates the query and parses the body. Unknown, empty and repeated query parameters are rejected, because
     /// ignoring a filter would give the caller an unfiltered list.
     pub(crate) fn parse<W, B: DeserializeOwned, P>(
@@ -267,7 +304,7 @@ impl ClusterCall {
 
     /// Generates random bytes.
     pub(crate) fn random_bytes<const N: usize>(&self) -> Result<[u8; N], Problem> {
-        self.node.services.random().map_err(|error| UnavailableError::from(error).into())
+        self.services.random().map_err(|error| UnavailableError::from(error).into())
     }
 
     /// Loads the realm in the request path.
@@ -275,13 +312,13 @@ impl ClusterCall {
         Ok(realm::get(read, &self.realm_id()?)?.ok_or_else(realm_not_found)?)
     }
 
-    /// Returns read access to a realm's records, if the operator may read the realm.
+    /// Returns read access to a realm's records, if the caller still has the permission that admitted them.
     pub(crate) fn authorize_read<'a, R: Read>(
         &'a self,
         read: &'a R,
         realm: &'a RealmId,
     ) -> Result<ReadAccess<'a, R>, HandlerError<Problem>> {
-        Ok(access::authorize_read(read, realm, &self.caller, Permission::ReadRealm)?)
+        Ok(access::authorize_read(read, realm, &self.caller, self.permission)?)
     }
 
     /// Returns the freshness of the state that a read-only request is served from.
@@ -295,8 +332,12 @@ impl ClusterCall {
         freshness: Freshness,
         mut read_fn: impl FnMut(&View<'_>) -> Result<T, HandlerError<Problem>> + Send,
     ) -> Result<T, Problem> {
-        let store = &self.node.services.store;
-        let result = store.view(&self.request, freshness, |view| transaction_step::split_abort(read_fn(view))).await?;
+        let store = &self.services.store;
+        let follows_change = matches!(freshness, Freshness::AtLeast(_));
+        let explain = if follows_change { denial::explain_after_change } else { denial::explain };
+        let result = store
+            .view(&self.request, freshness, |view| transaction_step::split_abort(read_fn(view).map_err(explain)))
+            .await?;
         if self.query_param(STALE) == Some("true") {
             self.age.record(result.age);
         }
@@ -335,9 +376,9 @@ impl ClusterCall {
     /// Runs `steps` in one transaction. If one of them fails, nothing is written.
     pub(crate) async fn transact<T: Send>(
         &self,
-        steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<Problem>> + Send,
+        mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<Problem>> + Send,
     ) -> Result<StoreResponse<T>, Problem> {
-        self.node.services.transact(&self.request, steps).await
+        self.services.transact(&self.request, |tx| steps(tx).map_err(denial::explain)).await
     }
 }
 

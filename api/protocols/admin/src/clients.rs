@@ -8,18 +8,19 @@ use serde::Serialize;
 use serde_json::Value;
 use uuid::Builder;
 use woad_admin_api::EmptyBody;
-use woad_admin_api::client::{CreateClientRequest, RotateSecretRequest, SHOW};
+use woad_admin_api::client::{CreateClientRequest, SHOW};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
 use woad_identity::clients::client::registration::ClientRegistration;
 use woad_identity::clients::client::{
-    self, Client, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, RevocationScope, to_object,
+    self, Client, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, to_object,
 };
 use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{ClientId, RealmId, RecordKey as _, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};
+use crate::client_secrets::SecretTimesView;
 use crate::path::ClientPath;
 use crate::responses::CreatedResponse;
 
@@ -76,6 +77,8 @@ pub(crate) struct ClientView {
     /// The time at which the client is deleted unless it is used before then, in milliseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     unused_until_ms: Option<u64>,
+    #[serde(flatten)]
+    secrets: SecretTimesView,
 }
 
 impl ClientView {
@@ -95,6 +98,7 @@ impl ClientView {
             client: to_client_object(view, client.realm_id(), id, &client.row)?,
             owners: access.owners(id)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
             blocked_owners: access.blocked_owners(client)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
+            secrets: SecretTimesView::new(&client.row, view.now()),
             registered_by: user_id.map(get_user_name).transpose()?,
             unused_until_ms: registration.map(|registration| registration.expires_at_ms).filter(|ends| *ends != 0),
         })
@@ -147,6 +151,10 @@ pub(crate) async fn create(
     let result = call.transact(|tx| {
         let create_client = |tx: &mut Tx<'_>| {
             let realm = call.load_realm(tx)?;
+            // A client's ID is the `sub` of its own tokens, so it could pass for a deleted user or a pairwise subject.
+            if call.body.client_id.is_some() && UserId::parse(id.as_str()).is_ok() {
+                call.authorize_operator(tx)?;
+            }
             validate_access_groups(tx, &realm.key, &new.fields)??;
             Ok(client::create(tx, &realm, &new, &secret, &call.caller).into_result()?)
         };
@@ -257,29 +265,4 @@ pub(crate) async fn delete(call: AdminCall<EmptyBody, ClientPath>) -> Result<(),
     let id = parse_client_id(&call.path)?;
     call.transact(|tx| Ok(client::delete(tx, &realm, &id, &call.caller).into_result()?)).await?;
     Ok(())
-}
-
-/// A client's new secret.
-#[derive(Serialize, JsonSchema)]
-#[schemars(rename = "NewSecret")]
-pub(crate) struct RotateClientSecretResponse {
-    client_id: String,
-    client_secret: String,
-}
-
-/// Handles `POST /v1/realms/{realm}/clients/{client}/rotate-secret`.
-pub(crate) async fn rotate_secret(
-    call: AdminCall<RotateSecretRequest, ClientPath>,
-) -> Result<Json<RotateClientSecretResponse>, Problem> {
-    let realm = call.realm_id()?;
-    let id = parse_client_id(&call.path)?;
-    let ends = match call.body.end_tokens {
-        Some(true) => RevocationScope::IncludingTokens,
-        _ => RevocationScope::SecretOnly,
-    };
-    let secret = ClientSecret::from_random(&call.random_bytes()?);
-    let rotate =
-        call.transact(|tx| Ok(client::rotate_secret(tx, &realm, &id, &secret, ends, &call.caller).into_result()?));
-    rotate.await?;
-    Ok(Json(RotateClientSecretResponse { client_id: id.to_string(), client_secret: secret.reveal().to_owned() }))
 }

@@ -130,11 +130,11 @@ pub(crate) async fn roll_back(call: AdminCall<RollBackSettingsRequest>) -> Resul
 
 /// Asks the nodes to verify the backup target before the schedule is saved.
 async fn verify_backup_target(call: &ClusterCall, edit: impl Fn(&mut ClusterSettings) + Sync) -> Result<(), Problem> {
-    let Some(backups) = &call.node.backups else { return Ok(()) };
+    let Some(backups) = &call.node()?.backups else { return Ok(()) };
     let new_schedule =
         call.read(|view| Ok(cluster_settings::find_new_backup_target(view, &edit, &call.caller)?)).await?;
     let Some(schedule) = new_schedule else { return Ok(()) };
-    let verified = backups.verify_target(&*call.node.control, &schedule).await;
+    let verified = backups.verify_target(&*call.node()?.control, &schedule).await;
     verified.map_err(|reason| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, reason).with_kind("place-not-usable"))
 }
 

@@ -2,18 +2,21 @@
 //! decides the scopes of every grant.
 
 use axum::Json;
+use raft_store_core::{AbortError, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
+use serde_json::{Map, Value};
 use woad_admin_api::explain::ExplainTokenRequest;
 use woad_http::Problem;
-use woad_identity::access::{AccessSubject, check_client_access};
-use woad_identity::clients::client::{Client, GrantType};
+use woad_identity::access::{AccessSubject, ClientAccessDenial, check_client_access};
+use woad_identity::clients::client::{Client, GrantType, access_group_names};
 use woad_identity::protocols::oauth::exchange::{self, ExchangeError, ScopeCheckOutcome};
 use woad_identity::tokens::audience::Audience;
 use woad_identity::tokens::scope::ScopeList;
 use woad_identity::tokens::scope_policy::ScopePolicyDecision;
 use woad_identity::tokens::token::{
-    self, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict, TokenExplanation, explain,
+    self, IssueTokenError, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict,
+    TokenExplanation, TokenPreview, TokenSizeEstimate, explain,
 };
 use woad_identity::{ClientId, RecordKey as _};
 
@@ -37,7 +40,7 @@ struct ScopeDecisionView {
 }
 
 /// A preview of a token.
-#[derive(Serialize, JsonSchema)]
+#[derive(Default, Serialize, JsonSchema)]
 #[schemars(rename = "ExplanationView")]
 pub(crate) struct TokenExplanationView {
     /// `issued` or `refused`.
@@ -60,6 +63,18 @@ pub(crate) struct TokenExplanationView {
     warning: Option<String>,
     /// The decision on each requested scope, in order.
     scopes: Vec<ScopeDecisionView>,
+    /// The claims of the access token, except for `jti`. Claims are not previewed for a token exchange.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    access_token_claims: Map<String, Value>,
+    /// The claims of the ID token, except for those that bind it to its request.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    id_token_claims: Map<String, Value>,
+    /// The userinfo response.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    userinfo_claims: Map<String, Value>,
+    /// The attributes of a SAML client's assertion.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    saml_attributes: Map<String, Value>,
 }
 
 fn to_policy_decision_view(
@@ -126,13 +141,30 @@ fn to_explanation_view(explanation: TokenExplanation, audience: &Audience) -> To
         lifetime_seconds: explanation.lifetime,
         audience: audience.values().to_vec(),
         groups: explanation.groups,
-        roles: Vec::new(),
-        warning: None,
+
         scopes: explanation.scopes.into_iter().map(to_scope_decision_view).collect(),
+        ..TokenExplanationView::default()
     }
 }
 
 impl TokenExplanationView {
+    fn add_claims(&mut self, preview: TokenPreview) {
+        if let Some(error) = preview.error() {
+            self.reject(error.to_string());
+        }
+        self.access_token_claims = preview.access_token;
+        self.id_token_claims = preview.id_token;
+        self.userinfo_claims = preview.userinfo;
+        self.saml_attributes =
+            preview.saml_attributes.into_iter().map(|(name, values)| (name, values.into())).collect();
+    }
+
+    fn add_estimate(&mut self, TokenSizeEstimate { roles, bytes }: TokenSizeEstimate) {
+        let warning = format!("the access token has about {bytes} bytes, and many proxies reject a header of 8 KiB");
+        self.roles = roles;
+        self.warning = (bytes >= token::LARGE_TOKEN_BYTES).then_some(warning);
+    }
+
     /// Adds the rejections that exchanging another client's token would cause.
     fn add_exchange_result(&mut self, exchanged: Result<Vec<ScopeCheckOutcome>, ExchangeError>) {
         let rejections = match exchanged {
@@ -169,12 +201,21 @@ impl TokenExplanationView {
 
 /// Returns the grant type that the client would normally use to get such a token.
 fn default_grant_type(client: &Client, has_user: bool) -> GrantType {
-    let devices_only = !client.allows_grant(GrantType::AuthorizationCode) && client.allows_grant(GrantType::DeviceCode);
-    match (has_user, devices_only) {
-        (false, _) => GrantType::ClientCredentials,
-        (true, true) => GrantType::DeviceCode,
-        (true, false) => GrantType::AuthorizationCode,
+    if !has_user {
+        return GrantType::ClientCredentials;
     }
+    let mut user_grants = [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::Password].into_iter();
+    user_grants.find(|grant| client.allows_grant(*grant)).unwrap_or(GrantType::AuthorizationCode)
+}
+
+/// Describes a denial with the groups and roles that would give access.
+fn describe_denial(read: &impl Read, denial: &ClientAccessDenial) -> Result<String, AbortError> {
+    let client = &denial.client;
+    let groups =
+        access_group_names(read, client.realm_id(), &client.row)?.into_iter().map(|name| format!("group {name}"));
+    let admitted: Vec<String> =
+        groups.chain(client.row.access_roles.iter().map(|name| format!("role {name}"))).collect();
+    Ok(format!("{denial}: {}", if admitted.is_empty() { "it lists none".to_owned() } else { admitted.join(", ") }))
 }
 
 /// Handles `POST /v1/realms/{realm}/explain-token`.
@@ -206,27 +247,29 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
         };
         let preview =
             PreviewRequest { client: &client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
+        let audience = audience.or_default(&client.row.default_audiences);
         let mut explained = explain(view, &realm, &preview)?;
         let subject = user.map_or(AccessSubject::Client(&client), AccessSubject::User);
         if let Err(denial) = check_client_access(view, &client, audience.values(), subject)? {
             explained.outcome = explained.outcome.and(Err(denial.into()));
         }
-        let Some(from) = &from else {
-            return Ok((explained, None, token::estimate_size(view, &realm, &preview, &audience)?));
-        };
-        let from = call.authorize_read(view, &realm.key)?.client(from)?.ok_or_else(client_not_found)?;
         let requested = explained.scopes.iter().map(|entry| entry.scope.clone()).collect();
-        Ok((explained, Some(exchange::explain(view, &realm, &from, &client, &requested)?), None))
+        let denial = match &explained.outcome {
+            Err(IssueTokenError::ClientAccessDenied(denial)) => Some(describe_denial(view, denial)?),
+            _ => None,
+        };
+        let mut response = to_explanation_view(explained, &audience);
+        response.reason = denial.or(response.reason);
+        if let Some(from) = &from {
+            let from = access.client(from)?.ok_or_else(client_not_found)?;
+            response.add_exchange_result(exchange::explain(view, &realm, &from, &client, &requested)?);
+        } else if let Some(estimate) = token::estimate_size(view, &realm, &preview, &audience)? {
+            response.add_estimate(estimate);
+        }
+        if grant != GrantType::TokenExchange {
+            response.add_claims(token::preview_request(view, &realm, &preview, &audience, body.mfa, &call.caller)?);
+        }
+        Ok(response)
     });
-    let (explained, exchanged, estimate) = explained.await?;
-    let mut response = to_explanation_view(explained, &audience);
-    if let Some(token::TokenSizeEstimate { roles, bytes }) = estimate {
-        let warning = format!("the access token has about {bytes} bytes, and many proxies reject a header of 8 KiB");
-        response.roles = roles;
-        response.warning = (bytes >= token::LARGE_TOKEN_BYTES).then_some(warning);
-    }
-    if let Some(exchanged) = exchanged {
-        response.add_exchange_result(exchanged);
-    }
-    Ok(Json(response))
+    explained.await.map(Json)
 }

@@ -42,7 +42,7 @@ pub(crate) struct FailedRequestView {
 /// Handles `GET /v1/errors/{reference}`.
 pub(crate) async fn explain(call: AdminCall<EmptyBody, FailedRequestPath>) -> Result<Json<FailedRequestView>, Problem> {
     let reference = call.path.reference.trim().to_ascii_lowercase();
-    let responses = NodeQuery::FailedRequest(&reference).broadcast(&*call.node.control).await;
+    let responses = NodeQuery::FailedRequest(&reference).broadcast(&*call.node()?.control).await;
     let parse_record = |(node, text): (raft_store_core::NodeId, String)| {
         let FailedRequestRecord { id, at_ms, method, route, status, reasons } = serde_json::from_str(&text).ok()?;
         let reference = id.unwrap_or_else(|| reference.clone());

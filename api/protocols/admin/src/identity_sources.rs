@@ -47,11 +47,7 @@ pub(crate) fn build_change(
 /// the source is contacted.
 async fn build_request_context(call: &ClusterCall) -> Result<SourceRequestContext<'_>, Problem> {
     call.read(|view| call.load_realm(view).map(drop)).await?;
-    Ok(SourceRequestContext {
-        services: &call.node.services,
-        request: call.request.clone(),
-        caller: call.caller.clone(),
-    })
+    Ok(SourceRequestContext { services: &call.services, request: call.request.clone(), caller: call.caller.clone() })
 }
 
 fn flatten_result<T>(result: ConnectionTestResult<T>) -> Result<T, Problem> {

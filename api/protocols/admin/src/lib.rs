@@ -5,6 +5,8 @@
 //! an object accept an `Idempotency-Key`: if the same request is repeated within a day, the response contains the
 //! object that the first request created. A client's secret and an administrator's link are omitted from such a
 //! response, because they are shown only once.
+//!
+//! Operations that declare a permission are also served at each realm's own URL: see [`realm_routes`].
 
 mod admin_roles;
 #[cfg(test)]
@@ -15,16 +17,20 @@ mod aup;
 #[cfg(test)]
 mod aup_test;
 mod authorization;
+mod backup_service;
 mod backups;
 #[cfg(test)]
 mod batch_test;
 mod call;
+mod claims;
+mod client_secrets;
 mod clients;
 mod cluster;
 mod cluster_settings;
 #[cfg(test)]
 mod cluster_settings_test;
 pub mod configuration;
+mod denial;
 mod email_templates;
 mod exchange_policies;
 #[cfg(test)]
@@ -47,6 +53,7 @@ mod invitations;
 mod invitations_test;
 mod keys;
 mod log_level;
+mod login;
 mod node_lifecycle;
 mod node_query;
 mod operations;
@@ -71,6 +78,7 @@ mod scopes;
 mod stale_reads;
 #[cfg(test)]
 mod stale_reads_test;
+mod state;
 mod subscriptions;
 #[cfg(test)]
 mod testing;
@@ -78,41 +86,46 @@ mod users;
 #[cfg(test)]
 mod users_test;
 mod voms;
-
-use std::sync::Arc;
+mod workload_issuers;
 
 use axum::Router;
 use woad_admin_api::{
-    audit as audit_api, aup as aup_api, backup, client, cluster as cluster_api, email_template, erasure as erasure_api,
-    exchange, explain, group, group_request, identity_source, invitation, lifecycle as lifecycle_api,
-    outbox as outbox_api, realm, registration, role, scope, scope_policy, settings as settings_api, signing_key, user,
-    voms as voms_api,
+    audit as audit_api, aup as aup_api, backup, claim, client, cluster as cluster_api, email_template,
+    erasure as erasure_api, exchange, explain, group, group_request, identity_source, invitation,
+    lifecycle as lifecycle_api, outbox as outbox_api, realm, registration, role, scope, scope_policy,
+    settings as settings_api, signing_key, user, voms as voms_api, workload_issuer,
 };
-use woad_http::{ErrorFormat, Metrics, Routes, middleware};
+use woad_http::{ErrorFormat, Metrics, Route, Routes, Services, middleware};
+use woad_identity::access::Permission::{
+    Administer, DecideRegistration, ManageClients, Provision, ReadAudit, ReadClients, ReadRealm, ReadRegistrations,
+    ReadUsers, ReadVos,
+};
 
 use operations::OperationRegistry;
 
-pub use backups::{BackupError, BackupService, BackupStream};
+pub use backup_service::{BackupError, BackupService, BackupStream};
 pub use cluster::support_bundle::{HostInfo, NodeSupportReport};
-pub use configuration::realm_routes;
 pub use node_lifecycle::{ClusterInitError, NodeLifecycle, RunningNode};
 pub use node_query::NodeQuery;
 pub use operator_auth::{InvalidOperatorTokenError, OperatorToken};
+pub use state::AdminState;
 pub use woad_admin_api::ShellVariable;
 pub use woad_admin_api::backup::BackupStatus;
-
-/// The state that all handlers share. Cheap to clone.
-#[derive(Clone)]
-pub struct AdminState {
-    /// Reports whether this node is a running member of a cluster, and initialises a new cluster.
-    pub lifecycle: Arc<dyn NodeLifecycle>,
-    /// The token for requests that do not arrive on the operations socket. If `None`, all such requests are rejected.
-    pub operator_token: Option<OperatorToken>,
-}
 
 /// Returns all admin API routes. Every route requires an operator.
 #[must_use]
 pub fn routes() -> Routes<AdminState> {
+    register_operations().into_routes()
+}
+
+/// Returns the routes for a node's HTTPS listener. Every route requires an access token of the realm.
+#[must_use]
+pub fn realm_routes() -> Routes<Services> {
+    configuration::add_realm_routes(register_operations().into_login_routes())
+        .with(Route::get(woad_admin_api::login::WHOAMI_PATH, login::whoami))
+}
+
+fn register_operations() -> OperationRegistry {
     let operations = [
         add_cluster_operations,
         add_settings_operations,
@@ -125,10 +138,7 @@ pub fn routes() -> Routes<AdminState> {
         authorization::add_operations,
         configuration::add_operations,
     ];
-    operations
-        .into_iter()
-        .fold(OperationRegistry::new(), |operations, add_operations| add_operations(operations))
-        .into_routes()
+    operations.into_iter().fold(OperationRegistry::new(), |operations, add_operations| add_operations(operations))
 }
 
 fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
@@ -162,8 +172,8 @@ fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(audit_api::SEARCH_EVENTS, audit_search::search_cluster)
         .with(audit_api::SET_EVENT_RETENTION, audit::set_cluster_retention)
         .with(audit_api::ERASE_EVENT, audit::erase_cluster_event)
-        .with(audit_api::REALM_EVENTS, audit::list_realm_events)
-        .with(audit_api::SEARCH_REALM_EVENTS, audit_search::search_realm)
+        .with_permission(ReadAudit, audit_api::REALM_EVENTS, audit::list_realm_events)
+        .with_permission(ReadAudit, audit_api::SEARCH_REALM_EVENTS, audit_search::search_realm)
         .with(audit_api::SET_REALM_EVENT_RETENTION, audit::set_realm_retention)
         .with(audit_api::ERASE_REALM_EVENT, audit::erase_realm_event)
         .with(outbox_api::TEST, outbox::send_test)
@@ -189,160 +199,169 @@ fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with_domain_body(realm::CREATE, realms::create)
         .with(realm::LIST, realms::list)
-        .with(realm::SHOW, realms::show)
-        .with_domain_body(realm::UPDATE, realms::update)
+        .with_permission(ReadRealm, realm::SHOW, realms::show)
+        .with_permission_and_domain_body(Administer, realm::UPDATE, realms::update)
         .with(signing_key::KEYS, keys::list)
         .with(signing_key::ROTATE_KEY, keys::rotate_key)
         .with(signing_key::IMPORT_KEYS, keys::import_keys)
         .with(signing_key::ALLOW_EDDSA, keys::allow_eddsa)
         .with(signing_key::REVOKE_KEY, keys::revoke_key)
-        .with(explain::EXPLAIN_TOKEN, explain_token::explain_token)
-        .with_domain_body(client::CREATE, clients::create)
-        .with(client::LIST, clients::list)
-        .with(client::SHOW, clients::show)
-        .with_domain_body(client::UPDATE, clients::update)
-        .with(client::DELETE, clients::delete)
-        .with(client::ENABLE, clients::enable)
-        .with(client::DISABLE, clients::disable)
-        .with(client::ROTATE_SECRET, clients::rotate_secret)
-        .with(scope_policy::CREATE, scope_policies::create)
-        .with(scope_policy::LIST, scope_policies::list)
-        .with(scope_policy::SHOW, scope_policies::show)
-        .with(scope_policy::REPLACE, scope_policies::replace)
-        .with(scope_policy::DELETE, scope_policies::delete)
-        .with(scope::CREATE, scopes::create)
-        .with(scope::LIST, scopes::list)
-        .with(scope::REPLACE, scopes::replace)
-        .with(scope::DELETE, scopes::delete)
-        .with(exchange::CREATE, exchange_policies::create)
-        .with(exchange::LIST, exchange_policies::list)
-        .with(exchange::REPLACE, exchange_policies::replace)
-        .with(exchange::DELETE, exchange_policies::delete)
-        .with(email_template::LIST, email_templates::list)
-        .with(email_template::SHOW, email_templates::show)
-        .with(email_template::SET, email_templates::set)
-        .with(email_template::RESET, email_templates::reset)
-        .with(email_template::PREVIEW, email_templates::preview)
-        .with(email_template::PREVIEW_DRAFT, email_templates::preview_draft)
+        .with_permission(ReadRealm, explain::EXPLAIN_TOKEN, explain_token::explain_token)
+        .with_permission_and_domain_body(ManageClients, client::CREATE, clients::create)
+        .with_permission(ReadClients, client::LIST, clients::list)
+        .with_permission(ReadClients, client::SHOW, clients::show)
+        .with_permission_and_domain_body(ManageClients, client::UPDATE, clients::update)
+        .with_permission(ManageClients, client::DELETE, clients::delete)
+        .with_permission(ManageClients, client::ENABLE, clients::enable)
+        .with_permission(ManageClients, client::DISABLE, clients::disable)
+        .with_permission(ManageClients, client::ROTATE_SECRET, client_secrets::rotate)
+        .with_permission(ManageClients, client::REVOKE_OLD_SECRET, client_secrets::revoke_old)
+        .with_permission(ReadClients, claim::LIST, claims::list)
+        .with_permission(Administer, claim::SET_FOR_CLIENT, claims::set_for_client)
+        .with_permission(Administer, claim::DELETE_FOR_CLIENT, claims::delete_for_client)
+        .with_permission(Administer, claim::SET_FOR_SCOPE, claims::set_for_scope)
+        .with_permission(Administer, claim::DELETE_FOR_SCOPE, claims::delete_for_scope)
+        .with_permission(ReadClients, workload_issuer::LIST, workload_issuers::list)
+        .with_permission(Administer, workload_issuer::SET, workload_issuers::set)
+        .with_permission(Administer, workload_issuer::DELETE, workload_issuers::delete)
+        .with_permission(Administer, scope_policy::CREATE, scope_policies::create)
+        .with_permission(ReadRealm, scope_policy::LIST, scope_policies::list)
+        .with_permission(ReadRealm, scope_policy::SHOW, scope_policies::show)
+        .with_permission(Administer, scope_policy::REPLACE, scope_policies::replace)
+        .with_permission(Administer, scope_policy::DELETE, scope_policies::delete)
+        .with_permission(Administer, scope::CREATE, scopes::create)
+        .with_permission(ReadRealm, scope::LIST, scopes::list)
+        .with_permission(Administer, scope::REPLACE, scopes::replace)
+        .with_permission(Administer, scope::DELETE, scopes::delete)
+        .with_permission(Administer, exchange::CREATE, exchange_policies::create)
+        .with_permission(ReadRealm, exchange::LIST, exchange_policies::list)
+        .with_permission(Administer, exchange::REPLACE, exchange_policies::replace)
+        .with_permission(Administer, exchange::DELETE, exchange_policies::delete)
+        .with_permission(ReadRealm, email_template::LIST, email_templates::list)
+        .with_permission(ReadRealm, email_template::SHOW, email_templates::show)
+        .with_permission(Administer, email_template::SET, email_templates::set)
+        .with_permission(Administer, email_template::RESET, email_templates::reset)
+        .with_permission(ReadRealm, email_template::PREVIEW, email_templates::preview)
+        .with_permission(Administer, email_template::PREVIEW_DRAFT, email_templates::preview_draft)
 }
 
 fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with(user::CREATE_ADMINISTRATOR, users::create::create_administrator)
-        .with(user::CREATE, users::create::create)
+        .with_permission(Provision, user::CREATE, users::create::create)
         .with(user::CREATE_BATCH, users::batch::create)
         .with(woad_admin_api::import::IMPORT, import::import_records)
-        .with(user::LIST, users::list)
-        .with(user::SHOW, users::show)
-        .with(user::UPDATE, users::update)
-        .with(user::DELETE, users::delete)
-        .with(user::EXPORT_DATA, users::data_export::export_data)
-        .with(erasure_api::LIST, users::erasure::list)
-        .with(erasure_api::SHOW, users::erasure::show)
-        .with(erasure_api::READMIT, users::erasure::readmit)
-        .with(user::SUSPEND, users::suspend_resume::suspend)
-        .with(user::RESTORE, users::suspend_resume::resume)
-        .with(user::SET_END_TIME, users::end_time::set_end_time)
-        .with(user::CLEAR_END_TIME, users::end_time::clear_end_time)
-        .with(user::HELD_END_TIMES, users::held_end_times::list)
+        .with_permission(ReadUsers, user::LIST, users::list)
+        .with_permission(ReadUsers, user::SHOW, users::show)
+        .with_permission(Provision, user::UPDATE, users::update)
+        .with_permission(Provision, user::DELETE, users::delete)
+        .with_permission(Administer, user::EXPORT_DATA, users::data_export::export_data)
+        .with_permission(Administer, erasure_api::LIST, users::erasure::list)
+        .with_permission(Administer, erasure_api::SHOW, users::erasure::show)
+        .with_permission(Administer, erasure_api::READMIT, users::erasure::readmit)
+        .with_permission(Provision, user::SUSPEND, users::suspend_resume::suspend)
+        .with_permission(Provision, user::RESTORE, users::suspend_resume::resume)
+        .with_permission(Provision, user::SET_END_TIME, users::end_time::set_end_time)
+        .with_permission(Provision, user::CLEAR_END_TIME, users::end_time::clear_end_time)
+        .with_permission(ReadRealm, user::HELD_END_TIMES, users::held_end_times::list)
         .with(user::APPLY_HELD_END_TIMES, users::held_end_times::apply)
         .with(user::DROP_HELD_END_TIMES, users::held_end_times::drop_held)
-        .with(user::GRANT, users::authorities::grant_authority)
-        .with(user::REVOKE, users::authorities::revoke_authority)
-        .with(role::GRANT, admin_roles::grant)
-        .with(role::LIST, admin_roles::list)
-        .with(role::REVOKE, admin_roles::revoke)
-        .with(lifecycle_api::LIST, expiry::list)
-        .with(lifecycle_api::APPROVE, expiry::approve)
-        .with(lifecycle_api::EXEMPT, expiry::exempt)
-        .with(registration::LIST, registrations::list)
-        .with(registration::SHOW, registrations::show)
-        .with(registration::APPROVE, registrations::approve)
-        .with(registration::REJECT, registrations::reject)
-        .with(registration::RESEND, registrations::resend)
-        .with(registration::OFFER, registrations::offer_account)
-        .with(invitation::INVITE, invitations::invite)
-        .with(invitation::LIST, invitations::list)
-        .with(invitation::RESEND, invitations::resend)
-        .with(invitation::APPROVE, invitations::approve)
-        .with(invitation::REJECT, invitations::reject)
-        .with(invitation::REVOKE, invitations::revoke)
-        .with(aup_api::SHOW, aup::show)
-        .with(aup_api::SET, aup::set)
-        .with(aup_api::PREVIEW_EFFECT, aup::preview_effect)
-        .with(aup_api::REMOVE, aup::remove)
-        .with(aup_api::SIGNATURES, users::aup_signatures::list)
-        .with(aup_api::SIGN, users::aup_signatures::sign)
-        .with(aup_api::REQUEST_SIGNATURE, users::aup_signatures::request_signature)
-        .with(user::SET_ATTRIBUTE, users::labels_and_attributes::set_attribute)
-        .with(user::REMOVE_ATTRIBUTE, users::labels_and_attributes::remove_attribute)
-        .with(user::SET_LABEL, users::labels_and_attributes::set_label)
-        .with(user::REMOVE_LABEL, users::labels_and_attributes::remove_label)
-        .with(user::ADD_CERTIFICATE, users::certificates::add_certificate)
-        .with(user::REMOVE_CERTIFICATE, users::certificates::remove_certificate)
-        .with(user::ADD_SSH_KEY, users::ssh_keys::add_ssh_key)
-        .with(user::REMOVE_SSH_KEY, users::ssh_keys::remove_ssh_key)
-        .with(user::LINK_ACCOUNT, users::linked_identities::link)
-        .with(user::UNLINK_ACCOUNT, users::linked_identities::unlink)
-        .with(user::SET_PASSWORD, users::password::set)
-        .with(user::CREATE_LINK, users::password::create_link)
-        .with(user::FACTORS, users::factors::list)
-        .with(user::RESET_FACTORS, users::factors::reset)
-        .with(user::SESSIONS, users::sessions::list)
-        .with(user::TERMINATE_SESSIONS, users::sessions::terminate_all)
-        .with(user::TERMINATE_SESSION, users::sessions::terminate)
+        .with_permission(Administer, user::GRANT, users::authorities::grant_authority)
+        .with_permission(Administer, user::REVOKE, users::authorities::revoke_authority)
+        .with_permission(Administer, role::GRANT, admin_roles::grant)
+        .with_permission(ReadRealm, role::LIST, admin_roles::list)
+        .with_permission(Administer, role::REVOKE, admin_roles::revoke)
+        .with_permission(ReadRealm, lifecycle_api::LIST, expiry::list)
+        .with_permission(Administer, lifecycle_api::APPROVE, expiry::approve)
+        .with_permission(Administer, lifecycle_api::EXEMPT, expiry::exempt)
+        .with_permission(ReadRegistrations, registration::LIST, registrations::list)
+        .with_permission(ReadRegistrations, registration::SHOW, registrations::show)
+        .with_permission(DecideRegistration(None), registration::APPROVE, registrations::approve)
+        .with_permission(DecideRegistration(None), registration::REJECT, registrations::reject)
+        .with_permission(DecideRegistration(None), registration::RESEND, registrations::resend)
+        .with_permission(DecideRegistration(None), registration::OFFER, registrations::offer_account)
+        .with_permission(DecideRegistration(None), invitation::INVITE, invitations::invite)
+        .with_permission(DecideRegistration(None), invitation::LIST, invitations::list)
+        .with_permission(DecideRegistration(None), invitation::RESEND, invitations::resend)
+        .with_permission(DecideRegistration(None), invitation::APPROVE, invitations::approve)
+        .with_permission(DecideRegistration(None), invitation::REJECT, invitations::reject)
+        .with_permission(DecideRegistration(None), invitation::REVOKE, invitations::revoke)
+        .with_permission(ReadRealm, aup_api::SHOW, aup::show)
+        .with_permission(Administer, aup_api::SET, aup::set)
+        .with_permission(Administer, aup_api::PREVIEW_EFFECT, aup::preview_effect)
+        .with_permission(Administer, aup_api::REMOVE, aup::remove)
+        .with_permission(ReadRealm, aup_api::SIGNATURES, users::aup_signatures::list)
+        .with_permission(Administer, aup_api::SIGN, users::aup_signatures::sign)
+        .with_permission(Administer, aup_api::REQUEST_SIGNATURE, users::aup_signatures::request_signature)
+        .with_permission(Administer, user::SET_ATTRIBUTE, users::labels_and_attributes::set_attribute)
+        .with_permission(Administer, user::REMOVE_ATTRIBUTE, users::labels_and_attributes::remove_attribute)
+        .with_permission(Administer, user::SET_LABEL, users::labels_and_attributes::set_label)
+        .with_permission(Administer, user::REMOVE_LABEL, users::labels_and_attributes::remove_label)
+        .with_permission(Provision, user::ADD_CERTIFICATE, users::certificates::add_certificate)
+        .with_permission(Provision, user::REMOVE_CERTIFICATE, users::certificates::remove_certificate)
+        .with_permission(Provision, user::ADD_SSH_KEY, users::ssh_keys::add_ssh_key)
+        .with_permission(Provision, user::REMOVE_SSH_KEY, users::ssh_keys::remove_ssh_key)
+        .with_permission(Provision, user::LINK_ACCOUNT, users::linked_identities::link)
+        .with_permission(Provision, user::UNLINK_ACCOUNT, users::linked_identities::unlink)
+        .with_permission(Provision, user::SET_PASSWORD, users::password::set)
+        .with_permission(Provision, user::CREATE_LINK, users::password::create_link)
+        .with_permission(ReadUsers, user::FACTORS, users::factors::list)
+        .with_permission(Provision, user::RESET_FACTORS, users::factors::reset)
+        .with_permission(ReadAudit, user::SESSIONS, users::sessions::list)
+        .with_permission(Administer, user::TERMINATE_SESSIONS, users::sessions::terminate_all)
+        .with_permission(Administer, user::TERMINATE_SESSION, users::sessions::terminate)
 }
 
 fn add_group_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with(group::CREATE, groups::create)
-        .with(group::LIST, groups::list)
-        .with(group::TREE, groups::show_tree)
-        .with(group::SHOW, groups::show)
-        .with(group::UPDATE, groups::update)
-        .with(group::DELETE, groups::delete)
-        .with(group::MOVE, groups::set_parent)
-        .with(group::MOVE_TO_TOP, groups::move_to_top)
-        .with(group_request::LIST, group_requests::list)
-        .with(group_request::APPROVE, group_requests::approve)
-        .with(group_request::REJECT, group_requests::reject)
-        .with(group::MEMBERS, groups::members::list_members)
-        .with(group::ADD_MEMBER, groups::members::add_member)
-        .with(group::REMOVE_MEMBER, groups::members::remove_member)
-        .with(group::MANAGERS, groups::managers::list_managers)
-        .with(group::ADD_MANAGER, groups::managers::add_manager)
-        .with(group::REMOVE_MANAGER, groups::managers::remove_manager)
+        .with_permission(Provision, group::CREATE, groups::create)
+        .with_permission(ReadUsers, group::LIST, groups::list)
+        .with_permission(ReadUsers, group::TREE, groups::show_tree)
+        .with_permission(ReadUsers, group::SHOW, groups::show)
+        .with_permission(Provision, group::UPDATE, groups::update)
+        .with_permission(Provision, group::DELETE, groups::delete)
+        .with_permission(Provision, group::MOVE, groups::set_parent)
+        .with_permission(Provision, group::MOVE_TO_TOP, groups::move_to_top)
+        .with_permission(ReadRegistrations, group_request::LIST, group_requests::list)
+        .with_permission(Provision, group_request::APPROVE, group_requests::approve)
+        .with_permission(Provision, group_request::REJECT, group_requests::reject)
+        .with_permission(ReadUsers, group::MEMBERS, groups::members::list_members)
+        .with_permission(Provision, group::ADD_MEMBER, groups::members::add_member)
+        .with_permission(Provision, group::REMOVE_MEMBER, groups::members::remove_member)
+        .with_permission(ReadUsers, group::MANAGERS, groups::managers::list_managers)
+        .with_permission(Administer, group::ADD_MANAGER, groups::managers::add_manager)
+        .with_permission(Administer, group::REMOVE_MANAGER, groups::managers::remove_manager)
 }
 
 fn add_identity_source_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with(identity_source::CREATE, identity_sources::create)
-        .with(identity_source::LIST, identity_sources::list)
-        .with(identity_source::SHOW, identity_sources::show)
-        .with(identity_source::UPDATE, identity_sources::update)
-        .with(identity_source::DELETE, identity_sources::delete)
-        .with(identity_source::TEST, identity_sources::test)
-        .with(identity_source::PREVIEW, identity_sources::preview)
-        .with(identity_source::SYNC, identity_sources::synchronise)
-        .with(identity_source::USERS, identity_sources::list_users)
-        .with(identity_source::CREATE_KEY, identity_sources::create_key)
-        .with(identity_source::DELETE_KEY, identity_sources::delete_key)
-        .with(identity_source::MOVE, identity_sources::move_user)
-        .with(identity_source::LINT, identity_sources::lint)
+        .with_permission(Administer, identity_source::CREATE, identity_sources::create)
+        .with_permission(ReadRealm, identity_source::LIST, identity_sources::list)
+        .with_permission(ReadRealm, identity_source::SHOW, identity_sources::show)
+        .with_permission(Administer, identity_source::UPDATE, identity_sources::update)
+        .with_permission(Administer, identity_source::DELETE, identity_sources::delete)
+        .with_permission(Administer, identity_source::TEST, identity_sources::test)
+        .with_permission(Administer, identity_source::PREVIEW, identity_sources::preview)
+        .with_permission(Administer, identity_source::SYNC, identity_sources::synchronise)
+        .with_permission(ReadRealm, identity_source::USERS, identity_sources::list_users)
+        .with_permission(Administer, identity_source::CREATE_KEY, identity_sources::create_key)
+        .with_permission(Administer, identity_source::DELETE_KEY, identity_sources::delete_key)
+        .with_permission(Administer, identity_source::MOVE, identity_sources::move_user)
+        .with_permission(ReadRealm, identity_source::LINT, identity_sources::lint)
 }
 
 fn add_vo_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with(voms_api::CREATE, voms::create)
-        .with(voms_api::LIST, voms::list)
-        .with(voms_api::SHOW, voms::show)
+        .with_permission(ReadRealm, voms_api::LIST, voms::list)
+        .with_permission(ReadRealm, voms_api::SHOW, voms::show)
         .with(voms_api::UPDATE, voms::update)
         .with(voms_api::DELETE, voms::delete)
         .with(voms_api::CREATE_CSR, voms::signer::request_certificate)
         .with(voms_api::IMPORT, voms::signer::import)
         .with(voms_api::SWITCH, voms::signer::switch)
-        .with(voms_api::MEMBERS, voms::members::list_members)
-        .with(voms_api::EXPLAIN, voms::members::explain)
+        .with_permission(ReadVos, voms_api::MEMBERS, voms::members::list_members)
+        .with_permission(ReadVos, voms_api::EXPLAIN, voms::members::explain)
         .with(voms_api::MOVE_ISSUER, voms::move_issuer::move_issuer)
 }
 

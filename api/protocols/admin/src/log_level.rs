@@ -48,7 +48,7 @@ pub(crate) struct LogLevelsResponse {
 
 async fn query_log_levels<B>(call: &AdminCall<B>, query: NodeQuery<'_>) -> Result<Json<LogLevelsResponse>, Problem> {
     let mut nodes = Vec::new();
-    for (node, reply) in query_all_members(&*call.node.control, query).await {
+    for (node, reply) in query_all_members(&*call.node()?.control, query).await {
         let (level, until_ms) = match reply {
             Some(LogLevelReply::Rejected(reason)) => return Err(bad_request(reason)),
             Some(LogLevelReply::Level { level, until_ms }) => (Some(level), until_ms),

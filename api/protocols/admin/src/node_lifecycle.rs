@@ -8,7 +8,7 @@ use raft_store_core::store::BoxFuture;
 use woad_http::Services;
 use zeroize::Zeroizing;
 
-use crate::backups::BackupService;
+use crate::backup_service::BackupService;
 
 /// A node that is a running member of a cluster.
 #[derive(Clone)]

@@ -10,25 +10,33 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint};
 use woad_http::operation::{OpenApiDocument, OperationResponse, OperationSpec};
-use woad_http::{ErrorFormat, Problem, Route, RouteRequirement, Routes, WithPath};
+use woad_http::{ErrorFormat, Problem, Route, RouteRequirement, Routes, Services, WithPath};
+use woad_identity::access::Permission;
 
 use crate::AdminState;
 use crate::call::{AdminCall, ClusterCall, NodeCall};
+use crate::login::LoginCall;
 
 const OPENAPI_PATH: &str = "/v1/openapi.json";
 
 /// The registered operations, as routes and as entries in the OpenAPI document.
 pub(crate) struct OperationRegistry {
     routes: Routes<AdminState>,
+    /// The operations that declare a permission, as routes at a realm's own URL.
+    login_routes: Routes<Services>,
     document: OpenApiDocument,
 }
 
 impl OperationRegistry {
     pub(crate) fn new() -> Self {
-        Self { routes: Routes::new(ErrorFormat::Problem), document: OpenApiDocument::default() }
+        Self {
+            routes: Routes::new(ErrorFormat::Problem),
+            login_routes: Routes::new(ErrorFormat::Problem),
+            document: OpenApiDocument::default(),
+        }
     }
 
-    /// Adds an operation on the cluster.
+    /// Adds an operation that only operators can call.
     pub(crate) fn with<B, P, A, F, Fut>(self, endpoint: Endpoint<B>, handler: F) -> Self
     where
         B: DeserializeOwned + JsonSchema + Send + 'static,
@@ -59,6 +67,56 @@ impl OperationRegistry {
             }
         };
         self.with_description::<W, B, A>(&endpoint).with_route(&endpoint, route_handler)
+    }
+
+    /// Adds an operation on a realm, for operators and for the realm's users who have this permission. The permission
+    /// must cover everything that the response can reveal. Domain functions authorize each change themselves.
+    pub(crate) fn with_permission<B, P, A, F, Fut>(
+        self,
+        permission: Permission,
+        endpoint: Endpoint<B>,
+        handler: F,
+    ) -> Self
+    where
+        B: DeserializeOwned + JsonSchema + Send + 'static,
+        P: DeserializeOwned + Send + 'static,
+        A: OperationResponse,
+        F: Fn(AdminCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
+        Fut: Future<Output = Result<A, Problem>> + Send + 'static,
+    {
+        self.with_permission_and_domain_body(permission, endpoint, handler)
+    }
+
+    /// Combines [`Self::with_permission`] and [`Self::with_domain_body`].
+    pub(crate) fn with_permission_and_domain_body<W, B, P, A, F, Fut>(
+        mut self,
+        permission: Permission,
+        endpoint: Endpoint<W>,
+        handler: F,
+    ) -> Self
+    where
+        W: 'static,
+        B: DeserializeOwned + JsonSchema + Send + 'static,
+        P: DeserializeOwned + Send + 'static,
+        A: OperationResponse,
+        F: Fn(AdminCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
+        Fut: Future<Output = Result<A, Problem>> + Send + 'static,
+    {
+        let login_handler = handler.clone();
+        let route_handler = move |services: Services, WithPath(call, path): WithPath<LoginCall, P>| {
+            let handler = login_handler.clone();
+            async move {
+                let call = match call.authorize(services, permission).await {
+                    Ok(call) => call,
+                    Err(rejection) => return Ok(rejection.into_response()),
+                };
+                let age = call.age.clone();
+                Ok::<_, Problem>(age.add_header(handler(call.parse(&endpoint, path)?).await?.into_http_response()))
+            }
+        };
+        let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
+        self.login_routes = self.login_routes.with(Route::new(method, endpoint.path, route_handler));
+        self.with_domain_body(endpoint, handler)
     }
 
     /// Adds an operation that also works on a node that belongs to no cluster.
@@ -120,7 +178,12 @@ impl OperationRegistry {
         self
     }
 
-    /// Returns all routes, including the one that serves the OpenAPI document.
+    /// Returns the routes for users who have signed in with `woadctl login`.
+    pub(crate) fn into_login_routes(self) -> Routes<Services> {
+        self.login_routes
+    }
+
+    /// Returns all routes for operators, including the one that serves the OpenAPI document.
     pub(crate) fn into_routes(self) -> Routes<AdminState> {
         let error = json!({
             "description": "Problem details (RFC 9457)",

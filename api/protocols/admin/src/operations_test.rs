@@ -141,7 +141,10 @@ async fn client_is_managed_from_creation_to_deletion() {
     let secret = created.json()["client_secret"].as_str().unwrap().to_owned();
     assert_eq!(secret.len(), 86);
     let fetched = node.get("/v1/realms/vo/clients/job").await;
-    assert_eq!(fetched.json(), created.json()["client"]);
+    let mut expected = created.json()["client"].clone();
+    expected["secret_created_ms"] = expected["created_at"].clone();
+    expected["secret_last_used_ms"] = 0.into();
+    assert_eq!(fetched.json(), expected);
     assert!(!fetched.text.contains("secret\":"));
 
     let change = r#"{"scope":"openid email","access_token_validity_seconds":600}"#;

@@ -178,3 +178,23 @@ pub(crate) struct UserSessionPath {
 pub(crate) struct VoPath {
     pub(crate) vo: String,
 }
+
+/// The path parameters that specify a client's custom claim.
+#[derive(Deserialize)]
+pub(crate) struct ClientClaimPath {
+    pub(crate) client: String,
+    pub(crate) claim: String,
+}
+
+/// The path parameters that specify a scope's custom claim.
+#[derive(Deserialize)]
+pub(crate) struct ScopeClaimPath {
+    pub(crate) scope: String,
+    pub(crate) claim: String,
+}
+
+/// The path parameter that specifies a workload issuer.
+#[derive(Deserialize)]
+pub(crate) struct WorkloadIssuerPath {
+    pub(crate) name: String,
+}

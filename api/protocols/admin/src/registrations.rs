@@ -15,6 +15,7 @@ use woad_enrolment::registration::{
     self, RegistrationDecision, RegistrationNotFoundError, decide, find_duplicates, offer_merge,
 };
 use woad_http::Problem;
+use woad_identity::access::{self, Permission};
 use woad_identity::events::outbox::{MessageState, OutboxMessage};
 use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus, get};
 use woad_identity::realms::realm::Realms;
@@ -219,6 +220,9 @@ pub(crate) async fn approve(
 ) -> Result<Json<RegistrationRequestView>, Problem> {
     let decision = RegistrationDecision::Approve { labels: to_record_parts(&call.body.labels) };
     change_and_show(&call, &call.path, |tx, realm, id, fresh| {
+        if !call.body.labels.is_empty() {
+            access::authorize(tx, &realm.key, &call.caller, Permission::Administer)?;
+        }
         Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)
     })
     .await

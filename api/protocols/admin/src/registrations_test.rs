@@ -20,7 +20,7 @@ async fn setup() -> TestNode {
 }
 
 /// Submits a registration request with this user name.
-fn submit_registration(node: &TestNode, number: u8, name: &str) {
+pub(crate) fn submit_registration(node: &TestNode, number: u8, name: &str) {
     let new = NewRegistration {
         user_name: name.into(),
         given_name: "Lena".into(),

@@ -6,11 +6,15 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::Request;
 use jsonwebtoken::{Algorithm, EncodingKey, Header, encode};
+use raft_store_core::TxDecision;
 use serde_json::{Value, json};
 use woad_http::Peer;
 use woad_http::limits::AUTH_FAILURE_LIMITS;
 use woad_identity::ClientId;
-use woad_identity::clients::client::{ASSERTION_TYPE, ClientPatch, NewClient};
+use woad_identity::access::Caller;
+use woad_identity::clients::client::{self, ASSERTION_TYPE, ClientPatch, NewClient};
+use woad_identity::realms::realm;
+use woad_test_realm::vo;
 
 use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, NOW_MS, OAuthErrorExt, TestResponse, send};
 
@@ -52,6 +56,16 @@ pub(crate) fn register(fixture: &Fixture, id: &str, fields: &Value) {
     fixture
         .realm
         .insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
+}
+
+/// Returns the message with which an update of a client is rejected.
+pub(crate) fn update_error(fixture: &Fixture, id: &str, fields: &Value) -> String {
+    let (id, patch) = (ClientId::parse(id).unwrap(), serde_json::from_value(fields.clone()).unwrap());
+    fixture.run_operation(|tx| {
+        let realm = realm::get(tx, &vo())?.unwrap();
+        let error = client::update(tx, &realm, &id, &patch, &Caller::system())?.into_inner().unwrap_err();
+        Ok(TxDecision::NoWrite(Ok::<_, ()>(error.to_string())))
+    })
 }
 
 pub(crate) async fn post(fixture: &Fixture, path: &str, form: &str) -> TestResponse {

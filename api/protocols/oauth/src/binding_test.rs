@@ -28,7 +28,7 @@ impl ClientKey {
     }
 
     /// Returns a DPoP proof for the token endpoint, with these header and claim overrides.
-    fn proof_with(&self, header: &Value, claims: &Value) -> String {
+    pub(crate) fn proof_with(&self, header: &Value, claims: &Value) -> String {
         static COUNTER: AtomicU32 = AtomicU32::new(0);
         let jti = COUNTER.fetch_add(1, Ordering::Relaxed).to_string();
         let defaults = json!({"jti": jti, "htm": "POST", "htu": format!("https://{HOST_NAME}/token"), "iat": NOW});
@@ -293,4 +293,35 @@ async fn dpop_proof_does_not_replace_required_certificate() {
     fixture.update_client("reader", json!({"tls_client_certificate_bound_access_tokens": true}));
     let response = fixture.post_with_proofs("/token", "reader", GRANT, &[&ClientKey::new().proof()]).await;
     assert_eq!(response.error(), (400, "invalid_request".to_owned()), "{}", response.text);
+}
+
+#[tokio::test]
+async fn required_nonce_is_offered_and_expires() {
+    let fixture = Fixture::with_user();
+    let key = ClientKey::new();
+    let tokens = fixture.bound_tokens("web", &key).await;
+    fixture.patch_client("web", &serde_json::from_value(json!({"require_dpop_nonce": true})).unwrap());
+
+    let token = string_field(&tokens, "access_token");
+    let userinfo = async |nonce: &str, iat: u64| {
+        let url = format!("https://{HOST_NAME}/userinfo");
+        let claims = json!({"htm": "GET", "htu": url, "ath": hash(token.as_bytes()), "nonce": nonce, "iat": iat});
+        let (authorization, proof) = (format!("DPoP {token}"), key.proof_with(&json!({}), &claims));
+        fixture.call("GET", "/userinfo", &[("authorization", &authorization), ("dpop", &proof)], "").await
+    };
+    let challenge = userinfo("guessed", NOW).await;
+    assert_eq!(challenge.error(), (401, "use_dpop_nonce".to_owned()));
+    assert!(challenge.header("www-authenticate").starts_with("DPoP "));
+    let nonce = challenge.header("dpop-nonce");
+
+    let form = format!("grant_type=refresh_token&refresh_token={}", string_field(&tokens, "refresh_token"));
+    let rejected = fixture.post_with_proofs("/token", "web", &form, &[&key.proof()]).await;
+    assert_eq!((rejected.error(), rejected.header("dpop-nonce")), ((400, "use_dpop_nonce".to_owned()), nonce));
+    let proof = key.proof_with(&json!({}), &json!({"nonce": nonce}));
+    assert_eq!(fixture.post_with_proofs("/token", "web", &form, &[&proof]).await.status, 200);
+
+    fixture.advance_time(Duration::from_secs(300));
+    assert_eq!(userinfo(nonce, NOW + 300).await.status, 200);
+    fixture.advance_time(Duration::from_secs(300));
+    assert_eq!(userinfo(nonce, NOW + 600).await.error(), (401, "use_dpop_nonce".to_owned()));
 }

@@ -41,7 +41,7 @@ impl ClientCheckError {
     /// An unknown client ID is not logged: it may be a secret in the wrong field, and the sender controls its length.
     pub(crate) fn into_oauth_error(self, client_id: &str) -> OAuthError {
         if let Self::Proof(error) = self {
-            return OAuthError::new(OAuthErrorCode::InvalidDpopProof, error.to_string());
+            return error.into();
         }
         let known_id = Some(client_id).filter(|_| self != Self::Auth(ClientAuthError::UnknownClient));
         tracing::info!(
@@ -56,6 +56,9 @@ impl ClientCheckError {
                 OAuthError::new(OAuthErrorCode::InvalidClient, format!("Client {client_id} is suspended"))
             }
             Self::Auth(ClientAuthError::Assertion(error)) => {
+                OAuthError::new(OAuthErrorCode::InvalidClient, error.to_string())
+            }
+            Self::Auth(ClientAuthError::Workload(error)) if error.is_from_bound_workload() => {
                 OAuthError::new(OAuthErrorCode::InvalidClient, error.to_string())
             }
             Self::Auth(_) | Self::Proof(_) | Self::RealmNotFound => {
@@ -76,7 +79,7 @@ pub(crate) fn authenticate_client(
     let Some(realm) = realm::get(read, &call.realm.key)? else { return Ok(Err(ClientCheckError::RealmNotFound)) };
     Ok(match authenticate(read, &realm.key, &call.credentials.to_presented())? {
         Ok(client) => {
-            call.set_authenticated_client(&realm.row, client.record());
+            call.set_authenticated_client(&realm.row, &client, read.now());
             Ok((realm, client.with_possession(call.proof_of_possession())))
         }
         Err(error) => Err(error.into()),
@@ -94,10 +97,10 @@ fn authenticate_client_once(
         Ok(client) => client,
         Err(error) => return Ok(Err(error.into())),
     };
-    call.set_authenticated_client(&realm.row, client.record());
+    call.set_authenticated_client(&realm.row, &client, tx.now());
     let possession = match call.dpop_proof.as_deref().filter(|_| tx.level() >= sender_constraint::SINCE) {
         None => Ok(call.proof_of_possession()),
-        Some(Ok(proof)) => proof.consume(tx, &realm.key, call.proof_of_possession())?,
+        Some(Ok(proof)) => proof.consume(tx, client.stored(), call.proof_of_possession())?,
         Some(Err(failure)) => Err(*failure),
     };
     Ok(possession.map(|possession| (realm, client.with_possession(possession))).map_err(ClientCheckError::from))

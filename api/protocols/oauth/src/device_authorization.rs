@@ -5,6 +5,7 @@ use axum::Json;
 use axum::response::{IntoResponse, Response};
 use raft_store_core::{AbortError, StoreError, Tx, TxDecision};
 use serde::Serialize;
+use woad_connectors::client_document::IfUnknown;
 use woad_http::services::RandomError;
 use woad_http::{ClientCall, DeviceCodeStep, OAuthError, OAuthErrorCode, Services, UnavailableError};
 use woad_identity::clients::client::{AuthMethod, ClientAuthError};
@@ -121,10 +122,11 @@ async fn issue_codes(services: &Services, call: &ClientCall) -> Result<Response,
 
 /// Handles the request, responding once the codes are on a quorum's disks, so that every node knows them. A client
 /// needs no credentials here, but wrong ones are rejected.
-pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
+pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<Response, OAuthError> {
     if call.credentials.method == AuthMethod::None {
         services.device_flow.admit(&call.context, "device codes")?;
     }
+    crate::client_document::refresh(&services, &mut call, IfUnknown::Reject).await?;
     let result = issue_codes(&services, &call).await;
     if let Err(DeviceCodeError::Client(auth_error)) = &result {
         auth_error.record_failure(&services, &call);

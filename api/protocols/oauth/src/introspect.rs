@@ -85,7 +85,7 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
         };
         services.store.view(&request, Freshness::Linearizable, query).await?
     };
-    services.count_towards_client_limit(&call);
+    services.count_client_request(&call);
     match outcome.value {
         Ok(TokenLookup::Foreign(trusted, audience)) => {
             let introspection = Box::pin(oidc_upstream::introspect(*trusted, token, audience.as_deref()))
@@ -94,8 +94,12 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
             Ok(Json(introspection.map_or_else(|| json!({ "active": false }), Value::Object)).into_response())
         }
         Ok(TokenLookup::Local(introspection)) => {
-            if let Introspection::Inactive(because) = &introspection {
-                tracing::debug!(%because, "token inactive");
+            match &introspection {
+                Introspection::Inactive(IntrospectionInactiveReason::CustomClaim(reason)) => {
+                    tracing::warn!(%reason, "token inactive");
+                }
+                Introspection::Inactive(because) => tracing::debug!(%because, "token inactive"),
+                Introspection::Active(_) => {}
             }
             Ok((StatusCode::OK, Json(introspection.into_json())).into_response())
         }

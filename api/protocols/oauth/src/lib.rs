@@ -1,12 +1,15 @@
 //! OAuth 2.0 and OpenID Connect provider: the discovery, JWKS, authorization, device authorization, token, userinfo,
-//! introspection, revocation and dynamic client registration endpoints. Also the Shared Signals discovery document.
+//! introspection, revocation and dynamic client registration endpoints. Also the Shared Signals discovery document,
+//! and forward authentication for reverse proxies.
 
 mod authorize;
 mod client_auth;
+mod client_document;
 mod device_authorization;
 mod discovery;
 mod etag;
 mod federation;
+mod forward_auth;
 mod introspect;
 mod jwks;
 mod par;
@@ -41,6 +44,8 @@ mod errors_test;
 #[cfg(test)]
 mod exchange_test;
 #[cfg(test)]
+mod fapi_test;
+#[cfg(test)]
 mod flow_test;
 #[cfg(test)]
 mod isolation_test;
@@ -51,6 +56,8 @@ mod password_test;
 #[cfg(test)]
 mod rate_limit_test;
 #[cfg(test)]
+mod secret_rotation_test;
+#[cfg(test)]
 mod signing_testing;
 #[cfg(test)]
 mod testing;
@@ -60,10 +67,13 @@ mod unavailable_test;
 mod user_testing;
 #[cfg(test)]
 mod user_token_test;
+#[cfg(test)]
+mod workload_test;
 
 use axum::Router;
 pub use register::MAX_METADATA_BYTES;
 use woad_http::{ErrorFormat, Route, Routes, Services, middleware};
+use woad_identity::clients::client::FORWARD_AUTH_CALLBACK_PATH;
 use woad_identity::protocols::openid_federation::{CONFIGURATION_PATH, REGISTRATION_PATH};
 
 /// Returns all routes of the provider, each with the authentication it requires.
@@ -82,6 +92,10 @@ pub fn routes() -> Routes<Services> {
         // `/authorize` must never allow CORS, because it authenticates the user by cookie.
         .with(Route::get("/authorize", authorize::handle_get))
         .with(Route::post("/authorize", authorize::handle_post))
+        .with(Route::get("/forward-auth/{proxy}/{client}", forward_auth::check::handle))
+        .with(Route::get(forward_auth::browser::ERROR_PATH, forward_auth::browser::handle_error))
+        .with(Route::get(FORWARD_AUTH_CALLBACK_PATH, forward_auth::browser::handle_callback))
+        .with(Route::get("/.woad/logout", forward_auth::browser::handle_logout))
         .with(Route::get("/userinfo", userinfo::handle).with_cors())
         .with(Route::post("/userinfo", userinfo::handle).with_cors())
         .with(Route::post("/token", token::handle).with_cors())

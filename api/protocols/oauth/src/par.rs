@@ -6,6 +6,7 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use raft_store_core::{AbortError, Read as _, StoreError, Table as _, Tx, TxDecision};
 use serde_json::json;
+use woad_connectors::client_document::IfUnknown;
 use woad_connectors::federation::register_automatically;
 use woad_http::services::RandomError;
 use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services, UnavailableError};
@@ -110,8 +111,9 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
     if register_automatically(&services, (&call.context, &call.realm), &call.credentials.client_id).await {
         services.complete_proof(&call.context, &call.realm, &mut call.credentials).await;
     }
+    crate::client_document::refresh(&services, &mut call, IfUnknown::Reject).await?;
     let pushed = push_request(&services, &call).await;
-    services.count_towards_client_limit(&call);
+    services.count_client_request(&call);
     if let Err(PushError::Client(auth_error)) = &pushed {
         auth_error.record_failure(&services, &call);
     }

@@ -58,7 +58,7 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
         };
         services.store.view(&call.context.store_request(), Freshness::Linearizable, query).await?
     };
-    services.count_towards_client_limit(&call);
+    services.count_client_request(&call);
     let failure = match outcome.value {
         Ok(list) => return Ok(([(CONTENT_TYPE, "application/revocations+jwt")], list).into_response()),
         Err(failure) => failure,

@@ -31,7 +31,7 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
     let outcome =
         transact_as_client(&services, &call, |tx, authenticated| evaluate(&services, tx, &call, authenticated, token))
             .await?;
-    services.count_towards_client_limit(&call);
+    services.count_client_request(&call);
     match outcome.value {
         Ok(revocation) => {
             tracing::debug!(?revocation, "revocation");

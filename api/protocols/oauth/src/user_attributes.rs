@@ -22,7 +22,7 @@ pub(crate) async fn handle(
         Err(auth_error) => Ok(Err(auth_error)),
     };
     let result = services.store.view(&call.context.store_request(), Freshness::Linearizable, query).await?.value;
-    services.count_towards_client_limit(&call);
+    services.count_client_request(&call);
     match result {
         Ok(Ok(result)) => Ok(Json(result)),
         Ok(Err(denial @ EndpointError::NotAllowed)) => {

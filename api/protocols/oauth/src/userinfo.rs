@@ -31,6 +31,10 @@ impl IntoResponse for UserinfoError {
                 )
                 .into_response();
             }
+            Self::Denied(UserinfoDenial::CustomClaim(error)) => {
+                tracing::warn!(reason = %error, "userinfo request rejected");
+                return OAuthError::new(OAuthErrorCode::InvalidRequest, error.to_string()).into_response();
+            }
             Self::Denied(UserinfoDenial::Inactive(_)) => BearerError::Invalid,
             Self::Denied(UserinfoDenial::NotAUserToken) => BearerError::UserRequired,
             Self::Denied(UserinfoDenial::MissingOpenIdScope) => BearerError::InsufficientScope { required: "openid" },

@@ -5,6 +5,7 @@
 //! result afterwards. A [`SourceConnector`] holds the state that a node keeps for a source between requests.
 
 mod attribute_endpoint;
+pub mod client_document;
 pub mod connection_check;
 mod connector;
 mod context;
@@ -26,4 +27,4 @@ pub use context::SourceRequestContext;
 pub use error::ConnectorError;
 pub use key_generation::with_generated_key;
 pub use password::verify_password;
-pub use user_refresh::{UserRefreshError, confirm_session, has_queryable_source, refresh_user};
+pub use user_refresh::{UserRefreshError, confirm_session, has_queryable_source, is_refresh_due, refresh_user};

@@ -157,6 +157,21 @@ async fn refresh_if_stale(
     Ok(last.map_or(!target.source_link.missing, |last| last.is_listed))
 }
 
+/// Returns whether [`refresh_user`] must run for a user, so that a caller that has already read them can skip it.
+///
+/// # Errors
+/// When storage fails.
+pub fn is_refresh_due(services: &Services, view: &View<'_>, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+    if user.row.managed.is_none() {
+        return Ok(false);
+    }
+    let Some(target) = load_target(services, view, user.clone())? else { return Ok(false) };
+    let max_age = target.connector.source().duration(source_setting::MAX_AGE);
+    let slot = target.connector.lookups.slot(target.user);
+    let last = slot.try_lock().ok().and_then(|state| state.last);
+    Ok(last.is_none_or(|last| !last.is_listed || last.requested_at.elapsed() >= max_age))
+}
+
 /// Returns whether the realm has a directory or an endpoint.
 ///
 /// # Errors

@@ -1,8 +1,10 @@
 //! The route requirements for requests with a client's credentials. They read the credentials and apply the throttle
 //! and the rate limit. The operation then verifies the credentials in its own view or transaction.
 
+use std::sync::OnceLock;
+
 use raft_store_core::{Freshness, StoreResponse, StoredRecord};
-use woad_identity::clients::client::{self, GrantType};
+use woad_identity::clients::client::{self, GrantType, SecretUse};
 use woad_identity::realms::realm::Realms;
 use woad_identity::tokens::sender_constraint::{DpopError, DpopProof, ProofOfPossession};
 
@@ -34,6 +36,8 @@ pub struct ClientCall {
     /// The `DPoP` proof, if the request has that header. It is consumed together with the credentials.
     pub dpop_proof: Option<Box<Result<DpopProof, DpopError>>>,
     pub(crate) rate_limit: ClientRateLimit,
+    /// Set when the operation has authenticated the client by a secret.
+    pub(crate) secret_use: OnceLock<SecretUse>,
 }
 
 impl ClientCall {
@@ -77,7 +81,7 @@ impl ClientCall {
     ) -> Result<Self, Rejection> {
         // Every assertion is different, so they share one key: a client that recently authenticated from this address
         // is still admitted.
-        let presented = credentials.secret.as_deref().or(credentials.is_single_use().then_some(ASSERTION_THROTTLE_KEY));
+        let presented = credentials.secret.as_deref().or(credentials.has_assertion().then_some(ASSERTION_THROTTLE_KEY));
         if let Some(secret) = presented {
             let admitted =
                 services.check_client_throttle(&incoming.context, &realm, &credentials.client_id, secret).await;
@@ -99,6 +103,7 @@ impl ClientCall {
             form,
             dpop_proof: proof,
             rate_limit: ClientRateLimit::default(),
+            secret_use: OnceLock::new(),
         })
     }
 }

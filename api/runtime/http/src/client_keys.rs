@@ -1,4 +1,4 @@
-//! An in-memory cache of the keys that clients publish at their `jwks_uri`.
+//! An in-memory cache of the keys that clients publish at their `jwks_uri`, and of those of workload issuers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,9 +8,11 @@ use http::HeaderMap;
 use http::header::CACHE_CONTROL;
 use parking_lot::Mutex;
 use raft_store_core::DAY;
+use serde_json::Value;
 use woad_identity::clients::client::{FetchedKeys, KeySet, KeySetError};
+use woad_identity::tokens::discovery::DISCOVERY_PATH;
 use woad_identity::{ClientId, RealmId};
-use woad_outgoing::{FetchError, OutgoingClient, RequestPurpose};
+use woad_outgoing::{FetchError, OutgoingClient, OutgoingResponse, RequestPurpose};
 
 use crate::metrics::Metrics;
 
@@ -42,6 +44,8 @@ pub(crate) enum KeyFetchError {
     Fetch(#[from] FetchError),
     #[error("the response is not a valid key set: it {0}")]
     InvalidKeySet(#[from] KeySetError),
+    #[error("the discovery document must have exactly this issuer, and a jwks_uri")]
+    InvalidDiscoveryDocument,
     #[error("a recent attempt to fetch the keys failed")]
     BackingOff,
 }
@@ -64,7 +68,15 @@ struct FetchBackoff {
     after_failure: Option<Instant>,
 }
 
-/// The cache entry of one client.
+/// The party that publishes a key set.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum KeyOwner {
+    Client(RealmId, ClientId),
+    /// A workload issuer, by its URL. All its clients share the entry.
+    WorkloadIssuer(String),
+}
+
+/// The cache entry of one client or workload issuer.
 #[derive(Default)]
 struct ClientSlot {
     cached: Mutex<Option<CachedKeys>>,
@@ -92,7 +104,7 @@ impl ClientSlot {
 pub struct ClientKeyCache {
     outgoing: Option<Arc<OutgoingClient>>,
     metrics: Metrics,
-    slots: Mutex<BTreeMap<(RealmId, ClientId), Arc<ClientSlot>>>,
+    slots: Mutex<BTreeMap<KeyOwner, Arc<ClientSlot>>>,
 }
 
 impl ClientKeyCache {
@@ -102,16 +114,16 @@ impl ClientKeyCache {
         Self { outgoing, metrics, slots: Mutex::default() }
     }
 
-    fn slot(&self, client: (RealmId, ClientId)) -> Arc<ClientSlot> {
+    fn slot(&self, owner: KeyOwner) -> Arc<ClientSlot> {
         let mut slots = self.slots.lock();
-        if slots.len() >= MAX_CACHED_CLIENTS && !slots.contains_key(&client) {
+        if slots.len() >= MAX_CACHED_CLIENTS && !slots.contains_key(&owner) {
             // Evict empty entries first: anyone can create clients whose servers return no keys.
             slots.retain(|_, slot| slot.cached.lock().is_some());
             if slots.len() >= MAX_CACHED_CLIENTS {
                 slots.clear();
             }
         }
-        Arc::clone(slots.entry(client).or_default())
+        Arc::clone(slots.entry(owner).or_default())
     }
 
     /// Returns a client's keys, preferably a set that satisfies `is_match`. If the cached keys do not match, they are
@@ -119,11 +131,29 @@ impl ClientKeyCache {
     /// the stale keys are used.
     pub(crate) async fn find_matching(
         &self,
-        client: (RealmId, ClientId),
+        (realm, client): (RealmId, ClientId),
         uri: &str,
         is_match: impl Fn(&KeySet) -> bool,
     ) -> Result<FetchedKeys, KeyFetchError> {
-        let slot = self.slot(client.clone());
+        self.find(KeyOwner::Client(realm, client), uri, is_match).await
+    }
+
+    /// Returns a workload issuer's keys in the same way. They are located by OpenID Connect discovery.
+    pub(crate) async fn find_issuer_keys(
+        &self,
+        issuer: &str,
+        is_match: impl Fn(&KeySet) -> bool,
+    ) -> Result<FetchedKeys, KeyFetchError> {
+        self.find(KeyOwner::WorkloadIssuer(issuer.to_owned()), issuer, is_match).await
+    }
+
+    async fn find(
+        &self,
+        owner: KeyOwner,
+        uri: &str,
+        is_match: impl Fn(&KeySet) -> bool,
+    ) -> Result<FetchedKeys, KeyFetchError> {
+        let slot = self.slot(owner.clone());
         if let Some(cached) = slot.fresh_keys(uri).filter(|cached| is_match(&cached.keys)) {
             return Ok(cached);
         }
@@ -142,7 +172,7 @@ impl ClientKeyCache {
         if is_pending(backoff.after_failure) || (cached.is_some() && is_pending(backoff.after_mismatch)) {
             return cached.or_else(|| slot.stale_keys(uri)).ok_or(KeyFetchError::BackingOff);
         }
-        let fetched = self.fetch(uri).await;
+        let fetched = self.fetch(&owner, uri).await;
         self.metrics.record_client_key_fetch(if fetched.is_ok() { "fetched" } else { "failed" });
         match (fetched, slot.stale_keys(uri)) {
             (Ok(cached), _) => {
@@ -155,7 +185,8 @@ impl ClientKeyCache {
             (Err(error), Some(stale)) => {
                 // Back off for longer: new keys are not urgently needed, and each attempt delays a request.
                 backoff.after_failure = Some(Instant::now() + REFETCH_INTERVAL);
-                tracing::warn!(client_id = %client.1, uri, %error, "cannot fetch a client's keys; using the cached ones");
+                let client_id = if let KeyOwner::Client(_, id) = &owner { Some(id.as_str()) } else { None };
+                tracing::warn!(client_id, uri, %error, "cannot fetch a client's keys; using the cached ones");
                 Ok(stale)
             }
             (Err(error), None) => {
@@ -165,9 +196,12 @@ impl ClientKeyCache {
         }
     }
 
-    async fn fetch(&self, uri: &str) -> Result<CachedKeys, KeyFetchError> {
+    async fn fetch(&self, owner: &KeyOwner, uri: &str) -> Result<CachedKeys, KeyFetchError> {
         let outgoing = self.outgoing.as_ref().ok_or(KeyFetchError::Disabled)?;
-        let response = outgoing.get(RequestPurpose::ClientKeys, uri, MAX_KEY_SET_BYTES).await?;
+        let response = match owner {
+            KeyOwner::Client(..) => outgoing.get(RequestPurpose::ClientKeys, uri, MAX_KEY_SET_BYTES).await?,
+            KeyOwner::WorkloadIssuer(_) => Box::pin(fetch_by_discovery(outgoing, uri)).await?,
+        };
         let keys = KeySet::parse(std::str::from_utf8(&response.body).map_err(|_| KeySetError::Malformed)?)?;
         let keys = FetchedKeys { uri: uri.to_owned(), keys: Arc::new(keys) };
         let until = Instant::now() + cache_ttl(&response.headers);
@@ -175,8 +209,22 @@ impl ClientKeyCache {
     }
 }
 
+/// Fetches an issuer's key set (OpenID Connect Discovery §4), with connection slots that self-registered clients cannot
+/// exhaust.
+async fn fetch_by_discovery(outgoing: &OutgoingClient, issuer: &str) -> Result<OutgoingResponse, KeyFetchError> {
+    let url = format!("{}{DISCOVERY_PATH}", issuer.trim_end_matches('/'));
+    let response = outgoing.get(RequestPurpose::IdentitySources, &url, MAX_KEY_SET_BYTES).await?;
+    let document: Value = serde_json::from_slice(&response.body).unwrap_or_default();
+    let member = |name| document.get(name).and_then(Value::as_str);
+    let jwks_uri = member("jwks_uri")
+        .filter(|_| member("issuer") == Some(issuer))
+        .ok_or(KeyFetchError::InvalidDiscoveryDocument)?;
+    Ok(outgoing.get(RequestPurpose::IdentitySources, jwks_uri, MAX_KEY_SET_BYTES).await?)
+}
+
 /// Returns how long a response may be cached (RFC 9111 §5.2.2), clamped to our bounds.
-fn cache_ttl(headers: &HeaderMap) -> Duration {
+#[must_use]
+pub fn cache_ttl(headers: &HeaderMap) -> Duration {
     let lines = headers.get_all(CACHE_CONTROL).iter().filter_map(|line| line.to_str().ok());
     let directives: Vec<String> =
         lines.flat_map(|line| line.split(',')).map(|directive| directive.trim().to_ascii_lowercase()).collect();
@@ -209,7 +257,8 @@ mod tests {
             r#"{"keys": [{"kty": "OKP", "crv": "Ed25519", "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}"#,
         );
         let first = keys.find_matching(client_ref(), &uri, |_| true).await.unwrap();
-        let slot = keys.slot(client_ref());
+        let (realm, client) = client_ref();
+        let slot = keys.slot(KeyOwner::Client(realm, client));
         slot.cached.lock().as_mut().unwrap().refresh_at = Instant::now();
         server.set_response("503 Service Unavailable", "", "");
         for _ in 0..3 {

@@ -71,3 +71,24 @@ async fn failed_fetch_is_not_retried_immediately() {
     let disabled_cache = ClientKeyCache::new(None, Metrics::register(&Registry::new()).unwrap());
     assert!(matches!(disabled_cache.find_matching(client(), &uri, |_| true).await, Err(KeyFetchError::Disabled)));
 }
+
+#[tokio::test]
+async fn workload_issuers_keys_are_found_only_through_its_own_discovery_document() {
+    let server = Server::start().await;
+    let issuer = server.url("localhost").split('/').take(3).collect::<Vec<_>>().join("/");
+    let key_set = generate_key_set();
+    for (named_issuer, is_accepted) in [(issuer.as_str(), true), ("https://other.example", false)] {
+        // One body serves as both the discovery document and the key set.
+        let mut body: serde_json::Value = key_set.parse().unwrap();
+        body["issuer"] = named_issuer.into();
+        body["jwks_uri"] = format!("{issuer}/keys").into();
+        server.set_response("200 OK", "", &body.to_string());
+        let found = cache_for(&server).find_issuer_keys(&issuer, |_| true).await;
+        assert_eq!(found.is_ok_and(|found| *found.keys == KeySet::parse(&key_set).unwrap()), is_accepted);
+        assert!(server.last_request().contains(if is_accepted {
+            "/keys"
+        } else {
+            "/.well-known/openid-configuration"
+        }));
+    }
+}

@@ -9,6 +9,7 @@ use woad_identity::ClientId;
 use woad_identity::clients::client::{
     self, Assertion, AuthMethod, ClientCertificate, FetchedKeys, KeySet, RegisteredAuthMethod, RequestObject,
 };
+use woad_identity::clients::workload::{IssuerKeySource, WorkloadToken};
 use woad_identity::realms::realm::Realms;
 
 use crate::certificates::CertificateAuthError;
@@ -53,7 +54,7 @@ impl ProofResolver<'_> {
     /// is left incomplete and authentication will fail.
     pub(crate) async fn complete(&self, credentials: &mut Credentials) {
         let certificate = credentials.secret.is_none() && self.context.cert_chain.is_present();
-        if credentials.is_single_use() || certificate {
+        if credentials.has_assertion() || certificate {
             // Boxed, so that this future does not enlarge the futures of all other requests.
             Box::pin(self.resolve(credentials)).await;
         }
@@ -63,6 +64,7 @@ impl ProofResolver<'_> {
         let id = credentials.client_id.clone();
         match credentials.proof.as_deref_mut() {
             Some(KeyProof::Assertion(assertion, fetched)) => *fetched = self.fetch_assertion_keys(&id, assertion).await,
+            Some(KeyProof::Workload(token, fetched)) => *fetched = self.fetch_workload_keys(&id, token).await,
             _ => credentials.proof = self.resolve_certificate(&id).await.map(Box::new),
         }
     }
@@ -93,6 +95,25 @@ impl ProofResolver<'_> {
         // An assertion that is invalid anyway must not trigger an outgoing request.
         assertion.validate(&self.realm.row.issuer, now).ok()?;
         self.fetch_keys(id, &uri, |keys| assertion.is_signed_by(keys)).await
+    }
+
+    /// Returns the published keys of the client's workload issuer. The URL comes from the issuer's record.
+    async fn fetch_workload_keys(&self, id: &str, token: &WorkloadToken) -> Option<FetchedKeys> {
+        let id = ClientId::parse(id).ok()?;
+        let request = self.context.store_request();
+        for freshness in [Freshness::Local, Freshness::Linearizable] {
+            let lookup = |view: &View<'_>| token.find_key_source(view, &self.realm.key, &id);
+            let issuer = match self.services.store.view(&request, freshness, lookup).await.ok()?.value {
+                Some(IssuerKeySource::Discovery(issuer)) => issuer,
+                Some(IssuerKeySource::Stored) => return None,
+                None => continue,
+            };
+            let keys = self.services.client_keys.find_issuer_keys(&issuer, |keys| token.is_signed_by(keys)).await;
+            return keys
+                .inspect_err(|error| tracing::warn!(issuer, %error, "cannot fetch a workload issuer's keys"))
+                .ok();
+        }
+        None
     }
 
     async fn fetch_keys(&self, id: &str, uri: &str, is_match: impl Fn(&KeySet) -> bool) -> Option<FetchedKeys> {

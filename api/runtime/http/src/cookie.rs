@@ -25,6 +25,10 @@ pub const LAST_SAML_IDP: Cookie = Cookie("__Host-woad-institute");
 pub const DEVICE: Cookie = Cookie("__Host-woad-device");
 /// The language that the user chose on our pages, as a BCP 47 tag.
 pub const LANGUAGE: Cookie = Cookie("__Host-woad-language");
+/// Admits a browser to an application that uses forward authentication. It is set on the application's host.
+pub const APPLICATION: CookieFamily = CookieFamily("__Host-woad-app-");
+/// The PKCE verifier of a sign-in to such an application, on the same host.
+pub const APPLICATION_VERIFIER: CookieFamily = CookieFamily("__Host-woad-verifier-");
 
 /// A cookie's name. The `__Host-` prefix makes browsers reject the cookie if it is set by another host, for another
 /// path, or over plain HTTP.
@@ -55,11 +59,7 @@ impl Cookie {
     /// Returns `None` for a value that a cookie cannot hold.
     #[must_use]
     pub fn set(self, value: &str, max_age: Option<Duration>) -> Option<HeaderValue> {
-        if !value.bytes().all(is_octet) {
-            return None;
-        }
-        let age = max_age.map(|age| format!("; Max-Age={}", age.as_secs())).unwrap_or_default();
-        HeaderValue::from_str(&format!("{}={value}; Path=/; Secure; HttpOnly; SameSite=Lax{age}", self.0)).ok()
+        build_header(self.0, value, max_age)
     }
 
     /// Builds the `Set-Cookie` header that removes the cookie.
@@ -67,6 +67,39 @@ impl Cookie {
     pub fn clear(self) -> Option<HeaderValue> {
         self.set("", Some(Duration::ZERO))
     }
+}
+
+/// Cookies whose names consist of this prefix and a suffix. They have the same attributes as a [`Cookie`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CookieFamily(&'static str);
+
+impl CookieFamily {
+    /// Lists the suffix and value of each of these cookies in a request. Other cookies may contain any bytes.
+    pub fn list(self, headers: &HeaderMap) -> impl Iterator<Item = (&str, &str)> {
+        let pairs = headers.get_all(COOKIE).into_iter().flat_map(|line| line.as_bytes().split(|byte| *byte == b';'));
+        pairs.filter_map(move |pair| std::str::from_utf8(pair.trim_ascii()).ok()?.strip_prefix(self.0)?.split_once('='))
+    }
+
+    /// Returns the value of one cookie, like [`Cookie::get`].
+    #[must_use]
+    pub fn get<'a>(self, headers: &'a HeaderMap, suffix: &str) -> Option<&'a str> {
+        let mut values = self.list(headers).filter(|(name, _)| *name == suffix).map(|(_, value)| value);
+        values.next().filter(|_| values.next().is_none())
+    }
+
+    /// Builds the `Set-Cookie` header of one cookie, like [`Cookie::set`].
+    #[must_use]
+    pub fn set(self, suffix: &str, value: &str, max_age: Option<Duration>) -> Option<HeaderValue> {
+        build_header(&format!("{}{suffix}", self.0), value, max_age).filter(|_| suffix.bytes().all(is_octet))
+    }
+}
+
+fn build_header(name: &str, value: &str, max_age: Option<Duration>) -> Option<HeaderValue> {
+    if !value.bytes().all(is_octet) {
+        return None;
+    }
+    let age = max_age.map(|age| format!("; Max-Age={}", age.as_secs())).unwrap_or_default();
+    HeaderValue::from_str(&format!("{name}={value}; Path=/; Secure; HttpOnly; SameSite=Lax{age}")).ok()
 }
 
 /// Returns whether a byte is an RFC 6265 `cookie-octet`.

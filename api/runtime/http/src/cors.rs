@@ -1,8 +1,10 @@
 //! Cross-origin resource sharing (CORS), for routes that use [`Route::with_cors`](crate::Route::with_cors).
 
 use axum::response::{IntoResponse, Response};
-use http::header::{ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN};
-use http::header::{ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE};
+use http::header::{
+    ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN,
+    ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE,
+};
 use http::{HeaderValue, StatusCode};
 
 use crate::limits::CORS_MAX_AGE_SECONDS;
@@ -11,7 +13,10 @@ use crate::limits::CORS_MAX_AGE_SECONDS;
 pub(crate) fn add_cors_headers(response: &mut Response) {
     let headers = response.headers_mut();
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
-    headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static("WWW-Authenticate, Retry-After, ETag"));
+    headers.insert(
+        ACCESS_CONTROL_EXPOSE_HEADERS,
+        HeaderValue::from_static("WWW-Authenticate, Retry-After, ETag, DPoP-Nonce"),
+    );
 }
 
 /// Returns the response to a preflight (`OPTIONS`) request.

@@ -11,6 +11,7 @@ use woad_identity::clients::client::{
     ASSERTION_TYPE, Assertion, AssertionError, AuthMethod, ClientCertificate, ClientProof, FetchedKeys,
     PresentedCredentials,
 };
+use woad_identity::clients::workload::WorkloadToken;
 
 use crate::error::{OAuthError, OAuthErrorCode};
 use crate::form::{Form, decode};
@@ -36,6 +37,8 @@ pub struct Credentials {
 pub(crate) enum KeyProof {
     /// A signed assertion, with the keys that the client publishes, if any.
     Assertion(Assertion, Option<FetchedKeys>),
+    /// A platform's token for a workload, with the keys that the platform publishes, if any.
+    Workload(WorkloadToken, Option<FetchedKeys>),
     /// The connection's client certificate.
     Certificate(ClientCertificate, Option<FetchedKeys>),
 }
@@ -55,6 +58,9 @@ pub enum CredentialsError {
     /// The form specifies a different client. The message is INDIGO's.
     #[error("Given client ID does not match authenticated client")]
     ClientIdMismatch,
+    /// A workload's token does not identify its client.
+    #[error("client_id is required with a workload's token")]
+    ClientIdMissing,
     /// See [`AssertionError`].
     #[error(transparent)]
     InvalidAssertion(#[from] AssertionError),
@@ -67,6 +73,7 @@ impl From<CredentialsError> for OAuthError {
             CredentialsError::Missing
             | CredentialsError::Malformed
             | CredentialsError::ClientIdMismatch
+            | CredentialsError::ClientIdMissing
             | CredentialsError::InvalidAssertion(_) => OAuthErrorCode::InvalidClient,
         };
         Self::new(code, error.to_string())
@@ -120,7 +127,11 @@ impl Credentials {
         if form.get("client_assertion_type") != Some(ASSERTION_TYPE) {
             return Err(AssertionError::WrongType.into());
         }
-        let assertion = Assertion::parse(form.get("client_assertion").ok_or(CredentialsError::Missing)?)?;
+        let text = form.get("client_assertion").ok_or(CredentialsError::Missing)?;
+        let assertion = match Assertion::parse(text) {
+            Ok(assertion) => assertion,
+            Err(error) => return Self::from_workload_token(id, WorkloadToken::parse(text).ok_or(error)?),
+        };
         if id.is_some_and(|id| id != assertion.client_id()) {
             return Err(CredentialsError::ClientIdMismatch);
         }
@@ -128,6 +139,17 @@ impl Credentials {
         let method = assertion.alg().method();
         let proof = Some(Box::new(KeyProof::Assertion(assertion, None)));
         Ok(Self { client_id, secret: None, method, proof, undecoded_basic: None })
+    }
+
+    fn from_workload_token(id: Option<&str>, token: WorkloadToken) -> Result<Self, CredentialsError> {
+        let client_id = id.ok_or(CredentialsError::ClientIdMissing)?.to_owned();
+        let proof = Some(Box::new(KeyProof::Workload(token, None)));
+        Ok(Self { client_id, secret: None, method: AuthMethod::WorkloadIdentity, proof, undecoded_basic: None })
+    }
+
+    /// Returns whether the credentials were sent in `client_assertion`.
+    pub(crate) fn has_assertion(&self) -> bool {
+        matches!(self.proof.as_deref(), Some(KeyProof::Assertion(..) | KeyProof::Workload(..)))
     }
 
     /// Returns whether the credentials are single-use, so that the operation must record their use.
@@ -154,6 +176,7 @@ impl Credentials {
             (Some(KeyProof::Certificate(certificate, fetched)), _) => {
                 ClientProof::Certificate(certificate, fetched.as_ref())
             }
+            (Some(KeyProof::Workload(token, fetched)), _) => ClientProof::Workload(token, fetched.as_ref()),
             (None, Some(secret)) => ClientProof::Secret(secret, self.method),
             (None, None) => ClientProof::None,
         };

@@ -1,9 +1,9 @@
 //! The `DPoP` header of a request (RFC 9449 §4.1).
 
-use http::HeaderName;
 use http::request::Parts;
+use http::{HeaderMap, HeaderName, HeaderValue};
 use woad_identity::realms::realm::Realm;
-use woad_identity::tokens::sender_constraint::{DpopError, DpopProof};
+use woad_identity::tokens::sender_constraint::{DpopError, DpopNonce, DpopProof};
 
 const DPOP: HeaderName = HeaderName::from_static("dpop");
 
@@ -18,4 +18,11 @@ pub(crate) fn parse_proof(parts: &Parts, realm: &Realm, access_token: Option<&st
     let (Some(header_value), None) = (values.next(), values.next()) else { return Err(DpopError::MissingOrRepeated) };
     let text = header_value.to_str().map_err(|_| DpopError::Malformed)?;
     DpopProof::parse(text, realm, parts.method.as_str(), parts.uri.path(), access_token)
+}
+
+/// Adds the nonce that the sender's next proof must contain to a response's headers (RFC 9449 §8).
+pub(crate) fn set_nonce(headers: &mut HeaderMap, nonce: DpopNonce) {
+    if let Ok(value) = HeaderValue::try_from(nonce.to_string()) {
+        headers.insert("dpop-nonce", value);
+    }
 }

@@ -49,6 +49,10 @@ impl Form {
 
     /// Validates parameters as they were sent, and builds a form from them.
     pub(crate) fn from_pairs(mut pairs: Vec<(String, String)>) -> Result<Self, FormError> {
+        // A workload's token is often read from a file that ends with a newline.
+        for (_, token) in pairs.iter_mut().filter(|(name, _)| name == "client_assertion") {
+            token.truncate(token.trim_end_matches(['\r', '\n']).len());
+        }
         let is_multiline = |name: &str| {
             let name = name.strip_prefix("was-").unwrap_or(name);
             MULTILINE_FIELDS.contains(&name) || name.starts_with(MULTILINE_PREFIX)

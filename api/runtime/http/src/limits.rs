@@ -184,6 +184,6 @@ pub const REFERENCE_TABLE: &[(&str, &str, &str)] = &[
     (
         "Unauthenticated device authorization, pushed authorization and federation registration requests per IP address",
         "1000, plus 300 per minute",
-        "one budget for all three, because each creates a record on every node",
+        "one budget for all three, because each creates a record on every node; metadata document fetches share it",
     ),
 ];

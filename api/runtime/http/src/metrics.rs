@@ -155,8 +155,10 @@ pub struct Metrics {
     registrations: IntCounterVec,
     scim_ignored: IntCounterVec,
     client_keys: IntCounterVec,
+    client_documents: IntCounterVec,
     device_codes: IntCounterVec,
     identity_sources: IntCounterVec,
+    forward_auth_checks: IntCounterVec,
 }
 
 impl Metrics {
@@ -196,6 +198,12 @@ impl Metrics {
             client_keys.with_label_values(&[outcome]);
         }
         registry.register(Box::new(client_keys.clone()))?;
+        let help = "Fetches of client ID metadata documents, by outcome; the log explains failures";
+        let client_documents = IntCounterVec::new(Opts::new("woad_client_document_fetches_total", help), &["outcome"])?;
+        for outcome in ["fetched", "failed", "rejected", "throttled"] {
+            client_documents.with_label_values(&[outcome]);
+        }
+        registry.register(Box::new(client_documents.clone()))?;
         let help =
             "Device codes by step: requested, approved or denied by a user; user codes that were unknown or throttled";
         let device_codes = IntCounterVec::new(Opts::new("woad_device_codes_total", help), &["step"])?;
@@ -207,6 +215,12 @@ impl Metrics {
         let identity_sources = Opts::new("woad_identity_manager_requests_total", help);
         let identity_sources = IntCounterVec::new(identity_sources, &["realm", "manager", "what", "outcome"])?;
         registry.register(Box::new(identity_sources.clone()))?;
+        let help = "Forward authentication checks, by outcome: allowed, sign_in, denied or unavailable";
+        let forward_auth_checks = IntCounterVec::new(Opts::new("woad_forward_auth_checks_total", help), &["outcome"])?;
+        for outcome in ["allowed", "sign_in", "denied", "unavailable"] {
+            forward_auth_checks.with_label_values(&[outcome]);
+        }
+        registry.register(Box::new(forward_auth_checks.clone()))?;
         registry.register(Box::new(registrations.clone()))?;
         registry.register(Box::new(scim_ignored.clone()))?;
         registry.register(Box::new(throttled.clone()))?;
@@ -230,8 +244,10 @@ impl Metrics {
             registrations,
             scim_ignored,
             client_keys,
+            client_documents,
             device_codes,
             identity_sources,
+            forward_auth_checks,
         })
     }
 
@@ -249,6 +265,11 @@ impl Metrics {
     /// Counts a token request. `grant` is one of the names the endpoint knows, or `unknown`.
     pub fn record_token(&self, grant: &'static str, outcome: TokenOutcome) {
         self.tokens.with_label_values(&[grant, outcome.name()]).inc();
+    }
+
+    /// Counts a forward authentication check.
+    pub fn record_forward_auth_check(&self, outcome: &'static str) {
+        self.forward_auth_checks.with_label_values(&[outcome]).inc();
     }
 
     /// Counts a step of a device flow.
@@ -289,6 +310,11 @@ impl Metrics {
     /// Counts a fetch of the keys that a client publishes.
     pub(crate) fn record_client_key_fetch(&self, outcome: &'static str) {
         self.client_keys.with_label_values(&[outcome]).inc();
+    }
+
+    /// Counts a fetch of a client ID metadata document.
+    pub fn record_client_document_fetch(&self, outcome: &'static str) {
+        self.client_documents.with_label_values(&[outcome]).inc();
     }
 
     /// Counts a password hash.

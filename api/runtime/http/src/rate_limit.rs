@@ -2,8 +2,9 @@
 //! there is no limit.
 
 use aws_lc_rs::digest::{SHA256, digest};
+use raft_store_core::Timestamp;
 use woad_admission::{RateKey, SourceAddress};
-use woad_identity::clients::client::Client;
+use woad_identity::clients::client::AuthenticatedClient;
 use woad_identity::realms::realm::Realm;
 use woad_identity::{RealmId, UserId};
 
@@ -24,13 +25,16 @@ fn build_rate_key(kind: RateLimitKind, realm: &RealmId, id: &str) -> RateKey {
 
 impl ClientCall {
     /// Records the authenticated client. Only then does the call count towards a rate limit.
-    pub fn set_authenticated_client(&self, realm: &Realm, client: &Client) {
-        let limit = match client.requests_per_minute {
+    pub fn set_authenticated_client(&self, realm: &Realm, client: &AuthenticatedClient, now: Timestamp) {
+        let limit = match client.record().requests_per_minute {
             0 => realm.client_requests_per_minute,
             client_limit => client_limit,
         };
         // Setting it again changes nothing: it is always the same client.
         let _ = self.rate_limit.0.set(limit);
+        if let Some(secret_use) = client.secret_use(now) {
+            let _ = self.secret_use.set(secret_use);
+        }
     }
 }
 
@@ -84,7 +88,12 @@ impl Services {
     }
 
     /// Counts a call towards its client's rate limit, if the client has authenticated.
-    pub fn count_towards_client_limit(&self, call: &ClientCall) {
+    ///
+    /// Also notes the use of the client's secret.
+    pub fn count_client_request(&self, call: &ClientCall) {
+        if let Some(secret_use) = call.secret_use.get() {
+            self.secret_uses.record(&call.realm.key, &call.credentials.client_id, *secret_use);
+        }
         if let Some(limit) = call.rate_limit.0.get() {
             self.count_towards_rate(
                 RateLimitKind::Client,

@@ -11,6 +11,7 @@ use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse,
 use woad_admission::{RateLimiter, Throttle};
 use woad_identity::RealmId;
 use woad_identity::authentication::signin::{self, PasswordProof, SignInAttempt};
+use woad_identity::clients::client::SecretUseTracker;
 use woad_identity::events::rejection::RejectionCounter;
 use woad_identity::events::stats::{ClientTokenCounter, UsageCounter};
 use woad_identity::lifecycle::activity::ActivityTracker;
@@ -100,6 +101,8 @@ pub struct ServicesInner {
     pub stats: Arc<UsageCounter>,
     /// Token counts per client, buffered until they are stored.
     pub tokens_by_client: Arc<ClientTokenCounter>,
+    /// The last uses of client secrets, until a job writes them.
+    pub secret_uses: Arc<SecretUseTracker>,
     /// The source of cluster health, or `None` if this store is not part of a cluster.
     pub cluster: Option<Arc<dyn ClusterHealthProvider>>,
     /// A cache of the realms of recently requested hosts.
@@ -156,6 +159,7 @@ impl Services {
             activity: Arc::default(),
             stats: Arc::default(),
             tokens_by_client: Arc::default(),
+            secret_uses: Arc::default(),
             cluster: None,
             realms_by_host: Arc::default(),
             basic_auth_is_undecoded: Arc::default(),

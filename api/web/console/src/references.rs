@@ -19,6 +19,7 @@ fn format_referrers(lang: Lang, references: &[Reference]) -> String {
             ReferrerKind::CedarPolicies => "referrer-cedar",
             ReferrerKind::Subscription => "referrer-subscription",
             ReferrerKind::Organisation => "referrer-organisation",
+            ReferrerKind::CustomClaim => "referrer-custom-claim",
             ReferrerKind::Vo => "referrer-vo",
             ReferrerKind::Client => "referrer-client",
             ReferrerKind::Role => "referrer-role",

@@ -4,10 +4,12 @@ use askama::Template;
 use askama::filters::Safe;
 use raft_store_core::{AbortError, Read};
 use url::form_urlencoded::Serializer;
+use woad_enrolment::group_request::list_own;
 use woad_identity::access::ClientAccessDenial;
 use woad_identity::authentication::csrf;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::clients::client;
+use woad_identity::lifecycle::group_request::GroupRequestState;
 
 use crate::client_summary;
 use crate::html::message_with_text;
@@ -24,6 +26,8 @@ pub(crate) struct AccessDeniedPage {
     switch_user: SwitchUserForm,
     /// For each group that gives access, the URL and the text of the link that requests membership.
     request_links: Vec<(String, Safe<String>)>,
+    /// A sentence for each such group that the user has already asked to join. These groups have no link.
+    pending_notices: Vec<Safe<String>>,
     contacts: Option<Safe<String>>,
     /// The code that a device shows; `None` if the request came through the browser.
     user_code: Option<String>,
@@ -45,6 +49,12 @@ impl AccessDeniedPage {
             let query = Serializer::new(String::new()).append_pair("group", group).finish();
             (format!("/account/groups?{query}#join"), message_with_text(lang, "access-denied-request", "group", group))
         };
+        let mut requests = list_own(read, realm, session.user().key.1, &page_request.call.caller(Some(session)))?;
+        requests.retain(|request| request.state == GroupRequestState::Pending);
+        let (pending, others): (Vec<String>, Vec<String>) =
+            client::access_group_names(read, realm, &denial.client.row)?
+                .into_iter()
+                .partition(|group| requests.iter().any(|request| request.group_name == *group));
         let contacts = denial.client.row.contacts.join(", ");
         Ok(Self {
             layout: page_request.layout(read)?,
@@ -56,7 +66,11 @@ impl AccessDeniedPage {
             ),
             csrf: csrf::issue_token(read, realm, session.hash())?,
             switch_user: SwitchUserForm::new(lang, session, continuation.to_owned()),
-            request_links: client::access_group_names(read, realm, &denial.client.row)?.iter().map(to_link).collect(),
+            request_links: others.iter().map(to_link).collect(),
+            pending_notices: pending
+                .iter()
+                .map(|group| message_with_text(lang, "access-denied-pending", "group", group))
+                .collect(),
             contacts: (!contacts.is_empty())
                 .then(|| message_with_text(lang, "consent-contacts", "contacts", &contacts)),
             user_code: user_code.map(str::to_owned),

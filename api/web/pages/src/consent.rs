@@ -5,7 +5,8 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, Freshness, Read, TxDecision};
-use url::Url;
+use url::{Host, Url};
+use woad_connectors::client_document::{DocumentResolver, IfUnknown};
 use woad_http::Services;
 use woad_http::page::{CsrfCheckedCall, PageCall, PageErrorKind, redirect_to_client};
 use woad_identity::authentication::csrf;
@@ -100,10 +101,26 @@ async fn load_pending(page_request: &PageRequest, continuation: &str) -> Result<
             })
             .await?;
         if let Some(pending) = resume_result {
-            return Ok(pending);
+            return attach_document(page_request, pending).await;
         }
     }
     Err(page_request.fail(PageErrorKind::Stale))
+}
+
+/// Attaches the client's metadata document, if the request needs one.
+async fn attach_document(
+    page_request: &PageRequest,
+    mut pending: PendingAuthorization,
+) -> Result<PendingAuthorization, PageError> {
+    let call = &page_request.call;
+    let resolver = DocumentResolver { services: &page_request.services, context: &call.context, realm: &call.realm };
+    let document = resolver
+        .resolve(pending.request.client_id(), IfUnknown::Fetch)
+        .await
+        .map_err(|error| page_request.store_error(error))?
+        .map_err(|error| page_request.fail(PageErrorKind::ClientDocument(error)))?;
+    pending.request = pending.request.with_document(document);
+    Ok(pending)
 }
 
 fn next_step(
@@ -156,7 +173,13 @@ fn build_page(
     let client = ClientSummary::new(lang, &descriptions, &page_request.call.realm.row, &prompt.client, &prompt.scopes)?;
     let mut warnings: Vec<_> =
         client_summary::render_warning(lang, &prompt.client, &layout.organisation).into_iter().collect();
-    if !prompt.can_be_remembered {
+    let has_document = prompt.client.row.document.is_some();
+    if has_document {
+        let host = describe_location(prompt.client.key.1.as_str());
+        warnings.push(message_with_text(lang, "consent-warn-document", "host", &host));
+    }
+    let is_unverifiable = if has_document { is_on_device(&prompt.redirect_uri) } else { !prompt.can_be_remembered };
+    if is_unverifiable {
         warnings.push(Safe(escape_text(&lang.text("consent-warn-public"))));
     }
     Ok(ConsentPage {
@@ -175,12 +198,7 @@ fn build_page(
         warnings,
         may_remember: prompt.can_be_remembered,
         remember_options: remember_options(lang, &prompt.scopes),
-        redirect_notice: message_with_text(
-            lang,
-            "consent-returns",
-            "place",
-            &describe_redirect_target(&prompt.redirect_uri),
-        ),
+        redirect_notice: message_with_text(lang, "consent-returns", "place", &describe_location(&prompt.redirect_uri)),
         layout,
     })
 }
@@ -208,9 +226,19 @@ fn remember_options(lang: Lang, scopes: &ScopeList) -> Vec<RememberOption> {
         .into()
 }
 
-/// Describes for the user where the code is sent: the redirect URI's host or, if it has no host, its scheme.
-fn describe_redirect_target(redirect_uri: &str) -> String {
-    let url = Url::parse(redirect_uri).ok();
+/// Whether a redirect URI leads to a program on the user's device.
+fn is_on_device(redirect_uri: &str) -> bool {
+    let url = Url::parse(redirect_uri).ok().filter(|url| url.scheme() == "https");
+    url.as_ref().and_then(Url::host).is_none_or(|host| match host {
+        Host::Domain(name) => name == "localhost",
+        Host::Ipv4(address) => address.is_loopback(),
+        Host::Ipv6(address) => address.is_loopback(),
+    })
+}
+
+/// Describes for the user where a URI leads: its host or, if it has no host, its scheme.
+fn describe_location(uri: &str) -> String {
+    let url = Url::parse(uri).ok();
     let host = url.as_ref().and_then(|url| url.host_str().map(str::to_owned));
     host.or_else(|| url.map(|url| format!("{}:", url.scheme()))).unwrap_or_default()
 }

@@ -1,6 +1,7 @@
 //! Tests of group requests: a member requests to join a group, and a manager decides.
 
 use raft_store_core::DAY_MS;
+use woad_identity::clients::client::ClientPatch;
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::users::user::{self, Authority};
 use woad_identity::{Caller, GroupId, UserId};
@@ -198,4 +199,19 @@ async fn user_returns_to_page_after_signing_in() {
         assert_eq!(response.location(), page);
         assert_eq!(browser.get(page).await.status, 200);
     }
+}
+
+#[tokio::test]
+async fn denial_page_reports_a_pending_request_instead_of_offering_another() {
+    let fixture = fixture_with_groups();
+    let access_groups = Some(vec![ATLAS.to_string()]);
+    fixture.create_client("wiki", ClientPatch { restrict_access: Some(true), access_groups, ..ClientPatch::default() });
+    let alice = fixture.signed_in("alice").await;
+    let path = format!("/consent?continue={}", fixture.continuation("wiki", &[]));
+    let page = alice.get(&path).await;
+    assert!(page.contains_text("Ask to join") && !page.contains_text("is waiting for approval"));
+    assert_eq!(alice.open_and_submit("/account/groups", &[("group", "atlas"), ("notes", "Shifts")]).await.status, 303);
+    let page = alice.get(&path).await;
+    assert!(page.status == 403 && page.contains_text("is waiting for approval"), "{}", page.text);
+    assert!(!page.contains_text("Ask to join") && !page.contains_text("To request access"));
 }

@@ -301,3 +301,13 @@ async fn requests_without_a_session_write_nothing() {
     let after = fixture.revision();
     assert_eq!(before, after, "anonymous requests write nothing");
 }
+
+#[tokio::test]
+async fn logout_page_reports_a_rejected_redirect_uri() {
+    let fixture = Fixture::new();
+    let browser = fixture.signed_in("alice").await;
+    for (uri, is_rejected) in [("https://rp.example/bye", false), ("", false), ("https://rp.example/other", true)] {
+        let page = browser.get(&format!("/logout?client_id=rp&post_logout_redirect_uri={uri}")).await;
+        assert_eq!((page.status, page.contains_text("You will not return")), (200, is_rejected), "{uri}");
+    }
+}

@@ -40,6 +40,7 @@ struct LogoutPage {
     csrf: String,
     hidden_fields: Vec<(&'static str, String)>,
     from: Option<Safe<String>>,
+    is_redirect_rejected: bool,
     prompt: Safe<String>,
     signed_in_notice: Safe<String>,
 }
@@ -103,6 +104,8 @@ fn build_page(
         csrf: csrf::issue_token(read, realm, session.hash())?,
         hidden_fields: forwarded_parameters.collect(),
         from: from.map(|name| message_with_text(lang, "logout-from", "client", &name)),
+        is_redirect_rejected: logout.redirect.is_none()
+            && query.get("post_logout_redirect_uri").is_some_and(|uri| !uri.is_empty()),
         prompt: message_with_text(lang, "logout-ask", "organisation", &layout.organisation),
         signed_in_notice: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name),
         layout,

@@ -4,6 +4,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::clients::client;
+use woad_identity::clients::client::registration::document;
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::protocols::oauth::authorize::{self, AuthorizationRequest, AuthorizeContext, REQUEST_LIFETIME};
 use woad_identity::realms::realm::Realms;
@@ -57,11 +58,13 @@ impl PendingAuthorization {
             Ok(id) => client::load_name(read, &realm.key, &id)?,
             Err(_) => None,
         };
+        // The authorization endpoint has checked the request of a client that is not stored yet against its document.
+        let is_draft = client_name.is_none() && document::find_source(&realm.row, request.client_id()).is_ok();
         Ok(Some(Self {
             text: text.to_owned(),
             issued_ms: verified_token.issued_ms,
             client_name: client_name.filter(|name| !name.is_empty()),
-            redirects_to_client: authorize::resolve_redirect_uri(read, realm, &request)?.is_ok(),
+            redirects_to_client: is_draft || authorize::resolve_redirect_uri(read, realm, &request)?.is_ok(),
             request,
         }))
     }

@@ -42,6 +42,7 @@ impl PageRenderer for DefaultPageRenderer {
                 HttpRequestError::NotFound | HttpRequestError::Internal | HttpRequestError::Misdirected,
             ) => None,
             PageErrorKind::Rejected(rejection) => Some(rejection.to_string()),
+            PageErrorKind::ClientDocument(error) => Some(error.to_string()),
             _ => None,
         };
         let template = ErrorMessagePage {

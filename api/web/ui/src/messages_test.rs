@@ -6,12 +6,14 @@ use std::path::Path;
 use fluent_bundle::FluentResource;
 use woad_http::HttpRequestError;
 use woad_http::page::PageErrorKind;
+use woad_identity::clients::client::registration::document::DocumentError;
 
 use crate::i18n::Lang;
 
-const PAGE_ERRORS: [PageErrorKind; 17] = [
+const PAGE_ERRORS: [PageErrorKind; 18] = [
     PageErrorKind::UnknownClient,
     PageErrorKind::SuspendedClient,
+    PageErrorKind::ClientDocument(DocumentError::NotAllowed),
     PageErrorKind::UnknownRedirectUri,
     PageErrorKind::MissingRedirectUri,
     PageErrorKind::BadRequest,

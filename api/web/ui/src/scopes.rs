@@ -197,6 +197,7 @@ fn find_message(scope: &str) -> ScopeMessage<'_> {
         "proxy:generate" => "scope-proxy",
         "iam:admin.read" => "scope-admin-read",
         "iam:admin.write" => "scope-admin-write",
+        "iam:admin.cli" => "scope-admin-cli",
         "iam:admin.clients" => "scope-admin-clients",
         "iam:self.write" => "scope-self-write",
         "iam" | "wlcg" | "aarc" | "kc" => return ScopeMessage::Name("scope-profile-choice", scope),

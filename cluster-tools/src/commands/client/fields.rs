@@ -33,7 +33,7 @@ pub(super) struct ClientFieldArgs {
     #[serde(serialize_with = "serialize_repeated")]
     grant_types: Vec<String>,
     /// Client authentication method: `client_secret_basic`, `client_secret_post`, `client_secret_jwt`,
-    /// `private_key_jwt`, `tls_client_auth`, `self_signed_tls_client_auth` or none.
+    /// `private_key_jwt`, `tls_client_auth`, `self_signed_tls_client_auth`, `workload_identity` or none.
     #[arg(long = "auth-method", value_name = "METHOD")]
     token_endpoint_auth_method: Option<String>,
     /// File with the client's public keys, as PEM (from `openssl pkey -pubout`) or as a JSON Web Key Set; - for
@@ -41,6 +41,11 @@ pub(super) struct ClientFieldArgs {
     #[arg(long, value_name = "FILE", value_parser = OsStringValueParser::new().map(PathBuf::from))]
     #[serde(skip)]
     jwks: Option<PathBuf>,
+    /// File with the client ID metadata document; - for standard input. Other options override it, and Woad does not
+    /// fetch it from the client's URL.
+    #[arg(long, value_name = "FILE")]
+    #[serde(skip)]
+    metadata_document: Option<PathBuf>,
     /// File with the client's SAML metadata; - for standard input. The client then uses only SAML, with the endpoints
     /// from that file.
     #[arg(long, value_name = "FILE")]
@@ -105,6 +110,9 @@ impl ClientFieldArgs {
         if let Some(path) = &self.saml_metadata {
             fields.insert("saml_metadata".to_owned(), input::read_text(path)?.as_str().into());
         }
+        if let Some(path) = &self.metadata_document {
+            fields.insert("metadata_document".to_owned(), input::read_text(path)?.as_str().into());
+        }
         if let Some(path) = &self.jwks {
             fields.insert("jwk".to_owned(), read_public_keys(path)?.into());
         }
@@ -113,6 +121,9 @@ impl ClientFieldArgs {
 
     /// Returns the authentication method that the key or certificate options imply for a new client.
     pub(super) fn implied_auth_method(&self) -> Option<&'static str> {
+        if self.declared.values.get("workload_issuer").is_some_and(|name| name != "") {
+            return Some("workload_identity");
+        }
         let certificate = [
             &self.tls_client_auth_subject_dn,
             &self.tls_client_auth_san_dns,
@@ -145,7 +156,7 @@ impl ClientFieldArgs {
 
 /// Reads a file of public keys. An empty path gives an empty string, which unsets the keys. A private key is rejected,
 /// so that it never leaves this machine.
-fn read_public_keys(path: &Path) -> Result<String, CliError> {
+pub(in crate::commands) fn read_public_keys(path: &Path) -> Result<String, CliError> {
     if path.as_os_str().is_empty() {
         return Ok(String::new());
     }

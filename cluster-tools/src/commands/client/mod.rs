@@ -9,9 +9,10 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::JsonObject;
 use woad_admin_api::client::{
-    CREATE, ClientTemplate, CreateClientRequest, DELETE, DISABLE, ENABLE, LIST, ROTATE_SECRET, RotateSecretRequest,
-    SHOW, UPDATE,
+    CREATE, ClientTemplate, CreateClientRequest, DELETE, DISABLE, ENABLE, LIST, REVOKE_OLD_SECRET, ROTATE_SECRET,
+    RotateSecretRequest, SHOW, UPDATE, find_warning,
 };
+use woad_admin_api::duration::parse_seconds;
 
 use super::declared_fields::{ClientFields, field_labels};
 use super::idempotency::IdempotencyArgs;
@@ -23,6 +24,7 @@ use crate::error::CliError;
 use crate::output::print_note;
 use crate::table::{self, extract_rows, format_cell, render_columns};
 use fields::ClientFieldArgs;
+pub(super) use fields::read_public_keys;
 pub(super) use lookup::resolve_client_id;
 
 #[derive(Subcommand)]
@@ -43,9 +45,11 @@ pub(crate) enum ClientCommand {
     #[command(aliases = ["enable", "restore"])]
     Resume(ClientArgs),
     /// Delete a client. Its tokens become invalid on every node.
-    Delete(DeleteClientArgs),
-    /// Generate a new client secret, shown only once. The old secret stops working.
+    Delete(ConfirmedClientArgs),
+    /// Generate a new client secret, shown only once. The old secret stops working, unless you pass --keep-old.
     RotateSecret(RotateSecretArgs),
+    /// Revoke the old secret that rotate-secret --keep-old has kept.
+    RevokeOldSecret(ConfirmedClientArgs),
 }
 
 #[derive(Args)]
@@ -106,7 +110,7 @@ pub(crate) struct CreateClientArgs {
     #[arg(long, value_name = "ID")]
     id: Option<String>,
     /// Application type, which sets defaults that other options override.
-    #[arg(long, value_enum, value_name = "KIND")]
+    #[arg(long, value_enum, value_name = "KIND", conflicts_with = "metadata_document")]
     template: Option<ClientTemplate>,
     #[command(flatten)]
     fields: ClientFieldArgs,
@@ -123,7 +127,7 @@ pub(crate) struct UpdateClientArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteClientArgs {
+pub(crate) struct ConfirmedClientArgs {
     #[command(flatten)]
     client: ClientArgs,
     #[command(flatten)]
@@ -137,6 +141,9 @@ pub(crate) struct RotateSecretArgs {
     /// Also revoke the tokens issued so far. Use this if the secret has leaked.
     #[arg(long, alias = "end-tokens")]
     revoke_tokens: bool,
+    /// Keep the old secret valid for this long, such as 7d; at most 90d.
+    #[arg(long, value_name = "DURATION", value_parser = parse_seconds, conflicts_with = "revoke_tokens")]
+    keep_old: Option<u32>,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
@@ -163,7 +170,7 @@ const LEADING_FIELDS: [(&str, &str); 18] = [
     ("contacts", "contacts"),
 ];
 /// The fields shown after those that `woad_settings` declares.
-const TRAILING_FIELDS: [(&str, &str); 16] = [
+const TRAILING_FIELDS: [(&str, &str); 21] = [
     ("SAML entity ID", "saml_entity_id"),
     ("SAML name ID", "saml_name_id"),
     ("SAML attributes", "saml_attributes"),
@@ -172,12 +179,17 @@ const TRAILING_FIELDS: [(&str, &str); 16] = [
     ("SAML certificates", "saml_certificates"),
     ("trust anchor", "trust_anchor"),
     ("trust chain expires", "trust_chain_ends_ms"),
+    ("metadata document fetched", "document_fetched_ms"),
     ("dynamically registered", "dynamically_registered"),
     ("registered by", "registered_by"),
     ("owners", "owners"),
     ("blocked owners", "blocked_owners"),
     ("created", "created_at"),
     ("last used", "last_used"),
+    ("secret created", "secret_created_ms"),
+    ("secret last used", "secret_last_used_ms"),
+    ("old secret expires", "old_secret_expires_ms"),
+    ("old secret last used", "old_secret_last_used_ms"),
     ("deleted if unused until", "unused_until_ms"),
     ("status changed by", "status_changed_by"),
 ];
@@ -200,6 +212,13 @@ fn render_created(response: &Value) -> String {
     out
 }
 
+fn warn_about_access(client: &Value) {
+    if let Some(warning) = client.as_object().and_then(|fields| find_warning(&format_cell(client, "client_id"), fields))
+    {
+        print_note(&format!("Warning: {warning}"));
+    }
+}
+
 fn warn_about_secret() {
     print_note("the secret is shown only once; the cluster stores only what is needed to verify it");
 }
@@ -217,6 +236,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ClientCommand) -> R
             let response =
                 args.client.call(operator, |parts| ApiCall::with_fields(&UPDATE, parts, fields.clone())).await?;
             operator.output.print(&response, render_client)?;
+            warn_about_access(&response);
             if let Some(hint) = args.fields.update_hint(&response) {
                 print_note(&hint);
             }
@@ -226,6 +246,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ClientCommand) -> R
         ClientCommand::Resume(client) => client.call_and_show(operator, |parts| ApiCall::new(&ENABLE, parts)).await,
         ClientCommand::Delete(args) => delete(operator, &args).await,
         ClientCommand::RotateSecret(args) => rotate_secret(operator, &args).await,
+        ClientCommand::RevokeOldSecret(args) => revoke_old_secret(operator, &args).await,
     }
 }
 
@@ -234,23 +255,33 @@ async fn create(operator: &OperatorContext, args: CreateClientArgs) -> Result<()
     if let Some(method) = args.fields.implied_auth_method() {
         fields.entry("token_endpoint_auth_method").or_insert_with(|| json!(method));
     }
-    if !fields.contains_key("client_name") {
+    let document_id = fields.get("metadata_document").map(parse_document_id).transpose()?;
+    if document_id.is_none() && !fields.contains_key("client_name") {
         return Err(CliError::Usage(
             "a client needs a name: pass --name TEXT, or set client_name in the --file".to_owned(),
         ));
     }
-    if args.template.is_none() {
+    if args.template.is_none() && document_id.is_none() {
         // A client without grant types can do nothing, so the default is the one that needs no user.
         fields.entry("grant_types").or_insert_with(|| json!(["client_credentials"]));
     }
-    let body = CreateClientRequest { client_id: args.id, template: args.template, client: JsonObject(fields) };
+    let body =
+        CreateClientRequest { client_id: args.id.or(document_id), template: args.template, client: JsonObject(fields) };
     let call = ApiCall::with_body(&CREATE, &[&args.realm], &body).with_idempotency_key(args.idempotency.key());
     let response = operator.call(call).await.map_err(|failure| args.idempotency.add_retry_hint(failure))?;
     operator.output.print(&response, render_created)?;
+    warn_about_access(response.get("client").unwrap_or(&Value::Null));
     if response.get("client_secret").is_some() {
         warn_about_secret();
     }
     Ok(())
+}
+
+/// Returns the client ID in the text of a metadata document.
+fn parse_document_id(text: &Value) -> Result<String, CliError> {
+    let document = text.as_str().and_then(|text| serde_json::from_str::<Value>(text).ok()).unwrap_or_default();
+    let id = document.get("client_id").and_then(Value::as_str).map(str::to_owned);
+    id.ok_or_else(|| CliError::Usage("the metadata document must be a JSON object with a client_id".to_owned()))
 }
 
 async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), CliError> {
@@ -270,7 +301,7 @@ async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), C
     Ok(())
 }
 
-async fn delete(operator: &OperatorContext, args: &DeleteClientArgs) -> Result<(), CliError> {
+async fn delete(operator: &OperatorContext, args: &ConfirmedClientArgs) -> Result<(), CliError> {
     let client = &args.client;
     let format_prompt = |name: &str| format!("Delete client {name} of realm {} and all its tokens?", client.realm);
     client.confirm(operator, &args.confirmation, format_prompt).await?;
@@ -279,11 +310,34 @@ async fn delete(operator: &OperatorContext, args: &DeleteClientArgs) -> Result<(
 }
 
 async fn rotate_secret(operator: &OperatorContext, args: &RotateSecretArgs) -> Result<(), CliError> {
-    let format_prompt = |name: &str| format!("Replace the secret of client {name}? The old secret will stop working.");
+    let is_repeated = args.keep_old.is_some()
+        && args.client.call(operator, |parts| ApiCall::new(&SHOW, parts)).await?.get("old_secret_expires_ms").is_some();
+    let effect = if is_repeated {
+        "It already has two secrets, and the newer one will stop working"
+    } else if args.keep_old.is_some() {
+        "The old secret stays valid for now"
+    } else {
+        "The old secret will stop working"
+    };
+    let format_prompt = |name: &str| format!("Replace the secret of client {name}? {effect}.");
     args.client.confirm(operator, &args.confirmation, format_prompt).await?;
-    let body = RotateSecretRequest { end_tokens: Some(args.revoke_tokens) };
+    let body = RotateSecretRequest { end_tokens: Some(args.revoke_tokens), keep_old_seconds: args.keep_old };
     let response = args.client.call(operator, |parts| ApiCall::with_body(&ROTATE_SECRET, parts, &body)).await?;
     operator.output.print(&response, |response| format!("{}\n", format_cell(response, "client_secret")))?;
     warn_about_secret();
+    if is_repeated {
+        print_note("Warning: the secret from the unfinished rotation was revoked");
+    }
+    if response.get("old_secret_expires_ms").is_some() {
+        print_note(&format!("the old secret works until {}", format_cell(&response, "old_secret_expires_ms")));
+    }
     Ok(())
+}
+
+async fn revoke_old_secret(operator: &OperatorContext, args: &ConfirmedClientArgs) -> Result<(), CliError> {
+    args.client
+        .confirm(operator, &args.confirmation, |name| format!("Revoke the old secret of client {name}?"))
+        .await?;
+    args.client.call(operator, |parts| ApiCall::new(&REVOKE_OLD_SECRET, parts)).await?;
+    args.client.call_and_show(operator, |parts| ApiCall::new(&SHOW, parts)).await
 }

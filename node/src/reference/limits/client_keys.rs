@@ -3,7 +3,10 @@
 use std::time::Duration;
 
 use woad_http::client_keys::{MAX_KEY_SET_BYTES, REFETCH_INTERVAL, STALE_KEYS_GRACE};
-use woad_identity::clients::client::{LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFETIME_SECONDS};
+use woad_identity::clients::client::{
+    LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFETIME_SECONDS, MAX_OVERLAP_SECONDS,
+};
+use woad_identity::clients::workload::MAX_WORKLOAD_ISSUERS;
 
 use super::LimitRow;
 use super::units::{format_bytes, format_duration};
@@ -13,6 +16,8 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
     let limits = woad_outgoing::ConcurrencyLimits::CLIENT_KEYS;
     let format_seconds = |seconds| format_duration(Duration::from_secs(seconds));
     vec![
+        ("Validity of an old client secret", format_seconds(MAX_OVERLAP_SECONDS.into()), "every rotation has an end"),
+        ("Workload issuers per realm", MAX_WORKLOAD_ISSUERS.to_string(), "they are listed in one response"),
         ("Size of a client assertion", format_bytes(MAX_ASSERTION_BYTES), "the same as for an access token"),
         (
             "Remaining lifetime of a client assertion",

@@ -1,6 +1,7 @@
 //! The page of all constant limits, collected from the components that define them.
 
 mod client_keys;
+mod custom_claims;
 mod grants;
 mod messages;
 mod monitoring;
@@ -24,6 +25,7 @@ fn list_sections() -> Vec<(&'static str, Vec<LimitRow>)> {
         ("Sign-in and sessions", sign_in::list_limits()),
         ("Grants and client registration", grants::list_limits()),
         ("Client assertions and keys", client_keys::list_limits()),
+        ("Custom claims", custom_claims::list_limits()),
         ("Emails and webhooks", messages::list_limits()),
         ("Consistency checks and the audit log", monitoring::list_limits()),
         ("HTTP", table_rows(woad_http::limits::REFERENCE_TABLE)),

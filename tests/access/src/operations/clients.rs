@@ -9,7 +9,7 @@ use woad_test_realm::client_secret;
 use super::Performer::{ClientAdministrator, ClientOwner, Member, Visitor};
 use super::{Call, Operation};
 use crate::outcome::{StepResult, require};
-use crate::world::{BROWSER_GRANTS, REDIRECT_URI, TOKEN_EXCHANGE_GRANT, World};
+use crate::world::{BROWSER_GRANTS, PROXY_ORIGIN, REDIRECT_URI, TOKEN_EXCHANGE_GRANT, World};
 
 const INITIAL_SCOPES: &str = "openid offline_access storage.read:/";
 
@@ -79,6 +79,10 @@ pub(super) const OPERATIONS: &[Operation] = &[
             call,
             &ClientPatch { restrict_access: Some(true), access_roles: Some(roles), ..ClientPatch::default() },
         )
+    }),
+    Operation::new("let <client> <gain|gain|lose> a proxy", ClientAdministrator, 3, |world, call| {
+        let origins = edit(load(world, call)?.forward_auth_origins, call.word(1), PROXY_ORIGIN);
+        update(world, call, &ClientPatch { forward_auth_origins: Some(origins), ..ClientPatch::default() })
     }),
     Operation::new("open <client> to all users", ClientAdministrator, 7, |world, call| {
         let patch = ClientPatch {
@@ -151,7 +155,7 @@ fn load(world: &World, call: &Call<'_>) -> StepResult<ClientObject> {
     Ok(client::to_object(&id, &stored.row).unwrap())
 }
 
-fn update(world: &mut World, call: &Call<'_>, patch: &ClientPatch) -> StepResult {
+pub(super) fn update(world: &mut World, call: &Call<'_>, patch: &ClientPatch) -> StepResult {
     let id = call.client(0)?;
     world.change(|tx, realm| client::update(tx, realm, &id, patch, &call.caller))
 }

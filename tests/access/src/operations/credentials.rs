@@ -123,7 +123,7 @@ pub(super) const OPERATIONS: &[Operation] = &[
     Operation::new("sign out", Member, 1, |world, call| {
         let ended = call.secret(world, SecretKind::Session)?;
         world.change(|tx, realm| session::sign_out(tx, &realm.key, &ended.hash(), &call.caller))?;
-        world.wallet.revoke("a sign-out", |secret| secret.text == ended.text);
+        world.wallet.revoke("a sign-out", |secret| secret.text == ended.text || secret.grant == ended.text);
         Ok(())
     }),
     Operation::new("terminate the session of <user>", Administrator, 1, |world, call| {
@@ -132,7 +132,7 @@ pub(super) const OPERATIONS: &[Operation] = &[
         world.change(|tx, realm| {
             session::terminate(tx, &realm.key, id, SessionId::from_hash(&ended.hash()), &call.caller)
         })?;
-        world.wallet.revoke("its termination", |secret| secret.text == ended.text);
+        world.wallet.revoke("its termination", |secret| secret.text == ended.text || secret.grant == ended.text);
         Ok(())
     }),
     Operation::new("guess the password of <user>", Visitor, 1, |world, call| {

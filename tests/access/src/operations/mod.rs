@@ -7,9 +7,12 @@
 mod app_roles;
 mod backup;
 mod call;
+mod client_credentials;
+mod client_documents;
 mod clients;
 mod clock;
 mod credentials;
+mod custom_claims;
 mod enrolment;
 mod groups;
 mod maintenance;
@@ -32,6 +35,9 @@ pub(crate) const AREAS: &[&[Operation]] = &[
     groups::OPERATIONS,
     app_roles::OPERATIONS,
     clients::OPERATIONS,
+    client_documents::OPERATIONS,
+    client_credentials::OPERATIONS,
+    custom_claims::OPERATIONS,
     policies::OPERATIONS,
     tokens::OPERATIONS,
     enrolment::OPERATIONS,

@@ -62,7 +62,7 @@ pub(super) const OPERATIONS: &[Operation] = &[
     }),
 ];
 
-fn set(world: &mut World, call: &Call<'_>, name: &str, value: impl Into<Value>) -> StepResult {
+pub(super) fn set(world: &mut World, call: &Call<'_>, name: &str, value: impl Into<Value>) -> StepResult {
     let patch = RealmPatch {
         settings: serde_json::from_value(json!({ name: value.into() })).unwrap(),
         ..RealmPatch::default()

@@ -70,6 +70,9 @@ pub(super) const OPERATIONS: &[Operation] = &[
         let kind = if call.word(0) == "password" { SecretKind::Password } else { SecretKind::Certificate };
         world.request_direct_grant(call.actor()?, kind, call.word(1)).map(drop)
     }),
+    Operation::new("pass the proxy of <client>", Member, 3, |world, call| {
+        world.sign_in_at_proxy(&call.secret(world, SecretKind::Session)?, call.word(0))
+    }),
     Operation::new("request a SAML assertion", Member, 1, |world, call| {
         world.request_saml_assertion(&call.secret(world, SecretKind::Session)?)
     }),

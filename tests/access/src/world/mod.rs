@@ -3,6 +3,7 @@
 //! This module takes the place of the HTTP handlers. It calls the domain functions in the order in which they do.
 
 mod actors;
+mod forward_auth;
 mod jobs;
 mod journal;
 mod observe;
@@ -38,6 +39,7 @@ use woad_identity::{Caller, GroupId, TxResult, UserId};
 use woad_test_authenticator::{Passkey, PasskeyAlgorithm};
 use woad_test_realm::{HOST_NAME, NOW_MS, TestRealm, vo};
 
+pub(crate) use forward_auth::PROXY_ORIGIN;
 pub(crate) use journal::{Admission, Journal, Stage, TokenContent};
 pub(crate) use required_actions::FactorKind;
 pub(crate) use sign_in::{CA_NAMES, PROVIDER_ISSUER, SignInMethod, provider_account};

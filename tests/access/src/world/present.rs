@@ -21,6 +21,7 @@ impl World {
                 }
                 self.introspect(secret)
             }
+            SecretKind::ProxyCookie => self.check_at_proxy(secret),
             SecretKind::RefreshToken => self.refresh(secret, None).map(drop),
             SecretKind::Code => self.redeem_code(secret, None).map(drop),
             SecretKind::DeviceCode => self.redeem_device_code(secret).map(drop),

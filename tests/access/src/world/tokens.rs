@@ -121,8 +121,13 @@ impl World {
     /// Runs an authorization request in a session, consents if asked, and returns the code.
     pub(super) fn request_code(&mut self, session: &Secret, parameters: &[(String, String)]) -> StepResult<String> {
         let request = AuthorizationRequest::parse(parameters).map_err(rejected)?.request;
+        self.approve_request(session, &request)
+    }
+
+    /// Like [`Self::request_code`], for a parsed request.
+    pub(crate) fn approve_request(&mut self, session: &Secret, request: &AuthorizationRequest) -> StepResult<String> {
         let (live, caller) = (self.validate_session(session)?, self.resolve_caller(session)?);
-        let context = AuthorizeContext { request: &request, session: Some(&live), login_after_ms: None };
+        let context = AuthorizeContext { request, session: Some(&live), login_after_ms: None };
         let approval = match self.query(|view, realm| authorize::evaluate(view, realm, &context))? {
             AuthorizeDecision::Consent(prompt) => {
                 Some(ConsentApproval { shown_scopes: prompt.scopes, remember: ConsentDuration::UntilRevoked })

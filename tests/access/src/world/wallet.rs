@@ -19,6 +19,7 @@ pub(crate) enum SecretKind {
     ProviderAccount,
     ClientSecret,
     Session,
+    ProxyCookie,
     AccessToken,
     RefreshToken,
     Code,
@@ -48,7 +49,8 @@ pub(crate) struct Secret {
     pub(crate) user: Option<UserId>,
     /// The client to which the secret was issued; empty if it was issued to a browser.
     pub(crate) client: String,
-    /// The code from which a token derives, directly or by refreshing; empty for other secrets.
+    /// The code from which a token derives, directly or by refreshing, or the session of a proxy's cookie; empty for
+    /// other secrets.
     pub(crate) grant: String,
     /// The scopes of an access token.
     pub(crate) scopes: Vec<String>,

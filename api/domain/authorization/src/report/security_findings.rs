@@ -132,7 +132,14 @@ fn check_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'st
         ),
         ("plain-http", client.redirect_uris.iter().any(|uri| is_plain_http(uri))),
         ("long-tokens", lifetime > LONG_TOKEN_SECONDS),
-        ("old-secret", has_secret && client.secrets.iter().any(|secret| secret.created_ms + OLD_SECRET_MS < now.0)),
+        (
+            "old-secret",
+            has_secret
+                && client
+                    .old_secret(now)
+                    .or(client.secrets.first())
+                    .is_some_and(|secret| secret.created_ms + OLD_SECRET_MS < now.0),
+        ),
         ("power-by-secret", has_secret && is_privileged && client.allows_grant(GrantType::ClientCredentials)),
     ])
 }

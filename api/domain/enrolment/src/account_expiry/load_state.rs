@@ -87,7 +87,9 @@ pub(super) fn for_client(
     } else {
         last_use::tracked_since(read, &realm.key, TimestampKey::ClientExpiryEnabled)?
     };
-    let expires_automatically = last_seen.registration(id)?.is_some_and(|registration| registration.expires_at_ms != 0);
+    // Removing a client with a metadata document would let it return without its administrator's changes.
+    let expires_automatically = client.row.document.is_some()
+        || last_seen.registration(id)?.is_some_and(|registration| registration.expires_at_ms != 0);
     Ok(LifecycleState {
         now_ms: read.now().0,
         days,

@@ -30,7 +30,12 @@ pub(crate) fn requires_second_factor(
     if Mutant::AudienceMfaIgnored.is_active() {
         return Ok(false);
     }
-    for id in audience.values().iter().filter_map(|value| ClientId::parse(value).ok()) {
+    for id in audience
+        .or_default(&client.row.default_audiences)
+        .values()
+        .iter()
+        .filter_map(|value| ClientId::parse(value).ok())
+    {
         if read.get::<Clients>(&(client.realm_id().clone(), id))?.is_some_and(|target| target.row.require_second_factor)
         {
             return Ok(true);

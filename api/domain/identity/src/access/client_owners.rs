@@ -1,5 +1,7 @@
 //! The changes to a client that its owners, or the holder of its registration access token, may not make (ADR 0060).
 
+use std::collections::BTreeSet;
+
 use raft_store_core::{AbortError, Read};
 use url::Url;
 
@@ -18,6 +20,18 @@ pub(crate) fn check_owner_update(
     if new.can_act_for_itself() && !old.can_act_for_itself() && !has_only_open_scopes {
         let reason = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
         return Err(InvalidClientError { field: locked_fields::GRANT_TYPES, reason });
+    }
+    // These decide the headers by which an application behind a proxy identifies users and may deny them access.
+    if !old.forward_auth_origins.is_empty() {
+        let reason = "only an administrator can change this for a client with forward_auth_origins";
+        let [old_scopes, new_scopes] =
+            [old, new].map(|client| client.scope.split_whitespace().collect::<BTreeSet<_>>());
+        if old_scopes != new_scopes {
+            return Err(InvalidClientError { field: "scope", reason });
+        }
+        if old.pairwise_sector != new.pairwise_sector {
+            return Err(InvalidClientError { field: "subject_type", reason });
+        }
     }
     locked_fields::first_violation(old, new)
         .map_or(Ok(()), |field| Err(InvalidClientError { field, reason: InvalidClientError::LOCKED }))
@@ -125,4 +139,24 @@ pub(crate) fn can_delete_own_client(
 /// consent.
 pub(crate) fn can_claim_client(client: &Client) -> Result<bool, AbortError> {
     Ok(!is_privileged_client(client)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn owner_cannot_change_scope_or_sector_of_a_forward_auth_client() {
+        let client = |scope: &str, sector: &str| Client {
+            forward_auth_origins: vec!["https://wiki.example".to_owned()],
+            scope: scope.to_owned(),
+            pairwise_sector: sector.to_owned(),
+            ..Client::default()
+        };
+        let old = client("openid profile", "");
+        let check = |scope, sector| check_owner_update(&old, &client(scope, sector), true).map_err(|error| error.field);
+        assert_eq!(check("profile openid", ""), Ok(()));
+        assert_eq!(check("openid", ""), Err("scope"));
+        assert_eq!(check("openid profile", "wiki.example"), Err("subject_type"));
+    }
 }

@@ -32,8 +32,8 @@ pub(crate) fn authorize_client_extension(
 }
 
 /// Checks that the caller may delete everything that is deleted with a client, since they could recreate the client
-/// without it. A role that needs approval requires an operator, and a denying exchange policy requires an
-/// administrator.
+/// without it. A role that needs approval requires an operator, and a denying exchange policy or a custom claim
+/// requires an administrator.
 pub(crate) fn authorize_dependant_deletion(
     read: &impl Read,
     realm: &RealmId,
@@ -44,8 +44,12 @@ pub(crate) fn authorize_dependant_deletion(
         return Ok(());
     }
     // Any user could get tokens for the audience of a deleted client, so its owners cannot delete it.
-    if client::get(read, realm, id)?.is_some_and(|client| client.row.restrict_access) {
+    let client = client::get(read, realm, id)?.map(|client| client.row).unwrap_or_default();
+    if client.restrict_access {
         authorize(read, realm, caller, Permission::ManageClients)?;
+    }
+    if client.has_custom_claims {
+        authorize(read, realm, caller, Permission::Administer)?;
     }
     if CatalogueCache::new(read, realm).get(id.as_str())?.roles.values().any(|role| role.needs_approval) {
         authorize(read, realm, caller, Permission::Operate)?;

@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRe
 use super::account_part::AccountPart;
 use super::caller::{Caller, CallerCredential};
 use super::permission::{Permission, SELF_WRITE_SCOPE};
+use super::role::CLI_SCOPE;
 use crate::RecordKey as _;
 use crate::authentication::session;
 use crate::authentication::session::Amr;
@@ -110,7 +111,7 @@ impl AccessContext {
             Self::ClientToken(held) => return Ok(scopes_allow(held)),
             Self::IdentitySource => return Ok(permission == Permission::ProvisionFromSource),
             Self::Unauthenticated => return Ok(false),
-            Self::UserToken { scopes, .. } if !scopes_allow(scopes) => {
+            Self::UserToken { scopes, .. } if !scopes_allow(scopes) && !scopes.has(CLI_SCOPE) => {
                 return self.has_personal_permission(read, realm, permission);
             }
             Self::Session(user, _) | Self::UserToken { user, .. } => user,
@@ -205,7 +206,9 @@ impl AccessContext {
         match self {
             Self::Operator => true,
             Self::Session(user, _) => user.row.administrator,
-            Self::UserToken { scopes, user, .. } => user.row.administrator && has_admin_scope(scopes),
+            Self::UserToken { scopes, user, .. } => {
+                user.row.administrator && (has_admin_scope(scopes) || scopes.has(CLI_SCOPE))
+            }
             Self::ClientToken(scopes) => has_admin_scope(scopes),
             Self::IdentitySource | Self::Unauthenticated => false,
         }
@@ -223,7 +226,8 @@ impl AccessContext {
             Self::Operator => true,
             Self::Session(user, _) => covers_required(&load_roles(user)?),
             Self::UserToken { scopes, user, .. } => {
-                covers_required(&Role::from_token_scopes(scopes)) && covers_required(&load_roles(user)?)
+                (scopes.has(CLI_SCOPE) || covers_required(&Role::from_token_scopes(scopes)))
+                    && covers_required(&load_roles(user)?)
             }
             Self::ClientToken(scopes) => covers_required(&Role::from_token_scopes(scopes)),
             Self::IdentitySource | Self::Unauthenticated => required.is_empty(),

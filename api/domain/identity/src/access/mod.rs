@@ -27,6 +27,7 @@ mod account_part;
 mod audience;
 mod batch_check;
 mod caller;
+mod cli_login;
 mod client_access;
 mod client_owners;
 mod clients;
@@ -67,6 +68,7 @@ pub use account_part::AccountPart;
 pub(crate) use audience::{can_carry_roles, requires_second_factor, roles_require_second_factor};
 pub use batch_check::check_permissions;
 pub use caller::{Caller, Principal};
+pub use cli_login::authorize_cli_login;
 pub(crate) use client_access::NO_EXPIRY;
 pub use client_access::{AccessSubject, ClientAccessDenial, check_client_access};
 pub use client_owners::has_unverified_sector;
@@ -92,8 +94,11 @@ pub use read_access::ReadAccess;
 pub(crate) use references::{
     can_delete_referenced_group, can_rename_policy_group, can_resolve_references, is_own_source,
 };
-pub use step_up::{FormStage, can_add_credential, has_recent_login, needs_step_up};
-pub(crate) use step_up::{authorize_new_credential, require_strength};
+pub use role::CLI_SCOPE;
+pub(crate) use step_up::require_strength;
+pub use step_up::{
+    FormStage, RECENT_SIGN_IN, authorize_new_credential, can_add_credential, has_recent_login, needs_step_up,
+};
 
 use crate::events::event;
 use crate::ids::RealmId;

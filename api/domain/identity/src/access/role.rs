@@ -8,6 +8,9 @@ use crate::users::admin_role::Role;
 
 /// The scope that lets a token manage clients, and nothing else.
 pub(super) const CLIENT_ADMIN_SCOPE: &str = "iam:admin.clients";
+/// The scope that lets a user's token use the admin API, with the permissions of the user's roles. It allows nothing in
+/// a client's own token.
+pub const CLI_SCOPE: &str = "iam:admin.cli";
 /// Readers have the permissions that these scopes grant, and may have the scopes in their tokens.
 const READER_SCOPES: [&str; 4] = ["scim:read", "iam:admin.read", "registration:read", "voms:read"];
 /// User administrators have the permissions that these scopes grant, and may have the scopes in their tokens.
@@ -20,10 +23,11 @@ impl Role {
     pub(crate) fn grants_scope(self, scope: &str) -> bool {
         match self {
             Self::Administrator => true,
+            Self::Manager(_) => false,
+            _ if scope == CLI_SCOPE => true,
             Self::Reader | Self::Auditor => READER_SCOPES.contains(&scope),
             Self::UserAdministrator => USER_ADMIN_SCOPES.contains(&scope),
             Self::ClientAdministrator => scope == CLIENT_ADMIN_SCOPE,
-            Self::Manager(_) => false,
         }
     }
 

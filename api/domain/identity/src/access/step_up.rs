@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Timestam
 use super::caller::{Caller, CallerCredential};
 use super::context::{AccessContext, AuthStrength};
 use super::privileges::is_privileged_user;
+use super::role::CLI_SCOPE;
 use crate::RecordKey as _;
 use crate::authentication::factor;
 use crate::authentication::session::{self, LiveSession, RECENT_SIGN_IN_MS};
@@ -12,6 +13,9 @@ use crate::ids::{RealmId, UserId};
 use crate::mutant::Mutant;
 use crate::realms::realm;
 use crate::users::user::Users;
+
+/// The missing permission that a denial reports if the user signed in too long ago.
+pub const RECENT_SIGN_IN: &str = "a recent sign-in";
 
 fn is_under_mfa_rule(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     realm::get(read, user.realm_id())?.map_or(Ok(false), |realm| factor::is_required(read, &realm.row, user))
@@ -87,17 +91,27 @@ pub fn can_add_credential(session: &LiveSession, now: Timestamp, stage: FormStag
     now.0.saturating_sub(session.self_service_auth_time_ms()) <= max_age_ms
 }
 
-/// Enforces [`can_add_credential`] for a user's own session. Tokens with `iam:self.write` are meant for scripts.
-pub(crate) fn authorize_new_credential(
+/// Enforces [`can_add_credential`] for a user's own session, and a recent sign-in for their `woadctl login`. Tokens
+/// with `iam:self.write` are meant for scripts.
+///
+/// # Errors
+/// If the caller is `user` and must sign in again, or when storage fails.
+pub fn authorize_new_credential(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
     user: UserId,
 ) -> Result<(), AbortError> {
+    if matches!(&caller.credential, CallerCredential::Token(_, token) if token.claims.scopes().has(CLI_SCOPE))
+        && caller.user_id() == Some(user)
+        && !has_recent_login(read, realm, caller)?
+    {
+        return Err(AbortError::denied(PermissionDenial::MissingPermission(RECENT_SIGN_IN)));
+    }
     let Some(hash) = caller.session_hash().filter(|_| caller.user_id() == Some(user)) else { return Ok(()) };
     match session::validate(read, realm, hash)? {
         Ok(session) if needs_step_up(read, &session)? => Err(AbortError::denied(PermissionDenial::StepUpRequired)),
         Ok(session) if can_add_credential(&session, read.now(), FormStage::Submitting) => Ok(()),
-        _ => Err(AbortError::denied(PermissionDenial::MissingPermission("a recent sign-in"))),
+        _ => Err(AbortError::denied(PermissionDenial::MissingPermission(RECENT_SIGN_IN))),
     }
 }

@@ -3,9 +3,12 @@
 //!
 //! Any holder can read a continuation, so a payload must never be secret. Creating one writes nothing, so an anonymous
 //! caller can create any number of them.
+//!
+//! State that its holder must not read is encrypted instead, with a key that is derived in the same way.
 
 use std::time::Duration;
 
+use aws_lc_rs::aead::{AES_256_GCM_SIV, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -58,6 +61,8 @@ pub enum ContinuationKind {
     SamlRequest,
     /// The SAML clients to which a browser has yet to deliver a logout.
     SamlLogouts,
+    /// The encrypted cookie of an application that uses forward authentication.
+    ForwardAuth,
 }
 
 impl ContinuationKind {
@@ -79,6 +84,7 @@ impl ContinuationKind {
             Self::PostLogoutRedirect => b"after logout",
             Self::SamlRequest => b"saml request",
             Self::SamlLogouts => b"saml logouts",
+            Self::ForwardAuth => b"forward auth",
         }
     }
 }
@@ -92,7 +98,7 @@ pub struct VerifiedContinuation {
     pub issued_ms: u64,
 }
 
-fn derive_key(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Result<hmac::Key, AbortError> {
+fn derive_secret(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Result<hmac::Tag, AbortError> {
     let root = hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?);
     let mut context = hmac::Context::with_key(&root);
     // Only the last part can contain a zero byte, so no two combinations of realm and kind share a key.
@@ -100,7 +106,49 @@ fn derive_key(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Resu
         context.update(part);
         context.update(&[0]);
     }
-    Ok(hmac::Key::new(hmac::HMAC_SHA256, context.sign().as_ref()))
+    Ok(context.sign())
+}
+
+fn derive_key(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Result<hmac::Key, AbortError> {
+    Ok(hmac::Key::new(hmac::HMAC_SHA256, derive_secret(read, realm, kind)?.as_ref()))
+}
+
+/// Uses AES-GCM-SIV (RFC 8452), because a transaction that is retried uses its nonce again.
+fn derive_cipher(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Result<LessSafeKey, AbortError> {
+    let key = UnboundKey::new(&AES_256_GCM_SIV, derive_secret(read, realm, kind)?.as_ref());
+    key.map(LessSafeKey::new).map_err(|_| AbortError::corrupt("continuation key"))
+}
+
+/// Encrypts a payload and binds it to `context`. The result is URL-safe and has no timestamp. `nonce` must be fresh
+/// random bytes, and `kind` must not also be used for signing.
+pub(crate) fn encrypt(
+    read: &impl Read,
+    realm: &RealmId,
+    kind: ContinuationKind,
+    context: &[u8],
+    mut payload: Vec<u8>,
+    nonce: [u8; NONCE_LEN],
+) -> Result<String, AbortError> {
+    derive_cipher(read, realm, kind)?
+        .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(context), &mut payload)
+        .map_err(|_| AbortError::corrupt("continuation key"))?;
+    payload.extend_from_slice(&nonce);
+    Ok(BASE64_URL_SAFE_NO_PAD.encode(payload))
+}
+
+/// Returns the payload, or `None` unless [`encrypt`] produced the text for this realm, kind and context.
+pub(crate) fn decrypt(
+    read: &impl Read,
+    realm: &RealmId,
+    kind: ContinuationKind,
+    context: &[u8],
+    text: &str,
+) -> Result<Option<Vec<u8>>, AbortError> {
+    let Ok(mut bytes) = BASE64_URL_SAFE_NO_PAD.decode(text) else { return Ok(None) };
+    let Some((sealed, nonce)) = bytes.split_last_chunk_mut::<NONCE_LEN>() else { return Ok(None) };
+    let cipher = derive_cipher(read, realm, kind)?;
+    let opened = cipher.open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(context), sealed);
+    Ok(opened.ok().map(|payload| payload.to_vec()))
 }
 
 /// Signs a payload together with the view's time. The result is URL-safe.

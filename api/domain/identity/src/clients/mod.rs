@@ -2,3 +2,4 @@
 
 pub mod cedar_policies;
 pub mod client;
+pub mod workload;

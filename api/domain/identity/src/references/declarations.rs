@@ -40,7 +40,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
         Restrict,
         &[t::GROUPS, t::REALMS, t::IDENTITY_SOURCES, t::POLICY_VERSIONS, t::POLICY_FILES, t::SUBSCRIPTIONS],
     ),
-    (Group, Restrict, &[t::VOS, t::VO_SIGNERS]),
+    (Group, Restrict, &[t::VOS, t::VO_SIGNERS, t::CLAIM_SETS]),
     // A scope policy that denies prevents the deletion instead: see `Reference::on_delete`.
     (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GRANTED_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
     (Group, Cascade, &[t::CLIENTS]),
@@ -49,12 +49,12 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Group, Invalidate, &[t::PROVISIONED_GROUPS]),
     (Group, Invalidate, &[t::GROUP_BINDINGS, t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
     (Client, Cascade, &[t::CLIENTS, t::EXCHANGE_POLICIES, t::SUBSCRIPTIONS, t::POLICY_SETS, t::POLICY_VERSIONS]),
-    (Client, Cascade, &[t::CLIENT_OWNERS, t::REGISTRATIONS, t::SAML_ENTITIES, t::EXPIRIES]),
+    (Client, Cascade, &[t::CLIENT_OWNERS, t::REGISTRATIONS, t::SAML_ENTITIES, t::EXPIRIES, t::CLAIM_SETS]),
     (Client, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::POLICY_FILES]),
     (Client, Invalidate, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
     (Client, Invalidate, &[t::SESSION_CLIENTS, t::LAST_USES, t::CLIENT_STATS]),
     (Client, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
-    (Role, Restrict, &[t::POLICY_VERSIONS, t::POLICY_FILES]),
+    (Role, Restrict, &[t::POLICY_VERSIONS, t::POLICY_FILES, t::CLAIM_SETS]),
     (Role, Cascade, &[t::CLIENTS]),
     (Role, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::HELD_ROLE_ENDS]),
     (Role, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
@@ -62,6 +62,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     // that description would grant the scope.
     (Scope, Keep, &[t::REALMS, t::CLIENTS, t::SCOPE_POLICIES, t::EXCHANGE_POLICIES]),
     (Scope, Keep, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
+    (Scope, Cascade, &[t::CLAIM_SETS]),
     (Scope, Invalidate, &[t::APPLIED_ITEMS]),
     (IdentitySource, Restrict, &[t::USERS]),
     (IdentitySource, Cascade, &[t::IDENTITY_SOURCES, t::ORGANISATIONS, t::SCIM_KEYS, t::SYNCHRONISATIONS]),
@@ -93,6 +94,7 @@ mod tests {
     /// The tables that refer only to users, or mention other objects only in text that affects no decision.
     #[rustfmt::skip]
     const WITHOUT_REFERENCES: &[TableId] = &[
+        t::WORKLOAD_ISSUERS,
         t::REALM_SECRETS, t::SIGNING_KEYS, t::REVOKED_TOKENS, t::PASSWORDS, t::SESSIONS, t::LOGIN_FAILURES,
         t::ONE_TIME_LINKS, t::LAST_LOGINS, t::REALM_LOGOS, t::REVOKED_GRANTS, t::REJECTION_BATCHES, t::AUDIT_KEYS,
         t::AUDIT_CHECKPOINTS, t::AUDIT_RETENTIONS, t::CLUSTER_SETTINGS, t::PAST_INCARNATIONS, t::PREVIOUS_CLUSTER_SETTINGS,

@@ -17,9 +17,9 @@ use crate::protocols::oauth::exchange;
 use crate::protocols::oauth::exchange::policy::ClientSelector;
 use crate::protocols::voms;
 use crate::realms::realm;
-use crate::tokens::scope_policy;
 use crate::tokens::scope_policy::{PolicyRule, UserSelector};
 use crate::tokens::token::pairwise;
+use crate::tokens::{custom_claim, scope_policy};
 use crate::users::admin_role::RoleHolder;
 use crate::users::app_role::{AssignmentsOfGroups, CatalogueCache, RoleCatalogues, RoleName, effective};
 use crate::users::organisation::{OrganisationBySource, Organisations};
@@ -128,6 +128,13 @@ fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
     Ok(references)
 }
 
+fn find_in_custom_claims(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+    let targets = custom_claim::list_targets(read, realm)?.into_iter();
+    Ok(targets
+        .map(|(owner, name, target)| Reference::new(ReferrerKind::CustomClaim, &name, &owner.to_string(), target))
+        .collect())
+}
+
 /// Finds the references of VOs. A VO's name is the name of its root group, and part of every FQAN.
 fn find_in_vos(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let realm_vos = voms::list(read)?.into_iter().filter(|vo| vo.key.0 == *realm);
@@ -140,11 +147,16 @@ fn find_in_vos(read: &impl Read, realm: &RealmId) -> ReferencesResult {
 pub(super) fn find_by_kind(read: &impl Read, realm: &RealmId, kind: TargetKind) -> ReferencesResult {
     let readers: &[fn(&_, &RealmId) -> ReferencesResult] = match kind {
         TargetKind::User => &[find_in_scope_policies],
-        TargetKind::Group => {
-            &[find_in_settings, find_in_scope_policies, find_in_subscriptions, find_in_cedar_policies, find_in_vos]
-        }
+        TargetKind::Group => &[
+            find_in_settings,
+            find_in_scope_policies,
+            find_in_subscriptions,
+            find_in_cedar_policies,
+            find_in_vos,
+            find_in_custom_claims,
+        ],
         TargetKind::Client => &[find_in_exchange_policies, find_in_subscriptions],
-        TargetKind::Role => &[find_in_cedar_policies],
+        TargetKind::Role => &[find_in_cedar_policies, find_in_custom_claims],
         TargetKind::Scope => &[find_in_scope_policies, find_in_exchange_policies],
         TargetKind::IdentitySource => &[find_in_settings],
     };

@@ -14,7 +14,7 @@ use super::revocation::{Revocation, RevocationTarget, Revocations};
 use super::revocation_kind::{self, RevocationKind};
 use super::user_tokens::{self, SideEffectCollector};
 use crate::clients::client;
-use crate::clients::client::registration::ClientOwners;
+use crate::clients::client::registration::{ClientOwners, document};
 use crate::events::event::{AuditActor, AuditEventBody};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::protocols::oauth::refresh::RefreshFamilies;
@@ -381,6 +381,14 @@ impl<'a> RevocationCollector<'a> {
                 &realm.key,
                 find_invalidated_invitations(self.restore_point, self.last_state, &realm.key)?,
             )?;
+            // Removing a source of metadata documents revokes tokens without an event that refers to the clients.
+            for id in document::list_revoked_since(self.restore_point, self.last_state, &realm.key)? {
+                let target = RevocationTarget::Client(id);
+                self.add_without_event(
+                    &realm.key,
+                    LostAccess { kind: RevocationKind::ClientTokens, target, end_ms: 0 },
+                )?;
+            }
             for key in keys::list(self.restore_point, &realm.key)? {
                 let is_retired = |state| state == KeyState::Retired;
                 if is_retired(key.row.state()?) {

@@ -324,5 +324,7 @@ pub(super) fn was_suspended(before: &User, now: &User) -> Result<bool, AbortErro
 /// Returns the fields with which a client authenticates.
 fn credentials(client: &Client) -> impl PartialEq + use<'_> {
     let certificate = (client.certificate_name_kind, &client.certificate_name);
-    (&client.secrets, &client.jwk, &client.jwks_uri, client.token_endpoint_auth_method, certificate)
+    let secrets: Vec<_> = client.secrets.iter().map(|secret| (&secret.hash, secret.expires_ms)).collect();
+    let workload = (&client.workload_issuer, &client.workload_claims);
+    (secrets, workload, &client.jwk, &client.jwks_uri, client.token_endpoint_auth_method, certificate)
 }

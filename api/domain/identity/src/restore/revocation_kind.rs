@@ -113,8 +113,15 @@ impl RevocationKind {
             // A new secret, or an update of the client's credentials.
             Self::ClientSecret => {
                 let names = CertificateName::ALL.iter().map(|name| name.name());
-                let fields =
-                    ["token_endpoint_auth_method", "jwk", "jwks_uri", "registration_access_token", "tokens_ended"];
+                let fields = [
+                    "token_endpoint_auth_method",
+                    "jwk",
+                    "jwks_uri",
+                    "workload_issuer",
+                    "workload_claims",
+                    "registration_access_token",
+                    "tokens_ended",
+                ];
                 fields.into_iter().chain(names).any(|field| changes.get(field).is_some())
             }
             _ => true,
@@ -150,6 +157,8 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("audit.erase", Revokes(&[RevocationKind::ErasedEvent])),
     ("audit.retain", Harmless),
     ("backup.drill", Harmless),
+    ("claim.delete", Listed),
+    ("claim.save", Listed),
     ("client.add_owner", Reinstates(&[RevocationKind::ClientOwner])),
     ("client.create", Harmless),
     ("client.delete", Revokes(&[RevocationKind::ClientDeletion])),
@@ -160,6 +169,7 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("client.redeem", Reinstates(&[RevocationKind::ClientOwner])),
     ("client.register", Harmless),
     ("client.remove_owner", Revokes(&[RevocationKind::ClientOwner])),
+    ("client.revoke_old_secret", Revokes(&[RevocationKind::ClientSecret])),
     ("client.rotate_secret", Revokes(&[RevocationKind::ClientSecret, RevocationKind::ClientTokens])),
     ("client.set_token", Revokes(&[RevocationKind::ClientSecret])),
     ("client.update", Revokes(&[RevocationKind::ClientSecret])),
@@ -332,6 +342,8 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("vo.request_certificate", Harmless),
     ("vo.switch_signer", Harmless),
     ("vo.update", Listed),
+    ("workload_issuer.delete", Listed),
+    ("workload_issuer.save", Listed),
 ];
 
 /// Returns the name of every audit event that the domain crates write.

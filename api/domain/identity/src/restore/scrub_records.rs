@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, StoredRecord};
 
-use crate::clients::client::{Client, Clients};
+use crate::clients::client::{AuthMethod, Client, Clients};
 use crate::lifecycle::aup::{AupDocument, AupDocuments};
 use crate::protocols::oauth::exchange::policy::{ExchangePolicies, ExchangePolicy};
 use crate::realms::realm::{Realm, Realms};
@@ -95,7 +95,12 @@ pub(crate) fn scrub_client(
         post_logout_redirect_uris: scrub_uris(old.post_logout_redirect_uris),
         grant_types: old.grant_types,
         response_types: old.response_types,
-        token_endpoint_auth_method: old.token_endpoint_auth_method,
+        // The copy has no workload issuers.
+        token_endpoint_auth_method: if old.workload_issuer.is_empty() {
+            old.token_endpoint_auth_method
+        } else {
+            AuthMethod::ClientSecretBasic.stored()
+        },
         scope: scrub_scopes(old.scope),
         owner_scope: scrub_scopes(old.owner_scope),
         locked_fields: old.locked_fields,
@@ -112,6 +117,7 @@ pub(crate) fn scrub_client(
         require_auth_time: old.require_auth_time,
         code_challenge_method: old.code_challenge_method,
         dynamically_registered: old.dynamically_registered,
+        document: old.document,
         created_ms: old.created_ms,
         active: old.active,
         status_changed_ms: old.status_changed_ms,
@@ -123,9 +129,13 @@ pub(crate) fn scrub_client(
         restrict_access: old.restrict_access,
         access_groups: old.access_groups,
         access_roles: old.access_roles,
+        forward_auth_origins: scrub_uris(old.forward_auth_origins),
         require_pushed_authorization_requests: old.require_pushed_authorization_requests,
         require_signed_request_object: old.require_signed_request_object,
         dpop_bound_access_tokens: old.dpop_bound_access_tokens,
+        require_dpop_nonce: old.require_dpop_nonce,
+        fapi2: old.fapi2,
+        default_audiences: old.default_audiences,
         tls_client_certificate_bound_access_tokens: old.tls_client_certificate_bound_access_tokens,
         pairwise_sector: if old.pairwise_sector.is_empty() { String::new() } else { "sector.invalid".to_owned() },
         requests_per_minute: old.requests_per_minute,
@@ -146,6 +156,7 @@ pub(crate) fn scrub_realm(StoredRecord { row, .. }: StoredRecord<Realms>, _: u64
         second_factor_for: 0,
         second_factor_groups: String::new(),
         passwords_for_administrators_only: false,
+        has_scope_claims: false,
         ..row
     })
 }

@@ -55,6 +55,9 @@ pub fn build_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownS
         for (name, path, _) in optional_endpoints.into_iter().filter(|(.., is_enabled)| *is_enabled) {
             members.insert(name.into(), endpoint_url(&realm.issuer, path).into());
         }
+        if !realm.client_document_sources.is_empty() {
+            members.insert("client_id_metadata_document_supported".into(), true.into());
+        }
         // Empty lists are omitted (RFC 8414 §3.2).
         members.retain(|_, value| value.as_array().is_none_or(|list| !list.is_empty()));
     }

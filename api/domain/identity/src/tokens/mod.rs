@@ -4,6 +4,7 @@
 pub mod audience;
 pub mod consent;
 pub mod credential_holder;
+pub mod custom_claim;
 pub mod discovery;
 pub(crate) mod endpoints;
 pub mod grant;

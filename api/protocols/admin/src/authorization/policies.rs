@@ -76,7 +76,7 @@ async fn validate_change(
 pub(super) async fn save(call: AdminCall<PolicyChange, ClientPath>) -> Result<Json<SavePoliciesResponse>, Problem> {
     let checked = validate_change(&call, &call.path, &call.body).await?;
     let realm = call.realm_id()?;
-    let services = &call.node.services;
+    let services = &call.services;
     // Validation may have used up the request's time limit, so saving gets a new one.
     let request = raft_store_core::StoreRequest::new(&*call.request.id);
     let saved = services.transact::<_, Problem>(&request, |tx| {

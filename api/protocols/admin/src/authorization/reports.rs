@@ -18,7 +18,7 @@ const MAX_PAGE_DURATION: Duration = Duration::from_secs(20);
 
 /// Computes the next page of a report.
 pub(super) async fn build_page(call: &ClusterCall, mut report: RunningReport) -> Result<Json<ReportTable>, Problem> {
-    run_in_steps::<Problem>(&call.node.services.store, &call.request, MAX_PAGE_DURATION, |view| {
+    run_in_steps::<Problem>(&call.services.store, &call.request, MAX_PAGE_DURATION, |view| {
         Ok(report.step(view, MAX_ROWS)?)
     })
     .await?;

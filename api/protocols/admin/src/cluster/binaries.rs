@@ -47,7 +47,7 @@ pub(crate) struct ListNodeBinariesResponse {
 
 /// Handles `GET /v1/cluster/programs`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ListNodeBinariesResponse>, Problem> {
-    let responses = query_all_members(&*call.node.control, NodeQuery::Binary).await.into_iter();
+    let responses = query_all_members(&*call.node()?.control, NodeQuery::Binary).await.into_iter();
     Ok(Json(ListNodeBinariesResponse {
         nodes: responses.map(|(node, binary)| NodeBinaryView { node, binary }).collect(),
     }))

@@ -93,7 +93,7 @@ impl From<AgreementStatus> for ConsistencyStatusView {
 
 /// Handles `GET /v1/cluster/agreement`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ConsistencyStatusView>, Problem> {
-    Ok(Json(call.node.control.agreement().into()))
+    Ok(Json(call.node()?.control.agreement().into()))
 }
 
 /// The log index of the state that is being compared.
@@ -105,7 +105,7 @@ pub(crate) struct VerifyReplicasResponse {
 
 /// Handles `POST /v1/cluster/verify`.
 pub(crate) async fn verify(call: AdminCall) -> Result<Json<VerifyReplicasResponse>, Problem> {
-    let index = call.node.control.verify(&call.request).await.map_err(to_problem)?;
+    let index = call.node()?.control.verify(&call.request).await.map_err(to_problem)?;
     tracing::info!(index = index.0, by = call.caller.name(), "replica comparison requested");
     Ok(Json(VerifyReplicasResponse { index: index.0 }))
 }

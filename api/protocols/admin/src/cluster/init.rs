@@ -26,7 +26,7 @@ pub(crate) struct ConfirmCustodyResponse {
 
 /// Handles `POST /v1/cluster/custody`.
 pub(crate) async fn confirm_custody(call: AdminCall) -> Result<Json<ConfirmCustodyResponse>, Problem> {
-    let news = call.node.control.confirm_custody(&call.request).await.map_err(to_problem)?;
+    let news = call.node()?.control.confirm_custody(&call.request).await.map_err(to_problem)?;
     tracing::info!(news, by = call.caller.name(), "custody of the recovery bundle confirmed");
     Ok(Json(ConfirmCustodyResponse { custody_confirmed: true }))
 }

@@ -63,7 +63,8 @@ pub(crate) async fn create_join_token(
     let lifetime = Duration::from_secs(seconds);
     let new_node =
         JoinOptions { read_replica: call.body.reader.unwrap_or_default(), replaces: call.body.replaces.map(NodeId) };
-    let created = call.node.control.create_join_token(&call.request, lifetime, new_node).await.map_err(to_problem)?;
+    let created =
+        call.node()?.control.create_join_token(&call.request, lifetime, new_node).await.map_err(to_problem)?;
     let body = JoinTokenView { token: created.token, expires_ms: created.expires_at.0 };
     Ok(CreatedResponse { location: None, replayed: false, body })
 }

@@ -11,14 +11,14 @@ use crate::responses::RecoveryBundleResponse;
 
 /// Starts a rotation of the cluster key, which continues in the background after the response.
 pub(crate) async fn rotate_key(call: AdminCall) -> Result<RecoveryBundleResponse<202>, Problem> {
-    let bundle = call.node.control.rotate_key(&call.request).await.map_err(to_problem)?;
+    let bundle = call.node()?.control.rotate_key(&call.request).await.map_err(to_problem)?;
     tracing::info!(by = call.caller.name(), "cluster key rotation started; its recovery bundle was shown");
     Ok(RecoveryBundleResponse(bundle))
 }
 
 /// Starts a rotation of the certificate authority. As with [`rotate_key`], it continues in the background.
 pub(crate) async fn rotate_ca(call: AdminCall) -> Result<RecoveryBundleResponse<202>, Problem> {
-    let bundle = call.node.control.rotate_ca(&call.request).await.map_err(to_problem)?;
+    let bundle = call.node()?.control.rotate_ca(&call.request).await.map_err(to_problem)?;
     tracing::info!(by = call.caller.name(), "certificate authority rotation started; its recovery bundle was shown");
     Ok(RecoveryBundleResponse(bundle))
 }
@@ -33,7 +33,7 @@ pub(crate) struct FinishRotationResponse {
 
 /// Handles `POST /v1/cluster/finish-rotation`.
 pub(crate) async fn finish_rotation(call: AdminCall) -> Result<Json<FinishRotationResponse>, Problem> {
-    let skipped = call.node.control.finish_rotation(&call.request).await.map_err(to_problem)?;
+    let skipped = call.node()?.control.finish_rotation(&call.request).await.map_err(to_problem)?;
     let left_behind: Vec<u64> = skipped.into_iter().map(|node| node.0).collect();
     tracing::warn!(?left_behind, by = call.caller.name(), "rotations no longer wait for unresponsive nodes");
     Ok(Json(FinishRotationResponse { skipped_nodes: left_behind }))

@@ -22,7 +22,7 @@ pub(crate) struct MemberRoleView {
 /// Handles `POST /v1/cluster/members/{node}/promote`.
 pub(crate) async fn promote(call: AdminCall<EmptyBody, NodePath>) -> Result<Json<MemberRoleView>, Problem> {
     let node = parse_node_id(&call.path)?;
-    let voter = call.node.control.promote(&call.request, node).await.map_err(to_problem)?;
+    let voter = call.node()?.control.promote(&call.request, node).await.map_err(to_problem)?;
     tracing::info!(node = node.0, by = call.caller.name(), "read replica promoted to voter");
     Ok(Json(MemberRoleView { node: node.0, voter }))
 }
@@ -31,7 +31,7 @@ pub(crate) async fn promote(call: AdminCall<EmptyBody, NodePath>) -> Result<Json
 pub(crate) async fn demote(call: AdminCall<EmptyBody, NodePath>) -> Result<Json<MemberRoleView>, Problem> {
     let node = parse_node_id(&call.path)?;
     let force = parse_flag(&call, "anyway")?;
-    call.node.control.demote(&call.request, node, force).await.map_err(to_problem)?;
+    call.node()?.control.demote(&call.request, node, force).await.map_err(to_problem)?;
     tracing::info!(node = node.0, by = call.caller.name(), "voter demoted to read replica");
     Ok(Json(MemberRoleView { node: node.0, voter: false }))
 }

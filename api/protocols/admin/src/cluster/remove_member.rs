@@ -17,7 +17,7 @@ pub(crate) async fn remove(
     let node = parse_node_id(&call.path)?;
     let destroyed = parse_flag(&call, "destroyed")?;
     let member_data = if destroyed { MemberData::Destroyed } else { MemberData::MayExist };
-    let bundle = call.node.control.remove(&call.request, node, member_data).await.map_err(to_problem)?;
+    let bundle = call.node()?.control.remove(&call.request, node, member_data).await.map_err(to_problem)?;
     tracing::info!(node = node.0, destroyed, by = call.caller.name(), "member removed");
     Ok(OptionalResponse(bundle.map(RecoveryBundleResponse)))
 }

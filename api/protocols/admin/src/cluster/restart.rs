@@ -35,7 +35,7 @@ pub(crate) struct RestartNodeResponse {
 pub(crate) async fn restart(call: AdminCall<EmptyBody, NodePath>) -> Result<Json<RestartNodeResponse>, Problem> {
     let node = parse_node_id(&call.path)?.0;
     tracing::info!(node, by = call.caller.name(), "node restart requested");
-    let responses = query_all_members(&*call.node.control, NodeQuery::Restart(node)).await;
+    let responses = query_all_members(&*call.node()?.control, NodeQuery::Restart(node)).await;
     let response = responses.into_iter().find(|(from, _)| *from == node);
     let (_, reply) = response.ok_or_else(|| not_found("member", "no-such-member"))?;
     match reply {

@@ -31,6 +31,6 @@ pub(crate) struct ClusterStatsView {
 
 /// Handles `GET /v1/cluster/figures`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatsView>, Problem> {
-    let responses = query_all_members(&*call.node.control, NodeQuery::Stats).await.into_iter();
+    let responses = query_all_members(&*call.node()?.control, NodeQuery::Stats).await.into_iter();
     Ok(Json(ClusterStatsView { nodes: responses.map(|(node, stats)| NodeStatsView { node, stats }).collect() }))
 }

@@ -149,7 +149,7 @@ fn find_unreachable_certificate_logins(
     call: &AdminCall,
     view: &View<'_>,
 ) -> Result<Vec<UnreachableCertificateLoginView>, AbortError> {
-    let Some(certificates) = &call.node.services.certificates else { return Ok(Vec::new()) };
+    let Some(certificates) = &call.services.certificates else { return Ok(Vec::new()) };
     let check_realm = |realm: &StoredRecord<Realms>| {
         let port = certificates.unreachable_port(&realm.row)?;
         let id = &realm.key;
@@ -163,7 +163,7 @@ fn find_unreachable_certificate_logins(
 
 /// Handles `GET /v1/cluster`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Problem> {
-    let status = call.node.control.status();
+    let status = call.node()?.control.status();
     // A node that cannot read its state still reports the rest of the status.
     let held_count = call.read_at(Freshness::Local, |view| Ok(restore::count_held_end_times(view, MAX_COUNTED)?)).await;
     let held_end_times = held_count.unwrap_or_default();
@@ -209,15 +209,15 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
         incarnation: status.trust.incarnation,
         rotations: rotations.collect(),
         version: status.version,
-        consistency: call.node.control.agreement().into(),
+        consistency: call.node()?.control.agreement().into(),
         disk: status.disk.name(),
         disk_free: status.disk_free,
         fatal_error: status.fatal_error,
         members: members.collect(),
-        health: status.health.with_findings(call.node.findings.clone()).into(),
+        health: status.health.with_findings(call.node()?.findings.clone()).into(),
         held_end_times,
         reverted_restrictions: reverted.unwrap_or_default(),
         unreachable_certificate_logins: without_certificates.unwrap_or_default(),
-        backups: call.node.backups.as_ref().and_then(|backups| backups.status()),
+        backups: call.node()?.backups.as_ref().and_then(|backups| backups.status()),
     }))
 }

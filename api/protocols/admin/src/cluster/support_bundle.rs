@@ -70,7 +70,7 @@ pub(crate) struct SupportBundleResponse {
 
 /// Handles `GET /v1/cluster/support`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<SupportBundleResponse>, Problem> {
-    let control = &call.node.control;
+    let control = &call.node()?.control;
     let reports = query_all_members(&**control, NodeQuery::SupportReport).await.into_iter();
     let mut metrics: BTreeMap<u64, String> = BTreeMap::new();
     for chunk in 0..MAX_METRICS_CHUNKS {

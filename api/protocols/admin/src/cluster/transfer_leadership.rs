@@ -22,7 +22,7 @@ pub(crate) async fn transfer_leadership(
     call: AdminCall<TransferLeadershipRequest>,
 ) -> Result<Json<TransferLeadershipResponse>, Problem> {
     let to = call.body.to.map(NodeId);
-    let leader = call.node.control.transfer_leadership(&call.request, to).await.map_err(to_problem)?;
+    let leader = call.node()?.control.transfer_leadership(&call.request, to).await.map_err(to_problem)?;
     tracing::info!(leader = leader.0, by = call.caller.name(), "leadership transferred");
     Ok(Json(TransferLeadershipResponse { leader: leader.0 }))
 }

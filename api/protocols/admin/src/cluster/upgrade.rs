@@ -36,7 +36,7 @@ pub(crate) struct UpgradePlanView {
 
 /// Handles `GET /v1/cluster/upgrade`.
 pub(crate) async fn plan_upgrade(call: AdminCall) -> Result<Json<UpgradePlanView>, Problem> {
-    let plan = call.node.control.upgrade_plan();
+    let plan = call.node()?.control.upgrade_plan();
     let next = (plan.level + 1..=plan.supported_level)
         .map(|level| ClusterLevelView { level, feature_summary: ClusterLevel(level).feature_summary() });
     Ok(Json(UpgradePlanView {
@@ -57,7 +57,7 @@ pub(crate) struct FinaliseUpgradeResponse {
 
 /// Handles `POST /v1/cluster/upgrade/finalise`.
 pub(crate) async fn finalise_upgrade(call: AdminCall) -> Result<Json<FinaliseUpgradeResponse>, Problem> {
-    let level = call.node.control.raise_level(&call.request).await.map_err(to_problem)?;
+    let level = call.node()?.control.raise_level(&call.request).await.map_err(to_problem)?;
     tracing::info!(cluster_level = level, by = call.caller.name(), "upgrade finalised");
     Ok(Json(FinaliseUpgradeResponse { level }))
 }

@@ -59,6 +59,8 @@ impl AuthorLookup {
             ConfigSection::IdentitySources => "idm",
             ConfigSection::Clients => "client",
             ConfigSection::Roles => "app_role",
+            ConfigSection::ClientClaims | ConfigSection::ScopeClaims => "claim",
+            ConfigSection::WorkloadIssuers => "workload_issuer",
             ConfigSection::ApplicationPolicies => "policy_set",
             ConfigSection::ScopePolicies => "scope_policy",
             ConfigSection::ExchangePolicies => "exchange_policy",

@@ -51,6 +51,9 @@ fn describe_deletion(
         ConfigSection::ApplicationPolicies => {
             return Ok(vec!["every authorization decision for this client becomes a denial".to_owned()]);
         }
+        ConfigSection::ClientClaims | ConfigSection::ScopeClaims => {
+            return Ok(vec!["new tokens no longer have these claims".to_owned()]);
+        }
         ConfigSection::Roles => {
             let role = role::parse_name(&step.name)?;
             let (count, names) = role::list_direct_holders(view, &context.realm, &role, MAX_NAMED, &context.caller)?;
@@ -169,6 +172,7 @@ fn describe_change(
         (ConfigSection::Clients, "access_groups" | "access_roles") => {
             format!("these no longer admit users while it is restricted: {}", removed.join(", "))
         }
+        (ConfigSection::Clients, "forward_auth_origins") => format!("all users lose access to: {}", removed.join(", ")),
         (ConfigSection::Roles, "groups") => {
             let groups =
                 removed.iter().map(|group| describe_members(view, context, group)).collect::<ConfigResult<Vec<_>>>()?;

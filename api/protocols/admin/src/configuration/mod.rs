@@ -18,5 +18,4 @@ pub use apply::apply;
 pub use export::export_page;
 pub use item::ConfigContext;
 pub use plan::plan;
-pub(crate) use routes::add_operations;
-pub use routes::realm_routes;
+pub(crate) use routes::{add_operations, add_realm_routes};

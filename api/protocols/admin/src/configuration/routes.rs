@@ -25,7 +25,7 @@ use crate::operations::OperationRegistry;
 use crate::path::SectionPath;
 
 fn build_operator_context(call: &ClusterCall) -> Result<ConfigContext, Problem> {
-    let services = call.node.services.clone();
+    let services = call.services.clone();
     let caller = call.caller.clone();
     let request = call.request.clone();
     Ok(ConfigContext { services, realm: call.realm_id()?, caller, request })
@@ -139,10 +139,10 @@ async fn apply_with_token(_: Services, call: RealmCall) -> Result<Json<ApplyConf
     apply::apply(&call.context, &call.parse_items()?).await.map(Json)
 }
 
-/// Returns the configuration-as-code routes for a node's HTTPS listener.
-#[must_use]
-pub fn realm_routes() -> Routes<Services> {
-    Routes::new(ErrorFormat::Problem)
+/// Adds the configuration-as-code routes for a node's HTTPS listener. They accept any token with the permission,
+/// including a client's own.
+pub(crate) fn add_realm_routes(routes: Routes<Services>) -> Routes<Services> {
+    routes
         .with(Route::get(EXPORT.path, export_with_token))
         .with(Route::post(PLAN.path, plan_with_token))
         .with(Route::post(SIMULATE.path, simulate_with_token))

@@ -245,6 +245,10 @@ pub(crate) async fn create(call: AdminCall<CreateGroupRequest>) -> Result<Create
             |()| id.to_string(),
             |tx| {
                 call.load_realm(tx)?;
+                // Other services may know a deleted group by its ID.
+                if body.id.is_some() {
+                    call.authorize_operator(tx)?;
+                }
                 let parent = match parent_name {
                     Some(above) => match call.authorize_read(tx, &realm)?.group_by_full_name(above)? {
                         Some(group) => Some(group.id()),

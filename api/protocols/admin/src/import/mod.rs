@@ -300,6 +300,6 @@ pub(crate) async fn import_records(
         let decided = transaction_step::run_all(tx, import_all)?;
         Ok(if call.body.dry_run { TxDecision::NoWrite(decided.into_inner()) } else { decided })
     };
-    let outcomes = call.node.services.store.transact(&call.request, decide).await?.value?;
+    let outcomes = call.services.store.transact(&call.request, decide).await?.value?;
     Ok(Json(ImportRecordsResponse { outcomes }))
 }

@@ -47,7 +47,7 @@ impl PreparedPassword {
             (None, None) => return Ok(Self::default()),
         };
         if let Some(default_password) = &imported.known_password {
-            let verified = call.node.services.password_pool.verify(hash.clone(), default_password.0.clone()).await;
+            let verified = call.services.password_pool.verify(hash.clone(), default_password.0.clone()).await;
             if verified.map_err(UnavailableError::from)?.matches {
                 return without_password(&"the user still has the publicly known default password");
             }

@@ -60,6 +60,12 @@ POST /exchange-policies {"rule":"PERMIT","from":"job","description":"from-job"}
 POST /exchange-policies {"rule":"PERMIT","to":"job","description":"to-job"}
 POST /scopes {"scope":"tape"}
 POST /scopes {"scope":"disk"}
+PUT /clients/job/claims/site {"expression":"'north'"}
+PUT /scopes/profile/claims/unit {"expression":"'lab'"}
+PUT /workload-issuers/ci {"issuer":"https://ci.example"}
+PUT /workload-issuers/farm {"issuer":"https://farm.example"}
+POST /clients {"client_id":"pod","client":{"client_name":"Pod","grant_types":["client_credentials"],"token_endpoint_auth_method":"workload_identity","workload_issuer":"ci","workload_claims":["sub=first"]}}
+POST /clients/wiki/rotate-secret {"keep_old_seconds":864000}
 POST /invitations {"email":"wrong@example.org","groups":["staff"]}
 POST /invitations {"email":"twice@example.org","groups":["staff"]}
 PUT /organisations?group=cern {"name":"CERN","domains":["cern.example","old.example"]}
@@ -118,6 +124,12 @@ scope_policy.delete | DELETE /scope-policies/4 | /scope-policies compute.read | 
 exchange_policy.create | POST /exchange-policies {"rule":"DENY","to":"wiki","description":"to-wiki"} | /exchange-policies !to-wiki | exchange policy
 exchange_policy.update | PUT /exchange-policies/2 {"rule":"DENY","to":"job","description":"denied"} | /exchange-policies to-job | exchange policy 2: changed
 exchange_policy.delete | DELETE /exchange-policies/1 | /exchange-policies from-job | exchange policy 1:
+claim.save | PUT /clients/job/claims/site {"expression":"'south'"} | /claims north | custom claims of client job
+claim.delete | DELETE /scopes/profile/claims/unit | /claims "unit" | custom claims of scope profile
+workload_issuer.save | PUT /workload-issuers/ci {"issuer":"https://new.example"} | /workload-issuers ci.example | workload issuer ci
+workload_issuer.delete | DELETE /workload-issuers/farm | /workload-issuers farm.example | workload issuer farm
+client.update | PATCH /clients/pod {"workload_claims":["sub=second"]} | /clients/pod sub=first |
+client.revoke_old_secret | POST /clients/wiki/revoke-old-secret | /clients/wiki old_secret_expires_ms |
 scope.create | POST /scopes {"scope":"vault","restricted":true} | /scopes !vault | vault
 scope.update | PUT /scopes/~tape {"scope":"tape","description":"closed","restricted":true} | /scopes !closed | scope tape: changed
 scope.delete | DELETE /scopes/~disk | /scopes "disk" | scope disk:

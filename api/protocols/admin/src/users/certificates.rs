@@ -16,6 +16,7 @@ use crate::path::UserPath;
 pub(crate) async fn add_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
     let new = parse_certificate(&call.body)?;
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        call.authorize_credential_change(tx, id)?;
         IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: Provenance::Administrator }
             .add_certificate(&new)
     });
@@ -26,6 +27,7 @@ pub(crate) async fn add_certificate(call: AdminCall<Certificate, UserPath>) -> R
 pub(crate) async fn remove_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
     let certificate = parse_certificate(&call.body)?;
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        call.authorize_credential_change(tx, id)?;
         Ok(user::remove_certificate(tx, &realm.key, id, &certificate.identity, &call.caller).into_result()?)
     });
     changed.await

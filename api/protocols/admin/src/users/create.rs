@@ -28,6 +28,9 @@ use crate::responses::CreatedResponse;
 /// A user to create, and the data to add to the user in the same transaction.
 pub(super) struct UserCreationPlan {
     new_user: NewUser,
+    /// Whether the request chooses the ID or claims to be an import. With the ID of a deleted user, the new one would
+    /// inherit their access at other services.
+    needs_operator: bool,
     authorities: Vec<Authority>,
     end_time_ms: Option<u64>,
     identities: NewIdentities,
@@ -88,6 +91,7 @@ impl UserCreationPlan {
         };
         let authority_flags = [(Authority::Administrator, body.administrator), (Authority::Reader, body.reader)];
         Ok(Self {
+            needs_operator: body.id.is_some() || matches!(provenance, Provenance::Import),
             new_user: NewUser { id, fields, provenance },
             authorities: authority_flags
                 .into_iter()
@@ -107,6 +111,9 @@ impl UserCreationPlan {
         call: &ClusterCall,
     ) -> Result<Result<(), CreateUserError>, HandlerError<Problem>> {
         let realm = call.load_realm(tx)?;
+        if self.needs_operator {
+            call.authorize_operator(tx)?;
+        }
         match user::create(tx, &realm, &self.new_user, self.password.as_ref(), &call.caller)?.into_inner() {
             Ok(_) => self.add_related_records(tx, call, &realm).map(Ok),
             Err(error) => Ok(Err(error)),

@@ -19,6 +19,6 @@ pub(crate) async fn export_data(call: AdminCall<EmptyBody, UserPath>) -> Result<
         Ok((realm, id))
     });
     let (realm, id) = result.await?;
-    let store = &call.node.services.store;
+    let store = &call.services.store;
     export_user_data(store, &call.request, &realm, id, &call.caller).await?.map(Json).ok_or_else(user_not_found)
 }

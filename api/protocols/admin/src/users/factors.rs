@@ -69,6 +69,7 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
 /// Handles `DELETE /v1/realms/{realm}/users/{user}/factors`.
 pub(crate) async fn reset(call: AdminCall<EmptyBody, UserPath>) -> Result<(), Problem> {
     change_user(&call, &call.path.user, |tx, realm, id| {
+        call.authorize_credential_change(tx, id)?;
         Ok(factor::reset(tx, &realm.key, id, &call.caller).into_result()?)
     })
     .await

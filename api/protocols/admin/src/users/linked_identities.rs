@@ -132,6 +132,7 @@ impl IdentityLinker<'_, '_, '_> {
 pub(crate) async fn link(call: AdminCall<LinkedAccount, UserPath>) -> Result<Json<UserView>, Problem> {
     let new = to_linked_identity(&call.body);
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        call.authorize_credential_change(tx, id)?;
         IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: Provenance::Administrator }
             .link_account(&new)
     });
@@ -142,6 +143,7 @@ pub(crate) async fn link(call: AdminCall<LinkedAccount, UserPath>) -> Result<Jso
 pub(crate) async fn unlink(call: AdminCall<LinkedAccount, UserPath>) -> Result<Json<UserView>, Problem> {
     let identity = to_linked_identity(&call.body);
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        call.authorize_credential_change(tx, id)?;
         Ok(user::unlink_identity(tx, &realm.key, id, &identity, &call.caller).into_result()?)
     });
     changed.await

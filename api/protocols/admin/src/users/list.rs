@@ -65,7 +65,7 @@ async fn list_by_id(call: &ClusterCall, name: Option<&str>, email: Option<&str>)
 async fn list_ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
     let query = parse_query(call)?;
     let realm = call.read(|view| call.load_realm(view)).await?.key;
-    let services = &call.node.services;
+    let services = &call.services;
     let check = PermissionCheck { realm: &realm, caller: &call.caller, permission: Permission::ReadUsers };
     let page =
         services.listings.view_complete_at(&services.store, &call.request, check, call.freshness(), |access, lists| {

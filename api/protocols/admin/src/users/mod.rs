@@ -151,6 +151,9 @@ pub(crate) async fn update(call: AdminCall<UserFields, UserPath>) -> Result<Json
     let patch = fields::build_patch(&call.body);
     let if_revision = call.if_match()?;
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        if patch.emails.is_some() {
+            call.authorize_credential_change(tx, id)?;
+        }
         let updated =
             user::update(tx, realm, id, &patch, if_revision, Provenance::Administrator, &call.caller).into_result();
         let access = call.authorize_read(tx, &realm.key)?;

@@ -22,7 +22,7 @@ use crate::responses::CreatedResponse;
 
 /// Hashes a password on the password pool. The caller has checked it against the realm's policy.
 pub(crate) async fn hash_password(call: &ClusterCall, Secret(password): &Secret) -> Result<PasswordHash, Problem> {
-    let hashed = call.node.services.password_pool.hash(password.clone(), call.random_bytes()?).await;
+    let hashed = call.services.password_pool.hash(password.clone(), call.random_bytes()?).await;
     let hashed = hashed.map_err(|error| Problem::from(UnavailableError::from(error)))?;
     Ok(hashed.map_err(DomainError::from)?)
 }
@@ -36,6 +36,7 @@ pub(crate) async fn set(call: AdminCall<SetPasswordRequest, UserPath>) -> Result
         .map_err(DomainError::from)?;
     let hash = hash_password(&call, &call.body.password).await?;
     let set = change_user(&call, &call.path.user, |tx, realm, id| {
+        call.authorize_credential_change(tx, id)?;
         let realm = &realm.key;
         let caller = &call.caller;
         let set = if call.body.temporary {
@@ -82,6 +83,7 @@ pub(crate) async fn create_link(
     let lifetime = call.body.valid_seconds.map_or(MAX_LIFETIME, Duration::from_secs);
     let token = OpaqueToken::from_random(&call.random_bytes()?);
     let created = change_user(&call, &call.path.user, |tx, realm, id| {
+        call.authorize_credential_change(tx, id)?;
         PasswordLinkView::create(tx, realm, id, LinkKind::SetPassword, &token, lifetime, &call.caller)
     });
     Ok(CreatedResponse { location: None, replayed: false, body: created.await?.value.1 })

@@ -10,6 +10,8 @@ mod request_source;
 #[cfg(test)]
 mod tests;
 
+use std::sync::Arc;
+
 use axum::response::{IntoResponse, Response};
 use http::header::{LOCATION, SET_COOKIE};
 use http::{HeaderValue, StatusCode};
@@ -19,6 +21,7 @@ use woad_http::services::RandomError;
 use woad_http::{PageErrorKind, RawParametersCall, Services, cookie, render_error_page};
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::authentication::session;
+use woad_identity::clients::client::registration::document::{DocumentError, FetchedDocument};
 use woad_identity::protocols::oauth::authorize::{
     self, AuthorizationRequest, AuthorizeContext, AuthorizeDecision, AuthorizeRequestError, CodeSeed, ConsentSource,
     Prompt, REQUEST_LIFETIME, RedirectUrl,
@@ -49,13 +52,15 @@ const FIRST_VISIT: &str = "posted";
 /// The sign-in page reads it.
 const IDP_HINT: &str = "aarc_idp_hint";
 
-/// A failure of the server itself: the browser gets an error page, not a redirect to the client.
+/// A failure that prevents the evaluation of a request: the browser gets an error page, not a redirect to the client.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum InternalError {
+pub(crate) enum EndpointError {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error(transparent)]
     Random(#[from] RandomError),
+    #[error(transparent)]
+    Document(#[from] DocumentError),
 }
 
 /// The browser's next destination.
@@ -86,23 +91,28 @@ impl ResolvedRequest {
         realm: &StoredRecord<Realms>,
         call: &RawParametersCall,
         source: &RequestSource,
+        document: Option<&Arc<FetchedDocument>>,
     ) -> Result<Result<Self, NextStep>, AbortError> {
-        let new_request = |request| Self { request, login_after_ms: None, continuation: None, is_first_visit: true };
+        let new_request = |request: AuthorizationRequest| Self {
+            request: request.with_document(document.cloned()),
+            login_after_ms: None,
+            continuation: None,
+            is_first_visit: true,
+        };
         let parsed = match source {
             RequestSource::Plain(parsed) => Ok(parsed.as_ref().clone()),
             RequestSource::Signed(signed, fetched) => signed.verify(read, realm, fetched.as_ref())?,
             RequestSource::Pushed(request) => return Ok(Ok(new_request(request.as_ref().clone()))),
             RequestSource::Invalid(error) => Err(error.clone()),
             RequestSource::Continuation(text) => {
-                return Ok(
-                    Self::from_continuation(read, realm, call, text)?.ok_or(NextStep::ErrorPage(PageErrorKind::Stale))
-                );
+                return Ok(Self::from_continuation(read, realm, call, text, document)?
+                    .ok_or(NextStep::ErrorPage(PageErrorKind::Stale)));
             }
         };
         Ok(match parsed {
             Ok(parsed) => Ok(new_request(parsed.resolve(read, realm, &services.keys)?)),
             Err(AuthorizeRequestError::Redirect(error)) => {
-                Err(next_step(authorize::evaluate_error(read, realm, &error)?))
+                Err(next_step(authorize::evaluate_error(read, realm, &error, document.map(Arc::as_ref))?))
             }
             Err(AuthorizeRequestError::Page(error)) => Err(NextStep::ErrorPage(error.into())),
         })
@@ -113,6 +123,7 @@ impl ResolvedRequest {
         realm: &StoredRecord<Realms>,
         call: &RawParametersCall,
         text: &str,
+        document: Option<&Arc<FetchedDocument>>,
     ) -> Result<Option<Self>, AbortError> {
         let Some(verified_token) =
             continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, REQUEST_LIFETIME)?
@@ -121,6 +132,7 @@ impl ResolvedRequest {
         };
         let request =
             authorize::resume(read, &realm.key, &verified_token.payload, call.page.pushed_request_binding().as_ref())?;
+        let request = request.map(|request| request.with_document(document.cloned()));
         let login_after_ms = Some(verified_token.issued_ms);
         let continuation = Some(text.to_owned());
         let is_first_visit = call.parameters.iter().any(|(name, _)| name == FIRST_VISIT);
@@ -188,10 +200,15 @@ async fn authorize_request(
     services: &Services,
     call: &RawParametersCall,
     source: &RequestSource,
-) -> Result<NextStep, InternalError> {
+) -> Result<NextStep, EndpointError> {
+    let document = source.load_document(services, call).await?;
     let seed = CodeSeed { code: services.random()?, grant: services.random()? };
     let request = call.page.context.store_request();
-    Ok(services.store.transact(&request, |tx| evaluate(services, tx, call, source, &seed)).await?.value)
+    Ok(services
+        .store
+        .transact(&request, |tx| evaluate(services, tx, call, source, document.as_ref(), &seed))
+        .await?
+        .value)
 }
 
 fn evaluate(
@@ -199,12 +216,13 @@ fn evaluate(
     tx: &mut Tx<'_>,
     call: &RawParametersCall,
     source: &RequestSource,
+    document: Option<&Arc<FetchedDocument>>,
     seed: &CodeSeed,
 ) -> Result<TxDecision<NextStep>, AbortError> {
     let Some(realm) = realm::get(tx, &call.page.realm.key)? else {
         return Ok(TxDecision::NoWrite(NextStep::ErrorPage(PageErrorKind::NotFound)));
     };
-    let resolved = match ResolvedRequest::resolve(services, tx, &realm, call, source)? {
+    let resolved = match ResolvedRequest::resolve(services, tx, &realm, call, source, document)? {
         Ok(resolved) => resolved,
         Err(next) => return Ok(TxDecision::NoWrite(next)),
     };
@@ -252,12 +270,17 @@ pub(crate) async fn handle_post(services: Services, call: RawParametersCall) -> 
         Ok(source) => source,
         Err(error) => return respond(&services, &call, Err(error)),
     };
+    let document = match source.load_document(&services, &call).await {
+        Ok(document) => document,
+        Err(error) => return respond(&services, &call, Err(error)),
+    };
     let request = call.page.context.store_request();
     let lookup = services.store.view(&request, Freshness::Linearizable, |view| {
-        let resolved = match ResolvedRequest::resolve(&services, view, &call.page.realm, &call, &source)? {
-            Ok(resolved) => resolved,
-            Err(next) => return Ok(next),
-        };
+        let resolved =
+            match ResolvedRequest::resolve(&services, view, &call.page.realm, &call, &source, document.as_ref())? {
+                Ok(resolved) => resolved,
+                Err(next) => return Ok(next),
+            };
         // All our pages trust a continuation, so create one only for an existing client and one of its registered
         // redirect URIs.
         match authorize::resolve_redirect_uri(view, &call.page.realm, &resolved.request)? {
@@ -265,7 +288,7 @@ pub(crate) async fn handle_post(services: Services, call: RawParametersCall) -> 
             Err(failure) => Ok(NextStep::ErrorPage(failure.into())),
         }
     });
-    let next = lookup.await.map(|outcome| outcome.value).map_err(InternalError::from);
+    let next = lookup.await.map(|outcome| outcome.value).map_err(EndpointError::from);
     respond(&services, &call, next)
 }
 
@@ -274,7 +297,7 @@ fn reject(services: &Services, call: &RawParametersCall, error: authorize::Autho
     render_error(services, call, error.into())
 }
 
-fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep, InternalError>) -> Response {
+fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep, EndpointError>) -> Response {
     match next {
         Ok(NextStep::RedirectWithCode(url)) => redirect_to_client(services.page_renderer.as_ref(), &call.page, &url),
         Ok(NextStep::RedirectWithError(url, error)) => {
@@ -284,13 +307,17 @@ fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep,
         Ok(NextStep::ContinueAt(url)) => see_other(&url),
         Ok(NextStep::ErrorPage(failure)) => {
             tracing::info!(reason = failure.name(), "authorization request rejected");
+            if let PageErrorKind::ClientDocument(error) = failure {
+                tracing::info!(reason = %error, "client metadata document rejected");
+            }
             if failure == PageErrorKind::UnknownRedirectUri {
                 log_unregistered_redirect_uri(&call.parameters);
             }
             render_error(services, call, failure)
         }
-        Err(InternalError::Random(_)) => render_error(services, call, PageErrorKind::Unavailable),
-        Err(InternalError::Store(error)) => {
+        Err(EndpointError::Document(error)) => render_error(services, call, PageErrorKind::ClientDocument(error)),
+        Err(EndpointError::Random(_)) => render_error(services, call, PageErrorKind::Unavailable),
+        Err(EndpointError::Store(error)) => {
             let page = call.page.error_page(PageErrorKind::Unavailable).with_store_error(error);
             render_error_page(services.page_renderer.as_ref(), &page)
         }

@@ -1,16 +1,22 @@
 //! The forms in which the browser can bring an authorization request, with anything that must be fetched or written
 //! before it can be evaluated.
 
+use std::sync::Arc;
+
+use raft_store_core::Freshness;
 use url::form_urlencoded::Serializer;
+use woad_connectors::client_document::{DocumentResolver, IfUnknown};
 use woad_connectors::federation::register_automatically;
 use woad_http::{RawParametersCall, Services};
+use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::clients::client::FetchedKeys;
+use woad_identity::clients::client::registration::document::FetchedDocument;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::protocols::oauth::authorize::{
-    self, AuthorizationRequest, AuthorizeRequestError, IncomingRequest, ParsedRequest, SignedRequest,
+    self, AuthorizationRequest, AuthorizeRequestError, IncomingRequest, ParsedRequest, REQUEST_LIFETIME, SignedRequest,
 };
 
-use super::{CONTINUE, InternalError};
+use super::{CONTINUE, EndpointError};
 
 pub(super) enum RequestSource {
     /// Plain parameters from the client.
@@ -32,7 +38,7 @@ impl RequestSource {
         services: &Services,
         call: &RawParametersCall,
         browser_token: &mut Option<OpaqueToken>,
-    ) -> Result<Self, InternalError> {
+    ) -> Result<Self, EndpointError> {
         // If there is a continuation, all other parameters are ignored.
         if let Some((_, text)) = call.parameters.iter().find(|(name, _)| name == CONTINUE) {
             return Ok(Self::Continuation(text.clone()));
@@ -43,6 +49,7 @@ impl RequestSource {
             Ok(IncomingRequest::Signed(signed)) => {
                 // An OpenID Federation entity becomes a client on its first request.
                 register_automatically(services, (&page.context, &page.realm), signed.object.client_id()).await;
+                resolve_document(services, call, signed.object.client_id(), IfUnknown::Reject).await?;
                 let fetched = services.fetch_request_object_keys(&page.context, &page.realm, &signed.object).await;
                 Self::Signed(signed, fetched)
             }
@@ -62,6 +69,40 @@ impl RequestSource {
             Err(error) => Self::Invalid(error),
         })
     }
+
+    /// Returns the metadata document that the request needs. Any step may be the first that this node sees.
+    pub(super) async fn load_document(
+        &self,
+        services: &Services,
+        call: &RawParametersCall,
+    ) -> Result<Option<Arc<FetchedDocument>>, EndpointError> {
+        let realm = &call.page.realm;
+        let client_id = match self {
+            _ if realm.row.client_document_sources.is_empty() => None,
+            Self::Continuation(text) => {
+                let request = call.page.context.store_request();
+                let lookup = services.store.view(&request, Freshness::Local, |view| {
+                    continuation::verify(view, &realm.key, ContinuationKind::Authorization, text, REQUEST_LIFETIME)
+                });
+                let pending =
+                    lookup.await?.value.and_then(|verified| AuthorizationRequest::from_bytes(&verified.payload));
+                pending.map(|pending| pending.client_id().to_owned())
+            }
+            _ => call.parameters.iter().find(|(name, _)| name == "client_id").map(|(_, value)| value.clone()),
+        };
+        let Some(client_id) = client_id else { return Ok(None) };
+        resolve_document(services, call, &client_id, IfUnknown::Fetch).await
+    }
+}
+
+async fn resolve_document(
+    services: &Services,
+    call: &RawParametersCall,
+    client_id: &str,
+    if_unknown: IfUnknown,
+) -> Result<Option<Arc<FetchedDocument>>, EndpointError> {
+    let resolver = DocumentResolver { services, context: &call.page.context, realm: &call.page.realm };
+    Ok(resolver.resolve(client_id, if_unknown).await??)
 }
 
 /// Returns the parameters as a query string if they refer to a pushed request. A pushed request is only opened with

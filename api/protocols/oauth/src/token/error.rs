@@ -8,6 +8,7 @@ use woad_http::{
     AUTH_FAILURE_EVENT, CertificateAuthError, ClientCertError, OAuthError, OAuthErrorCode, PasswordPoolError,
     RateLimitError, UnavailableError,
 };
+use woad_identity::RecordKey as _;
 use woad_identity::authentication::signin::{PasswordSignInError, ThrottledError};
 use woad_identity::clients::client::ClientAuthError;
 use woad_identity::protocols::oauth::code::RedeemCodeError;
@@ -124,6 +125,13 @@ impl TokenError {
             Self::Scope(_) => OAuthError::new(OAuthErrorCode::InvalidScope, description),
             Self::Client(ClientCheckError::Auth(ClientAuthError::Suspended)) => suspended_client_error(client_id),
             Self::Client(auth_error) => auth_error.into_oauth_error(client_id),
+            // No grant is invalid here: the request only has to name another audience (RFC 8707 §2).
+            Self::Denied(IssueTokenError::ClientAccessDenied(denial))
+            | Self::Exchange(ExchangeError::Issue(IssueTokenError::ClientAccessDenied(denial)))
+                if denial.client.client_id().as_str() != client_id =>
+            {
+                OAuthError::new(OAuthErrorCode::InvalidTarget, description)
+            }
             Self::Denied(denial) | Self::PasswordAttempt(PasswordAttemptError::Denied(denial)) => {
                 map_issue_denial(&denial, client_id)
             }
@@ -229,6 +237,11 @@ pub(crate) fn map_issue_denial(denial: &IssueTokenError, client_id: &str) -> OAu
         | IssueTokenError::UserBlocked(_)
         | IssueTokenError::ClientAccessDenied(_)
         | IssueTokenError::SecondFactorRequired => OAuthError::new(OAuthErrorCode::InvalidGrant, description),
+        // Not `invalid_grant`, on which clients discard a refresh token that works again once the claim is fixed.
+        IssueTokenError::CustomClaim(error) => {
+            tracing::warn!(client_id, reason = %error, "no token issued");
+            OAuthError::new(OAuthErrorCode::InvalidRequest, description)
+        }
         IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => {
             OAuthError::new(OAuthErrorCode::InvalidRequest, description)
         }

@@ -13,6 +13,7 @@ mod refresh;
 mod response;
 
 use axum::response::Response;
+use woad_connectors::client_document::IfUnknown;
 use woad_http::{ClientCall, OAuthError, Services, TokenCall, TokenOutcome};
 use woad_identity::clients::client::SupportedGrant;
 use woad_identity::tokens::audience::Audience;
@@ -63,7 +64,8 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
 }
 
 /// Handles a token request: runs its grant, records metrics and statistics, and converts failures to OAuth errors.
-pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Result<Response, OAuthError> {
+pub(crate) async fn handle(services: Services, TokenCall(mut call): TokenCall) -> Result<Response, OAuthError> {
+    crate::client_document::refresh(&services, &mut call, IfUnknown::Ignore).await?;
     let result = dispatch_grant(&services, &call).await;
     let grant = call.form.get("grant_type").and_then(SupportedGrant::from_name);
     let label = grant.map_or(UNKNOWN_GRANT, |grant| grant.grant_type().name());
@@ -80,7 +82,7 @@ pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Re
     }
     // Pending polls are not counted against the rate limit: devices poll as often as they are told to.
     if outcome != TokenOutcome::Pending {
-        services.count_towards_client_limit(&call);
+        services.count_client_request(&call);
     }
     if let Err(TokenError::Client(auth_error)) = &result {
         auth_error.record_failure(&services, &call);

@@ -74,7 +74,7 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
     permit: fn(&T) -> &TokenPermit,
 ) -> Result<TxDecision<RedeemResult<T>>, AbortError> {
     let access = services.keys.signer(tx, &realm.key, realm.row.access_token_alg()?)?;
-    let signers = match (access, services.keys.id_token_signer(tx, &realm.row, client.stored())?) {
+    let signers = match (access, client.id_token_signer(tx, &realm.row, &services.keys)?) {
         (Ok(access), Ok(id)) => TokenSigners { access_token: access, id_token: id },
         (Err(no_key), _) | (_, Err(no_key)) => return Ok(TxDecision::NoWrite(Err(no_key.into()))),
     };

@@ -179,9 +179,9 @@ impl BearerCall {
                 return Err(reject(BearerError::Invalid));
             }
         };
-        let confirmation = bearer.token.confirmation.as_ref();
+
         let possession =
-            sender_constraint::verify(services, &incoming.context, &incoming.parts, &realm, text, confirmation).await;
+            sender_constraint::verify(services, &incoming.context, &incoming.parts, &realm, text, &bearer).await;
         if let Err(reason) = possession.map_err(|error| reject_unavailable(error.into(), format))? {
             tracing::info!(%reason, "access token rejected");
             incoming.context.auth_attempt.mark_issued_here();

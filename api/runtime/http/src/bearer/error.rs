@@ -97,6 +97,7 @@ impl BearerError {
             Self::Missing => "unauthorized",
             Self::MultipleTokens | Self::Malformed | Self::TooLong => "invalid_request",
             Self::Invalid | Self::KeyMismatch | Self::CertificateMismatch => "invalid_token",
+            Self::InvalidProof(DpopError::NonceRequired(_)) => "use_dpop_nonce",
             Self::InvalidProof(_) => "invalid_dpop_proof",
             Self::StepUpRequired => "insufficient_user_authentication",
             Self::InsufficientScope { .. } | Self::Outranked | Self::UserRequired => "insufficient_scope",
@@ -134,6 +135,9 @@ impl BearerError {
             ErrorFormat::Scim => ScimError::new(status, text).into_response(),
             ErrorFormat::Problem => Problem::new(status, text).into_response(),
         };
+        if let Self::InvalidProof(DpopError::NonceRequired(nonce)) = self {
+            crate::dpop::set_nonce(response.headers_mut(), *nonce);
+        }
         if let Ok(challenge) = HeaderValue::from_str(&self.challenge()) {
             response.headers_mut().insert(WWW_AUTHENTICATE, challenge);
         }

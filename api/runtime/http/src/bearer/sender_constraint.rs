@@ -4,6 +4,7 @@ use raft_store_core::{StoreError, StoredRecord, TxDecision};
 use woad_identity::realms::realm::Realms;
 use woad_identity::tokens::sender_constraint::{Confirmation, ProofOfPossession};
 
+use super::call::VerifiedBearer;
 use super::error::BearerError;
 use super::extract;
 use crate::context::RequestContext;
@@ -18,8 +19,9 @@ pub(super) async fn verify(
     parts: &http::request::Parts,
     realm: &StoredRecord<Realms>,
     token: &str,
-    confirmation: Option<&Confirmation>,
+    bearer: &VerifiedBearer,
 ) -> Result<Result<(), BearerError>, StoreError> {
+    let confirmation = bearer.token.confirmation.as_ref();
     let has_key = matches!(confirmation, Some(Confirmation::Key(_)));
     if has_key != extract::is_dpop(&parts.headers) {
         return Ok(Err(BearerError::KeyMismatch));
@@ -35,7 +37,7 @@ pub(super) async fn verify(
     };
     let request = context.store_request();
     let consumed = services.store.transact(&request, |tx| {
-        Ok(match proof.consume(tx, &realm.key, ProofOfPossession::default())? {
+        Ok(match proof.consume(tx, &bearer.client, ProofOfPossession::default())? {
             Ok(possession) if possession.satisfies(confirmation) => TxDecision::Commit(Ok(())),
             Ok(_) => TxDecision::NoWrite(Err(BearerError::KeyMismatch)),
             Err(error) => TxDecision::NoWrite(Err(error.into())),

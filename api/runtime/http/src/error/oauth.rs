@@ -5,6 +5,7 @@ use axum::response::{IntoResponse, Response};
 use http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
 use http::{HeaderValue, StatusCode};
 use serde_json::json;
+use woad_identity::tokens::sender_constraint::{DpopError, DpopNonce};
 
 use super::{UnavailableError, sanitize_description};
 use crate::rate_limit_error::RateLimitError;
@@ -21,6 +22,7 @@ pub enum OAuthErrorCode {
     UnsupportedResponseType,
     InvalidRequestObject,
     InvalidDpopProof,
+    UseDpopNonce,
     InvalidScope,
     InvalidTarget,
     InvalidClientMetadata,
@@ -50,6 +52,7 @@ impl OAuthErrorCode {
             Self::UnsupportedResponseType => "unsupported_response_type",
             Self::InvalidRequestObject => "invalid_request_object",
             Self::InvalidDpopProof => "invalid_dpop_proof",
+            Self::UseDpopNonce => "use_dpop_nonce",
             Self::InvalidScope => "invalid_scope",
             Self::InvalidTarget => "invalid_target",
             Self::InvalidClientMetadata => "invalid_client_metadata",
@@ -87,6 +90,7 @@ pub struct OAuthError {
     status: StatusCode,
     description: String,
     retry_after: Option<u64>,
+    dpop_nonce: Option<DpopNonce>,
 }
 
 impl OAuthError {
@@ -95,7 +99,7 @@ impl OAuthError {
     #[must_use]
     pub fn new(code: OAuthErrorCode, description: impl AsRef<str>) -> Self {
         let description = sanitize_description(description.as_ref());
-        Self { code, status: code.status(), description, retry_after: None }
+        Self { code, status: code.status(), description, retry_after: None, dpop_nonce: None }
     }
 
     /// Overrides the HTTP status.
@@ -128,6 +132,17 @@ impl From<UnavailableError> for OAuthError {
     }
 }
 
+impl From<DpopError> for OAuthError {
+    fn from(error: DpopError) -> Self {
+        match error {
+            DpopError::NonceRequired(nonce) => {
+                Self { dpop_nonce: Some(nonce), ..Self::new(OAuthErrorCode::UseDpopNonce, error.to_string()) }
+            }
+            _ => Self::new(OAuthErrorCode::InvalidDpopProof, error.to_string()),
+        }
+    }
+}
+
 impl From<RateLimitError> for OAuthError {
     fn from(too_many: RateLimitError) -> Self {
         Self::new(OAuthErrorCode::TemporarilyUnavailable, too_many.to_string())
@@ -154,6 +169,9 @@ impl IntoResponse for OAuthError {
         };
         if let Some(challenge) = challenge {
             headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static(challenge));
+        }
+        if let Some(nonce) = self.dpop_nonce {
+            crate::dpop::set_nonce(headers, nonce);
         }
         if let Some(seconds) = self.retry_after {
             headers.insert(RETRY_AFTER, HeaderValue::from(seconds));

@@ -14,6 +14,7 @@ use http::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, LOCATION, RETRY_AFTER};
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
 use raft_store_core::{PermissionDenial, StoreError, StoredRecord};
+use woad_identity::clients::client::registration::document::DocumentError;
 use woad_identity::protocols::oauth::authorize::{self, FormPostResponse, RedirectUrl};
 use woad_identity::realms::realm::Realms;
 
@@ -37,6 +38,8 @@ pub enum PageErrorKind {
     UnknownClient,
     /// An authorization request is for a suspended client.
     SuspendedClient,
+    /// The metadata document of an authorization request's client cannot be used.
+    ClientDocument(DocumentError),
     /// An authorization request has a redirect URI that the client has not registered.
     UnknownRedirectUri,
     /// An authorization request has no redirect URI, and the client has not registered exactly one.
@@ -76,6 +79,7 @@ impl From<authorize::AuthorizePageError> for PageErrorKind {
             authorize::AuthorizePageError::RedirectUriMissing => Self::MissingRedirectUri,
             authorize::AuthorizePageError::RedirectUriNotRegistered => Self::UnknownRedirectUri,
             authorize::AuthorizePageError::RequestUriInvalid => Self::Stale,
+            authorize::AuthorizePageError::Document(error) => Self::ClientDocument(error),
         }
     }
 }
@@ -87,6 +91,7 @@ impl PageErrorKind {
         match self {
             Self::UnknownClient
             | Self::SuspendedClient
+            | Self::ClientDocument(_)
             | Self::UnknownRedirectUri
             | Self::MissingRedirectUri
             | Self::BadRequest
@@ -106,6 +111,7 @@ impl PageErrorKind {
         match self {
             Self::UnknownClient => "unknown-client",
             Self::SuspendedClient => "suspended-client",
+            Self::ClientDocument(_) => "client-document",
             Self::UnknownRedirectUri => "redirect-uri",
             Self::MissingRedirectUri => "redirect-missing",
             Self::BadRequest => "bad-request",

@@ -90,6 +90,7 @@ fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option
         IssueTokenError::UserNotFound => "policy-no-user",
         IssueTokenError::ClientAccessDenied(_) => "policy-explain-restricted",
         IssueTokenError::SecondFactorRequired => "policy-explain-factor",
+        IssueTokenError::CustomClaim(_) => "policy-explain-custom-claim",
         IssueTokenError::TooLarge => "policy-explain-too-large",
         IssueTokenError::UserBlocked(stopped) => match stopped.blocker {
             AccessBlocker::Suspended => "policy-explain-suspended",

@@ -74,7 +74,8 @@ impl ClientFormInputs {
         let [name, addresses, advanced_inputs @ ..] = Self::build_all(lang, client);
         // A service has no redirect URIs.
         let uses_code_flow = client.allows_grant(GrantType::AuthorizationCode);
-        let addresses = uses_code_flow.then_some(FormInput { required: true, ..addresses });
+        let addresses =
+            uses_code_flow.then_some(FormInput { required: client.forward_auth_origins.is_empty(), ..addresses });
         let first = std::iter::once(name).chain(addresses);
         Self {
             primary_inputs: first.map(|input| input.with_submitted(form)).collect(),

@@ -29,6 +29,8 @@ impl ClientKind {
             Self::Saml
         } else if !USER_GRANTS.iter().any(|grant| client.allows_grant(*grant)) {
             Self::Service
+        } else if !client.forward_auth_origins.is_empty() {
+            Self::Website
         } else if client.allows_grant(GrantType::DeviceCode)
             && client.redirect_uris.iter().all(|uri| !uri.starts_with("https://"))
         {

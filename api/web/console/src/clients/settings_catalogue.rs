@@ -94,8 +94,9 @@ fn is_confidential(client: &Client) -> bool {
 /// for consent.
 fn can_be_preapproved(client: &Client) -> bool {
     let is_trusted = |uri: &String| can_be_remembered(client, uri).unwrap_or_default();
-    let would_skip_consent =
-        uses_code_flow(client) && !client.dynamically_registered && client.redirect_uris.iter().any(is_trusted);
+    let would_skip_consent = uses_code_flow(client)
+        && !client.dynamically_registered
+        && client.redirect_uris.iter().chain(&client.forward_auth_origins).any(is_trusted);
     client.approved_for_everybody || would_skip_consent
 }
 

@@ -68,7 +68,7 @@ fn build_page(
         Ok(preview) => preview,
         Err(_none) => return Ok(None),
     };
-    let TokenPreview { client, explanation: explained, access_token, id_token, userinfo } = &preview;
+    let TokenPreview { client, explanation: explained, access_token, id_token, userinfo, .. } = &preview;
     let can_read_clients = request.has_permission(view, Permission::ReadClients)?;
     let name = client_summary::display_name(client);
     let (heading, back_link) = match &query.client {

@@ -5,6 +5,8 @@ error-home = Zu Ihrem Konto
 
 error-unknown-client-title = Die Anwendung ist hier nicht bekannt
 error-unknown-client = Die Anwendung, die Sie hierher geschickt hat, ist hier nicht registriert, oder ihre Registrierung wurde gelöscht. Ist es ein Programm auf Ihrem Rechner, entfernen Sie in seinen Einstellungen den Eintrag dieser Organisation und fügen Sie ihn neu hinzu; dann registriert es sich von Neuem. Sonst sagen Sie es ihren Betreibern.
+error-client-document-title = Die Anwendung konnte nicht identifiziert werden
+error-client-document = Die Beschreibung, die die Anwendung über sich veröffentlicht, konnte nicht geladen werden oder wird hier nicht akzeptiert. Wenn das erneut geschieht, nennen Sie den Betreibern dieser Seite den folgenden Grund.
 error-suspended-client-title = Die Anwendung ist gesperrt
 error-suspended-client = Die Betreiber dieser Seite haben die Anwendung gesperrt, die Sie hierher geschickt hat; sie erhält daher keinen Zugang. Fragen Sie dort nach, wenn Sie sie brauchen; sie neu einzurichten hilft nicht.
 error-redirect-uri-title = Die Anwendung hat einen Fehler gemacht

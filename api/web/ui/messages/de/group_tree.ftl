@@ -213,6 +213,7 @@ referrer-cedar = Richtlinien von { $name }
 referrer-subscription = Ereignisabonnement { $name }
 referrer-organisation = Organisation { $name }
 referrer-vo = virtuelle Organisation { $name }
+referrer-custom-claim = eigener Claim { $name }
 referrer-client = Eintrag in der Anwendung { $name }
 referrer-role = Rolle { $name }
 referrer-assignment = Zuweisung der Rolle { $name }

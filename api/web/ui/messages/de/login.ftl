@@ -22,6 +22,7 @@ login-choose-text = Das Passwort des Kontos { $user } bei { $organisation } ist 
 logout-title = Abmelden
 logout-ask = Möchten Sie sich bei { $organisation } abmelden?
 logout-from = { $client } möchte Sie abmelden.
+logout-redirect-rejected = Sie kehren danach nicht zur Anwendung zurück, weil ihre Rücksprungadresse (post_logout_redirect_uri) abgelehnt wurde. Bitte sagen Sie es ihren Betreibern.
 logout-submit = Abmelden
 logout-stay = Angemeldet bleiben
 login-organisation = Weiter mit meiner Organisation

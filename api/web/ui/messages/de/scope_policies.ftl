@@ -197,6 +197,7 @@ policy-explain-factor = Die Person muss sich zuerst mit einem zweiten Faktor anm
 policy-explain-restricted = Der Zugang zum Client ist beschränkt, und die Person hat keine der zugelassenen Gruppen oder Rollen.
 policy-explain-profile = Zuerst muss das Profil vervollständigt werden.
 policy-explain-too-large = Das Token wäre zu groß: Bitten Sie um weniger Berechtigungen.
+policy-explain-custom-claim = Ein eigener Claim kann nicht berechnet werden.
 policy-block-parents = Auch die Ordner darüber verbieten
 policy-block-parents-hint = Sonst öffnet storage.read:/ auch ein verbotenes /secret.
 policy-block-parents-unfit = Das gilt nur für eine Regel, die einen Ordner mit allem darunter verbietet.

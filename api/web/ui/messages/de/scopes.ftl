@@ -58,6 +58,7 @@ scope-compute-cancel = Ihre Rechenaufträge abbrechen
 scope-scim-read = die Konten und Gruppen dieser Organisation lesen
 scope-scim-write = die Konten und Gruppen dieser Organisation ändern
 scope-voms-read = lesen, für welche Gruppen und Rollen Zertifikate stehen
+scope-admin-cli = diese Organisation mit allen Ihren Administrationsrechten verwalten
 scope-admin-clients = die Anwendungen dieser Organisation verwalten
 scope-registration-read = Registrierungen von Anwendungen und Personen lesen
 scope-registration-write = Registrierungen von Anwendungen und Personen ändern

@@ -5,6 +5,8 @@ error-home = Go to your account
 
 error-unknown-client-title = The application is not known here
 error-unknown-client = The application that sent you here is not registered here, or its registration has been deleted. If it is a program on your computer, remove this organisation's entry from its settings and add it again; then it registers anew. Otherwise tell its operators.
+error-client-document-title = The application could not be identified
+error-client-document = The description that the application publishes about itself could not be loaded or is not accepted here. If this happens again, give the following reason to the operators of this site.
 error-suspended-client-title = The application is suspended
 error-suspended-client = The operators of this site have suspended the application that sent you here, so it gets no access. Ask them if you need it; setting it up again does not help.
 error-redirect-uri-title = The application made a mistake

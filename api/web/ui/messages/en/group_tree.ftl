@@ -213,6 +213,7 @@ referrer-cedar = policies of { $name }
 referrer-subscription = event subscription { $name }
 referrer-organisation = organisation { $name }
 referrer-vo = virtual organisation { $name }
+referrer-custom-claim = custom claim { $name }
 referrer-client = entry in application { $name }
 referrer-role = role { $name }
 referrer-assignment = assignment of role { $name }

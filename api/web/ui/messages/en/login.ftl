@@ -22,6 +22,7 @@ login-choose-text = The password of the account { $user } at { $organisation } i
 logout-title = Sign out
 logout-ask = Do you want to sign out of { $organisation }?
 logout-from = { $client } asks to sign you out.
+logout-redirect-rejected = You will not return to the application afterwards, because its return address (post_logout_redirect_uri) was rejected. Please tell its operators.
 logout-submit = Sign out
 logout-stay = Stay signed in
 login-organisation = Continue with my organisation

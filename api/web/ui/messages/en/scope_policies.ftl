@@ -197,6 +197,7 @@ policy-explain-factor = The person has to sign in with a second factor first.
 policy-explain-restricted = The client is restricted, and the user has none of its access groups or roles.
 policy-explain-profile = The profile has to be completed first.
 policy-explain-too-large = The token would be too large: ask for fewer scopes.
+policy-explain-custom-claim = A custom claim cannot be computed.
 policy-block-parents = Also forbid the folders above
 policy-block-parents-hint = Otherwise storage.read:/ still opens a forbidden /secret.
 policy-block-parents-unfit = This applies only to a rule that forbids a folder with everything below.

@@ -58,6 +58,7 @@ scope-compute-cancel = stop your computing jobs
 scope-scim-read = read the accounts and groups of this organisation
 scope-scim-write = change the accounts and groups of this organisation
 scope-voms-read = read which groups and roles certificates stand for
+scope-admin-cli = administer this organisation with all your administrative permissions
 scope-admin-clients = manage the applications of this organisation
 scope-registration-read = read registrations of clients and people
 scope-registration-write = change registrations of clients and people

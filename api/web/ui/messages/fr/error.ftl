@@ -5,6 +5,8 @@ error-home = Aller à votre compte
 
 error-unknown-client-title = Cette application est inconnue ici
 error-unknown-client = L’application d’où vous venez n’est pas déclarée ici, ou sa déclaration a été supprimée. Si c’est un programme sur votre ordinateur, retirez cette organisation de ses réglages, puis ajoutez-la de nouveau : il se déclarera à nouveau. Sinon, signalez-le à ses responsables.
+error-client-document-title = L’application n’a pas pu être identifiée
+error-client-document = La description que l’application publie n’a pas pu être chargée ou n’est pas acceptée ici. Si cela se reproduit, communiquez le motif suivant aux exploitants de ce site.
 error-suspended-client-title = Cette application est suspendue
 error-suspended-client = Les exploitants de ce site ont suspendu l’application d’où vous venez ; elle n’obtient donc aucun accès. Adressez-vous à eux si vous en avez besoin ; la réinstaller ne sert à rien.
 error-redirect-uri-title = L’application a fait une erreur

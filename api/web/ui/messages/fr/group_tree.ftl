@@ -213,6 +213,7 @@ referrer-cedar = politiques de { $name }
 referrer-subscription = abonnement aux événements { $name }
 referrer-organisation = l’organisation { $name }
 referrer-vo = organisation virtuelle { $name }
+referrer-custom-claim = claim personnalisé { $name }
 referrer-client = entrée dans l’application { $name }
 referrer-role = rôle { $name }
 referrer-assignment = attribution du rôle { $name }

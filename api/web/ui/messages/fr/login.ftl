@@ -22,6 +22,7 @@ login-choose-text = Le mot de passe du compte { $user } chez { $organisation } e
 logout-title = Se déconnecter
 logout-ask = Voulez-vous fermer votre session chez { $organisation } ?
 logout-from = { $client } demande à vous déconnecter.
+logout-redirect-rejected = Vous ne reviendrez pas à l’application, car son adresse de retour (post_logout_redirect_uri) a été refusée. Veuillez le signaler à ses responsables.
 logout-submit = Se déconnecter
 logout-stay = Garder la session ouverte
 login-organisation = Continuer avec mon organisation

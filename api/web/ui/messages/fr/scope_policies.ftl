@@ -197,6 +197,7 @@ policy-explain-factor = La personne doit d’abord se connecter avec un second f
 policy-explain-restricted = L’accès au client est restreint, et la personne n’a aucun des groupes ou rôles autorisés.
 policy-explain-profile = Il faut d’abord compléter le profil.
 policy-explain-too-large = Le jeton serait trop grand : demandez moins de scopes.
+policy-explain-custom-claim = Un claim personnalisé ne peut pas être calculé.
 policy-block-parents = Interdire aussi les dossiers parents
 policy-block-parents-hint = Sinon, storage.read:/ ouvre aussi un dossier /secret interdit.
 policy-block-parents-unfit = Cela ne vaut que pour une règle qui interdit un dossier avec tout ce qui est en dessous.

@@ -58,6 +58,7 @@ scope-compute-cancel = arrêter vos calculs
 scope-scim-read = lire les comptes et les groupes de cette organisation
 scope-scim-write = modifier les comptes et les groupes de cette organisation
 scope-voms-read = lire les groupes et les rôles que représentent les certificats
+scope-admin-cli = administrer cette organisation avec tous vos droits d’administration
 scope-admin-clients = gérer les applications de cette organisation
 scope-registration-read = lire les déclarations d’applications et les demandes de compte
 scope-registration-write = modifier les déclarations d’applications et les demandes de compte

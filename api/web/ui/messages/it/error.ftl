@@ -5,6 +5,8 @@ error-home = Vai all’account
 
 error-unknown-client-title = L’applicazione non è conosciuta qui
 error-unknown-client = L’applicazione da cui arriva non è registrata qui, oppure la sua registrazione è stata eliminata. Se è un programma sul Suo computer, tolga questa organizzazione dalle sue impostazioni e la aggiunga di nuovo: si registrerà da capo. Altrimenti avvisi chi la gestisce.
+error-client-document-title = Impossibile identificare l’applicazione
+error-client-document = La descrizione pubblicata dall’applicazione non è stata caricata o non è accettata qui. Se succede di nuovo, comunichi il motivo seguente ai gestori di questo sito.
 error-suspended-client-title = L’applicazione è sospesa
 error-suspended-client = I gestori di questo sito hanno sospeso l’applicazione da cui arriva, che quindi non ottiene alcun accesso. Se Le serve, si rivolga a loro; configurarla di nuovo non serve.
 error-redirect-uri-title = L’applicazione ha commesso un errore

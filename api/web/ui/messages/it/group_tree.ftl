@@ -213,6 +213,7 @@ referrer-cedar = criteri di { $name }
 referrer-subscription = sottoscrizione agli eventi { $name }
 referrer-organisation = organizzazione { $name }
 referrer-vo = organizzazione virtuale { $name }
+referrer-custom-claim = claim personalizzato { $name }
 referrer-client = voce nell’applicazione { $name }
 referrer-role = ruolo { $name }
 referrer-assignment = assegnazione del ruolo { $name }

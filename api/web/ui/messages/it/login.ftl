@@ -22,6 +22,7 @@ login-choose-text = La password dell’account { $user } presso { $organisation 
 logout-title = Esci
 logout-ask = Vuole chiudere la sessione presso { $organisation }?
 logout-from = { $client } chiede di chiudere la Sua sessione.
+logout-redirect-rejected = Non tornerà all’applicazione, perché il suo indirizzo di ritorno (post_logout_redirect_uri) è stato rifiutato. Avvisi chi la gestisce.
 logout-submit = Esci
 logout-stay = Mantieni la sessione
 login-organisation = Continua con la mia organizzazione

@@ -197,6 +197,7 @@ policy-explain-factor = La persona deve prima accedere con un secondo fattore.
 policy-explain-restricted = L’accesso al client è limitato e l’utente non ha nessuno dei gruppi o ruoli ammessi.
 policy-explain-profile = Prima va completato il profilo.
 policy-explain-too-large = Il token sarebbe troppo grande: chieda meno scope.
+policy-explain-custom-claim = Non è possibile calcolare un claim personalizzato.
 policy-block-parents = Vieta anche le cartelle superiori
 policy-block-parents-hint = Altrimenti storage.read:/ apre anche una cartella /secret vietata.
 policy-block-parents-unfit = Vale solo per una regola che vieta una cartella con tutto ciò che sta sotto.

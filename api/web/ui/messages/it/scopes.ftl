@@ -58,6 +58,7 @@ scope-compute-cancel = interrompere i Suoi job di calcolo
 scope-scim-read = leggere gli account e i gruppi di questa organizzazione
 scope-scim-write = modificare gli account e i gruppi di questa organizzazione
 scope-voms-read = leggere quali gruppi e ruoli rappresentano i certificati
+scope-admin-cli = amministrare questa organizzazione con tutti i permessi di amministrazione dell’account
 scope-admin-clients = gestire le applicazioni di questa organizzazione
 scope-registration-read = leggere le registrazioni di applicazioni e persone
 scope-registration-write = modificare le registrazioni di applicazioni e persone

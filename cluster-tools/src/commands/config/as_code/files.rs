@@ -89,7 +89,14 @@ fn build_item(section: ConfigSection, name: &str, raw_fields: ItemFields, dir: &
             text => drop(fields.insert(field, text.map_or(value, |text| text.as_str().into()))),
         }
     }
-    let is_none = fields.is_empty() && matches!(section, ConfigSection::Aup | ConfigSection::ApplicationPolicies);
+    let is_none = fields.is_empty()
+        && matches!(
+            section,
+            ConfigSection::Aup
+                | ConfigSection::ApplicationPolicies
+                | ConfigSection::ClientClaims
+                | ConfigSection::ScopeClaims
+        );
     Ok(DesiredItem { section, name: name.to_owned(), fields: (!is_none).then_some(fields), secrets, fingerprint: None })
 }
 

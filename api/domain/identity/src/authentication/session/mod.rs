@@ -33,6 +33,7 @@ pub(crate) use create::create;
 pub(crate) use terminate::{purge, terminate_others};
 #[cfg(test)]
 pub(crate) use testing::start_session;
+pub(crate) use validation::validate_by_sid;
 
 /// How long after a sign-in the session may change its user's credentials, in ms.
 pub const RECENT_SIGN_IN_MS: u64 = 15 * 60 * 1000;

@@ -4,10 +4,10 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp, Tx, T
 
 use super::TOUCH_INTERVAL_MS;
 use super::acr::Acr;
-use super::list::SessionId;
+use super::list::{SessionId, list_records};
 use super::record::{Amr, Session, Sessions};
 use super::upstream_evidence::UpstreamEvidence;
-use crate::ids::RealmId;
+use crate::ids::{RealmId, UserId};
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::{RealmNotBefore, Realms};
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
@@ -164,6 +164,25 @@ pub fn validate(
         return Ok(Err(InvalidSessionError::UserBlocked(blocker)));
     }
     Ok(session)
+}
+
+/// Validates the user's session with this `sid`, even if a new sign-in has replaced its token. `last_hash` must be a
+/// hash that this session has had; it saves a search while it is current.
+pub(crate) fn validate_by_sid(
+    read: &impl Read,
+    (realm, user): &(RealmId, UserId),
+    sid: &str,
+    last_hash: Option<&TokenHash>,
+) -> Result<Result<LiveSession, InvalidSessionError>, AbortError> {
+    if let Some(hash) = last_hash
+        && let Ok(session) = validate(read, realm, hash)?
+    {
+        return Ok(Ok(session));
+    }
+    match list_records(read, realm, *user)?.into_iter().find(|session| session.row.sid(&session.key.1) == sid) {
+        Some(session) => validate(read, realm, &session.key.1),
+        None => Ok(Err(InvalidSessionError::NotFound)),
+    }
 }
 
 /// Like [`validate`], but also returns a session that becomes valid again when its user is no longer blocked. Use it

@@ -6,6 +6,7 @@ use serde::Deserialize;
 use super::field_enums::AssertionAlg;
 use super::jws::{Jws, JwsError, NumericDate, given};
 use super::key_set::KeySet;
+use super::record::Client;
 use crate::ids::ClientId;
 use crate::tokens::endpoints::{PAR_PATH, TOKEN_PATH, is_endpoint};
 use crate::tokens::token::OneOrMany;
@@ -46,6 +47,12 @@ pub enum AssertionError {
     /// `aud` is empty or includes a party other than this server.
     #[error("client_assertion: aud must be this server's issuer or its token endpoint, and nothing else")]
     WrongAudience,
+    /// A FAPI client's assertion has another audience than the issuer.
+    #[error("client_assertion: for FAPI 2.0, aud must be exactly this server's issuer, as a string")]
+    FapiAudience,
+    /// A FAPI client's assertion uses an algorithm that the profile does not allow.
+    #[error("client_assertion: for FAPI 2.0, the algorithm must be PS256, ES256 or EdDSA")]
+    FapiAlgorithm,
     /// The assertion has expired.
     #[error("client_assertion has expired")]
     Expired,
@@ -164,6 +171,14 @@ impl Assertion {
             return Err(AssertionError::NotYetValid);
         }
         Ok(())
+    }
+
+    /// Applies the stricter rules of FAPI 2.0, if the client follows that profile.
+    pub(super) fn validate_profile(&self, client: &Client, issuer: &str) -> Result<(), AssertionError> {
+        if client.fapi2 && !matches!(&self.claims.aud, OneOrMany::One(audience) if audience == issuer) {
+            return Err(AssertionError::FapiAudience);
+        }
+        if client.may_sign_with(self.alg()) { Ok(()) } else { Err(AssertionError::FapiAlgorithm) }
     }
 
     /// Whether the assertion is signed by one of these keys.

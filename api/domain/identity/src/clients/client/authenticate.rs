@@ -5,15 +5,16 @@ use raft_store_core::{AbortError, Read, SealedValue, StoredRecord, Table as _, T
 use super::assertion::{Assertion, AssertionError};
 use super::certificate::ClientCertificate;
 use super::field_enums::AuthMethod;
-use super::key_set::KeySet;
+use super::key_set::{FetchedKeys, KeySet};
 use super::record::{Client, Clients};
 use super::secret::{MAX_SECRET_BYTES, SecretKey};
+use super::secret_use::SecretId;
 use super::used_assertion::{self, UsedAssertions};
-use crate::RecordKey as _;
+use crate::clients::workload::{WorkloadToken, WorkloadTokenError};
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::Realms;
-use crate::restore;
 use crate::tokens::sender_constraint::{Confirmation, ProofOfPossession};
+use crate::{RecordKey as _, restore};
 
 /// The client's credentials in a request.
 #[derive(Clone, Copy)]
@@ -33,17 +34,10 @@ pub enum ClientProof<'a> {
     Secret(&'a str, AuthMethod),
     /// An assertion, and the keys at the client's `jwks_uri` if it has one.
     Assertion(&'a Assertion, Option<&'a FetchedKeys>),
+    /// A workload's token, and the keys that its issuer publishes. It can be used any number of times.
+    Workload(&'a WorkloadToken, Option<&'a FetchedKeys>),
     /// The TLS client certificate of the connection, and the keys at the client's `jwks_uri`.
     Certificate(&'a ClientCertificate, Option<&'a FetchedKeys>),
-}
-
-/// Keys fetched from a client's `jwks_uri`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FetchedKeys {
-    /// The URI that the keys were fetched from.
-    pub uri: String,
-    /// The fetched key set.
-    pub keys: std::sync::Arc<KeySet>,
 }
 
 impl std::fmt::Debug for PresentedCredentials<'_> {
@@ -74,6 +68,9 @@ pub enum ClientAuthError {
     /// The assertion is invalid, regardless of the client.
     #[error(transparent)]
     Assertion(#[from] AssertionError),
+    /// A workload's token does not authenticate the client.
+    #[error(transparent)]
+    Workload(#[from] WorkloadTokenError),
     /// An assertion was presented where its use cannot be recorded.
     #[error("client assertions are not accepted here")]
     AssertionNotAccepted,
@@ -91,6 +88,8 @@ pub struct AuthenticatedClient {
     stored: StoredRecord<Clients>,
     method: AuthMethod,
     possession: ProofOfPossession,
+    /// The secret with which the client authenticated.
+    pub(super) secret: Option<SecretId>,
 }
 
 impl AuthenticatedClient {
@@ -150,7 +149,7 @@ impl AuthenticatedClient {
     pub fn reload(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, AbortError> {
         let current = super::get(read, self.realm(), self.id())?;
         Ok(match current.filter(|client| client.row.created_ms == self.stored.row.created_ms) {
-            Some(stored) => require_active(read, stored, self.method)
+            Some(stored) => require_active(read, stored, self.method, self.secret)
                 .map(|reloaded| reloaded.with_possession(self.possession.clone())),
             None => Err(ClientAuthError::UnknownClient),
         })
@@ -164,7 +163,9 @@ fn find(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<StoredReco
     }
 }
 
-/// Authenticates by secret or certificate, or identifies a public client. A secret may be sent in the header or in the
+/// Authenticates by secret, certificate or workload token, or identifies a public client.
+///
+/// A secret may be sent in the header or in the
 /// form, regardless of which is registered, because clients use whatever their library does. Assertions are rejected:
 /// they are single-use, which [`authenticate_once`] enforces.
 ///
@@ -181,13 +182,15 @@ pub fn authenticate(
     }
     let Some(stored) = find(read, realm, presented.client_id)? else { return Ok(Err(ClientAuthError::UnknownClient)) };
     let registered = stored.row.auth_method()?;
+    let mut used_secret = None;
     let (method, error) = match presented.proof {
         ClientProof::Assertion(..) | ClientProof::None => (AuthMethod::None, None),
         ClientProof::Secret(secret, method) => {
-            let is_valid = secret.len() <= MAX_SECRET_BYTES
-                && SecretKey::load(read, realm)?.verify(presented.client_id, secret, &stored.row.secrets)
-                && has_unexpired_secret(read, &stored.row);
-            (method, (!is_valid).then_some(ClientAuthError::WrongSecret))
+            used_secret = find_secret(read, &stored, secret)?;
+            (method, used_secret.is_none().then_some(ClientAuthError::WrongSecret))
+        }
+        ClientProof::Workload(token, fetched) => {
+            (AuthMethod::WorkloadIdentity, token.verify(read, &stored, fetched)?.err().map(Into::into))
         }
         ClientProof::Certificate(ClientCertificate::SelfSigned(self_signed), fetched) => {
             let is_valid = resolve_keys(&stored.row, fetched).is_some_and(|keys| keys.contains(self_signed.key()));
@@ -205,7 +208,7 @@ pub fn authenticate(
     Ok(match error {
         Some(error) => Err(error),
         None if !method_matches => Err(ClientAuthError::WrongMethod),
-        None => require_active(read, stored, method),
+        None => require_active(read, stored, method, used_secret),
     })
 }
 
@@ -236,16 +239,17 @@ pub fn authenticate_once(
     if row.auth_method()? != method || row.assertion_alg()?.is_some_and(|alg| alg != assertion.alg()) {
         return Ok(Err(ClientAuthError::WrongMethod));
     }
+    let mut used_secret = None;
     if method == AuthMethod::ClientSecretJwt {
-        let is_valid = !row.sealed_secret.is_empty() && has_unexpired_secret(tx, row) && {
-            let secret = tx.open::<Clients>(&stored.key, &SealedValue(row.sealed_secret.clone()))?;
-            assertion.is_signed_with(&secret)
-        };
-        if !is_valid {
+        used_secret = find_signing_secret(tx, &stored, assertion)?;
+        if used_secret.is_none() {
             return Ok(Err(ClientAuthError::WrongSecret));
         }
     } else if !resolve_keys(row, fetched).is_some_and(|keys| assertion.is_signed_by(&keys)) {
         return Ok(Err(ClientAuthError::WrongKey));
+    }
+    if let Err(error) = assertion.validate_profile(row, &realm.row.issuer) {
+        return Ok(Err(error.into()));
     }
     // Assertions from before a restore are rejected, because the record of their use may have been lost.
     if restore::restored_at(tx)?.is_some_and(|restored_at| assertion.earliest_use() < restored_at) {
@@ -255,24 +259,50 @@ pub fn authenticate_once(
     {
         return Ok(Err(AssertionError::Replayed.into()));
     }
-    Ok(require_active(tx, stored, method))
+    Ok(require_active(tx, stored, method, used_secret))
 }
 
 fn require_active(
     read: &impl Read,
     stored: StoredRecord<Clients>,
     method: AuthMethod,
+    secret: Option<SecretId>,
 ) -> Result<AuthenticatedClient, ClientAuthError> {
     if stored.row.is_active_at(read.now()) {
-        Ok(AuthenticatedClient { stored, method, possession: ProofOfPossession::default() })
+        Ok(AuthenticatedClient { stored, method, possession: ProofOfPossession::default(), secret })
     } else {
         Err(ClientAuthError::Suspended)
     }
 }
 
-fn has_unexpired_secret(read: &impl Read, client: &Client) -> bool {
-    let expires = client.client_secret_expires_ms;
-    expires == 0 || read.now().0 < expires
+/// Finds the valid secret that equals the presented one.
+fn find_secret(
+    read: &impl Read,
+    client: &StoredRecord<Clients>,
+    presented: &str,
+) -> Result<Option<SecretId>, AbortError> {
+    if presented.len() > MAX_SECRET_BYTES {
+        return Ok(None);
+    }
+    let key = SecretKey::load(read, client.realm_id())?;
+    let mut secrets = client.row.valid_secrets(read.now());
+    Ok(secrets
+        .find(|(secret, _)| key.verify(client.client_id().as_str(), presented, secret))
+        .map(|(secret, _)| secret.id()))
+}
+
+/// Finds the valid secret that signed an assertion.
+fn find_signing_secret(
+    read: &impl Read,
+    client: &StoredRecord<Clients>,
+    assertion: &Assertion,
+) -> Result<Option<SecretId>, AbortError> {
+    for (secret, sealed) in client.row.valid_secrets(read.now()).filter(|(_, sealed)| !sealed.is_empty()) {
+        if assertion.is_signed_with(&read.open::<Clients>(&client.key, &SealedValue(sealed.to_vec()))?) {
+            return Ok(Some(secret.id()));
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the client's registered keys, or the fetched keys if they came from its current `jwks_uri`.

@@ -7,7 +7,7 @@ use super::field_enums::{AuthMethod, IdTokenAlg};
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};
 use super::secret::{self, ClientSecret};
-use super::{access_lists, role_audiences};
+use super::{access_lists, role_audiences, workload_binding};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
@@ -78,6 +78,10 @@ pub fn create(
     caller: &Caller,
 ) -> TxResult<CreatedClient, CreateClientError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageClients)?;
+    let new = &match super::registration::document::expand_patch(&new.id, &new.fields) {
+        Ok(fields) => NewClient { id: new.id.clone(), fields, dynamically_registered: new.dynamically_registered },
+        Err(invalid) => return fail(invalid.into()),
+    };
     let created = match create_unchecked(tx, realm, new, secret)? {
         Ok(created) => created,
         Err(error) => return fail(error),
@@ -91,6 +95,13 @@ pub fn create(
         fields.insert("restrict_access".into(), true.into());
         fields.insert(access_lists::GROUPS_FIELD.into(), json!(row.access_groups));
         fields.insert(access_lists::ROLES_FIELD.into(), json!(row.access_roles));
+    }
+    if let Some(fields) = changes.as_object_mut().filter(|_| !row.workload_issuer.is_empty()) {
+        fields.insert("workload_issuer".into(), json!(row.workload_issuer));
+        fields.insert("workload_claims".into(), json!(row.workload_claims));
+    }
+    if let Some(fields) = changes.as_object_mut().filter(|_| !row.forward_auth_origins.is_empty()) {
+        fields.insert("forward_auth_origins".into(), json!(row.forward_auth_origins));
     }
     write_access.record_event(tx, "client.create", new.id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(created)))
@@ -125,6 +136,9 @@ pub(super) fn create_unchecked(
         return Ok(Err(invalid.into()));
     }
     if let Err(invalid) = access_lists::bind(tx, &realm.key, &new.id, &new.fields, &mut row)? {
+        return Ok(Err(invalid.into()));
+    }
+    if let Err(invalid) = workload_binding::check_issuer_exists(tx, &realm.key, &new.fields)? {
         return Ok(Err(invalid.into()));
     }
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, &new.fields)? {

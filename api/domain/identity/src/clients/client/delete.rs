@@ -12,6 +12,7 @@ use crate::ids::{ClientId, RealmId};
 use crate::lifecycle::expiry;
 use crate::references::ReferenceTarget;
 use crate::references::cascade::remove_references;
+use crate::tokens::custom_claim::{self, ClaimOwner};
 use crate::users::app_role::RoleCatalogues;
 use crate::{TxResult, fail};
 
@@ -48,6 +49,7 @@ pub(crate) fn delete_unchecked(
     remove_references(tx, realm, &ReferenceTarget::Client(id.to_string()), caller)?;
     cedar_policies::delete_policy_set(tx, realm, id)?;
     role_audiences::remove_from_all(tx, realm, id)?;
+    custom_claim::delete_all(tx, realm, &ClaimOwner::Client(id.clone()))?;
     if tx.level() >= RoleCatalogues::SINCE {
         tx.delete::<RoleCatalogues>(&(realm.clone(), id.to_string()))?;
     }

@@ -154,6 +154,8 @@ kinds!(
     TlsClientAuth = 6, "tls_client_auth";
     /// Any certificate whose key is registered (RFC 8705 §2.2).
     SelfSignedTlsClientAuth = 7, "self_signed_tls_client_auth";
+    /// A token that a trusted platform has issued to a workload. This method is not a standard one.
+    WorkloadIdentity = 8, "workload_identity";
 );
 
 impl AuthMethod {

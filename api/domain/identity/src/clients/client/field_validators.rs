@@ -5,6 +5,7 @@ use super::uris;
 use crate::ids::ClientId;
 use crate::realms::realm::{HostName, Realm};
 use crate::text;
+use crate::tokens::audience::Audience;
 
 /// Maximum number of entries in a list field.
 pub(super) const MAX_LIST: usize = 100;
@@ -58,6 +59,14 @@ pub(super) fn lockable(fields: &[String], _: &Realm) -> ValidationResult {
     require(
         fields.len() <= MAX_LIST && are_known,
         "must be names of fields that owners can set, such as scope or redirect_uris",
+    )
+}
+
+pub(super) fn audiences(values: &[String], _: &Realm) -> ValidationResult {
+    let parsed = Audience::from_params(&[], &values.iter().map(String::as_str).collect::<Vec<_>>(), &[]);
+    require(
+        parsed.is_ok_and(|audience| audience.values() == values),
+        "must be at most 32 different values, each of at most 1024 bytes and without spaces",
     )
 }
 

@@ -223,7 +223,8 @@ pub fn diff_client(
     };
     let secret = match &imported.secret {
         ImportedSecret::Plain(text) if !row.secrets.is_empty() => {
-            !secret::SecretKey::load(read, &realm.key)?.verify(imported.id.as_str(), text, &row.secrets)
+            let key = secret::SecretKey::load(read, &realm.key)?;
+            !row.secrets.first().is_some_and(|current| key.verify(imported.id.as_str(), text, current))
         }
         ImportedSecret::Digest(_) => row.secrets.iter().any(|secret| !secret.is_prehashed),
         ImportedSecret::Plain(_) | ImportedSecret::None => false,

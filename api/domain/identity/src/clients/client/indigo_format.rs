@@ -88,6 +88,8 @@ pub struct ClientObject {
     pub access_groups: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub access_roles: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub forward_auth_origins: Vec<String>,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub backchannel_logout_uri: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -98,6 +100,16 @@ pub struct ClientObject {
     pub tls_client_certificate_bound_access_tokens: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub dpop_bound_access_tokens: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub require_dpop_nonce: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub fapi2: bool,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub workload_issuer: String,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub workload_claims: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub default_audiences: Vec<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub require_signed_request_object: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -124,6 +136,8 @@ pub struct ClientObject {
     pub trust_anchor: Option<String>,
     #[serde(rename = "trust_chain_ends_ms", skip_serializing_if = "Option::is_none")]
     pub trust_chain_expires_ms: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub document_fetched_ms: Option<u64>,
     #[serde(flatten)]
     saml: Option<SamlObject>,
 }
@@ -227,11 +241,17 @@ pub fn to_object(id: &ClientId, row: &Client) -> Result<ClientObject, AbortError
         restrict_access: row.restrict_access,
         access_groups: row.access_groups.clone(),
         access_roles: row.access_roles.clone(),
+        forward_auth_origins: row.forward_auth_origins.clone(),
         backchannel_logout_uri: row.backchannel_logout_uri.clone(),
         pairwise_sector: row.pairwise_sector.clone(),
         subject_type: (!row.pairwise_sector.is_empty()).then_some("pairwise"),
         tls_client_certificate_bound_access_tokens: row.tls_client_certificate_bound_access_tokens,
         dpop_bound_access_tokens: row.dpop_bound_access_tokens,
+        require_dpop_nonce: row.require_dpop_nonce,
+        fapi2: row.fapi2,
+        workload_issuer: row.workload_issuer.clone(),
+        workload_claims: row.workload_claims.clone(),
+        default_audiences: row.default_audiences.clone(),
         require_signed_request_object: row.require_signed_request_object,
         require_pushed_authorization_requests: row.require_pushed_authorization_requests,
         requests_per_minute: non_zero(row.requests_per_minute),
@@ -245,6 +265,7 @@ pub fn to_object(id: &ClientId, row: &Client) -> Result<ClientObject, AbortError
         tls_client_auth_san_email: name_of_kind(CertificateName::Email),
         trust_anchor: row.trust.as_ref().map(|trust| trust.anchor.clone()),
         trust_chain_expires_ms: row.trust.as_ref().map(|trust| trust.expires_at_ms),
+        document_fetched_ms: row.document.as_ref().map(|status| status.fetched_ms),
         saml: row.saml.as_deref().map(to_saml_object),
     })
 }

@@ -54,6 +54,15 @@ struct KeyEntry {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KeySet(Vec<KeyEntry>);
 
+/// Keys fetched from a client's `jwks_uri`, or from a workload issuer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FetchedKeys {
+    /// The URI that the keys were fetched from, or the workload issuer's URL.
+    pub uri: String,
+    /// The fetched key set.
+    pub keys: std::sync::Arc<KeySet>,
+}
+
 impl KeySet {
     /// Parses a key set or a single key. Keys for other purposes and keys of unknown types are skipped.
     ///
@@ -126,7 +135,7 @@ pub(super) fn validate(json: &str) -> Result<(), KeySetError> {
 /// Converts a key set to its stored form. Public keys and certificates in PEM become a JWK set. JSON is serialized
 /// again after parsing: the original text may contain a member twice, and another parser might use the one that was not
 /// checked. Any other text is returned unchanged, for [`validate`] to reject.
-pub(super) fn normalise(text: &str) -> String {
+pub(in crate::clients) fn normalise(text: &str) -> String {
     if text.trim_start().starts_with("-----BEGIN ") {
         return pem_to_jwks(text.trim()).unwrap_or_else(|_| text.to_owned());
     }
@@ -134,7 +143,7 @@ pub(super) fn normalise(text: &str) -> String {
 }
 
 /// Returns the error because of which [`normalise`] left a PEM text unchanged.
-pub(super) fn pem_error(text: &str) -> Option<KeySetError> {
+pub(in crate::clients) fn pem_error(text: &str) -> Option<KeySetError> {
     text.trim_start().starts_with("-----BEGIN ").then(|| pem_to_jwks(text.trim()).err()).flatten()
 }
 

@@ -49,7 +49,9 @@ pub(super) fn is_locked(client: &Client, name: &str) -> bool {
 /// is assumed to be the administrator's, because no lock is stored when the client is created or while it has no
 /// owners.
 fn is_hardened(client: &Client, name: &str) -> bool {
-    let is_strong = |method: AuthMethod| method.needs_keys() || method.needs_certificate();
+    let is_strong = |method: AuthMethod| {
+        method.needs_keys() || method.needs_certificate() || method == AuthMethod::WorkloadIdentity
+    };
     match name {
         "token_endpoint_auth_method" => client.auth_method().is_ok_and(is_strong),
         "code_challenge_method" => client.code_challenge_method != 0,

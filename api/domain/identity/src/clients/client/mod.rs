@@ -8,15 +8,18 @@ mod authenticate;
 mod certificate;
 mod create;
 mod delete;
+mod document_status;
 mod enable_disable;
 mod error;
+mod fapi;
 mod field_enums;
 mod field_validators;
+mod forward_auth;
 mod home_page;
 pub(crate) mod import;
 mod indigo_format;
 pub(crate) mod jws;
-mod key_set;
+pub(super) mod key_set;
 pub(crate) mod locked_fields;
 mod patch;
 mod public_key;
@@ -30,9 +33,12 @@ mod rotate_secret;
 pub(crate) mod saml;
 mod search;
 mod secret;
+mod secret_overlap;
+mod secret_use;
 mod update;
-mod uris;
+pub(super) mod uris;
 pub(crate) mod used_assertion;
+pub(super) mod workload_binding;
 
 #[cfg(test)]
 mod assertion_test;
@@ -49,23 +55,25 @@ pub use assertion::{
     ASSERTION_TYPE, Assertion, AssertionError, LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_LIFETIME_SECONDS,
 };
 pub use authenticate::{
-    AuthenticatedClient, ClientAuthError, ClientProof, FetchedKeys, PresentedCredentials, RegisteredAuthMethod,
-    authenticate, authenticate_once, load_auth_method,
+    AuthenticatedClient, ClientAuthError, ClientProof, PresentedCredentials, RegisteredAuthMethod, authenticate,
+    authenticate_once, load_auth_method,
 };
 pub use certificate::ClientCertificate;
 pub use create::{CreateClientError, CreatedClient, NewClient, create};
 pub use delete::delete;
 pub(crate) use delete::delete_unchecked;
+pub use document_status::DocumentStatus;
 pub use enable_disable::set_active;
 pub use error::{ClientNotFoundError, ClientOperationError};
 pub use field_enums::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
+pub use forward_auth::FORWARD_AUTH_CALLBACK_PATH;
 pub use home_page::ClientsWithHomePage;
 pub(crate) use home_page::list_with_home_page;
 pub use indigo_format::{ClientObject, to_object};
 pub use jws::verify_jwt_signature;
-pub use key_set::{KeySet, KeySetError, MAX_KEYS};
+pub use key_set::{FetchedKeys, KeySet, KeySetError, MAX_KEYS};
 pub use patch::{ClientPatch, InvalidClientError};
 pub(crate) use patch::{ID_TOKEN_ALGS_SINCE, SIGNED_USERINFO_SINCE};
 pub use record::{Client, ClientNotBefore, Clients, FederationTrust};
@@ -78,6 +86,8 @@ pub use rotate_secret::{RevocationScope, SecretNotUsedError, is_current_secret, 
 pub use saml::SamlSettings;
 pub use search::{ClientMatch, ClientOrder, ClientSearch, SearchField};
 pub use secret::{ClientSecret, MIN_SECRET_CHARS};
+pub use secret_overlap::{MAX_OVERLAP_SECONDS, SecretOverlapError, revoke_old_secret, rotate_secret_with_overlap};
+pub use secret_use::{PendingSecretUse, SecretUse, SecretUseTracker, write_secret_uses};
 pub use update::update;
 pub use uris::is_redirect as is_redirect_uri;
 

@@ -6,10 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use super::field_enums::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
 use super::field_validators::{
-    MAX_LIST, access_list, any, at_most, client_ids, description, lockable, page, redirects, sector, server,
+    MAX_LIST, access_list, any, at_most, audiences, client_ids, description, lockable, page, redirects, sector, server,
 };
+use super::forward_auth::origins;
 use super::record::Client;
-use super::{key_set, role_audiences, secret, uris};
+use super::{key_set, role_audiences, secret, uris, workload_binding};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::json::given;
 use crate::realms::realm::Realm;
@@ -121,6 +122,9 @@ macro_rules! declare {
             pub saml_attributes: Option<Vec<String>>,
             #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
             pub saml_encrypt: Option<bool>,
+            /// The text of a client ID metadata document, which supplies omitted fields and is not stored itself.
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub metadata_document: Option<String>,
             /// Whether `role_audiences` and `access_roles` may list clients and roles that do not exist yet, as in a
             /// file that creates them later.
             #[serde(skip)]
@@ -198,6 +202,9 @@ impl ClientPatch {
             return Ok(invalid(USERINFO_ALG, FINALISE_FIRST));
         }
         if let Err(error) = self.set_authentication(row, realm, level)? {
+            return Ok(Err(error));
+        }
+        if let Err(error) = self.enforce_fapi(row)?.and(workload_binding::validate_client(self, row)) {
             return Ok(Err(error));
         }
         let algs = [
@@ -355,6 +362,9 @@ fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(
     if row.grant_types.is_empty() {
         return invalid("grant_types", "must contain at least one grant type");
     }
+    if let Some(field) = row.find_document_conflict() {
+        return invalid(field, "this value needs an ordinary client: store the client's metadata document by hand");
+    }
     // The registrant can still change where users are redirected.
     if row.approved_for_everybody && row.dynamically_registered {
         return invalid(
@@ -362,8 +372,15 @@ fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(
             "must be false for a dynamically registered client: create the client as an administrator instead",
         );
     }
+    let has_origins = !row.forward_auth_origins.is_empty();
+    if has_origins && !row.can_use_forward_auth() {
+        return invalid(
+            "forward_auth_origins",
+            "needs the authorization_code grant, and cannot be combined with SAML or with pushed or signed requests",
+        );
+    }
     let redirects = [GrantType::AuthorizationCode, GrantType::Implicit];
-    if redirects.iter().any(|grant| row.allows_grant(*grant)) && row.redirect_uris.is_empty() {
+    if redirects.iter().any(|grant| row.allows_grant(*grant)) && row.redirect_uris.is_empty() && !has_origins {
         return invalid("redirect_uris", "at least one is required for the authorization_code and implicit grants");
     }
     Ok(())

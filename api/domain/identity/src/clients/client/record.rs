@@ -3,10 +3,12 @@
 use raft_store_core::{AbortError, Marker, MarkerId, Table, TableId, Timestamp};
 
 use super::access_index::{ClientsByAccessGroup, ClientsWithAccessGroup};
+use super::document_status::{DocumentClients, DocumentClientsByRealm, DocumentStatus};
 use super::field_enums::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
 use super::home_page::ClientsWithHomePage;
 use super::role_audiences::{ClientsByRoleAudience, ClientsWithRoleAudience};
 use super::saml::SamlSettings;
+use super::workload_binding::{ClientsByWorkloadIssuer, ClientsWithWorkloadIssuer};
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::Realm;
 use crate::tables;
@@ -26,6 +28,15 @@ pub struct SecretHash {
     /// Whether the input was the secret's SHA-256, because the server that it was imported from stored only that.
     #[prost(bool, tag = "3")]
     pub is_prehashed: bool,
+    /// The expiry of an old secret that a rotation has kept, in milliseconds of cluster time; zero for the current one.
+    #[prost(uint64, tag = "4")]
+    pub expires_ms: u64,
+    /// The last recorded use, in milliseconds of cluster time; zero if there is none.
+    #[prost(uint64, tag = "5")]
+    pub last_used_ms: u64,
+    /// For an old secret, the former value of [`Client::sealed_secret`].
+    #[prost(bytes = "vec", tag = "6")]
+    pub sealed: Vec<u8>,
 }
 
 impl std::fmt::Debug for SecretHash {
@@ -116,7 +127,7 @@ macro_rules! declare {
             /// The SHA-256 of the registration access token.
             #[prost(bytes = "vec", tag = "33")]
             pub registration_access_token_hash: Vec<u8>,
-            /// Woad extension: the hashes of the valid secrets.
+            /// Woad extension: the hash of the current secret, followed by that of the old one during a rotation.
             #[prost(message, repeated, tag = "51")]
             pub secrets: Vec<SecretHash>,
             /// Woad extension: the sealed secret, for methods that use it as a key; empty for all others.
@@ -148,12 +159,18 @@ macro_rules! declare {
             /// The trust chain on which the client depends, if it was registered through a federation.
             #[prost(message, optional, boxed, tag = "85")]
             pub trust: Option<Box<FederationTrust>>,
+            /// The state of the client ID metadata document that the record follows, if any.
+            #[prost(message, optional, boxed, tag = "95")]
+            pub document: Option<Box<DocumentStatus>>,
             /// The SHA-256 of the registration access token that the current one replaced.
             #[prost(bytes = "vec", tag = "60")]
             pub previous_registration_token_hash: Vec<u8>,
             /// False in records from before `role_audiences` existed: see [`Self::has_legacy_role_access`].
             #[prost(bool, tag = "89")]
             pub has_role_audiences: bool,
+            /// Whether the client has [custom claims](crate::tokens::custom_claim), so that other clients need not look.
+            #[prost(bool, tag = "96")]
+            pub has_custom_claims: bool,
             $(
                 $(#[doc = $help])+
                 #[prost($kind $(, $repeated)?, tag = $tag)]
@@ -283,8 +300,14 @@ pub struct Clients;
 impl Table for Clients {
     type Key = (RealmId, ClientId);
     type Row = Client;
-    type Indexes = (ClientsWithHomePage, ClientsByRoleAudience, ClientsByAccessGroup);
-    type Sets = (ClientsWithRoleAudience, ClientsWithAccessGroup);
+    type Indexes = (
+        ClientsWithHomePage,
+        ClientsByRoleAudience,
+        ClientsByAccessGroup,
+        ClientsByWorkloadIssuer,
+        DocumentClientsByRealm,
+    );
+    type Sets = (ClientsWithRoleAudience, ClientsWithAccessGroup, ClientsWithWorkloadIssuer, DocumentClients);
     const ID: TableId = tables::CLIENTS;
     const NAME: &'static str = "clients";
 }

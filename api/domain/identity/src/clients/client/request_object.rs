@@ -6,10 +6,10 @@ use serde::de::IgnoredAny;
 use serde_json::{Map, Value};
 
 use super::assertion::{LEEWAY_SECONDS, MAX_LIFETIME_SECONDS};
-use super::authenticate::{FetchedKeys, resolve_keys};
+use super::authenticate::resolve_keys;
 use super::field_enums::AuthMethod;
 use super::jws::{Jws, JwsError, NumericDate, given};
-use super::key_set::KeySet;
+use super::key_set::{FetchedKeys, KeySet};
 use super::record::Client;
 use crate::tokens::token::OneOrMany;
 
@@ -30,6 +30,9 @@ pub enum RequestObjectError {
     /// The request object is unsigned, or signed with a secret.
     #[error("request must be signed with a key of the client, using an algorithm that the discovery document lists")]
     UnsupportedAlgorithm,
+    /// The algorithm is not allowed for a FAPI client.
+    #[error("request: for FAPI 2.0, the algorithm must be PS256, ES256 or EdDSA")]
+    FapiAlgorithm,
     /// A claim is missing or has the wrong type.
     #[error("request needs iss, aud and exp, and times as numbers")]
     InvalidClaims,
@@ -118,6 +121,9 @@ impl RequestObject {
         let latest = now.seconds() + LEEWAY_SECONDS;
         if exp.0 <= earliest || exp.0 > latest + MAX_LIFETIME_SECONDS || nbf.is_some_and(|nbf| nbf.0 > latest) {
             return Err(RequestObjectError::InvalidTime);
+        }
+        if !client.may_sign_with(self.jws.alg()) {
+            return Err(RequestObjectError::FapiAlgorithm);
         }
         if !resolve_keys(client, fetched).is_some_and(|keys| self.is_signed_by(&keys)) {
             return Err(RequestObjectError::InvalidSignature);

@@ -45,7 +45,8 @@ pub fn is_current_secret(
 ) -> Result<bool, AbortError> {
     access::authorize_client_management(read, realm, caller, id)?;
     let hashes = super::get(read, realm, id)?.map(|client| client.row.secrets).unwrap_or_default();
-    Ok(secret::SecretKey::load(read, realm)?.verify(id.as_str(), secret.reveal(), &hashes))
+    let key = secret::SecretKey::load(read, realm)?;
+    Ok(hashes.first().is_some_and(|current| key.verify(id.as_str(), secret.reveal(), current)))
 }
 
 /// Replaces the client's secret with `secret`, which must be fresh. The old secret stops working immediately.

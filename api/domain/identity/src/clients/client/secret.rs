@@ -4,7 +4,7 @@ use aws_lc_rs::{digest, hmac};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{AbortError, Read, SealedValue, Tx};
-use subtle::{Choice, ConstantTimeEq};
+use subtle::ConstantTimeEq;
 use zeroize::Zeroizing;
 
 use super::record::{Client, Clients, SecretHash};
@@ -75,16 +75,14 @@ impl SecretKey {
         context.sign()
     }
 
-    /// Whether the secret matches one of the client's stored hashes.
-    pub(super) fn verify(&self, client: &str, secret: &str, hashes: &[SecretHash]) -> bool {
-        let direct_hash = self.hash(client, secret.as_bytes());
-        let mut is_match = Choice::from(0);
-        for stored_hash in hashes {
-            let hash_digest = || self.hash(client, digest::digest(&digest::SHA256, secret.as_bytes()).as_ref());
-            let hash = if stored_hash.is_prehashed { hash_digest() } else { direct_hash };
-            is_match |= hash.as_ref().ct_eq(&stored_hash.hash);
-        }
-        is_match.into()
+    /// Whether the secret matches a stored hash.
+    pub(super) fn verify(&self, client: &str, secret: &str, stored: &SecretHash) -> bool {
+        let hash = if stored.is_prehashed {
+            self.hash(client, digest::digest(&digest::SHA256, secret.as_bytes()).as_ref())
+        } else {
+            self.hash(client, secret.as_bytes())
+        };
+        hash.as_ref().ct_eq(&stored.hash).into()
     }
 }
 
@@ -97,7 +95,7 @@ pub(super) fn set(
     secret: &ClientSecret,
 ) -> Result<(), AbortError> {
     let hash = SecretKey::load(tx, realm)?.hash(id.as_str(), secret.reveal().as_bytes()).as_ref().to_vec();
-    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, is_prehashed: false }];
+    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, ..SecretHash::default() }];
     row.sealed_secret = if row.needs_plaintext_secret()? {
         let SealedValue(sealed) = tx.seal::<Clients>(&(realm.clone(), id.clone()), secret.reveal().as_bytes())?;
         sealed
@@ -117,7 +115,7 @@ pub(super) fn set_digest(
     digest: &[u8; 32],
 ) -> Result<(), AbortError> {
     let hash = SecretKey::load(tx, realm)?.hash(id.as_str(), digest).as_ref().to_vec();
-    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, is_prehashed: true }];
+    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, is_prehashed: true, ..SecretHash::default() }];
     Ok(())
 }
 
@@ -128,6 +126,9 @@ pub(super) fn drop_unused(row: &mut Client) -> Result<(), AbortError> {
     }
     if !row.needs_plaintext_secret()? {
         row.sealed_secret.clear();
+        for secret in &mut row.secrets {
+            secret.sealed.clear();
+        }
     }
     Ok(())
 }

@@ -14,6 +14,10 @@ fn patch(json: serde_json::Value) -> ClientPatch {
 fn declared_fields_are_stored_and_returned() {
     // The access lists refer to other records: see `access/client_access_test.rs`.
     let fields = CLIENT_FIELDS.iter().filter(|field| !matches!(field.value, FieldType::Texts("GROUP" | "ROLE")));
+    // Origins cannot be combined with pushed or signed requests.
+    let fields = fields.filter(|field| field.name != "forward_auth_origins");
+    // These require particular authentication methods.
+    let fields = fields.filter(|field| !["fapi2", "workload_issuer", "workload_claims"].contains(&field.name));
     let sent = fields.map(|field| {
         let value = match field.value {
             FieldType::Switch => json!(true),

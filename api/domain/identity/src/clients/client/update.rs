@@ -7,7 +7,7 @@ use super::error::ClientOperationError;
 use super::indigo_format::to_object;
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::Client;
-use super::{access_lists, put, registration, role_audiences};
+use super::{access_lists, put, registration, role_audiences, workload_binding};
 use crate::access::{self, Caller, PrivilegeHolder};
 use crate::ids::ClientId;
 use crate::realms::realm::Realms;
@@ -29,6 +29,13 @@ pub fn update(
     let write_access = access::authorize_client_management(tx, &realm.key, caller, id)?;
     let Some(stored) = super::get(tx, &realm.key, id)? else { return fail(ClientOperationError::NotFound) };
     let mut row = stored.row.clone();
+    let patch = &match registration::document::expand_patch(id, patch) {
+        Ok(patch) => patch,
+        Err(invalid) => return fail(ClientOperationError::Other(invalid)),
+    };
+    if patch.metadata_document.is_some() {
+        registration::document::adopt(tx, &stored.key, &mut row)?;
+    }
     if let Err(invalid) = patch.apply(&mut row, &realm.row, tx.level())? {
         return fail(ClientOperationError::Other(invalid));
     }
@@ -40,6 +47,9 @@ pub fn update(
     }
     access::require_rank(tx, &realm.key, caller, PrivilegeHolder::Client(&row))?;
     access::authorize_client_extension(tx, &realm.key, caller, Some(&stored.row), &row)?;
+    if let Err(invalid) = workload_binding::check_issuer_exists(tx, &realm.key, patch)? {
+        return fail(ClientOperationError::Other(invalid));
+    }
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, patch)? {
         return fail(ClientOperationError::Other(invalid));
     }

@@ -92,7 +92,7 @@ pub(super) fn is_page_url(text: &str) -> bool {
 }
 
 /// Whether a key set may be fetched from this URL. Nodes fetch only over https, even from themselves.
-pub(super) fn is_fetchable(text: &str) -> bool {
+pub(in crate::clients) fn is_fetchable(text: &str) -> bool {
     text.starts_with("https://") && is_web_uri(text)
 }
 

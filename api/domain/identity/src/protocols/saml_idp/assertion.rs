@@ -13,6 +13,7 @@ use crate::clients::client::{GrantType, registration};
 use crate::opaque_token::TokenHash;
 use crate::protocols::oauth::code::Codes;
 use crate::realms::realm::Realms;
+use crate::tokens::custom_claim::ClaimDestination;
 use crate::tokens::grant::{self, Grant};
 use crate::tokens::token;
 use crate::users::access_blocker::AccessMethod;
@@ -81,7 +82,12 @@ fn build_assertion_content(
         return Ok(Err(FailureStatus::NoAuthnContext));
     };
     let session_index = build_session_index(tx, &session.user().key, &pending.client, &grant.sid)?;
-    let claims = token::build_claims_without_token(tx, realm, active, &grant.scopes()?)?;
+    let scopes = grant.scopes()?;
+    let Ok(custom_claims) = token::CustomClaimValues::for_session(tx, realm, &active.client, &scopes, session)? else {
+        return Ok(Err(FailureStatus::RequestDenied));
+    };
+    let mut claims = token::build_claims_without_token(tx, realm, active, &scopes)?;
+    custom_claims.add_to(&mut claims, ClaimDestination::Userinfo);
     let name_id = build_name_id(&saml, &pending.request.name_id_format, &claims, &session_index);
     Ok(name_id.ok_or(FailureStatus::InvalidNameIdPolicy).map(|name_id| AssertionContent {
         attributes: build_attributes(&saml, &claims),

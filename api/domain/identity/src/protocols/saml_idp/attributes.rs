@@ -41,7 +41,7 @@ fn claim_values(claims: &Map<String, Value>, claim: &str) -> Vec<String> {
 }
 
 /// Builds the application's attributes, omitting those without a value.
-pub(super) fn build_attributes(settings: &SamlSettings, claims: &Map<String, Value>) -> Vec<(String, Vec<String>)> {
+pub(crate) fn build_attributes(settings: &SamlSettings, claims: &Map<String, Value>) -> Vec<(String, Vec<String>)> {
     let defaults = DEFAULT_ATTRIBUTES
         .into_iter()
         .filter(|_| settings.attributes.is_empty())

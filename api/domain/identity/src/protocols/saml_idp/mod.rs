@@ -6,7 +6,7 @@
 //! get the content of the assertion.
 
 mod assertion;
-mod attributes;
+pub(crate) mod attributes;
 pub mod logout;
 mod provider;
 mod request;

@@ -47,6 +47,9 @@ macro_rules! declare {
             /// The names of the realm's custom scopes that take a path; see [`crate::tokens::realm_scope`].
             #[prost(string, repeated, tag = "33")]
             pub path_scopes: Vec<String>,
+            /// Whether any scope has [custom claims](crate::tokens::custom_claim), so that other realms need not look.
+            #[prost(bool, tag = "66")]
+            pub has_scope_claims: bool,
             /// The terms that decide which AUP signatures are valid; `None` if the realm has no AUP. See
             /// [`crate::lifecycle::aup`].
             #[prost(message, optional, tag = "53")]

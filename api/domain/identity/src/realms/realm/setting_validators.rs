@@ -10,7 +10,7 @@ use super::host::HostName;
 use super::profile_fields::ProfileFields;
 use super::scim_include::ScimInclude;
 use super::settings::Settings;
-use crate::clients::client::registration::is_offerable;
+use crate::clients::client::registration::{document, is_offerable};
 use crate::lifecycle::email_template;
 use crate::protocols::openid_federation;
 use crate::tokens::scope::ScopeList;
@@ -129,6 +129,12 @@ pub(super) fn entity_ids(text: &str, settings: &Settings) -> ValidationResult {
         "a space-separated list of https URLs without a query",
     )
     .and(bounded_text(text, settings))
+}
+
+pub(super) fn document_sources(text: &str, settings: &Settings) -> ValidationResult {
+    let expected = "a space-separated list of lower-case hosts and https URLs with a path, without wildcards";
+    let is_valid = text.is_empty() || (!text.trim().is_empty() && text.split_whitespace().all(document::is_source));
+    require(is_valid, expected).and(bounded_text(text, settings))
 }
 
 pub(super) fn trust_marks(text: &str, settings: &Settings) -> ValidationResult {

@@ -10,6 +10,7 @@ use super::record::{Realm, Realms};
 use super::settings::{SettingError, SettingsPatch};
 use crate::access::{self, Caller, Permission};
 use crate::authentication::factor;
+use crate::clients::client::registration::document;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::lifecycle::last_use;
@@ -147,6 +148,7 @@ pub fn update(
         if let Err(error) = check_mfa_rules(tx, &stored, &row)? {
             return fail(error);
         }
+        document::revoke_unlisted(tx, &stored, &row)?;
         last_use::record_enabled_settings(tx, realm, &old, &settings)?;
     }
     let logo = match &patch.logo {

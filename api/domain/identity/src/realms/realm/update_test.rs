@@ -105,6 +105,7 @@ fn every_setting_round_trips_through_the_record() {
         passwords_for_administrators_only: Some(true),
         hide_password_form: Some(true),
         password_reset_by_email: Some(true),
+        client_document_sources: Some("app.example".into()),
         federation_anchors: Some("https://anchor.example".into()),
         federation_required_marks: Some("https://refeds.org/sirtfi".into()),
         federation_authorities: Some("https://superior.example".into()),
@@ -144,7 +145,7 @@ fn settings_outside_their_limits_are_rejected() {
     let fixture = TestRealm::new();
     let before = fixture.revision();
     let empty_patch = SettingsPatch::default;
-    let cases = [
+    let cases = vec![
         ("access_token_alg", SettingsPatch { access_token_alg: Some("EdDSA".into()), ..empty_patch() }),
         ("grace_ms", SettingsPatch { grace_ms: Some(60_001), ..empty_patch() }),
         ("password_min_length", SettingsPatch { password_min_length: Some(7), ..empty_patch() }),

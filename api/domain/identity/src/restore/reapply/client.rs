@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Read, Tx};
 
 use crate::clients::client::{self, AuthMethod, Client, ClientNotBefore, Clients};
+use crate::clients::workload;
 use crate::ids::{ClientId, RealmId};
 use crate::restore::revocation::Revocation;
 use crate::restore::revocation_kind::RevocationKind;
@@ -36,6 +37,10 @@ pub(super) fn reapply(
         }
         _ => {}
     }
+    // An issuer from after the restore point is lost, and a later one of its name must not inherit the client.
+    if !row.workload_issuer.is_empty() && workload::get(tx, realm, &row.workload_issuer)?.is_none() {
+        row.workload_issuer.clear();
+    }
     let changed = row != stored.row;
     if changed {
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
@@ -58,6 +63,8 @@ fn copy_credentials(row: &mut Client, last: Client) -> Result<(), AbortError> {
     row.client_secret_expires_ms = last.client_secret_expires_ms;
     row.registration_access_token_hash = last.registration_access_token_hash;
     row.previous_registration_token_hash = last.previous_registration_token_hash;
+    row.workload_issuer = last.workload_issuer;
+    row.workload_claims = last.workload_claims;
     row.jwk = last.jwk;
     row.jwks_uri = last.jwks_uri;
     row.token_endpoint_auth_signing_alg = last.token_endpoint_auth_signing_alg;

@@ -3,14 +3,24 @@
 use super::{AccessReduction, ComparisonResult, StateComparison, join_applicable};
 use crate::clients::client::registration::{ClientOwner, ClientOwners};
 use crate::clients::client::{self, Client, Clients};
+use crate::clients::workload::WorkloadIssuers;
 use crate::restore::diff::RowChange;
 use crate::restore::revocation::RevocationTarget;
 use crate::restore::revocation_kind::RevocationKind;
+use crate::tokens::custom_claim::{ClaimOwner, ClaimSets};
 
-/// Fields that only describe a client, and lists that are compared by their entries. A change of any other field is
-/// reported.
-const NOT_COMPARED: [&str; 6] =
-    ["client_description", "client_uri", "tos_uri", "policy_uri", "redirect_uris", "post_logout_redirect_uris"];
+/// Fields that only describe a client, lists that are compared by their entries, and credentials, which a restore keeps.
+/// A change of any other field is reported.
+const NOT_COMPARED: [&str; 8] = [
+    "client_description",
+    "client_uri",
+    "tos_uri",
+    "policy_uri",
+    "redirect_uris",
+    "post_logout_redirect_uris",
+    "workload_issuer",
+    "workload_claims",
+];
 
 // `woad_settings::client_fields!` below calls this with every entry of its list.
 macro_rules! declare {
@@ -72,6 +82,10 @@ pub(crate) fn compare_client(states: &StateComparison<'_>, change: &RowChange<Cl
     let (realm, id) = &change.key;
     let is_reverted = |kind| !states.is_revoked(kind, realm, &RevocationTarget::Client(id.clone()));
     let description = match (&change.before, &change.after) {
+        // The next consent would create the client again, without the administrator's changes.
+        (None, Some(after)) if after.overrides_document() => {
+            Some("created from its metadata document, then suspended, restricted or changed".to_owned())
+        }
         (None, _) => None,
         (Some(_), None) => is_reverted(RevocationKind::ClientDeletion).then(|| "removed".to_owned()),
         (Some(before), Some(after)) => {
@@ -97,4 +111,27 @@ pub(crate) fn compare_owner(states: &StateComparison<'_>, change: &RowChange<Cli
             .is_some_and(|client| client.row.can_act_for_itself() && !client.row.owner_scope.is_empty());
     Ok(is_limiting
         .then(|| AccessReduction::new(format!("client {id}: got another owner, whose access limits its scopes"))))
+}
+
+/// Reports every change of custom claims, because a service may deny access by a claim or by its absence.
+pub(crate) fn compare_claim_set(states: &StateComparison<'_>, change: &RowChange<ClaimSets>) -> ComparisonResult {
+    let (realm, ..) = &change.key;
+    let owner = ClaimOwner::from_key(&change.key)?;
+    if let ClaimOwner::Client(id) = &owner
+        && !states.has_client(realm, id)?
+    {
+        return Ok(None);
+    }
+    Ok((change.before != change.after).then(|| AccessReduction::new(format!("custom claims of {owner}: changed"))))
+}
+
+#[expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
+pub(crate) fn compare_workload_issuer(
+    _: &StateComparison<'_>,
+    change: &RowChange<WorkloadIssuers>,
+) -> ComparisonResult {
+    let (_, name) = &change.key;
+    let verb = if change.after.is_some() { "its URL, keys or maximum lifetime changed" } else { "removed" };
+    Ok((change.before.is_some() && change.before != change.after)
+        .then(|| AccessReduction::new(format!("workload issuer {name}: {verb}"))))
 }

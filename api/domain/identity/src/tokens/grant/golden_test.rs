@@ -46,6 +46,7 @@ fn record_encodings_are_stable() {
         reused_ms: 6,
         redirect_uri_sent: true,
         dpop_key: String::new(),
+        forward_auth_sid: String::new(),
     };
     let family = RefreshFamily {
         grant: Some(grant),

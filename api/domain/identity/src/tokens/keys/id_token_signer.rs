@@ -49,7 +49,7 @@ impl KeyCache {
         realm: &Realm,
         client: &StoredRecord<Clients>,
     ) -> Result<Result<IdTokenSigner, KeyUnavailableError>, AbortError> {
-        self.signer_for_alg(read, client, client.row.id_token_alg(realm)?)
+        self.signer_for_alg(read, client, client.row.id_token_alg(realm)?, &client.row.sealed_secret)
     }
 
     /// Returns the signer for a client's userinfo responses, or `None` if the client gets plain JSON.
@@ -62,20 +62,22 @@ impl KeyCache {
         client: &StoredRecord<Clients>,
     ) -> Result<Result<Option<IdTokenSigner>, KeyUnavailableError>, AbortError> {
         let Some(alg) = client.row.userinfo_alg()? else { return Ok(Ok(None)) };
-        Ok(self.signer_for_alg(read, client, alg)?.map(Some))
+        Ok(self.signer_for_alg(read, client, alg, &client.row.sealed_secret)?.map(Some))
     }
 
-    fn signer_for_alg(
+    /// Returns the signer for an algorithm. An HMAC uses `sealed_secret`, which is one of the client's secrets.
+    pub(crate) fn signer_for_alg(
         &self,
         read: &impl Read,
         client: &StoredRecord<Clients>,
         alg: IdTokenAlg,
+        sealed_secret: &[u8],
     ) -> Result<Result<IdTokenSigner, KeyUnavailableError>, AbortError> {
         let source = match alg.signing_alg() {
             Some(key) => self.signer(read, client.realm_id(), key)?.map(SigningSource::Key),
-            None => {
-                load_client_secret(read, client)?.map(SigningSource::Secret).ok_or(KeyUnavailableError::SecretNotStored)
-            }
+            None => load_client_secret(read, client, sealed_secret)?
+                .map(SigningSource::Secret)
+                .ok_or(KeyUnavailableError::SecretNotStored),
         };
         Ok(source.map(|source| IdTokenSigner { alg, source }))
     }
@@ -86,17 +88,18 @@ impl KeyCache {
 fn load_client_secret(
     read: &impl Read,
     client: &StoredRecord<Clients>,
+    sealed_secret: &[u8],
 ) -> Result<Option<Zeroizing<Vec<u8>>>, AbortError> {
-    if client.row.sealed_secret.is_empty() {
+    if sealed_secret.is_empty() {
         return Ok(None);
     }
-    read.open::<Clients>(&client.key, &SealedValue(client.row.sealed_secret.clone())).map(Some)
+    read.open::<Clients>(&client.key, &SealedValue(sealed_secret.to_vec())).map(Some)
 }
 
-/// The algorithm and secret with which a client's ID tokens are signed.
-pub(crate) type ClientSigner = (IdTokenAlg, Zeroizing<Vec<u8>>);
+/// The algorithm and secrets with which a client's ID tokens are signed.
+pub(crate) type ClientSigner = (IdTokenAlg, Vec<Zeroizing<Vec<u8>>>);
 
-/// Loads the algorithm and secret that sign a client's ID tokens. Returns `None` if a realm key signs them.
+/// Loads the algorithm and secrets that sign a client's ID tokens. Returns `None` if a realm key signs them.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -109,7 +112,11 @@ pub(crate) fn load_id_token_secret(
     if !alg.needs_secret() {
         return Ok(None);
     }
-    Ok(load_client_secret(read, client)?.map(|secret| (alg, secret)))
+    let secrets = client
+        .row
+        .valid_secrets(read.now())
+        .filter_map(|(_, sealed)| load_client_secret(read, client, sealed).transpose());
+    Ok(Some((alg, secrets.collect::<Result<_, _>>()?)))
 }
 
 impl IdTokenSigner {

@@ -167,14 +167,15 @@ pub(crate) fn verify_with_client_secret<C: DeserializeOwned, E>(
     client: impl FnOnce(&C) -> Result<Option<ClientSigner>, E>,
 ) -> Result<Result<C, TokenVerificationError>, E> {
     let Ok(unverified) = insecure_decode_claims::<C>(token) else { return Ok(Err(TokenVerificationError::Malformed)) };
-    let Some((alg, secret)) = client(&unverified)? else { return Ok(Err(TokenVerificationError::UnknownKey)) };
+    let Some((alg, secrets)) = client(&unverified)? else { return Ok(Err(TokenVerificationError::UnknownKey)) };
     let alg = match alg {
         IdTokenAlg::Hs256 => Algorithm::HS256,
         IdTokenAlg::Hs384 => Algorithm::HS384,
         IdTokenAlg::Hs512 => Algorithm::HS512,
         _ => return Ok(Err(TokenVerificationError::Algorithm)),
     };
-    Ok(verify_signature(token, &DecodingKey::from_secret(&secret), alg, issuer))
+    let results = secrets.iter().map(|secret| verify_signature(token, &DecodingKey::from_secret(secret), alg, issuer));
+    Ok(results.reduce(Result::or).unwrap_or(Err(TokenVerificationError::UnknownKey)))
 }
 
 /// Returns the key ID in a token's header, after the checks that need no key. A token of more than `max_len` bytes is

@@ -8,6 +8,7 @@ use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::realms::realm;
+use crate::tokens::custom_claim::{self, ClaimOwner};
 use crate::tokens::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
 use crate::tokens::scope::{Scope, canonicalise};
 use crate::{RecordKey as _, TxResult, fail, text};
@@ -212,7 +213,7 @@ pub fn upsert(tx: &mut Tx<'_>, realm: &RealmId, new: &NewRealmScope, caller: &Ca
     Ok(create(tx, realm, new, caller)?.map(|created| created.map(drop)))
 }
 
-/// Deletes a custom scope. Clients that have it keep it.
+/// Deletes a custom scope and its custom claims. Clients that have the scope keep it.
 ///
 /// # Errors
 /// Inner error: the scope does not exist.
@@ -225,6 +226,9 @@ pub fn delete(
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(old) = get(tx, realm, id)? else { return fail(RealmScopeNotFoundError) };
     tx.delete::<RealmScopes>(&(realm.clone(), id))?;
+    if !SYSTEM_SCOPES.iter().any(|system| system.value == old.value) {
+        custom_claim::delete_all(tx, realm, &ClaimOwner::Scope(old.value.clone()))?;
+    }
     sync_path_scopes(tx, realm)?;
     write_access.record_event(tx, "scope.delete", &id.to_string(), json!({ "scope": old.value }))?;
     Ok(TxDecision::Commit(Ok(())))

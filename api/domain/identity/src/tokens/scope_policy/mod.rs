@@ -13,7 +13,7 @@ mod kinds;
 mod limits;
 mod matcher;
 mod record;
-mod regex_cache;
+pub(crate) mod regex_cache;
 mod update;
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ use super::matcher::{InvalidPatternError, compile_pattern};
 static CACHE: RegexCache = RegexCache::new();
 
 /// Returns the compiled form of a policy's regular expression.
-pub(super) fn get_or_compile(text: &str) -> Result<Arc<Regex>, InvalidPatternError> {
+pub(crate) fn get_or_compile(text: &str) -> Result<Arc<Regex>, InvalidPatternError> {
     CACHE.get(text)
 }
 

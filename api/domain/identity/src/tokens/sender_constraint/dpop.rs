@@ -1,16 +1,17 @@
 //! DPoP proofs, which show that the sender of a request holds a key (RFC 9449 §4). Each proof is accepted once across
 //! all replicas.
 
-use raft_store_core::{AbortError, Read as _, Timestamp, Tx};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Timestamp, Tx};
 use serde::Deserialize;
+use serde_json::Value;
 use url::{Position, Url};
 
+use super::nonce::{self, DpopNonce};
 use super::{ProofOfPossession, compute_thumbprint};
 use crate::clients::client::jws::{Jws, JwsError, NumericDate};
-use crate::clients::client::{LEEWAY_SECONDS, used_assertion};
-use crate::ids::RealmId;
+use crate::clients::client::{AssertionAlg, Clients, LEEWAY_SECONDS, used_assertion};
 use crate::realms::realm::Realm;
-use crate::restore;
+use crate::{RecordKey as _, restore};
 
 /// Maximum size of a proof in bytes.
 const MAX_PROOF_BYTES: usize = 8 * 1024;
@@ -27,6 +28,12 @@ pub enum DpopError {
     /// The key in the header is invalid or did not sign the proof.
     #[error("DPoP: the proof must be signed with the key in its header, using a supported algorithm")]
     InvalidSignature,
+    /// The algorithm is not allowed for a FAPI client.
+    #[error("DPoP: for FAPI 2.0, the algorithm must be PS256, ES256 or EdDSA")]
+    FapiAlgorithm,
+    /// The proof lacks a current nonce. The sender has to repeat the request with this one.
+    #[error("DPoP: the proof must contain the nonce from the DPoP-Nonce header")]
+    NonceRequired(DpopNonce),
     /// The proof is for another request.
     #[error("DPoP: htm and htu must be this request's method and URL")]
     RequestMismatch,
@@ -49,6 +56,8 @@ struct DpopClaims {
     iat: NumericDate,
     #[serde(default)]
     ath: Option<String>,
+    #[serde(default)]
+    nonce: Value,
 }
 
 /// A correctly signed proof that matches its request. It has no effect until [`Self::consume`] accepts it.
@@ -57,6 +66,8 @@ pub struct DpopProof {
     key_thumbprint: String,
     jti: String,
     iat: u64,
+    alg: AssertionAlg,
+    nonce: String,
 }
 
 impl DpopProof {
@@ -80,14 +91,20 @@ impl DpopProof {
             JwsError::UnsupportedAlgorithm => DpopError::InvalidSignature,
         })?;
         let claims = serde_json::from_slice::<DpopClaims>(&claims).ok().filter(|claims| !claims.jti.is_empty());
-        let DpopClaims { jti, htm, htu, iat, ath } = claims.ok_or(DpopError::Malformed)?;
+        let DpopClaims { jti, htm, htu, iat, ath, nonce } = claims.ok_or(DpopError::Malformed)?;
         if htm != method || !is_expected_url(&htu, realm, path) {
             return Err(DpopError::RequestMismatch);
         }
         if access_token.is_some_and(|token| ath != Some(compute_thumbprint(token.as_bytes()))) {
             return Err(DpopError::TokenMismatch);
         }
-        Ok(Self { key_thumbprint: jws.embedded_key_thumbprint().ok_or(DpopError::InvalidSignature)?, jti, iat: iat.0 })
+        Ok(Self {
+            key_thumbprint: jws.embedded_key_thumbprint().ok_or(DpopError::InvalidSignature)?,
+            jti,
+            iat: iat.0,
+            alg: jws.alg(),
+            nonce: nonce.as_str().unwrap_or_default().to_owned(),
+        })
     }
 
     /// Marks the proof as used and adds its key to what the request has proved. The proof is remembered for as long as
@@ -98,7 +115,7 @@ impl DpopProof {
     pub fn consume(
         &self,
         tx: &mut Tx<'_>,
-        realm: &RealmId,
+        client: &StoredRecord<Clients>,
         possession: ProofOfPossession,
     ) -> Result<Result<ProofOfPossession, DpopError>, AbortError> {
         let to_timestamp = |seconds: u64| Timestamp(seconds.saturating_mul(1000));
@@ -107,11 +124,19 @@ impl DpopProof {
         if tx.now() < valid_from || tx.now() >= valid_until {
             return Ok(Err(DpopError::OutsideTimeWindow));
         }
+        if !client.row.may_sign_with(self.alg) {
+            return Ok(Err(DpopError::FapiAlgorithm));
+        }
+        if client.row.require_dpop_nonce
+            && let Err(current) = nonce::check(tx, &client.key, &self.nonce)?
+        {
+            return Ok(Err(DpopError::NonceRequired(current)));
+        }
         // No client ID contains a space, so this cannot collide with one.
         let signer = format!("key {}", self.key_thumbprint);
         let predates_restore =
             restore::restored_at(tx)?.is_some_and(|restored_at| to_timestamp(self.iat) < restored_at);
-        if predates_restore || !used_assertion::mark_used(tx, realm, &signer, &self.jti, valid_until)? {
+        if predates_restore || !used_assertion::mark_used(tx, client.realm_id(), &signer, &self.jti, valid_until)? {
             return Ok(Err(DpopError::Replayed));
         }
         Ok(Ok(ProofOfPossession { key_thumbprint: Some(self.key_thumbprint.clone()), ..possession }))

@@ -2,6 +2,7 @@
 //! that a copied token is useless.
 
 mod dpop;
+mod nonce;
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
@@ -10,6 +11,7 @@ use raft_store_core::ClusterLevel;
 use serde::{Deserialize, Serialize};
 
 pub use dpop::{DpopError, DpopProof};
+pub use nonce::DpopNonce;
 
 use crate::clients::client::Client;
 

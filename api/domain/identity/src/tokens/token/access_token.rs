@@ -12,6 +12,7 @@ use super::user_claims::{GROUPS, ROLES};
 use super::wlcg_claims::{self, WLCG_VERSION};
 use super::{act, roles};
 use crate::authentication::session::Amr;
+use crate::tokens::custom_claim::ClaimDestination;
 use crate::tokens::keys::{JwtType, MAX_TOKEN_BYTES, SignError, Signer};
 use crate::tokens::scope::ScopeList;
 use crate::tokens::sender_constraint::Confirmation;
@@ -124,8 +125,9 @@ pub fn issue(
 /// adding a first factor needs the time. Other tokens stay as short as INDIGO IAM's.
 fn includes_login_claims(permit: &TokenPermit, login: &UserLogin) -> bool {
     permit.rfc9068
+        || permit.custom_claims.depends_on_login
         || Amr::is_multi_factor(&login.amr)
-        || ["iam:self.write", "iam:admin.write"].iter().any(|scope| permit.scopes.has(scope))
+        || ["iam:self.write", "iam:admin.write", crate::access::CLI_SCOPE].iter().any(|scope| permit.scopes.has(scope))
 }
 
 /// Returns a token's expiry time and its claims as JSON.
@@ -142,6 +144,8 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
         many => Some(AudienceClaim::Many(many)),
     };
     let user_login = permit.login.as_ref().filter(|login| includes_login_claims(permit, login));
+    let mut user_claims = build_user_claims(permit);
+    permit.custom_claims.add_to(&mut user_claims, ClaimDestination::AccessToken);
     let claims = AccessTokenPayload {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),
@@ -159,7 +163,7 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
         amr: user_login.map(UserLogin::amr).unwrap_or_default(),
         act: permit.exchanged_subject.as_ref().and_then(|exchanged| act::build_claim(&exchanged.actors)),
         cnf: permit.confirmation.as_ref(),
-        user_claims: build_user_claims(permit),
+        user_claims,
     };
     // Claims contain only strings and numbers, so serialisation cannot fail. If it did, no token would be issued.
     serde_json::to_vec(&claims).map(|claims| (exp, claims)).map_err(|_| IssueTokenError::TooLarge)

@@ -15,6 +15,7 @@ use super::wlcg_claims::WLCG_VERSION;
 use crate::clients::client;
 use crate::ids::{ClientId, UserId};
 use crate::realms::realm::Realms;
+use crate::tokens::custom_claim::ClaimDestination;
 use crate::tokens::keys::{
     IdTokenSigner, KeyCache, SignError, TokenVerificationError, load_id_token_secret, parse_kid,
     verify_with_client_secret,
@@ -143,6 +144,7 @@ pub(super) fn build_claims(
     let mut user_claims = build_user_claims(permit, &login.user);
     permit.add_wlcg_groups(&mut user_claims);
     user_claims.extend(permit.roles.to_claims(permit.profile, &[permit.client.as_str()]));
+    permit.custom_claims.add_to(&mut user_claims, ClaimDestination::IdToken);
     let claims = IdTokenPayload {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),

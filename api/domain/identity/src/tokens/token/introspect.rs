@@ -4,10 +4,11 @@ use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::active::{ActiveToken, InactiveTokenReason, check_active, has_client_access};
+use super::custom_claims::CustomClaimValues;
 use super::profile::JwtProfile;
 use super::roles;
 use super::scope_evaluation::{current_client_scopes, current_user_scopes};
-use super::user_claims::{GROUPS, ROLES, TokenUser, is_user_claim};
+use super::user_claims::{GROUPS, ROLES, TokenUser};
 use super::verify::{AccessClaims, VerifiedToken, verify};
 use super::wlcg_claims::{WLCG_GROUPS, retain_current};
 use crate::RecordKey as _;
@@ -15,6 +16,7 @@ use crate::access::{self, AccessSubject};
 use crate::clients::client::AuthenticatedClient;
 use crate::protocols::oauth::refresh::{self, ActiveRefreshToken, RefreshTokenError};
 use crate::realms::realm::Realms;
+use crate::tokens::custom_claim::{ClaimDestination, ClaimEvaluationError};
 use crate::tokens::grant::GrantSubject;
 use crate::tokens::keys::{KeyCache, TokenVerificationError};
 use crate::tokens::scope::{HeldScopes, ScopeList};
@@ -22,6 +24,9 @@ use crate::tokens::sender_constraint::Confirmation;
 
 /// The number of response fields that RFC 7662 §2.2 defines.
 const STANDARD_FIELD_COUNT: usize = 12;
+
+/// The further claims that a response takes from the token, because they cannot change after it is issued.
+const COPIED_CLAIMS: [&str; 7] = ["wlcg.ver", "sector", "auth_time", "acr", "amr", "act", "cnf"];
 
 /// The reason an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -46,6 +51,9 @@ pub enum IntrospectionInactiveReason {
     /// The token is for another audience, and the caller may only introspect its own.
     #[error("token of another audience")]
     AudienceMismatch,
+    /// An expression failed.
+    #[error(transparent)]
+    CustomClaim(#[from] Box<ClaimEvaluationError>),
 }
 
 /// The result of introspecting a token.
@@ -131,6 +139,12 @@ fn introspect_access_token(
         .as_ref()
         .map(|token_user| roles::current_role_claims(read, &client, token_user, &token.claims))
         .transpose()?;
+    let mut custom_claims =
+        match CustomClaimValues::for_token(read, realm, &client, &scopes, token_user.as_ref(), &token)? {
+            Ok(values) => values,
+            Err(error) => return Ok(Introspection::Inactive(error.into())),
+        };
+    custom_claims.limit_to_issued(&token.claims.other_claims);
     let mut out = build_fields(
         token,
         &filter_visible_scopes(&scopes, &caller_scopes, &realm.row.path_scopes),
@@ -138,6 +152,8 @@ fn introspect_access_token(
         token_user.as_ref(),
     );
     out.extend(roles.into_iter().flatten());
+    custom_claims.add_to(&mut out, ClaimDestination::AccessToken);
+    custom_claims.add_to(&mut out, ClaimDestination::Introspection);
     Ok(Introspection::Active(out))
 }
 
@@ -238,7 +254,8 @@ fn build_fields(
     out.insert("jti".into(), claims.jti.into());
     out.append(&mut user_claims);
     for (name, value) in claims.other_claims {
-        if !is_user_claim(&name) {
+        // The token's custom claims may be outdated, so they are computed again.
+        if COPIED_CLAIMS.contains(&name.as_str()) {
             out.entry(name).or_insert(value);
         }
     }

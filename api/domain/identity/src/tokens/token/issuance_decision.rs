@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Timestamp};
 
+use super::custom_claims::{ClaimSubject, CustomClaimValues};
 use super::group_limit::GroupLimit;
 use super::jti::GrantId;
 use super::profile::JwtProfile;
@@ -14,6 +15,7 @@ use crate::ids::{ClientId, UserId};
 use crate::realms::realm::{Realm, Realms};
 use crate::restore::{self, IncarnationTag};
 use crate::tokens::audience::Audience;
+use crate::tokens::custom_claim::ClaimEvaluationError;
 use crate::tokens::scope::{ClaimDestinations, ScopeList, ScopeRequestError};
 use crate::tokens::sender_constraint::{Confirmation, MissingBindingError};
 use crate::users::access_blocker::UserBlockedError;
@@ -135,6 +137,9 @@ pub enum IssueTokenError {
     /// A requested scope is rejected.
     #[error(transparent)]
     Scope(#[from] ScopeRequestError),
+    /// An expression failed.
+    #[error(transparent)]
+    CustomClaim(#[from] Box<ClaimEvaluationError>),
     /// With so many scopes, audiences and groups the token would be too large to be used.
     #[error("the token would be too large: request fewer scopes or audiences, or mark groups as optional")]
     TooLarge,
@@ -151,6 +156,7 @@ pub struct TokenPermit {
     pub(super) group_limit: Option<GroupLimit>,
     /// The user's roles in the audience and, for the ID token, in the client.
     pub(super) roles: TokenRoles,
+    pub(super) custom_claims: CustomClaimValues,
     pub(super) scopes: ScopeList,
     pub(super) audience: Audience,
     pub(super) lifetime: u32,
@@ -238,6 +244,10 @@ impl UserLogin {
     /// Returns the `acr` claim.
     pub(super) fn acr(&self) -> Option<&str> {
         Acr::claim_value(&self.amr, &self.upstream_acr)
+    }
+
+    fn to_claim_subject<'a>(&'a self, roles: &'a TokenRoles) -> ClaimSubject<'a> {
+        ClaimSubject { user: &self.user, amr: &self.amr, acr: self.acr(), roles: Some(roles) }
     }
 
     /// Returns the `amr` claim.
@@ -355,6 +365,7 @@ pub(super) fn decide_with(
         TokenSubject::Exchanged(subject) => Some(subject),
         TokenSubject::Client | TokenSubject::User(_) => None,
     };
+    let audience = request.audience.or_default(&client.default_audiences);
     let no_scopes = ScopeList::default();
     let input = EvaluationInput {
         client: request.client,
@@ -365,7 +376,7 @@ pub(super) fn decide_with(
         subject_client: exchanged
             .and_then(|subject| if let DelegatedSubject::Client(id) = &subject.subject { Some(id) } else { None }),
         grant_type: request.grant_type,
-        audiences: request.audience.values(),
+        audiences: audience.values(),
         scopes: match request.subject {
             TokenSubject::Client => ScopeSource::Request(request.scopes),
             TokenSubject::User(_) | TokenSubject::Exchanged(_) => {
@@ -383,12 +394,11 @@ pub(super) fn decide_with(
     let sector = if token_user.is_some() { client.pairwise_sector.clone() } else { String::new() };
     let signed_in = token_user.map(|token_user| request.subject.to_login(token_user));
     if signed_in.as_ref().is_some_and(|login| !Amr::is_multi_factor(&login.amr))
-        && access::requires_second_factor(read, request.client, request.audience)?
+        && access::requires_second_factor(read, request.client, &audience)?
     {
         return Ok(Err(IssueTokenError::SecondFactorRequired));
     }
-    let applications =
-        request.audience.values().iter().map(String::as_str).chain([request.client.client_id().as_str()]);
+    let applications = audience.values().iter().map(String::as_str).chain([request.client.client_id().as_str()]);
     let roles = signed_in
         .as_ref()
         .map(|login| TokenRoles::load(read, request.client, &login.user, evaluation.profile, applications));
@@ -398,6 +408,11 @@ pub(super) fn decide_with(
     {
         return Ok(Err(IssueTokenError::SecondFactorRequired));
     }
+    let subject = signed_in.as_ref().map(|login| login.to_claim_subject(&roles));
+    let custom_claims = match CustomClaimValues::evaluate(read, realm, request.client, &scopes, subject)? {
+        Ok(values) => values,
+        Err(error) => return Ok(Err(error.into())),
+    };
     // A token must not outlive any role that it contains, or the access that it was issued for.
     let seconds_left = roles.seconds_left(read.now()).min(seconds_until(evaluation.access_expiry, read.now()));
     let nbf = evaluation.profile.has_nbf(settings.include_nbf);
@@ -409,8 +424,9 @@ pub(super) fn decide_with(
         exchanged_subject: exchanged.cloned(),
         group_limit: request.subject.group_limit().cloned(),
         scopes,
-        audience: request.audience.clone(),
+        audience: audience.into_owned(),
         roles,
+        custom_claims,
         lifetime: compute_lifetime(client, settings, request.expires_in).min(seconds_left),
         profile: evaluation.profile,
         nbf_offset: nbf.then_some(settings.nbf_offset_seconds),

@@ -14,12 +14,16 @@ use super::scope_evaluation::OPENID;
 use super::verify::AccessClaims;
 use super::{access_token, id_token, userinfo};
 use crate::access::{self, Caller, Permission};
-use crate::authentication::session::LiveSession;
+use crate::authentication::session::{Amr, LiveSession};
 use crate::clients::client::{self, AuthMethod, Client, Clients, GrantType, registration};
 use crate::ids::{ClientId, RealmId};
+use crate::protocols::saml_idp::attributes::build_attributes;
 use crate::realms::realm::Realms;
 use crate::tokens::audience::Audience;
+use crate::tokens::custom_claim::ClaimDestination;
+use crate::tokens::grant::ActiveUserGrant;
 use crate::tokens::scope::ScopeList;
+use crate::users::user;
 
 /// The ID of the example client that is used if none is specified.
 const EXAMPLE_CLIENT_ID: &str = "example";
@@ -39,6 +43,8 @@ pub struct TokenPreview {
     pub id_token: Map<String, Value>,
     /// The userinfo response; empty if there would be none.
     pub userinfo: Map<String, Value>,
+    /// The attributes of a SAML client's assertion. Only [`preview_request`] sets them.
+    pub saml_attributes: Vec<(String, Vec<String>)>,
 }
 
 /// Previews the claims that a client would receive for the session's user, or for itself if it signs no users in. If
@@ -66,11 +72,7 @@ pub fn preview_tokens(
     let grant =
         grants.into_iter().find(|grant| client.row.allows_grant(*grant)).unwrap_or(GrantType::AuthorizationCode);
     let user = (grant != GrantType::ClientCredentials).then_some(session.user().key.1);
-    let explanation =
-        explain(read, realm, &PreviewRequest { client: &client, user, grant_type: grant, scopes, expires_in: None })?;
-    let mut preview =
-        TokenPreview { client, explanation, access_token: Map::new(), id_token: Map::new(), userinfo: Map::new() };
-    let Ok(granted) = &preview.explanation.outcome else { return Ok(Ok(preview)) };
+    let request = PreviewRequest { client: &client, user, grant_type: grant, scopes, expires_in: None };
     let subject = user.map_or(TokenSubject::Client, |user| {
         TokenSubject::User(UserSubject {
             user,
@@ -81,21 +83,76 @@ pub fn preview_tokens(
             group_limit: None,
         })
     });
+    build_preview(read, realm, &request, &Audience::default(), &subject).map(|(preview, _)| Ok(preview))
+}
+
+/// Previews the claims for any user, or for the client itself. The user is assumed to have signed in just now with a
+/// password, and with a second factor if `with_second_factor` is set or the token requires one.
+///
+/// # Errors
+/// When the caller may not read the whole realm, or storage fails.
+pub fn preview_request(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    request: &PreviewRequest<'_>,
+    audience: &Audience,
+    with_second_factor: bool,
+    caller: &Caller,
+) -> Result<TokenPreview, AbortError> {
+    access::authorize_read(read, &realm.key, caller, Permission::ReadRealm)?;
+    let subject = request.user.map_or(TokenSubject::Client, |user| {
+        TokenSubject::User(UserSubject {
+            user,
+            grant_id: GrantId([0; 16]),
+            auth_time_ms: read.now().0,
+            amr: [Amr::Password].into_iter().chain(with_second_factor.then_some(Amr::OneTimePassword)).collect(),
+            upstream_acr: String::new(),
+            group_limit: None,
+        })
+    });
+    let (mut preview, permit) = build_preview(read, realm, request, audience, &subject)?;
+    if !with_second_factor && preview.error() == Some(&IssueTokenError::SecondFactorRequired) {
+        let with_second_factor = true;
+        return preview_request(read, realm, request, audience, with_second_factor, caller);
+    }
+    if let (Some(saml), Some(permit), Some(id)) = (&request.client.row.saml, permit, request.user)
+        && let Some(user) = user::get(read, &realm.key, id)?
+    {
+        let grant = ActiveUserGrant { client: request.client.clone(), user };
+        let mut claims = userinfo::build_claims_without_token(read, realm, grant, &permit.scopes)?;
+        permit.custom_claims.add_to(&mut claims, ClaimDestination::Userinfo);
+        preview = TokenPreview {
+            saml_attributes: build_attributes(saml, &claims),
+            ..TokenPreview::new(preview.client, preview.explanation)
+        };
+    }
+    Ok(preview)
+}
+
+fn build_preview(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    request: &PreviewRequest<'_>,
+    audience: &Audience,
+    subject: &TokenSubject,
+) -> Result<(TokenPreview, Option<TokenPermit>), AbortError> {
+    let mut preview = TokenPreview::new(request.client.clone(), explain(read, realm, request)?);
+    let Ok(granted) = &preview.explanation.outcome else { return Ok((preview, None)) };
     let input = DecisionInput {
-        client: &preview.client,
-        auth_method: preview.client.row.auth_method()?,
-        subject: &subject,
-        grant_type: grant,
+        client: request.client,
+        auth_method: request.client.row.auth_method()?,
+        subject,
+        grant_type: request.grant_type,
         scopes: Some(granted),
-        audience: &Audience::default(),
+        audience,
         expires_in: None,
     };
     let decision = decide_with(read, realm, &input)?;
-    match decision {
-        Ok(permit) => preview.fill(&permit)?,
-        Err(error) => preview.explanation.outcome = Err(error),
+    match &decision {
+        Ok(permit) => preview.fill(permit)?,
+        Err(error) => preview.explanation.outcome = Err(error.clone()),
     }
-    Ok(Ok(preview))
+    Ok((preview, decision.ok()))
 }
 
 /// Loads the client, if the caller owns it or may read all clients.
@@ -130,6 +187,17 @@ fn parse_object(json: &[u8]) -> Result<Map<String, Value>, AbortError> {
 }
 
 impl TokenPreview {
+    fn new(client: StoredRecord<Clients>, explanation: TokenExplanation) -> Self {
+        Self {
+            client,
+            explanation,
+            access_token: Map::new(),
+            id_token: Map::new(),
+            userinfo: Map::new(),
+            saml_attributes: Vec::new(),
+        }
+    }
+
     fn fill(&mut self, permit: &TokenPermit) -> Result<(), AbortError> {
         let jti = Jti { revision: permit.revision, grant_id: None, random: [0; 16] };
         let claims = match access_token::build_claims(permit, &jti) {
@@ -150,6 +218,7 @@ impl TokenPreview {
             let claims: AccessClaims = serde_json::from_slice(&claims).map_err(|_| AbortError::corrupt("claims"))?;
             self.userinfo = userinfo::build_claims(&login.user, &permit.scopes, &claims);
             self.userinfo.extend(permit.roles.to_claims(permit.profile, &[permit.client.as_str()]));
+            permit.custom_claims.add_to(&mut self.userinfo, ClaimDestination::Userinfo);
         }
         Ok(())
     }

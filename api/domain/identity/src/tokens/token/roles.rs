@@ -11,7 +11,7 @@ use super::user_claims::{REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF, TokenUs
 use super::verify::AccessClaims;
 use crate::clients::client::Clients;
 use crate::ids::ClientId;
-use crate::users::app_role::{CatalogueCache, EffectiveAppRole};
+use crate::users::app_role::{CatalogueCache, EffectiveAppRole, RoleName};
 use crate::{RecordKey as _, access};
 
 /// The roles that a user has in some applications.
@@ -73,6 +73,14 @@ impl TokenRoles {
     /// Returns the roles' names, qualified by their applications.
     pub(super) fn names(&self) -> BTreeSet<String> {
         self.0.iter().map(|held| held.role.to_string()).collect()
+    }
+
+    /// Returns the names of the roles in one application, sorted.
+    pub(super) fn names_in(&self, application: &str) -> Vec<&str> {
+        let roles = self.0.iter().map(|held| &held.role).filter(|role| role.application() == application);
+        let mut names: Vec<&str> = roles.map(RoleName::name).collect();
+        names.dedup();
+        names
     }
 
     /// Builds the role claims of a token for these applications. There are none if the user has no role in them.

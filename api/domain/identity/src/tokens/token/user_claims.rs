@@ -5,11 +5,11 @@ use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::aarc_claims::{self, Affiliation, VOPERSON_ID};
-use super::group_limit::{GroupLimit, PROXY_GROUPS};
+use super::group_limit::GroupLimit;
 use super::pairwise;
 use super::profile::JwtProfile;
 use super::verify::AccessClaims;
-use super::wlcg_claims::{self, TokenGroup, WLCG_GROUPS};
+use super::wlcg_claims::{self, TokenGroup};
 use crate::RecordKey as _;
 use crate::ids::{GroupId, UserId};
 use crate::realms::realm::Realms;
@@ -17,30 +17,6 @@ use crate::tokens::scope::{ScopeList, parse_single_claim};
 use crate::tokens::scope_policy::{self, ApplicablePolicies, UserFacts};
 use crate::users::group;
 use crate::users::user::{NameParts, PostalAddress, User, Users};
-
-/// The claims of access tokens, ID tokens and introspection that depend on the user's current data, apart from those in
-/// [`aarc_claims::AARC_CLAIMS`].
-const USER_DATA_CLAIMS: [&str; 14] = [
-    ROLES_OF,
-    REALM_ACCESS,
-    RESOURCE_ACCESS,
-    "name",
-    "preferred_username",
-    "organisation_name",
-    GROUPS,
-    ROLES,
-    "email",
-    "email_verified",
-    "attr",
-    ASSURANCE,
-    WLCG_GROUPS,
-    PROXY_GROUPS,
-];
-
-/// Returns whether a claim depends on the user's current data.
-pub(super) fn is_user_claim(claim: &str) -> bool {
-    USER_DATA_CLAIMS.contains(&claim) || aarc_claims::AARC_CLAIMS.contains(&claim)
-}
 
 /// The claim for the user's identity assurance.
 pub(super) const ASSURANCE: &str = "eduperson_assurance";
@@ -342,7 +318,7 @@ impl TokenUser {
         self.groups.iter().map(|group| group.full_name.as_str()).collect()
     }
 
-    fn name(&self) -> String {
+    pub(super) fn name(&self) -> String {
         if !self.row.display_name.is_empty() {
             return self.row.display_name.clone();
         }

@@ -4,22 +4,23 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
 use super::active::{InactiveTokenReason, check_active};
+use super::custom_claims::CustomClaimValues;
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
 use super::scope_evaluation::{OPENID, current_user_scopes};
 use super::user_claims::TokenUser;
 use super::verify::{AUTHENTICATION_CLAIMS, AccessClaims, VerifiedToken};
 use super::wlcg_claims::{WLCG_GROUPS, retain_current};
-use crate::RecordKey as _;
-use crate::access;
 use crate::authentication::session::Amr;
 use crate::realms::realm::Realms;
+use crate::tokens::custom_claim::{ClaimDestination, ClaimEvaluationError};
 use crate::tokens::grant::ActiveUserGrant;
 use crate::tokens::keys::{IdTokenSigner, KeyCache, KeyUnavailableError, SignError};
 use crate::tokens::scope::ScopeList;
+use crate::{RecordKey as _, access};
 
 /// The reason a userinfo request fails.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UserinfoDenial {
     /// The token is inactive.
     #[error(transparent)]
@@ -30,6 +31,9 @@ pub enum UserinfoDenial {
     /// The token lacks the scope `openid`.
     #[error("the token does not have the scope openid")]
     MissingOpenIdScope,
+    /// An expression failed.
+    #[error(transparent)]
+    CustomClaim(#[from] Box<ClaimEvaluationError>),
     /// The client requires a signed response, and there is no key to sign it.
     #[error(transparent)]
     KeyUnavailable(#[from] KeyUnavailableError),
@@ -96,6 +100,10 @@ pub fn build_userinfo(
             || !access::roles_require_second_factor(read, realm, token_user.id())?)
     {
         out.extend(roles.to_claims(profile, &client_ids));
+    }
+    match CustomClaimValues::for_token(read, realm, &active.client, &scopes, Some(&token_user), token)? {
+        Ok(values) => values.add_to(&mut out, ClaimDestination::Userinfo),
+        Err(error) => return Ok(Err(error.into())),
     }
     Ok(Ok(UserinfoResponse { claims: out, signer }))
 }

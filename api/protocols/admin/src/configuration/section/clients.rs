@@ -7,6 +7,7 @@ use raft_store_core::{Read, Tx, View};
 use serde_json::Value;
 use woad_admin_api::Secret;
 use woad_admin_api::configuration::ItemFields;
+use woad_admin_api::duration::parse_seconds;
 use woad_http::Problem;
 use woad_identity::clients::client::{
     self, ClientPatch, ClientSecret, MAX_PAGE, MIN_SECRET_CHARS, NewClient, RevocationScope,
@@ -23,6 +24,8 @@ use crate::configuration::item::{
 const SECRET: &str = "secret";
 /// Only the values extracted from the SAML metadata are stored, so it is handled like a secret.
 const METADATA: &str = "saml_metadata";
+/// How long the old secret stays valid when the file's secret changes. It is not stored.
+const KEEP_OLD: &str = "keep_old_secret";
 const DISABLED: &str = "disabled";
 const AUTH_METHOD: &str = "token_endpoint_auth_method";
 /// Files do not describe owners, so the fields that restrict owners are neither exported nor reset.
@@ -63,6 +66,30 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
     Ok(Some(StoredItem { secrets_set_at_ms, ..StoredItem::new(&name, fields) }))
 }
 
+/// Adds the omitted fields whose defaults depend on other fields, so that they are not unset.
+fn add_implied_fields(fields: &mut ItemFields) {
+    let method = if fields.contains_key("workload_issuer") { "workload_identity" } else { "client_secret_basic" };
+    fields.entry(AUTH_METHOD).or_insert_with(|| method.into());
+    let is_true = |name| fields.get(name) == Some(&Value::Bool(true));
+    if is_true("fapi2") {
+        let uses_dpop = !is_true("tls_client_certificate_bound_access_tokens");
+        for (name, value) in [
+            ("require_pushed_authorization_requests", true),
+            ("reuse_refresh_token", true),
+            ("dpop_bound_access_tokens", uses_dpop),
+        ] {
+            fields.entry(name).or_insert(value.into());
+        }
+    }
+}
+
+fn parse_overlap(desired: &ItemFields) -> Result<Option<u32>, Problem> {
+    let Some(value) = desired.get(KEEP_OLD) else { return Ok(None) };
+    let seconds = parse_seconds(&value.as_str().map_or_else(|| value.to_string(), str::to_owned)).ok();
+    let valid = seconds.filter(|seconds| (1..=client::MAX_OVERLAP_SECONDS).contains(seconds));
+    valid.map(Some).ok_or_else(|| bad_request(format!("{KEEP_OLD}: must be a duration of at most 90 days, such as 7d")))
+}
+
 /// Builds a patch of the fields that differ. An omitted field is unset.
 fn build_patch(
     desired: &ItemFields,
@@ -76,10 +103,13 @@ fn build_patch(
             "{field}: must be given by reference, as {{file: PATH}} or {{env: VARIABLE}}"
         )));
     }
-    if let Some(field) = OWNER_FIELDS.into_iter().find(|field| patch_fields.contains_key(*field)) {
+    if let Some(field) =
+        OWNER_FIELDS.into_iter().chain(["metadata_document"]).find(|field| patch_fields.contains_key(*field))
+    {
         return Err(bad_request(format!("{field}: a file cannot set it; use woadctl client update")));
     }
-    patch_fields.entry(AUTH_METHOD).or_insert_with(|| "client_secret_basic".into());
+    patch_fields.remove(KEEP_OLD);
+    add_implied_fields(&mut patch_fields);
     // A new client would get the realm's default scopes, and lose them at the next apply.
     patch_fields.entry("scope").or_insert_with(|| "".into());
     let follows_metadata =
@@ -119,6 +149,7 @@ pub(super) fn write(
         .get(DISABLED)
         .map_or(Some(false), Value::as_bool)
         .ok_or_else(|| bad_request("disabled: must be true or false"))?;
+    let overlap = parse_overlap(desired)?;
     let mut fields = build_patch(desired, old, secrets.get(METADATA))?;
     // Files from release 0.3 lack this field, and applying them must not remove roles from a client's tokens.
     if !desired.contains_key("role_audiences")
@@ -147,7 +178,9 @@ pub(super) fn write(
     }
     if let Some(secret) = &secret {
         let differs = !client::is_current_secret(tx, &realm.key, &id, secret, caller)?;
-        if differs {
+        if let Some(seconds) = overlap.filter(|_| differs) {
+            client::rotate_secret_with_overlap(tx, &realm.key, &id, secret, seconds, caller).into_result()?;
+        } else if differs {
             client::rotate_secret(tx, &realm.key, &id, secret, RevocationScope::SecretOnly, caller).into_result()?;
         }
         written.changed_secrets.extend((differs || old.is_none()).then(|| SECRET.to_owned()));

@@ -1,5 +1,6 @@
 //! Reads and writes the items of each configuration section through the domain's functions.
 
+mod claims;
 mod clients;
 mod groups;
 mod identity_sources;
@@ -7,6 +8,7 @@ mod policies;
 mod realm;
 mod roles;
 mod scopes;
+mod workload_issuers;
 
 use raft_store_core::{Read, Tx, View};
 use woad_admin_api::configuration::{ConfigSection, DesiredItem, SectionFormat};
@@ -53,6 +55,8 @@ pub(super) fn list_names(
         ConfigSection::Clients => return clients::list_names(view, context, after),
         ConfigSection::Scopes => scopes::list_names(view, context)?,
         ConfigSection::IdentitySources => identity_sources::list_names(view, context)?,
+        ConfigSection::ClientClaims | ConfigSection::ScopeClaims => claims::list_names(view, context, section)?,
+        ConfigSection::WorkloadIssuers => workload_issuers::list_names(view, context)?,
         ConfigSection::Roles => roles::list_names(view, context)?,
         ConfigSection::ApplicationPolicies => policies::list_applications(view, context)?,
         ConfigSection::Realm
@@ -86,6 +90,10 @@ pub(super) fn read(
         ConfigSection::Scopes => scopes::read(read, context, name),
         ConfigSection::IdentitySources => identity_sources::read(read, context, name),
         ConfigSection::Clients => clients::read(read, context, name),
+        ConfigSection::ClientClaims | ConfigSection::ScopeClaims => {
+            claims::read(read, context, &claims::parse_owner(section, name)?)
+        }
+        ConfigSection::WorkloadIssuers => workload_issuers::read(read, context, name),
         ConfigSection::Roles => roles::read(read, context, name),
         ConfigSection::ApplicationPolicies => policies::read_application_policies(read, context, name),
         ConfigSection::ScopePolicies => policies::read_scope_policies(read, context).map(Some),
@@ -117,6 +125,12 @@ pub(super) fn list_warnings(
     match (desired.section, &desired.fields) {
         (ConfigSection::ApplicationPolicies, Some(files)) => {
             policies::list_warnings(view, context, &desired.name, files)
+        }
+        (ConfigSection::ClientClaims | ConfigSection::ScopeClaims, Some(fields)) => {
+            Ok(claims::list_warnings(&desired.name, fields))
+        }
+        (ConfigSection::Clients, Some(fields)) => {
+            Ok(Vec::from_iter(woad_admin_api::client::find_warning(&desired.name, fields)))
         }
         _ => Ok(Vec::new()),
     }
@@ -159,6 +173,10 @@ pub(super) fn write(
         ConfigSection::Aup => realm::write_aup(tx, context, fields)?,
         ConfigSection::Groups => groups::write(tx, context, name, fields, old, &prepared.random)?,
         ConfigSection::Scopes => scopes::write(tx, context, name, fields)?,
+        ConfigSection::ClientClaims | ConfigSection::ScopeClaims => {
+            claims::write(tx, context, &claims::parse_owner(*section, name)?, fields)?;
+        }
+        ConfigSection::WorkloadIssuers => workload_issuers::write(tx, context, name, fields)?,
         ConfigSection::Roles => roles::write(tx, context, name, fields)?,
         ConfigSection::ApplicationPolicies => policies::write_application_policies(tx, context, name, fields)?,
         ConfigSection::ScopePolicies => policies::write_scope_policies(tx, context, fields)?,
@@ -182,6 +200,10 @@ fn delete(
             Err(bad_request("This client is applying the files and cannot delete itself: keep it in the files").into())
         }
         ConfigSection::Clients => clients::delete(tx, context, name),
+        ConfigSection::ClientClaims | ConfigSection::ScopeClaims => {
+            claims::write(tx, context, &claims::parse_owner(*section, name)?, &serde_json::Map::new())
+        }
+        ConfigSection::WorkloadIssuers => workload_issuers::delete(tx, context, name),
         ConfigSection::Roles => roles::delete(tx, context, name),
         ConfigSection::ApplicationPolicies => {
             policies::write_application_policies(tx, context, name, &serde_json::Map::new())

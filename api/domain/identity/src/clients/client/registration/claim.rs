@@ -19,7 +19,10 @@ const OIDC_AGENT_PREFIX: &str = "oidc-agent:";
 /// still expires when it is no longer used.
 pub(crate) fn claim(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, user: UserId) -> Result<(), AbortError> {
     let (realm, id) = &client.key;
-    if !client.row.client_name.starts_with(OIDC_AGENT_PREFIX) || client.row.trust.is_some() || !are_tables_available(tx)
+    if !client.row.client_name.starts_with(OIDC_AGENT_PREFIX)
+        || client.row.trust.is_some()
+        || client.row.document.is_some()
+        || !are_tables_available(tx)
     {
         return Ok(());
     }

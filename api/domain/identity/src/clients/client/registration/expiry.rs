@@ -11,6 +11,8 @@ use crate::access::{Caller, WriteAccess};
 use crate::clients::client::{self, Client};
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::Realms;
+use crate::references::ReferenceTarget;
+use crate::references::find::list_referrers;
 
 /// Number of clients that one transaction deletes. Each takes at most 36 of the 1024 mutations allowed, including all
 /// its owners.
@@ -68,6 +70,15 @@ pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortEr
     Ok(next.into_iter().take_while(|stored| stored.row.expires_at_ms <= now).map(|stored| stored.key).collect())
 }
 
+/// Whether an administrator has configured something that the client would lose by registering again.
+fn has_administrator_decision(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+    let Some(StoredRecord { row, .. }) = client::get(read, realm, id)? else { return Ok(false) };
+    if row.document.is_none() {
+        return Ok(row.restrict_access);
+    }
+    Ok(row.overrides_document() || !list_referrers(read, realm, &ReferenceTarget::Client(id.to_string()))?.is_empty())
+}
+
 /// Deletes those of these clients that are still unused and not restricted, and returns their number.
 ///
 /// # Errors
@@ -82,8 +93,9 @@ pub fn expire(
         let now = tx.now().0;
         let expired = tx.get::<Registrations>(key)?.filter(|stored| (1..=now).contains(&stored.row.expires_at_ms));
         let Some(StoredRecord { row: registration, .. }) = expired else { continue };
-        if client::get(tx, &key.0, &key.1)?.is_some_and(|client| client.row.restrict_access) {
-            // Deleting the client would lift its restriction: a federation member registers again with the same ID.
+        if has_administrator_decision(tx, &key.0, &key.1)? {
+            // Deleting the client would undo an administrator's decision: a federation member or a client with a
+            // metadata document registers again with the same ID.
             // Cannot fail with `DuplicateKeyError`: the table has no unique index.
             let _ = tx.put::<Registrations>(key.clone(), ClientRegistration { expires_at_ms: 0, ..registration })?;
         } else {

@@ -13,6 +13,7 @@ use raft_store_core::DAY_MS;
 
 mod assign_owner;
 mod claim;
+pub mod document;
 mod expiry;
 mod federated;
 mod locked_values;

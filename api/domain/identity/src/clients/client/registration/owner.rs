@@ -109,10 +109,9 @@ pub(crate) fn release_ownership(
     client: &ClientId,
     user: UserId,
 ) -> Result<(), AbortError> {
-    // With the registration access token, the former owner could replace the credentials and use the other owners'
-    // permissions.
+    // With the registration access token, the former owner could replace the credentials or claim the client again.
     if let Some(StoredRecord { key, mut row, .. }) = tx.get::<Clients>(&(realm.clone(), client.clone()))?
-        && !row.owner_scope.is_empty()
+        && !row.registration_access_token_hash.is_empty()
         && list_accountable_owners(tx, realm, client)?.contains(&user)
     {
         row.registration_access_token_hash = Vec::new();

@@ -327,3 +327,17 @@ fn a_registration_access_token_cannot_remove_the_scope_that_makes_its_client_pri
     assert!(matches!(set_scope("openid"), Err(RegistrationError::Invalid(invalid)) if invalid.field == "scope"));
     assert!(set_scope("openid iam:admin.write").is_ok());
 }
+
+#[test]
+fn removing_an_owner_revokes_the_registration_token_of_a_client_without_owner_scopes() {
+    let base = OwnedClientFixture::setup();
+    let registered = register_client(&base, &web_metadata(), &session_caller(&base, ANNA)).unwrap();
+    let client = OwnedClientFixture { base, id: registered.id.clone() };
+    client.administer(json!({"owner_scope": ""}));
+    let is_valid = || {
+        client.base.store.with_view(|view| is_registration_token(view, &vo(), &client.id, &registered.token)).unwrap()
+    };
+    assert!(is_valid());
+    client.remove_anna();
+    assert!(!is_valid());
+}

@@ -59,6 +59,16 @@ pub(in crate::clients::client) fn record_administrator_update(
     if patch.locked_fields.is_none() && (has_owners || has_token || old.dynamically_registered) {
         locked_fields::lock_changes(old, new);
     }
+    if let Some(status) = &mut new.document {
+        status.is_customised = true;
+        // The next fetch of the document would otherwise remove an added scope.
+        if patch.locked_fields.is_none()
+            && new.scope != old.scope
+            && !locked_fields::is_locked(new, locked_fields::SCOPE)
+        {
+            new.locked_fields.push(locked_fields::SCOPE.to_owned());
+        }
+    }
     if patch.owner_scope.is_none() {
         // Without owners, adding the grant would otherwise have no effect.
         let is_adopted = !has_owners && new.can_act_for_itself() && !old.can_act_for_itself();

@@ -80,6 +80,7 @@ pub fn approve(
         if granted.prompt.scopes != approval.shown_scopes {
             return fail(Box::new(AuthorizeDecision::Consent(Box::new(granted.prompt))));
         }
+        registration::document::store_if_new(tx, &granted.prompt.client, &write_access)?;
         store_consent(tx, realm, &granted, approval, &write_access)?;
     } else if granted.prompt.client.row.approved_for_everybody {
         let user = granted.grant.user()?;
@@ -101,6 +102,11 @@ pub fn approve(
     let request = context.request;
     let now = tx.now();
     let code = OpaqueToken::from_random(&seed.code);
+    let forward_auth_sid =
+        match (context.session, granted.prompt.client.row.find_forward_auth_origin(&granted.target.uri)) {
+            (Some(session), Some(_)) => session.sid(),
+            _ => String::new(),
+        };
     let row = AuthorizationCode {
         grant: Some(granted.grant),
         grant_id: seed.grant.to_vec(),
@@ -113,6 +119,7 @@ pub fn approve(
         expires_ms: now.plus_ms(CODE_LIFETIME_MS).0,
         used_ms: 0,
         reused_ms: 0,
+        forward_auth_sid,
         dpop_key: request.dpop_key().filter(|_| tx.level() >= sender_constraint::SINCE).unwrap_or_default().to_owned(),
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.

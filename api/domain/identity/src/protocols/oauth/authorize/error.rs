@@ -7,6 +7,7 @@
 use super::response_target::RequestedTarget;
 use crate::access::ClientAccessDenial;
 use crate::clients::client::RequestObjectError;
+use crate::clients::client::registration::document::DocumentError;
 use crate::ids::ClientId;
 use crate::tokens::token::IssueTokenError;
 use crate::users::access_blocker::{AccessBlocker, UserBlockedError};
@@ -35,6 +36,9 @@ pub enum AuthorizePageError {
     /// The pushed request has expired, was already used for a code, or belongs to another client or browser.
     #[error("request_uri is unknown, has expired or was already used")]
     RequestUriInvalid,
+    /// The client's metadata document cannot be used.
+    #[error(transparent)]
+    Document(DocumentError),
 }
 
 /// An error that is returned to the client. Its message contains no secrets.
@@ -155,7 +159,9 @@ impl From<IssueTokenError> for AuthorizeError {
             IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) => Self::AccessDenied,
             IssueTokenError::ClientAccessDenied(denial) => denial.into(),
             IssueTokenError::SecondFactorRequired => Self::SecondFactorRequired,
-            IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => Self::TokenNotIssuable(message),
+            IssueTokenError::TooLarge | IssueTokenError::CustomClaim(_) | IssueTokenError::MissingBinding(_) => {
+                Self::TokenNotIssuable(message)
+            }
         }
     }
 }

@@ -12,13 +12,16 @@ use super::response_target::{ResponseTarget, find_client_and_target};
 use crate::access::{AccessSubject, ClientAccessDenial};
 use crate::authentication::session::LiveSession;
 use crate::authentication::{backchannel_logout, factor};
+use crate::clients::client::registration::document::FetchedDocument;
 use crate::clients::client::{AuthMethod, Client, Clients, CodeChallengeMethod, GrantType, ResponseType};
 use crate::ids::UserId;
 use crate::realms::realm::{Realm, Realms};
+use crate::tokens::audience::Audience;
 use crate::tokens::consent;
 use crate::tokens::grant::Grant;
 use crate::tokens::scope::{ScopeList, check_requested};
 use crate::tokens::token::{self, IssueTokenError, PreviewRequest};
+use crate::users::user::Users;
 use crate::{RecordKey as _, access};
 
 /// The next step for an authorization request.
@@ -104,8 +107,9 @@ pub fn evaluate_error(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     redirect_error: &AuthorizeRedirectError,
+    document: Option<&FetchedDocument>,
 ) -> Result<AuthorizeDecision, AbortError> {
-    Ok(match find_client_and_target(read, realm, &redirect_error.requested_target())? {
+    Ok(match find_client_and_target(read, realm, &redirect_error.requested_target(), document)? {
         Ok((_, target)) => target.build_error_response(redirect_error.error.clone()),
         Err(page_error) => AuthorizeDecision::ErrorPage(page_error),
     })
@@ -121,7 +125,7 @@ pub fn resolve_redirect_uri(
     realm: &StoredRecord<Realms>,
     request: &AuthorizationRequest,
 ) -> Result<Result<String, AuthorizePageError>, AbortError> {
-    let lookup = find_client_and_target(read, realm, &request.requested_target())?;
+    let lookup = find_client_and_target(read, realm, &request.requested_target(), request.document())?;
     Ok(lookup.map(|(_, target)| target.uri))
 }
 
@@ -133,7 +137,7 @@ pub(super) fn reject_request(
     request: &AuthorizationRequest,
     error: AuthorizeError,
 ) -> Result<AuthorizeDecision, AbortError> {
-    let lookup = find_client_and_target(read, realm, &request.requested_target())?;
+    let lookup = find_client_and_target(read, realm, &request.requested_target(), request.document())?;
     Ok(match lookup {
         Ok((_, target)) => target.build_error_response(error),
         Err(page_error) => AuthorizeDecision::ErrorPage(page_error),
@@ -161,7 +165,7 @@ pub(super) fn evaluate_with(
     just_consented: bool,
 ) -> Result<AuthorizeDecision, AbortError> {
     let request = context.request;
-    let lookup = find_client_and_target(read, realm, &request.requested_target())?;
+    let lookup = find_client_and_target(read, realm, &request.requested_target(), request.document())?;
     let (client, target) = match lookup {
         Ok(client_and_target) => client_and_target,
         Err(page_error) => return Ok(AuthorizeDecision::ErrorPage(page_error)),
@@ -206,7 +210,11 @@ pub(super) fn evaluate_with(
         Err(AuthorizeError::AupUnsigned) if !silent => return Ok(AuthorizeDecision::SignAup),
         Err(error) => return Ok(target.build_error_response(error)),
     };
-    let can_be_remembered = consent::can_be_remembered(&client.row, &target.registered_uri)?;
+    if let Err(error) = token::CustomClaimValues::for_session(read, realm, &client, &scopes, session)? {
+        return Ok(target.build_error_response(IssueTokenError::from(error).into()));
+    }
+    let can_be_remembered =
+        client.row.document.is_none() && consent::can_be_remembered(&client.row, &target.registered_uri)?;
     let audience = request.audience();
     let consent_key = consent::ConsentTarget {
         user,
@@ -305,21 +313,35 @@ pub(crate) fn check_admission(
     request: &AuthorizationRequest,
 ) -> Result<Result<(), AuthorizeError>, AbortError> {
     let user = session.user();
-    if let Err(denial) =
-        access::check_client_access(read, client, request.audience().values(), AccessSubject::User(user.id()))?
-    {
+    if let Err(denial) = access::check_client_access(
+        read,
+        client,
+        request.audience().or_default(&client.row.default_audiences).values(),
+        AccessSubject::User(user.id()),
+    )? {
         return Ok(Err(denial.into()));
     }
     if !session.has_second_factor()
-        && factor::is_available(read)
-        && (access::requires_second_factor(read, client, &request.audience())?
-            || request.prefers_second_factor()
-            || !factor::get(read, user.realm_id(), user.id())?.is_empty()
-            || factor::is_required(read, realm, user)?)
+        && ((request.prefers_second_factor() && factor::is_available(read))
+            || needs_second_factor(read, realm, client, user, &request.audience())?)
     {
         return Ok(Err(AuthorizeError::SecondFactorRequired));
     }
     Ok(if request.accepts_acr(session.acr()) { Ok(()) } else { Err(AuthorizeError::UnmetAcr) })
+}
+
+/// Whether a user needs a second factor for the client and the audiences, whatever the request asks for.
+pub(crate) fn needs_second_factor(
+    read: &impl Read,
+    realm: &Realm,
+    client: &StoredRecord<Clients>,
+    user: &StoredRecord<Users>,
+    audience: &Audience,
+) -> Result<bool, AbortError> {
+    Ok(factor::is_available(read)
+        && (access::requires_second_factor(read, client, audience)?
+            || !factor::get(read, user.realm_id(), user.id())?.is_empty()
+            || factor::is_required(read, realm, user)?))
 }
 
 /// Rejects scopes that no user could be granted, before a user signs in for them.

@@ -1,6 +1,6 @@
 //! The requirements that a request and its client place on the user's sign-in.
 
-use raft_store_core::{AbortError, Read};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::prompt::Prompt;
 use super::request::AuthorizationRequest;
@@ -35,8 +35,10 @@ impl LoginRequirements {
     /// # Errors
     /// When storage fails.
     pub fn from_request(read: &impl Read, realm: &RealmId, request: &AuthorizationRequest) -> Result<Self, AbortError> {
-        let client = ClientId::parse(request.client_id()).ok().map(|id| client::get(read, realm, &id)).transpose()?;
-        let Some(client) = client.flatten() else { return Ok(Self::default()) };
+        let Ok(id) = ClientId::parse(request.client_id()) else { return Ok(Self::default()) };
+        // A client with a metadata document is not stored before the first consent, but its request still applies.
+        let client = client::get(read, realm, &id)?
+            .unwrap_or_else(|| StoredRecord::uncommitted((realm.clone(), id), Client::default()));
         Ok(Self {
             max_age: effective_max_age(&client.row, request),
             needs_mfa: request.prefers_second_factor()

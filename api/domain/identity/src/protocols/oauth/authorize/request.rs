@@ -1,5 +1,7 @@
 //! Parses an authorization request and applies the checks that need no stored state.
 
+use std::sync::Arc;
+
 use prost::Message;
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
@@ -13,6 +15,7 @@ use super::prompt::{Prompt, PromptSet};
 use super::response_target::RequestedTarget;
 use crate::authentication::session::Acr;
 use crate::clients::client;
+use crate::clients::client::registration::document::FetchedDocument;
 use crate::ids::{ClientId, UserId};
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
@@ -42,7 +45,7 @@ const DISPLAY_VALUES: [&str; 4] = ["page", "popup", "touch", "wap"];
 
 /// A well-formed authorization request, small enough for the browser to carry between pages.
 #[derive(Clone, PartialEq, Eq)]
-pub struct AuthorizationRequest(RequestFields);
+pub struct AuthorizationRequest(RequestFields, Option<Arc<FetchedDocument>>);
 
 /// The serialised form of a request.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -151,7 +154,7 @@ impl ParsedRequest {
         realm: &StoredRecord<Realms>,
         keys: &KeyCache,
     ) -> Result<AuthorizationRequest, AbortError> {
-        let AuthorizationRequest(mut fields) = self.request;
+        let AuthorizationRequest(mut fields, document) = self.request;
         let requested_user = fields.subject.as_deref().and_then(|subject| UserId::parse(subject).ok());
         if let (Some(subject), Ok(id)) = (requested_user, ClientId::parse(&fields.client_id))
             && let Some(client) = client::get(read, &realm.key, &id)?
@@ -168,7 +171,7 @@ impl ParsedRequest {
                 Err(_) => {}
             }
         }
-        Ok(AuthorizationRequest(fields))
+        Ok(AuthorizationRequest(fields, document))
     }
 }
 
@@ -284,8 +287,8 @@ impl AuthorizationRequest {
         let parameters = RequestParameters(parameters);
         let (client_id, mut fields) = RequestFields::parse_client_and_target(&parameters)?;
         match fields.parse_remaining(&parameters) {
-            Ok(id_token_hint) => Ok(ParsedRequest { request: Self(fields), id_token_hint }),
-            Err(error) => Err(Self(fields).into_error(client_id, error)),
+            Ok(id_token_hint) => Ok(ParsedRequest { request: Self(fields, None), id_token_hint }),
+            Err(error) => Err(Self(fields, None).into_error(client_id, error)),
         }
     }
 
@@ -305,7 +308,7 @@ impl AuthorizationRequest {
         if PromptSet::from_bits(fields.prompts).has(Prompt::Create) {
             return Err(invalid_parameter("prompt", "create is not allowed in a device authorization request"));
         }
-        Ok(Self(fields))
+        Ok(Self(fields, None))
     }
 
     /// Encodes the request as a continuation's payload. For a pushed request, the payload holds only the reference to
@@ -375,7 +378,18 @@ impl AuthorizationRequest {
     /// Decodes a request from a continuation's payload. Returns `None` if the payload is malformed.
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        RequestFields::decode(bytes).ok().map(Self)
+        RequestFields::decode(bytes).ok().map(|fields| Self(fields, None))
+    }
+
+    /// Attaches the metadata document that describes the client if it is not stored. The document is not encoded with the
+    /// request, so each step attaches it again.
+    #[must_use]
+    pub fn with_document(self, document: Option<Arc<FetchedDocument>>) -> Self {
+        Self(self.0, document)
+    }
+
+    pub(super) fn document(&self) -> Option<&FetchedDocument> {
+        self.1.as_deref()
     }
 
     /// Returns `client_id` as sent. The client may not exist.

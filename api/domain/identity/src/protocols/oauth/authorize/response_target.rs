@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::error::{AuthorizeError, AuthorizePageError};
 use super::evaluate::AuthorizeDecision;
 use super::redirect::{self, RedirectUrl};
+use crate::clients::client::registration::document::{FetchedDocument, build_draft, find_source};
 use crate::clients::client::{self, AuthMethod, Clients};
 use crate::ids::ClientId;
 use crate::protocols::saml_idp::RESPONSE_PATH;
@@ -42,10 +43,14 @@ impl ResponseTarget {
         if !client.row.active {
             return Err(AuthorizePageError::ClientSuspended);
         }
+        if client.row.document.is_some() {
+            find_source(realm, client.key.1.as_str()).map_err(AuthorizePageError::Document)?;
+        }
         let registered_uris = &client.row.redirect_uris;
         let is_public = client.row.token_endpoint_auth_method == AuthMethod::None.stored();
         let allow_localhost = is_public || realm.issuer.starts_with("http://");
         let (uri, registered) = match (requested.redirect_uri, registered_uris.as_slice()) {
+            (Some(sent), _) if client.row.find_forward_auth_origin(sent).is_some() => (sent, sent),
             (Some(sent), registered_uris) => (
                 sent,
                 redirect::find_registered_uri(allow_localhost, registered_uris, sent)
@@ -91,9 +96,17 @@ pub(super) fn find_client_and_target(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     requested: &RequestedTarget<'_>,
+    document: Option<&FetchedDocument>,
 ) -> Result<Result<(StoredRecord<Clients>, ResponseTarget), AuthorizePageError>, AbortError> {
     let Ok(id) = ClientId::parse(requested.client_id) else { return Ok(Err(AuthorizePageError::ClientUnknown)) };
-    let Some(client) = client::get(read, &realm.key, &id)? else { return Ok(Err(AuthorizePageError::ClientUnknown)) };
+    let client = match (client::get(read, &realm.key, &id)?, document) {
+        (Some(client), _) => client,
+        (None, Some(document)) if *document.id() == id => match build_draft(read, realm, document)? {
+            Ok(draft) => draft,
+            Err(error) => return Ok(Err(AuthorizePageError::Document(error))),
+        },
+        (None, _) => return Ok(Err(AuthorizePageError::ClientUnknown)),
+    };
     if !client.row.is_active_at(read.now()) {
         return Ok(Err(AuthorizePageError::ClientSuspended));
     }

@@ -150,7 +150,7 @@ impl FlowFixture {
         let parsed = AuthorizationRequest::parse(&parse_query(query));
         let run = |view: &raft_store_core::View<'_>| match &parsed {
             Err(AuthorizeRequestError::Page(request_error)) => Ok(AuthorizeDecision::ErrorPage(*request_error)),
-            Err(AuthorizeRequestError::Redirect(request_error)) => evaluate_error(view, &realm, request_error),
+            Err(AuthorizeRequestError::Redirect(request_error)) => evaluate_error(view, &realm, request_error, None),
             Ok(parsed) => {
                 let request = parsed.clone().resolve(view, &realm, &self.fixture.keys)?;
                 let session = self.load_session(view);

@@ -53,6 +53,10 @@ pub struct AuthorizationCode {
     /// The thumbprint of the DPoP key that the client must prove (RFC 9449 §10); empty if none.
     #[prost(string, tag = "12")]
     pub dpop_key: String,
+    /// The `sid` of the user's session if the code is for forward authentication, and so yields no tokens; otherwise
+    /// empty. Since level 4.
+    #[prost(string, tag = "13")]
+    pub forward_auth_sid: String,
 }
 
 impl AuthorizationCode {

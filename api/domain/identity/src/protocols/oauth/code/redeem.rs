@@ -149,7 +149,7 @@ fn verify_proofs(
     client: &AuthenticatedClient,
     presented: &PresentedCode<'_>,
 ) -> Result<(), RedeemCodeError> {
-    if grant.client_id != client.id().as_str() || client.record().saml.is_some() {
+    if grant.client_id != client.id().as_str() || client.record().saml.is_some() || !code.forward_auth_sid.is_empty() {
         return Err(RedeemCodeError::ClientMismatch);
     }
     let uri_matches = presented.redirect_uri.map_or(!code.redirect_uri_sent, |sent| sent == code.redirect_uri);

@@ -1,0 +1,22 @@
+//! Clients whose ID is the URL of their metadata (draft-ietf-oauth-client-id-metadata-document, ADR 0071).
+//!
+//! Until a user consents, such a client exists only as a draft that is built from the fetched document. After that it
+//! is a dynamically registered client whose record follows the document.
+
+mod administration;
+mod error;
+mod lifecycle;
+mod parse;
+mod sources;
+
+#[cfg(test)]
+mod tests;
+
+pub use error::DocumentError;
+pub use lifecycle::{FetchNeed, FetchedDocument, build_draft, find_fetch_need, record_rejection, refresh};
+pub use parse::MAX_DOCUMENT_BYTES;
+pub use sources::{find_source, is_candidate};
+
+pub(crate) use administration::{adopt, expand_patch, list_revoked_since, revoke_unlisted};
+pub(crate) use lifecycle::store_if_new;
+pub(crate) use sources::is_source;

@@ -1,0 +1,105 @@
+//! Decides whether a request may reach the application.
+
+use raft_store_core::{AbortError, Read, StoredRecord};
+
+use super::cookie::{CookieContent, ProtectedOrigin};
+use super::error::ForwardAuthDenial;
+use super::headers;
+use crate::authentication::session::{self, Amr, LiveSession};
+use crate::clients::client::{self, Clients};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::authorize;
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::{self, ActiveUserGrant, InactiveGrantReason};
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token::{self, IssueTokenError};
+use crate::users::access_blocker::AccessMethod;
+
+/// A request that may reach the application.
+#[derive(Clone, Debug)]
+pub struct AdmittedRequest {
+    /// The values of [`IDENTITY_HEADERS`](super::IDENTITY_HEADERS), in that order. Each is non-empty printable ASCII.
+    pub header_values: [String; 5],
+    /// The user's session. It must not authorize anything else, because the application knows the cookie.
+    pub session: LiveSession,
+    /// The scopes on which the headers depend.
+    pub(super) scopes: ScopeList,
+}
+
+/// Checks a request with this cookie. `read` must be linearizable, and `realm` must come from it. The caller must also
+/// confirm the user with their identity source.
+///
+/// # Errors
+/// Inner error: see [`ForwardAuthDenial`]. Outer error: when storage fails, or this node is sealed.
+pub fn check(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    target: &ProtectedOrigin,
+    cookie: Option<&str>,
+) -> Result<Result<AdmittedRequest, ForwardAuthDenial>, AbortError> {
+    let content = cookie.map_or(Ok(None), |text| CookieContent::decrypt(read, &realm.key, target, text))?;
+    let decision = match content {
+        Some(content) => admit(read, realm, target, &content)?,
+        None => Err(ForwardAuthDenial::InvalidCookie),
+    };
+    if decision.is_ok() {
+        return Ok(decision);
+    }
+    // A problem with the client takes precedence, because signing in would not resolve it.
+    let client = client::get(read, &realm.key, &target.client)?.ok_or(ForwardAuthDenial::UnknownOrigin);
+    Ok(client.and_then(|client| check_client(read, &client, target)).and(decision))
+}
+
+fn check_client(
+    read: &impl Read,
+    client: &StoredRecord<Clients>,
+    target: &ProtectedOrigin,
+) -> Result<(), ForwardAuthDenial> {
+    if !client.row.forward_auth_origins.contains(&target.origin) {
+        return Err(ForwardAuthDenial::UnknownOrigin);
+    }
+    if client.row.is_active_at(read.now()) { Ok(()) } else { Err(ForwardAuthDenial::ClientSuspended) }
+}
+
+/// Runs the admission pipeline for a cookie that belongs to `target`.
+pub(super) fn admit(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    target: &ProtectedOrigin,
+    content: &CookieContent,
+) -> Result<Result<AdmittedRequest, ForwardAuthDenial>, AbortError> {
+    let grant = &content.grant;
+    let ActiveUserGrant { client, user } =
+        match grant::validate_user_grant(read, &realm.key, grant, AccessMethod::Session)? {
+            Ok(active) => active,
+            Err(reason) => return Ok(Err(reason.into())),
+        };
+    if let Err(denial) = check_client(read, &client, target) {
+        return Ok(Err(denial));
+    }
+    // Whatever revokes the client's access tokens also revokes its cookies.
+    if grant.created_revision <= client.row.status_changed_revision {
+        return Ok(Err(InactiveGrantReason::ClientRevoked.into()));
+    }
+    let last_hash = TokenHash::from_stored(&content.session_hash);
+    let session = match session::validate_by_sid(read, &user.key, &content.sid, last_hash.as_ref())? {
+        Ok(session) => session,
+        Err(reason) => return Ok(Err(reason.into())),
+    };
+    let identity = match token::release_identity(read, realm, &client, user.key.1)? {
+        Ok(identity) => identity,
+        Err(error) => return Ok(Err(error.into())),
+    };
+    // The grant's methods count, so that a copied cookie gains nothing when the user later presents a second factor.
+    if !Amr::is_multi_factor(&grant.amr()?)
+        && authorize::needs_second_factor(read, &realm.row, &client, &user, &Audience::from_stored(&[], false))?
+    {
+        return Ok(Err(IssueTokenError::SecondFactorRequired.into()));
+    }
+    if !identity.scopes.iter().all(|scope| grant.scope.split(' ').any(|granted| granted == scope.as_str())) {
+        return Ok(Err(ForwardAuthDenial::ScopeNotGranted));
+    }
+    let values = headers::build_values(&client.row, &identity);
+    Ok(values.map(|header_values| AdmittedRequest { header_values, session, scopes: identity.scopes }))
+}

@@ -1,0 +1,16 @@
+//! Forward authentication: a reverse proxy asks whether to pass each request on to an application (ADR 0070).
+//!
+//! A browser is sent to the [`authorization_url`]. The code returns to the application's origin, where [`redeem_code`]
+//! exchanges it for a cookie. For each later request, [`check()`] decides whether that cookie's user still has access.
+
+mod check;
+mod cookie;
+mod error;
+mod headers;
+mod sign_in;
+
+pub use check::{AdmittedRequest, check};
+pub use cookie::ProtectedOrigin;
+pub use error::ForwardAuthDenial;
+pub use headers::{IDENTITY_HEADERS, is_identity_header_alias};
+pub use sign_in::{CompletedSignIn, authorization_url, redeem_code};

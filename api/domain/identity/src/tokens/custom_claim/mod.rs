@@ -1,0 +1,34 @@
+//! Custom claims, which administrators define for a client or a scope as `MiniJinja` expressions (ADR 0068).
+
+mod context;
+mod definition;
+mod error;
+mod expression;
+mod kinds;
+mod limits;
+mod literals;
+mod manage;
+mod mistakes;
+mod names;
+mod record;
+mod value;
+
+#[cfg(test)]
+mod expression_test;
+
+pub(crate) use context::{ExpressionContext, UserVariables};
+pub use definition::ClaimDefinition;
+pub use error::{ClaimEvaluationError, CustomClaimError, EvaluationFailure};
+pub(crate) use expression::{CompiledExpression, Variable};
+pub(crate) use kinds::{ClaimDestination, ClaimType};
+pub use limits::{
+    EXPRESSION_FUEL, MAX_CLAIMS_PER_OWNER, MAX_CLIENTS_WITH_CLAIMS, MAX_EXPRESSION_BYTES, MAX_VALUE_BYTES,
+};
+pub use manage::{delete, list, list_owners, set};
+pub(crate) use manage::{delete_all, list_targets};
+pub use record::ClaimOwner;
+#[cfg(test)]
+pub(crate) use record::CustomClaim;
+pub(crate) use record::{ClaimSets, load_applicable};
+
+pub(crate) use value::SizeBudget;
