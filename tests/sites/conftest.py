@@ -15,7 +15,7 @@ from .shell import free_address
 def woad(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Deployment]:
     with ExitStack() as cleanup:
         deployment = Deployment(tmp_path_factory.mktemp("site"), cleanup)
-        deployment.start(os.environ.get("WOAD_SITES_PROFILE", "iam"))
+        deployment.start(os.environ.get("WOAD_SITES_PROFILE", "wlcg"))
         yield deployment
 
 

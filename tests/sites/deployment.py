@@ -15,6 +15,8 @@ from .guide import Guide
 from .shell import Shell, free_address
 
 PASSWORD = secrets.token_urlsafe()
+# A second loopback address, for applications that must not receive Woad's cookies.
+APPLICATION_HOST = "127.0.0.2"
 # Covers expiry times that are rounded to seconds, and the application's own work.
 TOLERANCE_SECONDS = 2
 
@@ -36,9 +38,15 @@ class Deployment:
 
     def start(self, profile: str) -> None:
         directory = self.shell.directory
+        # nginx compares an IP address with the common name.
         self.shell.run(
-            "openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=sites -addext subjectAltName=IP:127.0.0.1"
-            " -out tls.pem -keyout tls.key"
+            "openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=127.0.0.1"
+            f" -addext subjectAltName=IP:127.0.0.1,IP:{APPLICATION_HOST} -out tls.pem -keyout tls.key"
+        )
+        # For servers that Woad calls. It rejects tls.pem as a server's certificate, because that is a CA certificate.
+        self.shell.run(
+            "openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=outgoing -addext subjectAltName=IP:127.0.0.1"
+            " -addext basicConstraints=critical,CA:FALSE -out outgoing.pem -keyout outgoing.key"
         )
         configuration = f"""
             node.data_dir = "{directory}/woad-data"
@@ -46,6 +54,8 @@ class Deployment:
             https.certificate = "{self.certificate}"
             https.key = "{directory}/tls.key"
             peer.listen = "{free_address()}"
+            outgoing.allow = ["127.0.0.1"]
+            outgoing.authorities = "{directory}/outgoing.pem"
             limits.disk_reserve_bytes = 0
         """
         self.shell.write("woad.toml", configuration)

@@ -14,14 +14,14 @@ TIMEOUT_SECONDS = 180
 _used_ports: set[int] = set()
 
 
-def free_address() -> str:
-    """Returns an unused `127.0.0.1:PORT`, never the same one twice."""
+def free_address(host: str = "127.0.0.1") -> str:
+    """Returns an unused `HOST:PORT`, never the same one twice."""
     while True:
-        with socket.create_server(("127.0.0.1", 0)) as listener:
+        with socket.create_server((host, 0)) as listener:
             port = listener.getsockname()[1]
         if port not in _used_ports:
             _used_ports.add(port)
-            return f"127.0.0.1:{port}"
+            return f"{host}:{port}"
 
 
 @dataclass

@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import json
 import secrets
 from urllib.parse import parse_qs, urlencode, urlsplit
 
@@ -99,3 +100,21 @@ def test_only_suspended_user_loses_access(woad: Deployment, guide: Guide, member
     woad.assert_suspension_works(guide, member, lambda: list_pods(woad, tokens).ok)
     assert refresh(woad, guide, tokens)["error"] == "invalid_grant"
     assert list_pods(woad, refresh(woad, guide, colleague)).ok
+
+
+def test_service_account_token_obtains_a_token(woad: Deployment) -> None:
+    guide = woad.read_guide(
+        "../workload-identity",
+        {"https://kubernetes.default.svc.cluster.local": URL, "/var/run/secrets/woad/token": "workload-token"},
+    )
+    woad.shell.run("kubectl create serviceaccount backup && kubectl create serviceaccount other")
+    woad.shell.run(guide.block("kubectl get --raw"))
+
+    def request_token(account: str, audience: str) -> dict[str, str]:
+        woad.shell.run(f"kubectl create token {account} --audience {audience} > workload-token")
+        return dict(json.loads(woad.shell.run(guide.block("client_assertion_type"))))
+
+    assert "access_token" in request_token("backup", woad.issuer)
+    assert "access_token" in json.loads(woad.shell.run(guide.block("client_assertion_type")))
+    assert request_token("other", woad.issuer)["error"] == "invalid_client"
+    assert request_token("backup", URL)["error"] == "invalid_client"

@@ -3,6 +3,7 @@
 import asyncio
 import os
 import runpy
+import socket
 import sys
 from unittest.mock import patch
 
@@ -18,12 +19,18 @@ from .shell import free_address
 
 ADDRESS = free_address()
 URL = f"https://{ADDRESS}/mcp"
+DOCUMENT_ADDRESS = free_address()
 
 
 @pytest.fixture(scope="module", autouse=True)
 def guide(woad: Deployment) -> Guide:
     guide = woad.read_guide(
-        "mcp", {"mcp.example.org": ADDRESS, "max_list_age=120": f"max_list_age={2 * SCALED_MINUTE}"}
+        "mcp",
+        {
+            "mcp.example.org": ADDRESS,
+            "assistant.example.org": DOCUMENT_ADDRESS,
+            "max_list_age=120": f"max_list_age={2 * SCALED_MINUTE}",
+        },
     )
     woad.create_client(guide.block("--id mcp-server"))
     woad.shell.run(guide.block("--id assistant"))
@@ -37,7 +44,25 @@ def guide(woad: Deployment) -> Guide:
         " --ssl-certfile tls.pem --ssl-keyfile tls.key",
         lambda: woad.request("POST", URL).status_code == 401,
     )
+    woad.shell.write("document_client.py", guide.block("client_metadata_url"))
+    woad.shell.run("mkdir documents")
+    woad.shell.write("documents/client.json", guide.block('"redirect_uris"'))
+    woad.shell.write(
+        "document_server.py", 'from starlette.staticfiles import StaticFiles\napp = StaticFiles(directory="documents")'
+    )
+    host, port = DOCUMENT_ADDRESS.split(":")
+    woad.shell.start(
+        "documents",
+        f"'{sys.executable}' -B -m uvicorn document_server:app --host {host} --port {port}"
+        " --ssl-certfile outgoing.pem --ssl-keyfile outgoing.key",
+        lambda: is_listening(host, int(port)),
+    )
     return guide
+
+
+def is_listening(host: str, port: int) -> bool:
+    with socket.create_connection((host, port), timeout=5):
+        return True
 
 
 class Assistant:
@@ -65,12 +90,15 @@ class Assistant:
         self.responses.append(response)
 
 
-@pytest.fixture(params=["pre_registered", "open_registration"])
+@pytest.fixture(params=["pre_registered", "open_registration", "metadata_document"])
 def assistant(woad: Deployment, guide: Guide, request: pytest.FixtureRequest) -> Assistant:
     if request.param == "open_registration":
         woad.shell.run(guide.block("--client-registration"))
         return Assistant(woad, BrowserAuth("Assistant"))
     woad.shell.run("woadctl realm update vo --client-registration users")
+    if request.param == "metadata_document":
+        woad.shell.run(guide.block("--client-document-sources"))
+        return Assistant(woad, runpy.run_path(str(woad.shell.directory / "document_client.py"))["auth"])
     return Assistant(woad, runpy.run_path(str(woad.shell.directory / "client.py"))["auth"])
 
 
@@ -94,3 +122,11 @@ def test_only_suspended_user_loses_access(woad: Deployment, guide: Guide, assist
     )
     colleague = Assistant(woad, runpy.run_path(str(woad.shell.directory / "client.py"))["auth"])
     assert colleague.call_tool(woad.create_user("cms")) == "run3"
+
+
+def test_document_stored_by_hand_is_not_fetched(woad: Deployment, guide: Guide, member: str) -> None:
+    url = f"https://{DOCUMENT_ADDRESS}/unpublished.json"
+    woad.shell.write("saved.json", guide.block('"redirect_uris"').replace("client.json", "unpublished.json"))
+    woad.shell.run(guide.block("--client-document-sources"))
+    woad.shell.run('woadctl client create vo --metadata-document saved.json --scope "mcp:tools offline_access"')
+    assert Assistant(woad, BrowserAuth("Assistant", client_metadata_url=url)).call_tool(member) == "run3"
