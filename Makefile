@@ -20,7 +20,7 @@ USERS ?= $(PEOPLE)
 
 .DEFAULT_GOAL := help
 # These targets link a fully optimised RocksDB.
-package bench-build bench-against: export WOAD_RELEASE = 1
+package bench-build bench-against bench-applications: export WOAD_RELEASE = 1
 
 .PHONY: help
 help: ## list the targets
@@ -161,6 +161,11 @@ bench-directory: bench-build ## compare synchronising 50,000 users from slapd wi
 .PHONY: bench-decisions
 bench-decisions: bench-build ## compare policy decisions with introspection, and measure tokens during a dry run; USERS=10000 sets the size
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" decisions $(USERS)'
+
+.PHONY: bench-applications
+bench-applications: bench-build ## measure custom claims and forward authentication; RELEASE=53611cb1 also compares tokens with that commit
+	@$(SH) '$(if $(RELEASE),programs=$$(scripts/released.sh --bench "$(RELEASE)");) \
+		exec "$$CARGO_TARGET_DIR/release/woad-benches" applications $(if $(RELEASE),"$$programs")'
 
 # bench-institutes is the former name.
 .PHONY: bench-saml-idps bench-institutes

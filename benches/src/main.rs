@@ -4,6 +4,7 @@
 //! This process generates the load (one thread, HTTP/1.1 keep-alive over loopback); nodes and peers run as separate
 //! processes. Every result is the median of several runs, alternating between the peer and Woad.
 
+mod applications;
 mod backup;
 mod bare_signer;
 mod bottleneck;
@@ -79,6 +80,7 @@ const USAGE: &str = "usage: woad-benches COMMAND\n\n  quick [--only SUITES]\n   
     tokens\n  lists [N]\n      every kind of list over N users (default: a million) on one node\n  import \
     [N]\n      `woadctl import file` with N users (default: 100,000), compared with SCIM\n  decisions [N]\n      \
     policy decisions compared with introspection, and a dry run over N users (default: 100,000)\n  \
+    applications [DIR]\n      custom claims and forward authentication, and tokens compared with the woad in DIR\n  \
     saml-idps\n      searches among 10,000 SAML identity providers, compared with 100\n  directory [N]\n      a \
     sync of N users (default: 50,000) from slapd, compared with SCIM\n  backup [N]\n      backup and restore of N \
     users (default: a million), compared with tar, zstd and age\n  signer ES256|RS256 PORT\n      a bare token \
@@ -105,6 +107,8 @@ fn main() -> ExitCode {
         ["import", count] => count.parse().context("invalid number of users").and_then(import::run),
         ["decisions"] => policy_decisions::run(100_000),
         ["decisions", count] => count.parse().context("invalid number of users").and_then(policy_decisions::run),
+        ["applications"] => applications::run(None),
+        ["applications", dir] => applications::run(Some(Path::new(dir))),
         // `institutes` is the former name.
         ["saml-idps" | "institutes"] => saml_idp_search::run(),
         ["directory"] => ldap_sync::run(50_000),

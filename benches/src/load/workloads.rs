@@ -10,7 +10,8 @@ use super::{RequestSpec, Workload};
 
 /// Returns whether a response has status 200 and contains `needle`.
 fn is_ok_and_contains(response: &Response<Bytes>, needle: &str) -> bool {
-    response.status() == StatusCode::OK && response.body().windows(needle.len()).any(|part| part == needle.as_bytes())
+    response.status() == StatusCode::OK
+        && (needle.is_empty() || response.body().windows(needle.len()).any(|part| part == needle.as_bytes()))
 }
 
 /// Sends these requests in rotation until a deadline.
