@@ -54,6 +54,8 @@ pub struct Caller {
     pub(super) credential: CallerCredential,
     pub(crate) ip: Option<IpAddr>,
     pub(crate) request_id: String,
+    /// Whether the request is for the admin API.
+    pub(super) is_at_admin_api: bool,
 }
 
 impl Caller {
@@ -63,7 +65,7 @@ impl Caller {
         ip: Option<IpAddr>,
         request_id: impl Into<String>,
     ) -> Self {
-        Self { principal, credential, ip, request_id: request_id.into() }
+        Self { principal, credential, ip, request_id: request_id.into(), is_at_admin_api: false }
     }
 
     /// Creates a caller for the cluster itself.
@@ -74,6 +76,7 @@ impl Caller {
             credential: CallerCredential::Operator,
             ip: None,
             request_id: String::new(),
+            is_at_admin_api: false,
         }
     }
 
@@ -85,6 +88,7 @@ impl Caller {
             credential: CallerCredential::Operator,
             ip: None,
             request_id: String::new(),
+            is_at_admin_api: false,
         }
     }
 
@@ -127,6 +131,13 @@ impl Caller {
             None => Principal::Client(token.client.to_string()),
         };
         Self::new(principal, CallerCredential::Token(realm.clone(), token), ip, request_id)
+    }
+
+    /// Returns the same caller for a request to the admin API. Only there does [`CLI_SCOPE`](super::CLI_SCOPE) grant
+    /// permissions, because the other APIs are meant for scripts and never ask for a recent sign-in.
+    #[must_use]
+    pub fn at_admin_api(self) -> Self {
+        Self { is_at_admin_api: true, ..self }
     }
 
     /// Creates a caller that presents `key` at an identity source's SCIM endpoint.

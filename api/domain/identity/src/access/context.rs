@@ -65,7 +65,10 @@ impl AccessContext {
             CallerCredential::Token(credential_realm, token) if credential_realm == realm => {
                 let realm = realm::get(read, realm)?.ok_or_else(invalid_credential)?;
                 let live = token::check_active(read, &realm.key, token)?.map_err(|_| invalid_credential())?;
-                let scopes = token::effective_scopes(read, &realm, &live, token)?;
+                let mut scopes = token::effective_scopes(read, &realm, &live, token)?;
+                if !caller.is_at_admin_api && scopes.has(CLI_SCOPE) {
+                    scopes = scopes.iter().filter(|scope| scope.as_str() != CLI_SCOPE).cloned().collect();
+                }
                 // Self-service permissions would expose the groups that a group-restricted token must not reveal.
                 let allows_self_service = token.group_limit().is_none();
                 let strength = match token.authentication().1.as_slice() {

@@ -330,6 +330,21 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
     assert!(mismatches.is_empty(), "\n{}", mismatches.join("\n"));
 }
 
+#[test]
+fn the_cli_scope_grants_permissions_only_at_the_admin_api() {
+    let fixture = setup();
+    let patch = ClientPatch { scope: Some(CLI_SCOPE.into()), ..ClientPatch::default() };
+    let realm = fixture.realm();
+    fixture.transact(|tx| client::update(tx, &realm, &id("app"), &patch, &root())).unwrap();
+    let elsewhere = user_token_caller(&fixture, ADA, CLI_SCOPE);
+    let at_admin_api = elsewhere.clone().at_admin_api();
+    for permission in [Permission::Administer, Permission::ReadUsers, Permission::UpdateProfile(ADA)] {
+        let action = authorize_action(permission);
+        let outcomes = [&elsewhere, &at_admin_api].map(|caller| try_action(&fixture, caller, "authorize", &action));
+        assert_eq!(outcomes, ['-', '+'], "{permission:?}");
+    }
+}
+
 /// A client that manages clients, for an administrator or for itself, cannot create or take over a more privileged one.
 #[test]
 fn a_token_grants_no_more_than_its_scopes() {

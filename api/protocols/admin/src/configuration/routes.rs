@@ -83,7 +83,7 @@ impl RouteRequirement<Services> for RealmCall {
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
         let mut call =
             BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Problem).await?;
-        let caller = call.caller();
+        let caller = call.caller().at_admin_api();
         let request = call.incoming.context.store_request();
         let RealmPath { realm } =
             call.incoming.path().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;

@@ -41,7 +41,7 @@ impl LoginCall {
     /// Checks that the path specifies the token's realm, and that the user has the permission there. The body is read
     /// only afterwards.
     pub(crate) async fn authorize(self, services: Services, permission: Permission) -> Result<ClusterCall, Rejection> {
-        let caller = self.0.caller();
+        let caller = self.0.caller().at_admin_api();
         let BearerCall { mut incoming, realm, .. } = self.0;
         let realm = realm.key;
         let path: RealmPath = incoming.path().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
@@ -62,7 +62,7 @@ impl LoginCall {
 
 /// Handles `GET /v1/whoami`.
 pub(crate) async fn whoami(services: Services, LoginCall(call): LoginCall) -> Result<Json<LoginView>, Problem> {
-    let caller = call.caller();
+    let caller = call.caller().at_admin_api();
     let request = call.incoming.context.store_request();
     let realm = call.realm.key;
     let load = |view: &View<'_>| -> Result<LoginView, HandlerError<Problem>> {
