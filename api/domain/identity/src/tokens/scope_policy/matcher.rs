@@ -123,6 +123,17 @@ fn strip_path_parameters(scope: &Scope) -> Option<Scope> {
     Scope::parse(&format!("{name}:{}", segments.join("/"))).ok()
 }
 
+/// Returns the weaker scope that storage services grant along with this one (WLCG Common JWT Profiles 1.3, §2.2.1).
+fn find_implied_scope(scope: &Scope) -> Option<Scope> {
+    let (name, path) = split_path_scope(scope.as_str())?;
+    let implied = match name {
+        "storage.modify" => "storage.create",
+        "storage.stage" => "storage.poll",
+        _ => return None,
+    };
+    Scope::parse(&format!("{implied}:{path}")).ok()
+}
+
 /// A policy's scopes, prepared for matching.
 pub(super) enum ScopeMatcher {
     All,
@@ -166,8 +177,14 @@ impl ScopeMatcher {
     }
 
     /// Returns whether the policy matches a canonical scope. A path that is not in normal form is below no permitted
-    /// path, and is assumed to be below every denied path.
+    /// path, and is assumed to be below every denied path. A denial also matches a scope that implies a denied one.
     pub(super) fn matches(&self, rule: PolicyRule, requested: &Scope) -> bool {
+        self.matches_directly(rule, requested)
+            || (rule == PolicyRule::Deny
+                && find_implied_scope(requested).is_some_and(|scope| self.matches_directly(rule, &scope)))
+    }
+
+    fn matches_directly(&self, rule: PolicyRule, requested: &Scope) -> bool {
         self.matches_as_written(rule, requested)
             || (rule == PolicyRule::Deny
                 && strip_path_parameters(requested).is_some_and(|scope| self.matches_as_written(rule, &scope)))

@@ -1,8 +1,9 @@
-//! Tests that a policy that denies a path cannot be bypassed by another spelling or by a parent directory.
+//! Tests that a policy that denies a path cannot be bypassed by another spelling, a parent directory or a stronger
+//! scope.
 
 use super::*;
 use crate::testing::{root, vo};
-use crate::tokens::token::testing::TokenFixture;
+use crate::tokens::token::testing::{TokenFixture, uid};
 
 fn granted_scopes(fixture: &TokenFixture, scopes: &str) -> String {
     fixture.explain("app", 1, scopes).outcome.unwrap().to_string()
@@ -48,4 +49,26 @@ fn parent_directories_are_denied_only_with_block_parents() {
     let block_parents = true;
     let permission = PolicyFields { rule: PolicyRule::Permit, ..deny_policy(block_parents) };
     assert_eq!(permission.validate(), Err(InvalidPolicyError::BlockParentsNotApplicable));
+}
+
+#[test]
+fn a_denial_covers_the_scope_that_implies_the_denied_one() {
+    for matching in [MatchingPolicy::Equal, MatchingPolicy::Path, MatchingPolicy::Regexp] {
+        for (weak, strong) in [("storage.create", "storage.modify"), ("storage.poll", "storage.stage")] {
+            let fixture = TokenFixture::with_default_realm(&format!("{weak}:/ {strong}:/"));
+            let add_policy = |rule, selector, scope: &str| {
+                fixture.add_policy(rule, matching, selector, Some(&[scope])).unwrap();
+            };
+            add_policy(PolicyRule::Deny, UserSelector::AllUsers, &format!("{weak}:/x"));
+            add_policy(PolicyRule::Deny, UserSelector::AllUsers, &format!("{strong}:/y"));
+            let others = format!("{weak}:/y {strong}:/z");
+            assert_eq!(granted_scopes(&fixture, &format!("{strong}:/x {strong}:/x;a {others}")), others);
+
+            let requested = format!("{strong}:/x {others}");
+            add_policy(PolicyRule::Permit, UserSelector::Account(uid(1)), &format!("{weak}:/x"));
+            assert_eq!(granted_scopes(&fixture, &requested), others, "a permit covers no stronger scope");
+            add_policy(PolicyRule::Permit, UserSelector::Account(uid(1)), &format!("{strong}:/x"));
+            assert_eq!(granted_scopes(&fixture, &requested), requested, "an earlier level still decides");
+        }
+    }
 }
