@@ -151,7 +151,7 @@ pub(crate) async fn create(
     let result = call.transact(|tx| {
         let create_client = |tx: &mut Tx<'_>| {
             let realm = call.load_realm(tx)?;
-            // A client's ID is the `sub` of its own tokens, so it could pass for a deleted user or a pairwise subject.
+            // A client's ID is the `sub` of its own tokens, so it could pass for a pairwise subject.
             if call.body.client_id.is_some() && UserId::parse(id.as_str()).is_ok() {
                 call.authorize_operator(tx)?;
             }

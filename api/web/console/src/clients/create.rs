@@ -175,7 +175,11 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     });
     match result.await? {
         Ok(created) => render_credentials(&request, &id, &created, secret).await,
-        Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
+        Err(error @ CreateClientError::IdTakenByUser) => {
+            let message = lang.with("client-form-wrong", "what", error.to_string());
+            render(&request, FormErrors::single(FORM, message)).await
+        }
+        Err(CreateClientError::AlreadyExists) => {
             request
                 .redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("clients-created-before")))
                 .await

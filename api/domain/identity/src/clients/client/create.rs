@@ -11,11 +11,12 @@ use super::{access_lists, role_audiences, workload_binding};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
+use crate::lifecycle::erasure;
 use crate::realms::realm::Realms;
 use crate::references::ReferenceTarget;
 use crate::references::cascade::remove_references;
 use crate::tokens::realm_scope;
-use crate::users::user::Users;
+use crate::users::user::{UserNotBefore, Users};
 use crate::{TxResult, fail};
 
 /// A client to create.
@@ -36,8 +37,8 @@ pub enum CreateClientError {
     /// A client with this ID already exists.
     #[error("a client with this id already exists")]
     AlreadyExists,
-    /// A user has this ID, so tokens of both would have the same `sub`.
-    #[error("the ID is in use by a user")]
+    /// A user has or had this ID, so tokens of both would have the same `sub`.
+    #[error("the ID belongs to an existing or deleted user: choose another")]
     IdTakenByUser,
     /// A field is invalid.
     #[error(transparent)]
@@ -161,9 +162,13 @@ fn default_scopes(read: &impl Read, realm: &RealmId) -> Result<String, AbortErro
     Ok(values.join(" "))
 }
 
-/// Whether a user has this ID, including one who is being deleted. The client's ID may spell the same UUID in another
-/// case.
+/// Whether a user has or had this ID: services may still know a deleted user by it. The client's ID may spell the same
+/// UUID in another case.
 fn is_user_id(tx: &Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let Ok(user) = UserId::parse(id.as_str()) else { return Ok(false) };
-    Ok(tx.get::<Users>(&(realm.clone(), user))?.is_some())
+    let key = (realm.clone(), user);
+    // A deletion leaves the marker, and an erasure leaves a hash of the ID.
+    Ok(tx.get::<Users>(&key)?.is_some()
+        || tx.marker::<UserNotBefore>(&key)?.is_some()
+        || erasure::is_erased(tx, realm, user)?)
 }

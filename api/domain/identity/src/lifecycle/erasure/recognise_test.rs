@@ -7,6 +7,7 @@ use super::tests::{
 };
 use super::*;
 use crate::authentication::session::testing::create_user;
+use crate::clients::client::{ClientPatch, CreateClientError};
 use crate::ids::UserId;
 use crate::testing::{TestRealm, root, vo};
 use crate::users::user::{
@@ -122,4 +123,20 @@ fn linked_accounts_of_an_erased_user_are_recognised() {
     erase_completely(&fixture, MIRA, PSEUDONYM);
     create_user(&fixture, BERT, "bert", None);
     assert_eq!(link(BERT), Err(LinkIdentityError::Erased(user::IdentityKind::OpenIdConnect)));
+}
+
+#[test]
+fn a_client_cannot_take_the_id_of_a_deleted_or_erased_user() {
+    let fixture = setup();
+    let assert_rejected = || {
+        for id in [MIRA.to_string(), MIRA.to_string().to_uppercase()] {
+            assert_eq!(fixture.create_client(&id, ClientPatch::default()), Err(CreateClientError::IdTakenByUser));
+        }
+    };
+    fixture.transact(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
+    while fixture.store.run(|tx| user::purge_step(tx, &vo(), MIRA)).unwrap() == user::PurgeProgress::More {}
+    assert_rejected();
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    assert_rejected();
+    fixture.add_client(&UserId([0xcc; 16]).to_string(), "openid", ClientPatch::default());
 }
