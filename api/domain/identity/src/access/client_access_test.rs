@@ -9,6 +9,7 @@ use crate::testing::{id, root, vo};
 use crate::tokens::token::IssueTokenError;
 use crate::tokens::token::testing::{TokenFixture, gid, scope_list, uid};
 use crate::users::group::{self, Memberships};
+use crate::users::user::PurgeProgress;
 
 /// Updates a client. The error is the name of the invalid field.
 fn update(fixture: &TokenFixture, client: &str, fields: Value) -> Result<(), &'static str> {
@@ -48,6 +49,25 @@ fn deleting_the_last_access_group_leaves_the_client_closed() {
     fixture.add_group(9, "uscms", Some(1));
     fixture.join(1, 9);
     assert!(!is_admitted(&fixture, 1) && !is_admitted(&fixture, 2));
+}
+
+#[test]
+fn group_that_hundreds_of_clients_list_is_deleted_immediately_and_unlisted_in_steps() {
+    let fixture = setup();
+    let clients: Vec<String> = (0..520).map(|n| format!("wiki{n:03}")).collect();
+    for name in &clients {
+        let fields = json!({"restrict_access": true, "access_groups": ["cms", "cms/uscms"]});
+        fixture.add_client(name, "openid", serde_json::from_value(fields).unwrap());
+    }
+    let load = |name: &str| fixture.store.with_view(|view| client::get(view, &vo(), &id(name))).unwrap().unwrap().row;
+    fixture.remove_member(1, 2);
+    fixture.transact(|tx| group::delete(tx, &vo(), gid(2), &root())).unwrap();
+    let last = load("wiki519");
+    assert_eq!(fixture.store.with_view(|view| client::access_group_names(view, &vo(), &last)).unwrap(), ["cms"]);
+    while fixture.store.run(|tx| group::purge_step(tx, &vo(), gid(2))).unwrap() == PurgeProgress::More {}
+    for name in &clients {
+        assert_eq!(load(name).access_groups, [gid(1).to_string()], "{name}");
+    }
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Removes the references to a target that is being deleted.
 
-use raft_store_core::{AbortError, Read as _, Tx};
+use prost::Message as _;
+use raft_store_core::{AbortError, ClusterLevel, Read as _, Tx};
 use serde_json::{Value, json};
 
 use super::declarations::OnDelete;
@@ -8,9 +9,9 @@ use super::find::list_referrers;
 use super::reference::{Reference, ReferenceTarget, ReferrerKind};
 use crate::access::{Caller, WriteAccess};
 use crate::clients::cedar_policies::{BINDINGS_SINCE, GroupNameMarker, PolicySets};
-use crate::clients::client::access_lists;
+use crate::clients::client::{Client, ClientsWithAccessGroup, access_lists};
 use crate::events::subscription::{DeliveryCursors, Subscriptions};
-use crate::ids::{RealmId, SourceId};
+use crate::ids::{GroupId, RealmId, SourceId};
 use crate::mutant::Mutant;
 use crate::protocols::oauth::exchange;
 use crate::protocols::oauth::exchange::policy::ExchangePolicyId;
@@ -19,6 +20,10 @@ use crate::tokens::scope_policy::PolicyId;
 use crate::users::identity_source;
 use crate::users::identity_source::IdentitySources;
 use crate::users::organisation::{OrganisationBySource, Organisations};
+use crate::users::user::PurgeProgress;
+
+/// The part of a transaction's 1024 mutations and 1024 KiB that one batch of clients may take.
+const CLIENT_BATCH_BUDGET: usize = 400;
 
 /// Gives a client's policies a new revision, so that every node compiles them again with current group names.
 pub(super) fn invalidate_compiled_policies(tx: &mut Tx<'_>, realm: &RealmId, client: &str) -> Result<(), AbortError> {
@@ -78,7 +83,7 @@ fn remove_reference(
             write_access.record_event(tx, "idm.update", name, changes)
         }
         (ReferrerKind::CedarPolicies, ReferenceTarget::Group(_)) => invalidate_compiled_policies(tx, realm, name),
-        (ReferrerKind::Client, ReferenceTarget::Group(_) | ReferenceTarget::Role(_)) => {
+        (ReferrerKind::Client, ReferenceTarget::Role(_)) => {
             let changes = access_lists::remove_entry(tx, realm, name, &reference.target)?;
             changes.map_or(Ok(()), |changes| write_access.record_event(tx, "client.update", name, changes))
         }
@@ -107,4 +112,37 @@ pub fn remove_references(
         remove_reference(tx, realm, reference, &caller.elevated())?;
     }
     Ok(())
+}
+
+/// Estimates the mutations plus the KiB that writing a client takes. Each listed group or audience has an index entry
+/// and a set, and the record with its other indexes takes at most six mutations.
+fn estimate_write_cost(client: &Client) -> usize {
+    6 + 2 * (client.access_groups.len() + client.role_audiences.len()) + client.encoded_len().div_ceil(1024)
+}
+
+/// Removes a deleted group from the access groups of a batch of clients, each with its audit event. Any number of
+/// clients can list a group, so [`remove_references`] leaves them to this function.
+pub(crate) fn remove_access_group(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    group: GroupId,
+    caller: &Caller,
+) -> Result<PurgeProgress, AbortError> {
+    if tx.level() < ClusterLevel::RELEASE_0_4 {
+        return Ok(PurgeProgress::Done);
+    }
+    let write_access = WriteAccess::from_verified_secret(realm, caller);
+    let clients = tx.all::<ClientsWithAccessGroup>(&(realm.clone(), group))?;
+    let mut cost = 0;
+    for (position, client) in clients.iter().enumerate() {
+        cost += estimate_write_cost(&client.row);
+        if position > 0 && cost > CLIENT_BATCH_BUDGET {
+            return Ok(PurgeProgress::More);
+        }
+        let id = client.key.1.as_str();
+        if let Some(changes) = access_lists::remove_entry(tx, realm, id, &ReferenceTarget::Group(group))? {
+            write_access.record_event(tx, "client.update", id, changes)?;
+        }
+    }
+    Ok(PurgeProgress::Done)
 }

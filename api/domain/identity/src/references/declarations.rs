@@ -43,6 +43,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Group, Restrict, &[t::VOS, t::VO_SIGNERS, t::CLAIM_SETS]),
     // A scope policy that denies prevents the deletion instead: see `Reference::on_delete`.
     (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GRANTED_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
+    // A job updates the clients that do not fit in the transaction: see `cascade::remove_access_group`.
     (Group, Cascade, &[t::CLIENTS]),
     (Group, Invalidate, &[t::MEMBERSHIPS, t::GROUP_REMAINS, t::USERS, t::HELD_END_TIMES, t::HELD_ROLE_ENDS]),
     (Group, Invalidate, &[t::INVITATIONS, t::REGISTRATION_REQUESTS, t::GROUP_REQUESTS, t::EXPIRY_NOTICES]),

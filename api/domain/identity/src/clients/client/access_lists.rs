@@ -69,14 +69,14 @@ pub(super) fn bind(
     Ok(Ok(()))
 }
 
-/// Returns the current full names of a client's access groups, sorted.
+/// Returns the current full names of a client's access groups, sorted. Omits deleted groups.
 ///
 /// # Errors
 /// When storage fails.
 pub fn access_group_names(read: &impl Read, realm: &RealmId, client: &Client) -> Result<Vec<String>, AbortError> {
     let mut names = Vec::new();
     for id in &client.access_groups {
-        names.push(settings::to_name(read.unguarded(), realm, id)?.unwrap_or_else(|| id.clone()));
+        names.extend(settings::to_name(read.unguarded(), realm, id)?);
     }
     names.sort();
     Ok(names)

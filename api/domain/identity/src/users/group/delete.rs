@@ -3,12 +3,13 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Table as _, Tx, TxDecision};
 use serde_json::json;
 
+use super::delete_with_members::{DeletedGroup, DeletedGroups};
 use super::lookup::get;
 use super::record::{GroupManagers, Groups, ManagersOfGroup, MembersOfGroup, Subgroups};
 use crate::access::{self, Caller, Permission, PrivilegeHolder, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, SourceId};
-use crate::references::cascade::remove_references;
+use crate::references::cascade::{remove_access_group, remove_references};
 use crate::references::find::list_blockers;
 use crate::references::{ReferenceTarget, Referrers};
 use crate::users::identity_source::GroupBindings;
@@ -74,6 +75,10 @@ pub(super) fn remove(
         return fail(DeleteGroupError::InUse(referrers));
     }
     remove_references(tx, realm, &ReferenceTarget::Group(id), caller)?;
+    if remove_access_group(tx, realm, id, &caller.elevated())? == user::PurgeProgress::More {
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+        let _ = tx.put::<DeletedGroups>(stored.key.clone(), DeletedGroup { deleted_ms: tx.now().0 })?;
+    }
     for manager in tx.all::<ManagersOfGroup>(&stored.key)? {
         tx.delete::<GroupManagers>(&manager.key)?;
     }

@@ -7,13 +7,15 @@ use super::lookup::get;
 use super::record::{MembersOfGroup, Memberships, Subgroups};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::ids::{GroupId, RealmId};
+use crate::references::cascade::remove_access_group;
 use crate::users::user::PurgeProgress;
 use crate::{TxResult, fail, tables};
 
 /// The number of memberships that one step removes. Each takes four of the 1024 mutations that a transaction may hold.
 const BATCH_SIZE: usize = 100;
 
-/// Deleted groups that still have membership rows. These rows have no effect, because their group is gone.
+/// Deleted groups that still have membership rows, or that clients still list. Neither has any effect, because the
+/// group is gone.
 pub struct DeletedGroups;
 
 /// The record of a deleted group whose memberships are still being removed.
@@ -61,7 +63,8 @@ pub fn delete_with_members(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Removes a batch of a deleted group's membership rows. It is safe to run twice, or on two nodes.
+/// Removes a batch of a deleted group's membership rows, and of its entries in clients' access groups. It is safe to
+/// run twice, or on two nodes.
 ///
 /// # Errors
 /// When storage fails.
@@ -74,14 +77,15 @@ pub fn purge_step(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId) -> Result<TxDec
     for stored in remaining.iter().take(BATCH_SIZE) {
         tx.delete::<Memberships>(&stored.key)?;
     }
-    if remaining.len() > BATCH_SIZE {
+    let clients = remove_access_group(tx, realm, id, &Caller::job("group_deletion"))?;
+    if remaining.len() > BATCH_SIZE || clients == PurgeProgress::More {
         return Ok(TxDecision::Commit(PurgeProgress::More));
     }
     tx.delete::<DeletedGroups>(&key)?;
     Ok(TxDecision::Commit(PurgeProgress::Done))
 }
 
-/// Lists at most `limit` deleted groups, across all realms, that still have membership rows.
+/// Lists at most `limit` deleted groups, across all realms, that are not yet fully purged.
 ///
 /// # Errors
 /// When storage fails.
