@@ -1,11 +1,13 @@
 //! A client's origins for [forward authentication](crate::protocols::forward_auth).
 
+use raft_store_core::{AbortError, View};
 use url::Url;
 
 use super::field_enums::GrantType;
 use super::field_validators::MAX_LIST;
 use super::record::Client;
 use super::uris;
+use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::Realm;
 
 /// The path on each origin at which a sign-in ends. It is a redirect URI without being registered as one.
@@ -41,13 +43,39 @@ pub(super) fn origins(values: &[String], realm: &Realm) -> Result<(), &'static s
         return Err("must be at most 100 origins such as https://app.example.org, in lower case and without a path, \
                     a trailing slash or the port 443");
     }
-    // Browsers send a host's cookies to all of its ports.
-    let is_realm_host =
-        |host: String| realm.hosts.iter().any(|own| parse_host(&format!("https://{own}")).as_ref() == Some(&host));
-    if values.iter().map(String::as_str).filter_map(parse_host).any(is_realm_host) {
+    if values.iter().any(|origin| is_on_any_host(origin, &realm.hosts)) {
         return Err("must not use a host name of the realm, because the application would receive its session cookie");
     }
     Ok(())
+}
+
+/// Finds a client with an origin on one of these hosts, and returns it with that origin. Reads all of the realm's
+/// clients, unless `hosts` is empty.
+pub(crate) fn find_origin_on_hosts(
+    view: &View<'_>,
+    realm: &RealmId,
+    hosts: &[String],
+) -> Result<Option<(ClientId, String)>, AbortError> {
+    if hosts.is_empty() {
+        return Ok(None);
+    }
+    let mut after = None;
+    loop {
+        let clients = super::list(view, realm, after.as_ref(), super::MAX_PAGE)?;
+        for client in &clients {
+            if let Some(origin) = client.row.forward_auth_origins.iter().find(|origin| is_on_any_host(origin, hosts)) {
+                return Ok(Some((client.key.1.clone(), origin.clone())));
+            }
+        }
+        let Some(last) = clients.last() else { return Ok(None) };
+        after = Some(last.key.1.clone());
+    }
+}
+
+/// Ignores ports, because browsers send a host's cookies to all of them.
+fn is_on_any_host(origin: &str, hosts: &[String]) -> bool {
+    parse_host(origin)
+        .is_some_and(|name| hosts.iter().any(|host| parse_host(&format!("https://{host}")).as_ref() == Some(&name)))
 }
 
 fn parse_host(origin: &str) -> Option<String> {

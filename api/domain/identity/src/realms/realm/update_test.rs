@@ -5,7 +5,7 @@ use woad_settings::{FieldType, REALM_SETTINGS};
 use super::*;
 use crate::golden::{compare, hex};
 use crate::ids::GroupId;
-use crate::testing::{TestRealm, root, vo};
+use crate::testing::{TestRealm, id, root, vo};
 use crate::tokens::token::JwtProfile;
 use crate::users::group::{self, NewGroup};
 
@@ -245,6 +245,23 @@ fn host_names_can_be_replaced_but_must_include_the_issuer_host() {
     }
     patch_realm(&fixture, &hosts_patch(&[&realm_host])).unwrap();
     assert!(lookup(&with_port).is_none());
+}
+
+#[test]
+fn host_of_a_forward_auth_origin_cannot_be_added() {
+    let fixture = TestRealm::new();
+    let origin = "https://wiki.example.org:8443";
+    let fields = serde_json::json!({"grant_types": ["authorization_code"], "forward_auth_origins": [origin]});
+    fixture.add_client("wiki", "openid", serde_json::from_value(fields).unwrap());
+    let add_host = |host: &str| {
+        let hosts = ["vo.example.org", host].map(|name| HostName::parse(name).unwrap()).to_vec();
+        patch_realm(&fixture, &RealmPatch { hosts: Some(hosts), ..RealmPatch::default() }).map(drop)
+    };
+    for host in ["wiki.example.org", "wiki.example.org:8443", "WIKI.example.org:9000"] {
+        let error = UpdateRealmError::HostUsedByClient { client: id("wiki"), origin: origin.to_owned() };
+        assert_eq!(add_host(host), Err(error), "{host}");
+    }
+    assert_eq!(add_host("login.example.org"), Ok(()));
 }
 
 #[test]
