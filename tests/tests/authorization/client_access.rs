@@ -128,5 +128,9 @@ async fn file_creates_a_restricted_client_with_its_group_and_role() -> Result<()
     ensure!(run("plan main", "cms", "wiki/editor")? == "nothing to change\n");
     let wiki = fixture.admin_request("GET", "/clients/wiki", &Value::Null).await?.json()?;
     ensure!(wiki["access_groups"] == json!(["atlas", "cms"]) && wiki["access_roles"] == json!(["editor"]), "{wiki}");
+    for role in ["editer", "portal/editor"] {
+        let command = format!("client update main wiki --access-role editor --access-role {role}");
+        fixture.assert_woadctl_fails(&command, &format!("has no role {role:?}"))?;
+    }
     fixture.cluster.finish().await
 }

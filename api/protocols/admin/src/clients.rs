@@ -36,12 +36,17 @@ pub(crate) fn to_client_object(
     Ok(object)
 }
 
-/// Checks that the access groups exist, and names the missing one in the error.
-pub(crate) fn validate_access_groups(
+/// Checks that the access groups and roles exist, and names the missing one in the error.
+pub(crate) fn validate_access_lists(
     read: &impl Read,
     realm: &RealmId,
+    id: &ClientId,
     fields: &ClientPatch,
 ) -> Result<Result<(), Problem>, AbortError> {
+    if let Some(name) = client::find_unknown_access_role(read, realm, id, fields)? {
+        let detail = format!("access_roles: the client {id} has no role {name:?}: see woadctl app-role create");
+        return Ok(Err(Problem::new(StatusCode::NOT_FOUND, detail).with_kind("no-such-role")));
+    }
     Ok(client::find_unknown_access_group(read, realm, fields)?.map_or(Ok(()), |name| {
         Err(Problem::new(StatusCode::NOT_FOUND, format!("access_groups: there is no group {name:?}"))
             .with_kind("no-such-group"))
@@ -155,7 +160,7 @@ pub(crate) async fn create(
             if call.body.client_id.is_some() && UserId::parse(id.as_str()).is_ok() {
                 call.authorize_operator(tx)?;
             }
-            validate_access_groups(tx, &realm.key, &new.fields)??;
+            validate_access_lists(tx, &realm.key, &id, &new.fields)??;
             Ok(client::create(tx, &realm, &new, &secret, &call.caller).into_result()?)
         };
         create_once(tx, key.as_ref(), |_| id.to_string(), create_client)
@@ -232,7 +237,7 @@ pub(crate) async fn update(call: AdminCall<ClientPatch, ClientPath>) -> Result<J
     validate_redirect_uris(&call.body)?;
     let updated = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
-        validate_access_groups(tx, &realm.key, &call.body)??;
+        validate_access_lists(tx, &realm.key, &id, &call.body)??;
         let row = client::update(tx, &realm, &id, &call.body, &call.caller).into_result()?;
         Ok(to_client_object(tx, &realm.key, &id, &row)?)
     });

@@ -99,6 +99,26 @@ pub fn find_unknown_access_group<'a>(
     Ok(None)
 }
 
+/// Returns the first access role in a patch that is not a role of the client, for an error message.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_unknown_access_role<'a>(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &ClientId,
+    patch: &'a ClientPatch,
+) -> Result<Option<&'a str>, AbortError> {
+    let mut catalogues = CatalogueCache::new(read, realm);
+    for entry in patch.access_roles.iter().flatten().take(MAX_LIST) {
+        match parse_role(id, entry) {
+            Some(role) if patch.allows_forward_references || catalogues.find_role(&role)?.is_some() => {}
+            _ => return Ok(Some(entry)),
+        }
+    }
+    Ok(None)
+}
+
 /// Returns the first access role that is not defined. A configuration file lists roles before it creates them.
 ///
 /// # Errors

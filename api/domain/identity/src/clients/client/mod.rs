@@ -50,7 +50,9 @@ mod tests;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, View};
 
 pub(crate) use access_index::ClientsWithAccessGroup;
-pub use access_lists::{access_group_names, find_undefined_access_role, find_unknown_access_group};
+pub use access_lists::{
+    access_group_names, find_undefined_access_role, find_unknown_access_group, find_unknown_access_role,
+};
 pub use assertion::{
     ASSERTION_TYPE, Assertion, AssertionError, LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_LIFETIME_SECONDS,
 };

@@ -158,7 +158,7 @@ pub(super) fn write(
         fields.role_audiences = None;
     }
     crate::clients::validate_redirect_uris(&fields)?;
-    crate::clients::validate_access_groups(tx, &realm.key, &fields)??;
+    crate::clients::validate_access_lists(tx, &realm.key, &id, &fields)??;
     let read_service_provider = |tx: &Tx<'_>| {
         ConfigResult::Ok(
             context
