@@ -47,12 +47,13 @@ pub struct InvalidClientError {
 
 impl InvalidClientError {
     pub(crate) const LOCKED: &str = "is locked by an administrator: send the current value, or omit it";
+    pub(crate) const LAST_OWNER_SCOPE: &str = "only an administrator can remove this client's last owner-chosen scope";
     pub(crate) const OUTSIDE_SECTOR: &str = "must use https and the host of the client's pairwise sector";
 
     /// Whether the value is well-formed, but only an administrator can set it.
     #[must_use]
     pub fn needs_administrator(&self) -> bool {
-        [Self::LOCKED, Self::OUTSIDE_SECTOR].contains(&self.reason)
+        [Self::LOCKED, Self::LAST_OWNER_SCOPE, Self::OUTSIDE_SECTOR].contains(&self.reason)
     }
 }
 

@@ -163,6 +163,23 @@ fn a_scope_that_an_owner_adds_to_an_exempt_client_is_limited() {
 }
 
 #[test]
+fn an_owner_cannot_exempt_a_client_from_the_audience_check() {
+    let scopes = "storage.read:/ storage.read:/data";
+    let client = OwnedClientFixture::created_by_administrator(scopes, ClientPatch::default());
+    client.base.add_client("wiki", "openid", ClientPatch { restrict_access: Some(true), ..ClientPatch::default() });
+    let reaches_wiki = || {
+        let service = client.base.authenticate_with_secret("rucio").unwrap();
+        client.base.prepare_token(&service, None, &["wiki"], None).is_ok()
+    };
+    assert!(reaches_wiki());
+    client.administer(json!({"owner_scope": DATA_SCOPE}));
+    assert_eq!(client.update(&service_metadata("storage.read:/")), Err("scope"));
+    let resent = client.update(&service_metadata(scopes)).unwrap();
+    assert_eq!(resent.owner_scope, DATA_SCOPE, "although an exempt scope covers it");
+    assert!(!reaches_wiki());
+}
+
+#[test]
 fn approving_an_orphaned_client_does_not_revive_its_own_tokens() {
     let mut metadata = service_metadata(DATA_SCOPE);
     metadata["client_name"] = json!("oidc-agent:tool");

@@ -31,12 +31,17 @@ pub(super) fn record_owner_update(
         return Ok(Err(invalid));
     }
     if read.level() >= SINCE {
-        let exempt = if gains_own_tokens { ScopeList::default() } else { old.scopes_by_origin()?.1 };
+        let (chosen, exempt) = old.scopes_by_origin()?;
+        let exempt = if gains_own_tokens { ScopeList::default() } else { exempt };
         let exempt = HeldScopes::new(&exempt, &realm.path_scopes);
-        new.owner_scope =
-            new_scopes.iter().filter(|scope| !exempt.allows(scope)).cloned().collect::<ScopeList>().to_string();
+        let limited = new_scopes.iter().filter(|scope| chosen.has(scope.as_str()) || !exempt.allows(scope));
+        new.owner_scope = limited.cloned().collect::<ScopeList>().to_string();
         // Without a chosen scope the owners are no longer checked, which would revive the tokens of a blocked one.
         if new.owner_scope.is_empty() && !old.owner_scope.is_empty() {
+            // The client would pass for a site's own service, which restricted audiences admit (ADR 0067).
+            if !new.dynamically_registered && new.can_act_for_itself() {
+                return Ok(Err(InvalidClientError { field: "scope", reason: InvalidClientError::LAST_OWNER_SCOPE }));
+            }
             new.status_changed_revision = read.revision().0;
         }
     }
