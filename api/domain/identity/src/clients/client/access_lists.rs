@@ -75,8 +75,11 @@ pub(super) fn bind(
 /// When storage fails.
 pub fn access_group_names(read: &impl Read, realm: &RealmId, client: &Client) -> Result<Vec<String>, AbortError> {
     let mut names = Vec::new();
-    for id in &client.access_groups {
-        names.extend(settings::to_name(read.unguarded(), realm, id)?);
+    for id in client.access_group_ids() {
+        if group::get(read.unguarded(), realm, id)?.is_some() {
+            let id = id.to_string();
+            names.push(settings::to_name(read.unguarded(), realm, &id)?.unwrap_or(id));
+        }
     }
     names.sort();
     Ok(names)
