@@ -91,5 +91,11 @@ async fn administrator_signs_in_with_woadctl_works_and_signs_out() -> Result<()>
     assert_exit(spawn(home, "whoami")?, 1, "not signed in").await?;
     fs::rename(home.join("copy"), &file)?;
     assert_exit(spawn(home, "user list")?, 1, "expired or was revoked").await?;
+
+    node.admin
+        .send("DELETE", "/v1/realms/main/clients/terminal", "", Vec::<u8>::new().into())
+        .await?
+        .expect_status(204)?;
+    assert_exit(spawn(home, "whoami")?, 1, "the client terminal of your login was deleted").await?;
     cluster.finish().await
 }

@@ -21,6 +21,15 @@ pub(super) fn login_ended_error(reason: &str) -> CliError {
     rejection(401, "login-required", format!("your login has expired or was revoked ({reason}); run woadctl login"))
 }
 
+/// Signing in again with the same client would fail too. The realm does not disclose whether a client exists.
+pub(super) fn client_rejected_error(client_id: &str) -> CliError {
+    let detail = format!(
+        "the client {client_id} of your login was deleted, suspended or changed; ask an administrator to restore it, \
+         or sign in with another: woadctl login --client ID"
+    );
+    rejection(401, "login-required", detail)
+}
+
 pub(super) fn to_unreachable(error: TransportError) -> CliError {
     CliError::Unreachable { endpoint: error.target, reason: error.reason }
 }

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use woad_admin_api::login::{LoginView, SCOPES, WHOAMI_PATH};
 
-use super::errors::{login_ended_error, to_unreachable};
+use super::errors::{client_rejected_error, login_ended_error, to_unreachable};
 use super::file::{LoginServer, LoginTokens};
 use crate::admin::{ApiCall, RawResponse, RemoteTransport};
 use crate::error::CliError;
@@ -138,7 +138,11 @@ impl OAuthClient {
     pub(super) async fn refresh(&self, tokens: &LoginTokens) -> Result<LoginTokens, CliError> {
         let token = tokens.refresh_token.as_deref().ok_or_else(|| login_ended_error("it has no refresh token"))?;
         let outcome = self.post("/token", &[("grant_type", "refresh_token"), ("refresh_token", token)]).await?;
-        parse_tokens(&outcome.map_err(|rejection| login_ended_error(&rejection.reason()))?)
+        match outcome {
+            Ok(response) => parse_tokens(&response),
+            Err(rejection) if rejection.error == "invalid_client" => Err(client_rejected_error(&self.client_id)),
+            Err(rejection) => Err(login_ended_error(&rejection.reason())),
+        }
     }
 
     /// Revokes the tokens. Revoking a refresh token also revokes its access tokens.
