@@ -243,3 +243,16 @@ fn usage_errors_say_what_to_do_and_send_nothing() {
         assert!(code == 2 && text.contains(expected) && node.requests().is_empty(), "{line}: {text}");
     }
 }
+
+#[test]
+fn claim_expression_is_on_one_line_in_tables_and_unchanged_in_json() {
+    let claim = json!({ "name": "unit", "scope": "profile", "expression": "'a  b'\r\n  if groups\n\telse none\n" });
+    let list = json!({ "claims": [&claim] });
+    for (line, response) in [("claim list vo", list), ("claim set vo unit --scope profile --expression 1", claim)] {
+        let node = FakeNode::with_response(200, &response.to_string());
+        let (code, text) = run(&node, line);
+        assert!(code == 0 && text.contains("'a  b' if groups else none\n"), "{line}: {text}");
+        let (_, text) = run(&node, &format!("{line} -o json"));
+        assert_eq!(serde_json::from_str::<Value>(&text).unwrap(), response);
+    }
+}

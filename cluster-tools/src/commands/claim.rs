@@ -12,7 +12,7 @@ use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
-use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
+use crate::table::{array_field, format_cell, render_columns, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum ClaimCommand {
@@ -86,6 +86,16 @@ pub(crate) struct DeleteClaimArgs {
 
 const FIELDS: [&str; 6] = ["name", "client", "scope", "type", "destinations", "expression"];
 
+/// Returns a claim with its expression on one line, for a table.
+fn join_expression_lines(claim: &Value) -> Value {
+    let mut claim = claim.clone();
+    if let Some(Value::String(expression)) = claim.get_mut("expression") {
+        let parts = expression.split(['\n', '\r', '\t']).map(str::trim).filter(|part| !part.is_empty());
+        *expression = parts.collect::<Vec<_>>().join(" ");
+    }
+    claim
+}
+
 pub(crate) async fn run(operator: &OperatorContext, command: ClaimCommand) -> Result<(), CliError> {
     match command {
         ClaimCommand::Set(args) => set(operator, args).await,
@@ -100,7 +110,9 @@ async fn set(operator: &OperatorContext, args: SetClaimArgs) -> Result<(), CliEr
     let endpoint = if target.client.is_some() { &SET_FOR_CLIENT } else { &SET_FOR_SCOPE };
     let body = SetClaimRequest { expression, value_type, destinations };
     let response = operator.call(ApiCall::with_body(endpoint, &[&target.realm, &owner, &target.claim], &body)).await?;
-    operator.output.print(&response, |claim| render_key_values(claim, &FIELDS.map(|name| (name, name))))?;
+    operator
+        .output
+        .print(&response, |claim| render_key_values(&join_expression_lines(claim), &FIELDS.map(|name| (name, name))))?;
     if response.get("warning").is_some() {
         print_note(&format!("Warning: {}", format_cell(&response, "warning")));
     }
@@ -119,10 +131,9 @@ async fn list(
     let is_listed = |claim: &&Value| filter.as_ref().is_none_or(|(kind, owner)| format_cell(claim, kind) == *owner);
     let claims: Vec<&Value> = array_field(&response, "claims").iter().filter(is_listed).collect();
     operator.output.print(&json!({ "claims": claims }), |response| {
-        render_columns(
-            &["NAME", "CLIENT", "SCOPE", "TYPE", "DESTINATIONS", "EXPRESSION"],
-            &extract_rows(response, "claims", &FIELDS),
-        )
+        let joined = array_field(response, "claims").iter().map(join_expression_lines);
+        let rows: Vec<_> = joined.map(|claim| FIELDS.map(|name| format_cell(&claim, name)).to_vec()).collect();
+        render_columns(&["NAME", "CLIENT", "SCOPE", "TYPE", "DESTINATIONS", "EXPRESSION"], &rows)
     })
 }
 
