@@ -197,3 +197,17 @@ scope_claims:
     ensure!(!realm.woadctl("claim list main")?.contains("tenants"));
     realm.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn plan_lists_the_claims_of_a_deleted_client_and_scope() -> Result<()> {
+    let realm = Fixture::new(1).await?;
+    realm.apply_config("scopes: {catalog: {}}\n")?;
+    realm.woadctl("claim set main site --client todo --expression 'north'")?;
+    realm.woadctl("claim set main tenant --scope catalog --expression 'south'")?;
+    let file = realm.write_file("empty.yaml", "clients: {}\nscopes: {}\n")?;
+    let plan = realm.woadctl(&format!("config plan main --file {}", file.display()))?;
+    for claim in ["custom claim site", "custom claim tenant"] {
+        ensure!(plan.lines().any(|line| line.contains("also removes") && line.contains(claim)), "{plan}");
+    }
+    realm.cluster.finish().await
+}

@@ -17,6 +17,8 @@ use crate::protocols::oauth::exchange;
 use crate::protocols::oauth::exchange::policy::ClientSelector;
 use crate::protocols::voms;
 use crate::realms::realm;
+use crate::tokens::custom_claim::ClaimOwner;
+use crate::tokens::scope::system::SYSTEM_SCOPES;
 use crate::tokens::scope_policy::{PolicyRule, UserSelector};
 use crate::tokens::token::pairwise;
 use crate::tokens::{custom_claim, scope_policy};
@@ -133,6 +135,21 @@ fn find_in_custom_claims(read: &impl Read, realm: &RealmId) -> ReferencesResult 
     Ok(targets
         .map(|(owner, name, target)| Reference::new(ReferrerKind::CustomClaim, &name, &owner.to_string(), target))
         .collect())
+}
+
+/// Finds the custom claims that a client or scope defines.
+fn find_owned_claims(view: &View<'_>, realm: &RealmId, target: &ReferenceTarget) -> ReferencesResult {
+    let owner = match target {
+        ReferenceTarget::Client(id) => ClientId::parse(id).ok().map(ClaimOwner::Client),
+        // A system scope and its claims outlive the record that customises it.
+        ReferenceTarget::Scope(scope) if !SYSTEM_SCOPES.iter().any(|system| system.value == scope.as_str()) => {
+            Some(ClaimOwner::Scope(scope.clone()))
+        }
+        _ => None,
+    };
+    let Some(owner) = owner else { return Ok(Vec::new()) };
+    let names = custom_claim::list_names(view, realm, &owner)?;
+    Ok(names.iter().map(|name| Reference::new(ReferrerKind::CustomClaim, name, "", target.clone())).collect())
 }
 
 /// Finds the references of VOs. A VO's name is the name of its root group, and part of every FQAN.
@@ -315,6 +332,8 @@ pub(crate) fn list_referrers(read: &impl Read, realm: &RealmId, target: &Referen
         }
     }
     references.extend(find_by_target(read, realm, target)?);
+    // These need no guard: they never prevent a deletion, which reads them again to remove them.
+    references.extend(find_owned_claims(read.unguarded(), realm, target)?);
     references.dedup();
     Ok(references)
 }

@@ -186,6 +186,11 @@ pub fn list_owners(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result
     record::load_all(read, realm)?.iter().map(|set| ClaimOwner::from_key(&set.key)).collect()
 }
 
+/// Lists the names of the claims that are deleted with a client or scope.
+pub(crate) fn list_names(read: &impl Read, realm: &RealmId, owner: &ClaimOwner) -> Result<Vec<String>, AbortError> {
+    Ok(load(read, realm, owner)?.claims.into_keys().collect())
+}
+
 /// Lists the groups and roles that expressions test for, each with the claim's owner and name.
 pub(crate) fn list_targets(
     read: &impl Read,
