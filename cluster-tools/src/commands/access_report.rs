@@ -18,7 +18,7 @@ struct AccessSubjectArgs {
     /// Show all members of this group, by ID or full name.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
-    /// Show all users with a role in this client.
+    /// Show all users with a role in this client and, without --at, the members of its access groups.
     #[arg(long, alias = "application", value_name = "CLIENT")]
     client: Option<String>,
     /// Show all users with this role, such as wiki/editor.

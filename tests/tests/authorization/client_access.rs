@@ -80,6 +80,20 @@ async fn revoking_the_access_role_stops_refresh_codes_and_issued_tokens() -> Res
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn access_report_of_a_client_lists_the_members_of_its_access_groups() -> Result<()> {
+    let AccessFixture { realm, .. } = setup().await?;
+    realm.woadctl("group create main atlas")?;
+    realm.woadctl("member add main atlas mira")?;
+    ensure!(!realm.woadctl("access main --client wiki")?.contains("mira"));
+
+    realm.woadctl("member add main cms mira")?;
+    let report = realm.woadctl("access main --client wiki --csv")?;
+    ensure!(report.lines().count() == 2 && report.contains("mira") && report.contains("cms"), "{report}");
+    ensure!(!realm.woadctl("access main --client portal")?.contains("mira"));
+    realm.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn outsider_cannot_approve_a_device() -> Result<()> {
     let AccessFixture { realm, endpoint, wiki, mut browser, .. } = setup().await?;
     let codes = wiki.request_device_codes(&endpoint, SCOPE).await?;

@@ -14,21 +14,24 @@ use super::parameters::ReportParameters;
 use super::past_access;
 use super::table::{ReportColumns, ReportRow, ReportStep, scan_listed_users, scan_users};
 use crate::error::{AuthorizationError, AuthorizationResult};
+use crate::find;
 
+/// Builds one user's rows. `access_groups` are those of the client that the report is about, if any.
 fn build_rows(
     view: &View<'_>,
     realm: &StoredRecord<Realms>,
     user: StoredRecord<Users>,
     filter: &AccessFilter,
+    access_groups: &[GroupId],
 ) -> Result<Vec<ReportRow>, AbortError> {
     let id = user.id();
     let mut entries = Vec::new();
     let group_name =
         |group: Option<GroupId>| group.map_or(Ok(None), |group| unchecked::group::full_name(view, &realm.key, group));
-    if matches!(filter, AccessFilter::User(_) | AccessFilter::Group(_)) {
+    if matches!(filter, AccessFilter::User(_) | AccessFilter::Group(_)) || !access_groups.is_empty() {
         let groups = unchecked::group::effective_groups(view, &realm.key, id)?
             .into_iter()
-            .filter(|group| filter.matches_group(group.id));
+            .filter(|group| filter.matches_group(group.id) || access_groups.contains(&group.id));
         entries.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.expires_ms)));
     }
     if !matches!(filter, AccessFilter::Group(_) | AccessFilter::Scope(_)) {
@@ -87,9 +90,14 @@ pub(super) fn start(
     {
         return AuthorizationError::RoleNotFound(role.to_string()).into_result();
     }
+    let access_groups: Vec<GroupId> = match &filter {
+        AccessFilter::Application(id) => find::client(view, realm, id)?.row.access_group_ids().collect(),
+        _ => Vec::new(),
+    };
     let step_filter = filter.clone();
-    let to_rows =
-        move |view: &View<'_>, realm: &StoredRecord<Realms>, user| build_rows(view, realm, user, &step_filter);
+    let to_rows = move |view: &View<'_>, realm: &StoredRecord<Realms>, user| {
+        build_rows(view, realm, user, &step_filter, &access_groups)
+    };
     let step = match filter {
         AccessFilter::User(id) => scan_listed_users(
             move |view, realm, _, _| Ok(unchecked::user::get(view, realm, id)?.into_iter().collect()),
