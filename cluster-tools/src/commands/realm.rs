@@ -7,7 +7,9 @@ use base64::engine::general_purpose::STANDARD;
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::JsonObject;
-use woad_admin_api::realm::{CREATE, CreateRealmRequest, LIST, SHOW, UPDATE, UpdateRealmRequest};
+use woad_admin_api::realm::{
+    ALGORITHM_SETTINGS, CREATE, CreateRealmRequest, LIST, SHOW, UPDATE, UpdateRealmRequest, find_algorithm_warning,
+};
 
 use super::declared_fields::{DeclaredArgs, RealmSettings, field_labels};
 use super::idempotency::IdempotencyArgs;
@@ -136,8 +138,7 @@ async fn update(operator: &OperatorContext, args: UpdateRealmArgs) -> Result<(),
         Some(path) => Some(STANDARD.encode(input::read_bytes(path, MAX_LOGO_BYTES)?)),
         None => args.no_logo.then(String::new),
     };
-    let affects_signing =
-        ["default_profile", "access_token_alg"].iter().any(|name| args.settings.values.contains_key(*name));
+    let affects_signing = ALGORITHM_SETTINGS.iter().any(|name| args.settings.values.contains_key(*name));
     let settings = Some(JsonObject(args.settings.values)).filter(|settings| !settings.0.is_empty());
     let hosts = (!args.hosts.is_empty()).then_some(args.hosts);
     let body = UpdateRealmRequest { display_name: args.display_name, hosts, logo_png, settings };
@@ -154,11 +155,9 @@ async fn update(operator: &OperatorContext, args: UpdateRealmArgs) -> Result<(),
 
 /// The algorithm is not switched, because other services may have been configured for the current one (ADR 0034).
 fn warn_about_wlcg_algorithm(realm: &str, settings: &Value) {
-    let algorithm = format_cell(settings, "access_token_alg");
-    if format_cell(settings, "default_profile") == "wlcg" && algorithm != "RS256" {
+    if let Some(warning) = settings.as_object().and_then(find_algorithm_warning) {
         print_note(&format!(
-            "Warning: access tokens are signed with {algorithm}, but StoRM WebDAV accepts only RS256. To switch, run: \
-             woadctl realm update {realm} --access-token-alg RS256"
+            "Warning: {warning}. To switch, run: woadctl realm update {realm} --access-token-alg RS256"
         ));
     }
 }

@@ -11,6 +11,18 @@ use crate::optional_fields::deserialize_non_null;
 /// Realm settings, keyed by their names in `woad_settings::REALM_SETTINGS`.
 pub type RealmSettingValues = Map<String, Value>;
 
+/// The settings on which [`find_algorithm_warning`] depends.
+pub const ALGORITHM_SETTINGS: [&str; 2] = ["default_profile", "access_token_alg"];
+
+/// Returns a warning if a realm with these settings issues WLCG tokens that some storage services reject.
+#[must_use]
+pub fn find_algorithm_warning(settings: &RealmSettingValues) -> Option<String> {
+    let [profile, algorithm] = ALGORITHM_SETTINGS.map(|name| settings.get(name).and_then(Value::as_str));
+    let algorithm = algorithm?;
+    (profile == Some("wlcg") && algorithm != "RS256")
+        .then(|| format!("access tokens are signed with {algorithm}, but StoRM WebDAV accepts only RS256"))
+}
+
 /// A realm to create. A node deserializes the settings into its own type `S`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

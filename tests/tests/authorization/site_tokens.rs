@@ -51,3 +51,20 @@ async fn wlcg_tokens_without_rs256_are_reported() -> Result<()> {
     }
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn applying_the_wlcg_profile_without_rs256_gives_a_warning() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    for (settings, has_warning) in [
+        ("default_profile: wlcg", true),
+        ("default_profile: wlcg", false),
+        ("access_token_alg: RS256", false),
+        ("access_token_alg: ES256", true),
+        ("default_profile: iam", false),
+    ] {
+        let file = fixture.write_file("realm.yaml", &format!("settings:\n  {settings}\n"))?;
+        let output = fixture.woadctl(&format!("config apply main --overwrite --file {}", file.display()))?;
+        ensure!(output.contains("StoRM") == has_warning, "{settings}: {output}");
+    }
+    fixture.cluster.finish().await
+}

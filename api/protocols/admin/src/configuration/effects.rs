@@ -3,6 +3,7 @@
 use raft_store_core::{DAY_MS, Read as _, Tx, View};
 use serde_json::Value;
 use woad_admin_api::configuration::{ConfigSection, FieldDifference, PlanAction, PlanStep};
+use woad_admin_api::realm::{ALGORITHM_SETTINGS, find_algorithm_warning};
 use woad_authorization::role;
 use woad_identity::lifecycle::aup;
 use woad_identity::references::{OnDelete, ReferenceTarget, ReferrerKind, Referrers};
@@ -10,7 +11,7 @@ use woad_identity::users::group::GroupList;
 use woad_identity::{GroupId, RecordKey as _};
 
 use super::item::{ConfigContext, ConfigResult, StoredItem};
-use super::section::GROUP_NAME;
+use super::section::{self, GROUP_NAME};
 
 /// Maximum number of group members to count.
 const MAX_COUNTED: usize = 1000;
@@ -205,6 +206,17 @@ fn describe_aup(tx: &Tx<'_>, context: &ConfigContext) -> ConfigResult<Option<Str
     }))
 }
 
+/// Warns if a step changes the token profile or the signing algorithm to a combination that some services reject.
+fn describe_algorithm(tx: &Tx<'_>, context: &ConfigContext, step: &PlanStep) -> ConfigResult<Option<String>> {
+    let affects_signing = step.changes.iter().any(|change| ALGORITHM_SETTINGS.contains(&change.field.as_str()));
+    if step.section != ConfigSection::Settings || !affects_signing {
+        return Ok(None);
+    }
+    let settings = section::read(tx, context, step.section, &step.name)?;
+    let warning = settings.and_then(|settings| find_algorithm_warning(&settings.fields));
+    Ok(warning.map(|warning| format!("{warning}; to switch, set access_token_alg to RS256")))
+}
+
 /// Describes the effects of a step that `tx` has just written. `old` is the item before the step.
 pub(super) fn describe(
     tx: &Tx<'_>,
@@ -222,6 +234,7 @@ pub(super) fn describe(
                 .filter_map(|change| describe_change(tx.unguarded(), context, step.section, change).transpose());
             let mut effects = descriptions.collect::<ConfigResult<Vec<_>>>()?;
             effects.dedup();
+            effects.extend(describe_algorithm(tx, context, step)?);
             Ok(effects)
         }
         _ => Ok(Vec::new()),
