@@ -40,12 +40,14 @@ async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
             .access_token,
         );
     }
+    let guide = include_str!("../../../docs/integrate/applications/rucio.md");
+    let scope = guide.split("--scope \"").nth(1).and_then(|rest| rest.split('"').next()).context("no scopes")?;
     let body = json!({ "client_id": "rucio", "client": {
         "client_name": "Rucio",
         "grant_types": ["authorization_code", "refresh_token", "client_credentials"],
         "response_types": ["code"],
         "redirect_uris": ["https://rucio.example.org/auth/oidc_code"],
-        "scope": "openid profile offline_access fts storage.read:/ storage.modify:/",
+        "scope": scope,
         "allow_introspection": true,
     }});
     let rucio = fixture.realm.create_client_from(&node.admin, &body).await?;
