@@ -38,6 +38,8 @@ mod wlcg_claims;
 #[cfg(test)]
 mod capability_set_test;
 #[cfg(test)]
+mod custom_claims_test;
+#[cfg(test)]
 mod explain_test;
 #[cfg(test)]
 mod forged_test;

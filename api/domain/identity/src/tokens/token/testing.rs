@@ -13,6 +13,7 @@ use crate::ids::{GroupId, UserId};
 use crate::realms::realm::NewRealm;
 use crate::testing::{START, TestRealm, id, new_realm, root, vo};
 use crate::tokens::audience::Audience;
+use crate::tokens::custom_claim::{self, ClaimDefinition, ClaimOwner};
 use crate::tokens::keys::IdTokenSigner;
 use crate::tokens::scope::ScopeList;
 use crate::tokens::scope_policy::{
@@ -145,6 +146,13 @@ impl TokenFixture {
 
     pub(crate) fn delete_policy(&self, n: u64) {
         self.transact(|tx| scope_policy::delete(tx, &vo(), PolicyId(n), None, &root())).unwrap();
+    }
+
+    /// Defines a claim of the type `list` for access tokens and userinfo.
+    pub(crate) fn set_list_claim(&self, owner: &ClaimOwner, name: &str, expression: &str) {
+        let destinations = vec!["access_token".into(), "userinfo".into()];
+        let definition = ClaimDefinition { expression: expression.into(), value_type: "list".into(), destinations };
+        self.transact(|tx| custom_claim::set(tx, &vo(), owner, name, &definition, &root())).unwrap();
     }
 
     pub(crate) fn explain(&self, app: &str, user: u8, scopes: &str) -> TokenExplanation {
