@@ -11,6 +11,7 @@ use super::*;
 use crate::clients::client::{self, ClientPatch};
 use crate::ids::{GroupId, UserId};
 use crate::testing::{START, id, root, vo};
+use crate::tokens::custom_claim::ClaimOwner;
 use crate::tokens::token::testing::TokenFixture;
 use crate::transaction_step::TransactionStep;
 use crate::users::admin_role::{self, Role, RoleHolder};
@@ -165,4 +166,13 @@ fn a_group_manager_sees_only_a_summary_of_other_users() {
             [1, 1]
         );
     }
+}
+
+#[test]
+fn only_an_administrator_deletes_a_client_with_custom_claims() {
+    let fixture = setup();
+    let delete: TestAction<'_> = Box::new(|tx, caller| client::delete(tx, &vo(), &id("wiki"), caller).into_result());
+    assert!(succeeds(&fixture, CLEO, &delete));
+    fixture.set_list_claim(&ClaimOwner::Client(id("wiki")), "site", "'north'");
+    assert_eq!([CLEO, ADA].map(|user| succeeds(&fixture, user, &delete)), [false, true]);
 }

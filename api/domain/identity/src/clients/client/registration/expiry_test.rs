@@ -10,6 +10,8 @@ use crate::clients::client;
 use crate::ids::{RealmId, UserId};
 use crate::realms::realm::ClientRegistrationPolicy;
 use crate::testing::{TestRealm, root, vo};
+use crate::tokens::custom_claim::ClaimOwner;
+use crate::tokens::token::testing::TokenFixture;
 use crate::users::user::{self, PurgeProgress};
 
 impl TestRealm {
@@ -179,4 +181,18 @@ fn a_restricted_client_neither_expires_nor_can_be_deleted_by_its_owner() {
     assert_eq!(fixture.expire_clients(), 0);
     assert!(fixture.client_exists(&registered) && fixture.client_exists(&anonymous));
     assert_eq!(fixture.store.with_view(list_expired).unwrap(), []);
+}
+
+#[test]
+fn a_client_with_custom_claims_neither_expires_nor_can_be_deleted_by_its_registrant() {
+    let fixture = TokenFixture(setup_with_registrants(ClientRegistrationPolicy::Anyone));
+    for caller in [session_caller(&fixture, ANNA), anonymous_caller()] {
+        let registered = register_client(&fixture, &web_metadata(), &caller).unwrap();
+        fixture.set_list_claim(&ClaimOwner::Client(registered.id.clone()), "site", "'north'");
+        let token = caller.user_id().is_none().then_some(registered.token.as_str());
+        let request = ManagementRequest { id: &registered.id, token };
+        assert!(fixture.store.run(|tx| remove(tx, &vo(), request, &caller)).is_err());
+    }
+    fixture.advance_seconds(100 * DAY_SECS);
+    assert_eq!(fixture.expire_clients(), 0);
 }
