@@ -346,6 +346,21 @@ fn a_registration_access_token_cannot_remove_the_scope_that_makes_its_client_pri
 }
 
 #[test]
+fn an_owner_cannot_set_or_clear_forward_auth_origins() {
+    let chosen = json!({"forward_auth_origins": ["https://anna.example"], "scope": "openid"});
+    let owned = OwnedClientFixture::registered(&chosen);
+    assert!(owned.update(&chosen).unwrap().forward_auth_origins.is_empty());
+
+    owned.administer(json!({"forward_auth_origins": ["https://wiki.example"]}));
+    let (realm, anna) = (owned.base.realm(), session_caller(&owned.base, ANNA));
+    for fields in [chosen, json!({"forward_auth_origins": [], "scope": "openid"})] {
+        assert_eq!(owned.update(&fields).unwrap().forward_auth_origins, ["https://wiki.example"]);
+        let patch: ClientPatch = serde_json::from_value(fields).unwrap();
+        assert!(owned.base.store.run(|tx| client::update(tx, &realm, &owned.id, &patch, &anna)).is_err());
+    }
+}
+
+#[test]
 fn removing_an_owner_revokes_the_registration_token_of_a_client_without_owner_scopes() {
     let base = OwnedClientFixture::setup();
     let registered = register_client(&base, &web_metadata(), &session_caller(&base, ANNA)).unwrap();
