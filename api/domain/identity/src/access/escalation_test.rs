@@ -1,5 +1,7 @@
 //! Tests of privilege escalation through combinations of individually harmless features.
 
+use std::collections::BTreeSet;
+
 use raft_store_core::DAY_MS;
 
 use super::roles_test::{
@@ -175,4 +177,30 @@ fn only_an_administrator_deletes_a_client_with_custom_claims() {
     assert!(succeeds(&fixture, CLEO, &delete));
     fixture.set_list_claim(&ClaimOwner::Client(id("wiki")), "site", "'north'");
     assert_eq!([CLEO, ADA].map(|user| succeeds(&fixture, user, &delete)), [false, true]);
+}
+
+#[test]
+fn only_a_manager_leaves_a_group_by_which_a_custom_claim_may_deny_access() {
+    for owner in [ClaimOwner::Client(id("app")), ClaimOwner::Scope("openid".into())] {
+        let fixture = setup();
+        let can_leave = |user: UserId| {
+            let (caller, free) = (session_caller(&fixture, user), BTreeSet::from([MANAGED_GROUP]));
+            let mandatory =
+                fixture.store.with_view(|view| first_mandatory_group(view, &vo(), &caller, &[MANAGED_GROUP], &free));
+            mandatory.unwrap().is_none()
+        };
+        for (expression, is_voluntary) in [
+            ("'ours' not in groups", false),
+            ("not ('ours' in groups)", false),
+            ("('ours' in groups) == false", false),
+            ("'viewer' if 'ours' in groups else 'editor'", false),
+            ("'ours' in groups and 'viewer' or 'editor'", false),
+            ("'ours' in groups", true),
+            ("('ours' in groups or 'theirs' in groups) and 'cms' in groups", true),
+            ("'theirs' not in groups", true),
+        ] {
+            fixture.set_list_claim(&owner, "level", expression);
+            assert_eq!([can_leave(BEN), can_leave(MAX)], [is_voluntary, true], "{owner}: {expression}");
+        }
+    }
 }

@@ -12,11 +12,12 @@ use crate::RecordKey;
 use crate::ids::{GroupId, RealmId};
 use crate::mutant::Mutant;
 use crate::realms::realm;
+use crate::tokens::custom_claim;
 use crate::tokens::scope_policy::{self, PolicyRule, UserSelector};
 
-/// Returns the groups that a denying scope policy or an MFA rule refers to.
+/// Returns the groups that a denying scope policy or an MFA rule refers to, or by which a custom claim may deny access.
 fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, AbortError> {
-    let mut groups = BTreeSet::new();
+    let mut groups = custom_claim::list_restricting_groups(read, realm)?;
     for policy in scope_policy::list(read, realm)? {
         let fields = policy.row.to_fields()?;
         if let (PolicyRule::Deny, UserSelector::Group(group)) = (fields.rule, fields.selector) {

@@ -11,6 +11,7 @@ mod manage;
 mod mistakes;
 mod names;
 mod record;
+mod restricting_groups;
 mod value;
 
 #[cfg(test)]
@@ -30,5 +31,5 @@ pub use record::ClaimOwner;
 #[cfg(test)]
 pub(crate) use record::CustomClaim;
 pub(crate) use record::{ClaimSets, load_applicable};
-
+pub(crate) use restricting_groups::list_restricting_groups;
 pub(crate) use value::SizeBudget;
