@@ -1,4 +1,4 @@
-//! An HTTPS server on the loopback interface, for tests. `api/runtime/http` includes this file too.
+//! An HTTPS server on the loopback interface, for tests. The crates in `api/runtime` include this file too.
 
 use std::io::Write as _;
 use std::net::Ipv4Addr;

@@ -22,6 +22,14 @@ pub mod saml_sp;
 mod store_user;
 mod user_refresh;
 
+#[cfg(test)]
+#[path = "../../../../crates/outgoing/src/test_server.rs"]
+mod test_server;
+#[cfg(test)]
+mod testing;
+#[cfg(test)]
+mod user_refresh_test;
+
 pub use connector::SourceConnector;
 pub use context::SourceRequestContext;
 pub use error::ConnectorError;

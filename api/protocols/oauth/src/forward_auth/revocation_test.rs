@@ -12,10 +12,12 @@ use woad_identity::protocols::forward_auth::ProtectedOrigin;
 use woad_identity::realms::realm;
 use woad_identity::tokens::{consent, token};
 use woad_identity::{Caller, ClientId};
+use woad_identity_sources::SourceConfig;
+use woad_identity_sources::missing_user::set_missing;
 use woad_test_realm::vo;
 
 use super::testing::ORIGIN;
-use crate::testing::{ANNA, Fixture};
+use crate::testing::{ANNA, Fixture, NOW_MS};
 use crate::user_testing::WEB;
 
 fn to_hash(session: &str) -> TokenHash {
@@ -95,6 +97,25 @@ async fn new_requirements_apply_at_the_next_check() {
         AupPatch { text: Some("Be kind.".into()), renewal: SignatureRenewal::Immediately, ..AupPatch::default() };
     fixture.run_operation(|tx| aup::set(tx, &vo(), &patch, &Caller::system()));
     assert_eq!(next_page().await, "/rules");
+}
+
+#[tokio::test]
+async fn check_confirms_the_user_with_their_identity_source() {
+    let fixture = Fixture::with_proxy();
+    let cookie = fixture.enter_wiki(&fixture.sign_in()).await;
+    // The fixture sends no outgoing requests, so each lookup fails. The source's last response dates from 1970.
+    for (keep_for, status) in [("24h", 503), ("100years", 200)] {
+        fixture.assign_to_oidc_source(ANNA, &[("endpoint", "https://uni.example/users"), ("keep_for", keep_for)]);
+        assert_eq!(fixture.check_wiki(&cookie).await.status, status, "{keep_for}");
+    }
+
+    // Another node finds that the source no longer lists her.
+    fixture.commit(|tx| {
+        let source = SourceConfig::list(tx, &vo()).unwrap().pop().unwrap();
+        let anna = source.find_user(tx, ANNA).unwrap().unwrap();
+        set_missing(tx, &source, anna, true, NOW_MS, &Caller::system()).unwrap();
+    });
+    assert_eq!(fixture.check_wiki(&cookie).await.status, 401);
 }
 
 #[tokio::test]
