@@ -2,6 +2,9 @@
 
 mod cache;
 
+#[cfg(test)]
+mod tests;
+
 use std::sync::Arc;
 
 use raft_store_core::{Freshness, Read as _, StoreError, StoredRecord, Timestamp};

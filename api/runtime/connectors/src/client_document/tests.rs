@@ -1,0 +1,82 @@
+//! Tests that a stored client follows the document on its server.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde_json::json;
+use woad_identity::authentication::session;
+use woad_identity::clients::client::registration::document::{DocumentError, FetchedDocument};
+use woad_identity::protocols::oauth::authorize::{
+    AuthorizationRequest, AuthorizeContext, CodeSeed, ConsentApproval, ConsentSource, approve,
+};
+use woad_identity::realms::realm::{self, RealmPatch};
+use woad_identity::tokens::consent::ConsentDuration;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::{Caller, ClientId};
+use woad_test_realm::vo;
+
+use super::{DocumentResolver, IfUnknown};
+use crate::testing::Fixture;
+
+const CALLBACK: &str = "https://app.example/cb";
+const MOVED: &str = "https://app.example/moved";
+
+/// Gives Anna's consent, which stores the client.
+fn give_consent(fixture: &Fixture, document: Arc<FetchedDocument>) {
+    let pairs = [
+        ("response_type", "code"),
+        ("client_id", document.id().as_str()),
+        ("redirect_uri", CALLBACK),
+        ("scope", "openid"),
+        ("code_challenge", "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM"),
+        ("code_challenge_method", "S256"),
+    ]
+    .map(|(name, value)| (name.to_owned(), value.to_owned()));
+    let request = AuthorizationRequest::parse(&pairs).unwrap().request.with_document(Some(document));
+    let (realm, hash) = (fixture.load_realm(), fixture.realm.sign_in_anna().hash());
+    let shown_scopes = ScopeList::parse("openid").unwrap();
+    let approval = ConsentApproval { shown_scopes, remember: ConsentDuration::UntilRevoked };
+    let seed = CodeSeed { code: [1; 32], grant: [2; 16] };
+    let url = fixture.realm.run_operation(|tx| {
+        let session = session::validate(tx, &vo(), &hash)?.unwrap();
+        let context = AuthorizeContext { request: &request, session: Some(&session), login_after_ms: None };
+        approve(tx, &realm, &context, ConsentSource::JustGiven(&approval), &seed, &Caller::system())
+    });
+    assert!(url.as_str().starts_with(CALLBACK));
+}
+
+#[tokio::test]
+async fn expired_document_is_fetched_again_and_its_changes_apply() {
+    let fixture = Fixture::start().await;
+    let url = fixture.server.url("localhost");
+    let settings = serde_json::from_value(json!({"client_document_sources": url})).unwrap();
+    let patch = RealmPatch { settings, ..RealmPatch::default() };
+    fixture.realm.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    let publish = |status: &str, redirect_uri: &str| {
+        let document = json!({"client_id": url, "client_name": "Assistant", "redirect_uris": [redirect_uri]});
+        fixture.server.set_response(status, "cache-control: max-age=600\r\n", &document.to_string());
+    };
+    let (realm, id) = (fixture.load_realm(), ClientId::parse(&url).unwrap());
+    let resolver = DocumentResolver { services: &fixture.services, context: &fixture.context, realm: &realm };
+    publish("200 OK", CALLBACK);
+    give_consent(&fixture, resolver.resolve(&url, IfUnknown::Fetch).await.unwrap().unwrap().unwrap());
+
+    for (seconds, status, fetches, error, stored_uri) in [
+        (599, "200 OK", 1, None, CALLBACK),
+        (1, "200 OK", 2, None, MOVED),
+        // An outage is tolerated, and the next attempt waits for the backoff.
+        (600, "503 Service Unavailable", 3, None, MOVED),
+        (1, "404 Not Found", 3, None, MOVED),
+        // Once the document is gone, an outage does not bring the client back.
+        (60, "404 Not Found", 4, Some(DocumentError::Status(404)), MOVED),
+        (60, "503 Service Unavailable", 5, Some(DocumentError::Status(503)), MOVED),
+        (60, "200 OK", 6, None, MOVED),
+    ] {
+        publish(status, MOVED);
+        fixture.realm.advance_time(Duration::from_secs(seconds));
+        let result = resolver.resolve(&url, IfUnknown::Ignore).await.unwrap();
+        assert_eq!((fixture.server.connections(), result.err()), (fetches, error), "{status} after {seconds} s");
+        let client = fixture.realm.read_as_system(|reader| reader.client(&id)).unwrap();
+        assert_eq!(client.row.redirect_uris, [stored_uri], "{status} after {seconds} s");
+    }
+}
