@@ -1,12 +1,13 @@
 //! Enables (resumes) and disables (suspends) a client.
 
-use raft_store_core::{Read, StoredRecord, Tx, TxDecision};
+use raft_store_core::{Read, Tx, TxDecision};
 use serde_json::Value;
 
 use super::error::ClientNotFoundError;
+use super::load_authorized::load_authorized;
 use super::put;
 use super::record::Client;
-use crate::access::{self, Caller};
+use crate::access::Caller;
 use crate::ids::{ClientId, RealmId};
 use crate::{TxResult, fail};
 
@@ -23,8 +24,9 @@ pub fn set_active(
     active: bool,
     caller: &Caller,
 ) -> TxResult<Client, ClientNotFoundError> {
-    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else { return fail(ClientNotFoundError) };
+    let Some((mut row, write_access)) = load_authorized(tx, realm, id, caller)? else {
+        return fail(ClientNotFoundError);
+    };
     if row.active == active {
         return Ok(TxDecision::NoWrite(Ok(row)));
     }

@@ -20,6 +20,7 @@ pub(crate) mod import;
 mod indigo_format;
 pub(crate) mod jws;
 pub(super) mod key_set;
+mod load_authorized;
 pub(crate) mod locked_fields;
 mod patch;
 mod public_key;

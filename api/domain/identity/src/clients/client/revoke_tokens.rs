@@ -4,8 +4,9 @@ use raft_store_core::{Read, Revision, Tx, TxDecision};
 use serde_json::json;
 
 use super::error::ClientNotFoundError;
+use super::load_authorized::load_authorized;
 use super::record::ClientNotBefore;
-use crate::access::{self, Caller};
+use crate::access::Caller;
 use crate::ids::{ClientId, RealmId};
 use crate::{TxResult, fail};
 
@@ -20,10 +21,9 @@ pub fn revoke_tokens(
     id: &ClientId,
     caller: &Caller,
 ) -> TxResult<(), ClientNotFoundError> {
-    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    if super::get(tx, realm, id)?.is_none() {
+    let Some((_, write_access)) = load_authorized(tx, realm, id, caller)? else {
         return fail(ClientNotFoundError);
-    }
+    };
     tx.touch::<ClientNotBefore>(&(realm.clone(), id.clone()));
     write_access.record_event(tx, "client.end_tokens", id.as_str(), json!({"tokens_ended": true, "refresh": true}))?;
     Ok(TxDecision::Commit(Ok(())))
@@ -42,9 +42,9 @@ pub fn revoke_access_tokens(
     until: Revision,
     caller: &Caller,
 ) -> TxResult<(), ClientNotFoundError> {
-    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    let Some(stored) = super::get(tx, realm, id)? else { return fail(ClientNotFoundError) };
-    let mut row = stored.row;
+    let Some((mut row, write_access)) = load_authorized(tx, realm, id, caller)? else {
+        return fail(ClientNotFoundError);
+    };
     row.status_changed_revision = row.status_changed_revision.max(until.0).max(tx.revision().0);
     super::put(tx, realm, id, &row)?;
     write_access.record_event(tx, "client.end_tokens", id.as_str(), json!({"tokens_ended": true, "refresh": false}))?;

@@ -1,13 +1,14 @@
 //! Rotation without an outage: the old secret stays valid beside the new one for a limited time.
 
-use raft_store_core::{ClusterLevel, Read, StoredRecord, Timestamp, Tx, TxDecision};
+use raft_store_core::{ClusterLevel, Read, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
 use super::error::{ClientNotFoundError, ClientOperationError};
+use super::load_authorized::load_authorized;
 use super::record::SecretHash;
 use super::rotate_secret::SecretNotUsedError;
 use super::secret::{self, ClientSecret, SecretKey};
-use crate::access::{self, Caller};
+use crate::access::Caller;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId};
 use crate::{TxResult, fail};
@@ -64,9 +65,8 @@ pub fn rotate_secret_with_overlap(
     seconds: u32,
     caller: &Caller,
 ) -> TxResult<Option<u64>, ClientOperationError<SecretOverlapError>> {
-    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     let reject = |error| fail(ClientOperationError::Other(error));
-    let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else {
+    let Some((mut row, write_access)) = load_authorized(tx, realm, id, caller)? else {
         return fail(ClientOperationError::NotFound);
     };
     if !row.auth_method()?.needs_secret() || row.saml.is_some() {
@@ -109,8 +109,9 @@ pub fn revoke_old_secret(
     id: &ClientId,
     caller: &Caller,
 ) -> TxResult<(), ClientNotFoundError> {
-    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
-    let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else { return fail(ClientNotFoundError) };
+    let Some((mut row, write_access)) = load_authorized(tx, realm, id, caller)? else {
+        return fail(ClientNotFoundError);
+    };
     if row.secrets.len() < 2 {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
