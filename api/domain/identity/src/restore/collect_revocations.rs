@@ -15,6 +15,7 @@ use super::revocation_kind::{self, RevocationKind};
 use super::user_tokens::{self, SideEffectCollector};
 use crate::clients::client;
 use crate::clients::client::registration::{ClientOwners, document};
+use crate::clients::workload;
 use crate::events::event::{AuditActor, AuditEventBody};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::protocols::oauth::refresh::RefreshFamilies;
@@ -272,8 +273,24 @@ impl<'a> RevocationCollector<'a> {
                     .any(|lost| remaining_includes.iter().all(|remaining| remaining != lost))
             }
             RevocationTarget::Invitation(id) => is_invitation_invalidated(restore_point_view, last, realm, *id)?,
+            RevocationTarget::WorkloadIssuer(name) => self.changes_issuer_keys(revocation, realm, name, event)?,
             RevocationTarget::Realm | RevocationTarget::Key(_) | RevocationTarget::Event(_) => true,
         })
+    }
+
+    /// Returns whether an event may have changed the URL or keys of a workload issuer that exists at the restore point.
+    fn changes_issuer_keys(
+        &self,
+        revocation: &Revocation,
+        realm: &RealmId,
+        name: &str,
+        event: &AuditEventBody<'_>,
+    ) -> Result<bool, AbortError> {
+        let Some(old) = workload::get(self.restore_point, realm, name)? else { return Ok(false) };
+        let differs = |field: &str, value: &str| event.changes.get(field).and_then(Value::as_str) != Some(value);
+        // Going back to the old keys is a change too, and its author may be excluded.
+        let is_same_issuer = |other: &Revocation| other.target == revocation.target && other.realm == revocation.realm;
+        Ok(differs("issuer", &old.issuer) || differs("jwks", &old.jwks) || self.revocations.iter().any(is_same_issuer))
     }
 
     /// Returns the realm name of a chain, and the realm's ID if it exists at the restore point.

@@ -53,7 +53,7 @@ impl DistrustedCredentials {
                     &revocation.realm,
                     &revocation.target,
                 ),
-                RevocationKind::Factors | RevocationKind::ClientSecret => {
+                RevocationKind::Factors | RevocationKind::ClientSecret | RevocationKind::WorkloadIssuer => {
                     self.add(&[revocation.kind], &revocation.realm, &revocation.target);
                 }
                 _ => {}

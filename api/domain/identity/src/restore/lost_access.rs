@@ -12,6 +12,7 @@ use crate::authentication::password::Passwords;
 use crate::clients::client;
 use crate::clients::client::registration::ClientOwners;
 use crate::clients::client::{Client, ClientNotBefore, Clients};
+use crate::clients::workload::{self, WorkloadIssuers};
 use crate::ids::{ClientId, GroupId, InvitationId, RealmId};
 use crate::lifecycle::{erasure, invitation};
 use crate::mutant::Mutant;
@@ -63,6 +64,14 @@ fn add_client_losses(
     losses: &mut Vec<LostAccess>,
 ) -> Result<(), AbortError> {
     let point = Some(restore_point.revision());
+    if restore_point.level() >= WorkloadIssuers::SINCE {
+        for_each_record::<WorkloadIssuers>(restore_point, realm, |StoredRecord { key: (_, name), row, .. }| {
+            if workload::get(last, realm, &name)?.is_none_or(|now| !now.has_same_keys(&row)) {
+                losses.push(lost_access(RevocationKind::WorkloadIssuer, RevocationTarget::WorkloadIssuer(name.into())));
+            }
+            Ok(())
+        })?;
+    }
     for_each_record::<Clients>(restore_point, realm, |StoredRecord { key, row: before, .. }| {
         let client_loss = |kind| lost_access(kind, RevocationTarget::Client(key.1.clone()));
         let Some(now) = last.get::<Clients>(&key)? else {

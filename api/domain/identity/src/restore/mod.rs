@@ -85,6 +85,8 @@ mod shortened_access_test;
 mod suspensions_test;
 #[cfg(test)]
 pub(crate) mod testing;
+#[cfg(test)]
+mod workload_issuers_test;
 
 pub use audit_chains::revocations_since;
 pub use begin::{RestoreInfo, begin_incarnation};

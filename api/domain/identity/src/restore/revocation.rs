@@ -51,6 +51,8 @@ pub enum RevocationTarget {
     Invitation(InvitationId),
     /// A user, and a client that they owned.
     Owner(Box<(UserId, ClientId)>),
+    /// A workload issuer, by its name.
+    WorkloadIssuer(Box<str>),
 }
 
 impl RevocationTarget {
@@ -108,6 +110,7 @@ impl RevocationTarget {
                 let owner = UserId::parse(changes.get("owner")?.as_str()?).ok()?;
                 Self::Owner(Box::new((owner, ClientId::parse(object).ok()?)))
             }
+            RevocationKind::WorkloadIssuer => Self::WorkloadIssuer(object.into()),
             RevocationKind::RealmTokens => Self::Realm,
             RevocationKind::SigningKey => Self::Key(Kid::parse(object).ok()?),
             RevocationKind::ErasedEvent => Self::Event(object.parse().ok()?),
@@ -134,6 +137,7 @@ impl fmt::Display for RevocationTarget {
             Self::RoleDefinition(role) => role.fmt(f),
             Self::Invitation(id) => id.fmt(f),
             Self::Owner(target) => target.1.fmt(f),
+            Self::WorkloadIssuer(name) => name.fmt(f),
         }
     }
 }

@@ -88,6 +88,8 @@ kinds! {
     ClientOwner "client-owner" "owners removed from clients",
     /// A client's tokens were revoked.
     ClientTokens "client-tokens" "clients whose tokens were revoked",
+    /// A workload issuer's URL or keys were replaced, or the issuer was deleted.
+    WorkloadIssuer "workload-issuer" "workload issuers deleted, or given another URL or other keys",
     /// All tokens of a realm were revoked.
     RealmTokens "realm-tokens" "realms whose tokens were revoked",
     /// A signing key was revoked.
@@ -342,8 +344,8 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("vo.request_certificate", Harmless),
     ("vo.switch_signer", Harmless),
     ("vo.update", Listed),
-    ("workload_issuer.delete", Listed),
-    ("workload_issuer.save", Listed),
+    ("workload_issuer.delete", Revokes(&[RevocationKind::WorkloadIssuer])),
+    ("workload_issuer.save", Revokes(&[RevocationKind::WorkloadIssuer])),
 ];
 
 /// Returns the name of every audit event that the domain crates write.

@@ -1,9 +1,8 @@
 //! Tests restoring a user who is suspended both by their identity source and by an administrator.
 
-use raft_store_core::View;
-
-use super::testing::{find_revocations, fork_restore_point, is_active, plan_restore, restore, setup};
-use super::{RawAuditEvent, Revocations, collect_revocations};
+use super::testing::{
+    find_revocations, find_revocations_without_events, fork_restore_point, is_active, plan_restore, restore, setup,
+};
 use crate::authentication::session::testing::create_user;
 use crate::ids::SourceId;
 use crate::protocols::oauth::authorize::testing::ANNA;
@@ -49,16 +48,6 @@ fn build_states(before: &[StatusChange], after: &[StatusChange]) -> (TestRealm, 
     let restore_point = fork_restore_point(&last);
     apply(&last, after);
     (restore_point, last)
-}
-
-fn find_revocations_without_events(restore_point: &TestRealm, last: &TestRealm) -> Revocations {
-    let pruned_event = |view: &View<'_>| RawAuditEvent::pruned("vo", view);
-    restore_point
-        .store
-        .with_view(|past| {
-            Ok(last.store.with_view(|last| collect_revocations(past, last, [pruned_event(last)])).unwrap())
-        })
-        .unwrap()
 }
 
 #[test]

@@ -74,6 +74,17 @@ pub(crate) fn find_revocations(restore_point: &TestRealm, last: &TestRealm) -> R
         .unwrap()
 }
 
+/// Like [`find_revocations`], after the audit events have been pruned.
+pub(crate) fn find_revocations_without_events(restore_point: &TestRealm, last: &TestRealm) -> Revocations {
+    let pruned_event = |view: &View<'_>| RawAuditEvent::pruned("vo", view);
+    restore_point
+        .store
+        .with_view(|past| {
+            Ok(last.store.with_view(|last| collect_revocations(past, last, [pruned_event(last)])).unwrap())
+        })
+        .unwrap()
+}
+
 /// Returns the plan for restoring the state `restore_point`.
 pub(crate) fn plan_restore(restore_point: &TestRealm, last: &TestRealm, revocations: Revocations) -> RestorePlan {
     restore_point

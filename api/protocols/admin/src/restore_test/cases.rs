@@ -50,6 +50,7 @@ POST /scopes {"scope":"disk"}
 PUT /clients/job/claims/site {"expression":"'north'"}
 PUT /scopes/profile/claims/unit {"expression":"'lab'"}
 PUT /workload-issuers/ci {"issuer":"https://ci.example"}
+PUT /workload-issuers/grid {"issuer":"https://grid.example"}
 PUT /workload-issuers/farm {"issuer":"https://farm.example"}
 POST /clients {"client_id":"pod","client":{"client_name":"Pod","grant_types":["client_credentials"],"token_endpoint_auth_method":"workload_identity","workload_issuer":"ci","workload_claims":["sub=first"]}}
 POST /clients/wiki/rotate-secret {"keep_old_seconds":864000}
@@ -113,8 +114,9 @@ exchange_policy.update | PUT /exchange-policies/2 {"rule":"DENY","to":"job","des
 exchange_policy.delete | DELETE /exchange-policies/1 | /exchange-policies from-job | exchange policy 1:
 claim.save | PUT /clients/job/claims/site {"expression":"'south'"} | /claims north | custom claims of client job
 claim.delete | DELETE /scopes/profile/claims/unit | /claims "unit" | custom claims of scope profile
-workload_issuer.save | PUT /workload-issuers/ci {"issuer":"https://new.example"} | /workload-issuers ci.example | workload issuer ci
-workload_issuer.delete | DELETE /workload-issuers/farm | /workload-issuers farm.example | workload issuer farm
+workload_issuer.save | PUT /workload-issuers/ci {"issuer":"https://new.example"} | /workload-issuers ci.example |
+workload_issuer.save | PUT /workload-issuers/grid {"issuer":"https://grid.example","max_lifetime_seconds":777} | /workload-issuers !777 | workload issuer grid: its maximum lifetime
+workload_issuer.delete | DELETE /workload-issuers/farm | /workload-issuers farm.example |
 client.update | PATCH /clients/pod {"workload_claims":["sub=second"]} | /clients/pod sub=first |
 client.revoke_old_secret | POST /clients/wiki/revoke-old-secret | /clients/wiki old_secret_expires_ms |
 scope.create | POST /scopes {"scope":"vault","restricted":true} | /scopes !vault | vault

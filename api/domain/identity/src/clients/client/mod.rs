@@ -94,6 +94,7 @@ pub use secret_overlap::{MAX_OVERLAP_SECONDS, SecretOverlapError, revoke_old_sec
 pub use secret_use::{PendingSecretUse, SecretUse, SecretUseTracker, write_secret_uses};
 pub use update::update;
 pub use uris::is_redirect as is_redirect_uri;
+pub(crate) use workload_binding::ClientsWithWorkloadIssuer;
 
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm;

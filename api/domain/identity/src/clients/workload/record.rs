@@ -19,6 +19,13 @@ pub struct WorkloadIssuer {
     pub max_lifetime_seconds: u32,
 }
 
+impl WorkloadIssuer {
+    /// Whether both records have the same stored keys and the same URL, through which other keys are discovered.
+    pub(crate) fn has_same_keys(&self, other: &Self) -> bool {
+        self.issuer == other.issuer && self.jwks == other.jwks
+    }
+}
+
 /// Workload issuers by realm and name. The name cannot change, so it serves as the ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct WorkloadIssuers;

@@ -4,6 +4,7 @@ mod account;
 mod app_role;
 mod client;
 mod group;
+mod workload_issuer;
 
 use raft_store_core::{AbortError, AuditChain, Read, Tx};
 use serde_json::json;
@@ -182,6 +183,7 @@ fn reapply_in_realm(
             }
             Ok(is_owner)
         }
+        RevocationTarget::WorkloadIssuer(name) => workload_issuer::reapply(tx, trusted, realm, name),
         RevocationTarget::Key(_) => signing_keys::copy_without_audit(tx, last, realm),
         RevocationTarget::Event(_) => Ok(false),
     }

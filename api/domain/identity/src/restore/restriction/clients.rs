@@ -127,11 +127,19 @@ pub(crate) fn compare_claim_set(states: &StateComparison<'_>, change: &RowChange
 
 #[expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 pub(crate) fn compare_workload_issuer(
-    _: &StateComparison<'_>,
+    states: &StateComparison<'_>,
     change: &RowChange<WorkloadIssuers>,
 ) -> ComparisonResult {
-    let (_, name) = &change.key;
-    let verb = if change.after.is_some() { "its URL, keys or maximum lifetime changed" } else { "removed" };
-    Ok((change.before.is_some() && change.before != change.after)
-        .then(|| AccessReduction::new(format!("workload issuer {name}: {verb}"))))
+    let (realm, name) = &change.key;
+    let target = RevocationTarget::WorkloadIssuer(name.as_str().into());
+    let is_reverted = !states.is_revoked(RevocationKind::WorkloadIssuer, realm, &target);
+    let description = match (&change.before, &change.after) {
+        (None, _) => None,
+        (Some(_), None) => is_reverted.then(|| "removed".to_owned()),
+        (Some(before), Some(after)) => join_applicable([
+            (is_reverted && !before.has_same_keys(after), "its URL or keys changed"),
+            (after.max_lifetime_seconds < before.max_lifetime_seconds, "its maximum lifetime was shortened"),
+        ]),
+    };
+    Ok(description.map(|description| AccessReduction::new(format!("workload issuer {name}: {description}"))))
 }

@@ -205,6 +205,9 @@ pub(super) fn list_distrusted_credentials(
                 *id,
                 format!("{REASON} the second factors, so those of the restore point return"),
             ),
+            (RevocationTarget::WorkloadIssuer(name), _) => {
+                AccessReduction::new(format!("workload issuer {name}: {REASON} its keys, so they are removed"))
+            }
             (client, _) => {
                 AccessReduction::new(format!("client {client}: {REASON} its credentials, so they are removed"))
             }

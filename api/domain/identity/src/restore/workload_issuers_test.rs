@@ -1,0 +1,86 @@
+//! Tests that a restore does not trust the keys that a workload issuer has lost.
+
+use serde_json::json;
+
+use super::testing::{
+    find_revocations, find_revocations_without_events, fork_restore_point, plan_restore, restore, sync_operator,
+};
+use crate::Caller;
+use crate::clients::client::{self, ClientPatch, KeySet};
+use crate::clients::workload::{self, WorkloadIssuer};
+use crate::testing::{TestRealm, id, root, vo};
+
+const LEAKED_KEY: &str = "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo";
+const NEW_KEY: &str = "PUAXw-hDiVqStwqnTRt-vJyYLM8uxJaMwM1V8Sr0Zgw";
+
+fn set_key(fixture: &TestRealm, key: &str, caller: &Caller) {
+    let jwks = json!({"kty": "OKP", "crv": "Ed25519", "x": key}).to_string();
+    let fields = WorkloadIssuer { issuer: "https://ci.example".into(), jwks, max_lifetime_seconds: 0 };
+    let realm = fixture.realm();
+    fixture.transact(|tx| workload::set(tx, &realm, "ci", &fields, caller)).unwrap();
+}
+
+fn stored_keys(fixture: &TestRealm) -> String {
+    fixture.store.with_view(|view| workload::get(view, &vo(), "ci")).unwrap().unwrap().jwks
+}
+
+fn assert_trusts_no_key(fixture: &TestRealm) {
+    let keys = stored_keys(fixture);
+    assert!(!keys.is_empty(), "the keys must not be discovered");
+    assert_eq!(KeySet::parse(&keys), Err(client::KeySetError::NoSigningKey));
+}
+
+/// Returns the restore point and the last state of a realm whose client `job` uses the issuer `ci`.
+fn setup() -> (TestRealm, TestRealm) {
+    let last = TestRealm::new();
+    set_key(&last, LEAKED_KEY, &root());
+    let patch = ClientPatch {
+        token_endpoint_auth_method: Some("workload_identity".into()),
+        workload_issuer: Some("ci".into()),
+        workload_claims: Some(vec!["sub=job".into()]),
+        ..ClientPatch::default()
+    };
+    last.add_client("job", "openid", patch);
+    (fork_restore_point(&last), last)
+}
+
+#[test]
+fn replaced_issuer_key_stays_replaced_through_two_restores() {
+    let (point, last) = setup();
+    set_key(&last, NEW_KEY, &root());
+    for revocations in [find_revocations(&point, &last), find_revocations_without_events(&point, &last)] {
+        let first = restore(&point, &last, revocations);
+        assert_eq!(stored_keys(&first), stored_keys(&last));
+        let second = restore(&point, &first, find_revocations(&point, &first));
+        assert_eq!(stored_keys(&second), stored_keys(&last));
+    }
+}
+
+#[test]
+fn deleted_issuer_of_a_restored_client_returns_without_keys() {
+    let (point, last) = setup();
+    last.transact(|tx| client::delete(tx, &vo(), &id("job"), &root())).unwrap();
+    last.transact(|tx| workload::delete(tx, &vo(), "ci", &root())).unwrap();
+    assert_trusts_no_key(&restore(&point, &last, find_revocations(&point, &last)));
+}
+
+#[test]
+fn issuer_key_of_an_excluded_author_is_not_copied() {
+    let (point, last) = setup();
+    set_key(&last, NEW_KEY, &sync_operator());
+    let mut revocations = find_revocations(&point, &last);
+    revocations.without_author("Sync").unwrap();
+    assert_eq!(stored_keys(&restore(&point, &last, revocations)), stored_keys(&point));
+}
+
+#[test]
+fn issuer_key_that_an_excluded_author_brought_back_is_removed_and_listed() {
+    let (point, last) = setup();
+    set_key(&last, NEW_KEY, &root());
+    set_key(&last, LEAKED_KEY, &sync_operator());
+    let mut revocations = find_revocations(&point, &last);
+    revocations.without_author("Sync").unwrap();
+    let listed = plan_restore(&point, &last, revocations.clone()).reverted_restrictions;
+    assert!(listed.iter().any(|entry| entry.change.starts_with("workload issuer ci: a left-out")), "{listed:?}");
+    assert_trusts_no_key(&restore(&point, &last, revocations));
+}
