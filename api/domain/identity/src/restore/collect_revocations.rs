@@ -222,6 +222,14 @@ impl<'a> RevocationCollector<'a> {
                     _ => true,
                 }
             }
+            RevocationTarget::Client(id) if document::can_register_again(restore_point_view, last, realm, id)? => {
+                // Deleting such a client lifts its suspension, because the next consent creates it again.
+                if revocation.kind == RevocationKind::ClientDeletion {
+                    revocation.kind = RevocationKind::ClientSuspension;
+                    revocation.reinstates = true;
+                }
+                revocation.kind == RevocationKind::ClientSuspension
+            }
             RevocationTarget::Client(id) => {
                 let client = client::get(restore_point_view, realm, id)?;
                 client.is_some_and(|client| {

@@ -10,7 +10,7 @@ use super::revocation_kind::RevocationKind;
 use crate::authentication::factor;
 use crate::authentication::password::Passwords;
 use crate::clients::client;
-use crate::clients::client::registration::ClientOwners;
+use crate::clients::client::registration::{ClientOwners, document};
 use crate::clients::client::{Client, ClientNotBefore, Clients};
 use crate::clients::workload::{self, WorkloadIssuers};
 use crate::ids::{ClientId, GroupId, InvitationId, RealmId};
@@ -64,6 +64,12 @@ fn add_client_losses(
     losses: &mut Vec<LostAccess>,
 ) -> Result<(), AbortError> {
     let point = Some(restore_point.revision());
+    for_each_record::<Clients>(last, realm, |StoredRecord { key: (_, id), row, .. }| {
+        if !row.active && document::can_register_again(restore_point, last, realm, &id)? {
+            losses.push(lost_access(RevocationKind::ClientSuspension, RevocationTarget::Client(id)));
+        }
+        Ok(())
+    })?;
     if restore_point.level() >= WorkloadIssuers::SINCE {
         for_each_record::<WorkloadIssuers>(restore_point, realm, |StoredRecord { key: (_, name), row, .. }| {
             if workload::get(last, realm, &name)?.is_none_or(|now| !now.has_same_keys(&row)) {

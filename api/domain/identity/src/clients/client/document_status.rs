@@ -38,9 +38,14 @@ impl Client {
 
     /// Whether recreating the client from its document would undo an administrator's decision.
     pub(crate) fn overrides_document(&self) -> bool {
-        self.document.as_ref().is_some_and(|status| {
-            status.is_customised || !self.active || self.restrict_access || self.has_custom_claims
-        })
+        self.customises_document() || (self.document.is_some() && !self.active)
+    }
+
+    /// Whether an administrator has changed a client with a document, other than by suspending it.
+    pub(crate) fn customises_document(&self) -> bool {
+        self.document
+            .as_ref()
+            .is_some_and(|status| status.is_customised || self.restrict_access || self.has_custom_claims)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, Read, Tx};
 
+use crate::clients::client::registration::document;
 use crate::clients::client::{self, AuthMethod, Client, ClientNotBefore, Clients};
 use crate::clients::workload;
 use crate::ids::{ClientId, RealmId};
@@ -17,7 +18,10 @@ pub(super) fn reapply(
     id: &ClientId,
     revocation: &Revocation,
 ) -> Result<bool, AbortError> {
-    let Some(stored) = client::get(tx, realm, id)? else { return Ok(false) };
+    let Some(stored) = client::get(tx, realm, id)? else {
+        let is_suspension = revocation.kind == RevocationKind::ClientSuspension;
+        return Ok(is_suspension && document::store_suspended(tx, realm, id, &revocation.author)?);
+    };
     let mut row = stored.row.clone();
     let revokes_tokens = matches!(revocation.kind, RevocationKind::ClientTokens | RevocationKind::ClientDeletion);
     match (revocation.kind, last.map(|last| client::get(last, realm, id)).transpose()?.flatten()) {

@@ -33,8 +33,9 @@ pub(super) use app_role::{is_deleted as is_role_deleted, lost_includes};
 pub(super) use group::removals_to_reapply;
 
 /// Reapplies one revocation and returns whether it changed anything. It changes nothing if the user, client or realm
-/// does not exist at the restore point. New passwords and secrets are copied from `last` unchanged and still sealed,
-/// so that the new one works and the old one is rejected.
+/// does not exist at the restore point, except that a client with a metadata document is stored as suspended. New
+/// passwords and secrets are copied from `last` unchanged and still sealed, so that the new one works and the old one
+/// is rejected.
 ///
 /// A user may lose their role or be suspended even if they are the realm's only administrator at the restore point.
 /// Operators then have to appoint another administrator.

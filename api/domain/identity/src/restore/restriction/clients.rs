@@ -84,7 +84,11 @@ pub(crate) fn compare_client(states: &StateComparison<'_>, change: &RowChange<Cl
     let description = match (&change.before, &change.after) {
         // The next consent would create the client again, without the administrator's changes.
         (None, Some(after)) if after.overrides_document() => {
-            Some("created from its metadata document, then suspended, restricted or changed".to_owned())
+            let changes = join_applicable([
+                (!after.active && is_reverted(RevocationKind::ClientSuspension), "suspended"),
+                (after.customises_document(), "restricted or changed"),
+            ]);
+            changes.map(|changes| format!("created from its metadata document, then {changes}"))
         }
         (None, _) => None,
         (Some(_), None) => is_reverted(RevocationKind::ClientDeletion).then(|| "removed".to_owned()),

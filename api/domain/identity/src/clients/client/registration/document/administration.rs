@@ -1,6 +1,6 @@
 //! Storing a document by hand, and removing a source from the realm's list.
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 
 use super::parse::parse;
 use super::sources::find_source;
@@ -55,19 +55,4 @@ pub(crate) fn revoke_unlisted(tx: &mut Tx<'_>, old: &StoredRecord<Realms>, new: 
         }
     }
     Ok(())
-}
-
-/// Lists the clients that follow a document at a restore point and whose tokens were revoked after it.
-pub(crate) fn list_revoked_since(
-    restore_point: &View<'_>,
-    last: &View<'_>,
-    realm: &RealmId,
-) -> Result<Vec<ClientId>, AbortError> {
-    let mut revoked = Vec::new();
-    for StoredRecord { key, .. } in restore_point.all::<DocumentClients>(realm)? {
-        if last.marker::<ClientNotBefore>(&key)? > Some(restore_point.revision()) {
-            revoked.push(key.1);
-        }
-    }
-    Ok(revoked)
 }

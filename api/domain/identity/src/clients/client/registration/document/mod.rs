@@ -7,8 +7,11 @@ mod administration;
 mod error;
 mod lifecycle;
 mod parse;
+mod restore;
 mod sources;
 
+#[cfg(test)]
+mod restore_test;
 #[cfg(test)]
 mod tests;
 
@@ -17,6 +20,7 @@ pub use lifecycle::{FetchNeed, FetchedDocument, build_draft, find_fetch_need, re
 pub use parse::MAX_DOCUMENT_BYTES;
 pub use sources::{find_source, is_candidate};
 
-pub(crate) use administration::{adopt, expand_patch, list_revoked_since, revoke_unlisted};
+pub(crate) use administration::{adopt, expand_patch, revoke_unlisted};
 pub(crate) use lifecycle::store_if_new;
+pub(crate) use restore::{can_register_again, list_revoked_since, store_suspended};
 pub(crate) use sources::is_source;

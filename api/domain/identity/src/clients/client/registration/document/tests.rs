@@ -20,17 +20,17 @@ use crate::tokens::audience::Audience;
 use crate::tokens::consent::ConsentDuration;
 use crate::tokens::scope::ScopeList;
 
-const ID: &str = "https://app.example/client.json";
-const CALLBACK: &str = "https://app.example/cb";
+pub(super) const ID: &str = "https://app.example/client.json";
+pub(super) const CALLBACK: &str = "https://app.example/cb";
 const MOVED: &str = "https://app.example/moved";
 
-fn set_sources(flow: &FlowFixture, sources: &str) {
+pub(super) fn set_sources(flow: &FlowFixture, sources: &str) {
     let settings = serde_json::from_value(json!({"client_document_sources": sources})).unwrap();
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     flow.fixture.transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
 }
 
-fn setup() -> FlowFixture {
+pub(super) fn setup() -> FlowFixture {
     let flow = FlowFixture::new();
     set_sources(&flow, "app.example");
     flow
@@ -54,21 +54,21 @@ fn draft(flow: &FlowFixture, overrides: &Value) -> Result<Client, DocumentError>
     flow.fixture.store.with_view(|view| build_draft(view, &realm, &document)).unwrap().map(|client| client.row)
 }
 
-fn stored(flow: &FlowFixture) -> Option<Client> {
+pub(super) fn stored(flow: &FlowFixture) -> Option<Client> {
     flow.fixture.store.with_view(|view| client::get(view, &vo(), &id(ID))).unwrap().map(|client| client.row)
 }
 
-fn need(flow: &FlowFixture) -> Result<Option<FetchNeed>, DocumentError> {
+pub(super) fn need(flow: &FlowFixture) -> Result<Option<FetchNeed>, DocumentError> {
     flow.fixture.store.with_view(|view| find_fetch_need(view, &vo(), &id(ID))).unwrap()
 }
 
-fn publish(flow: &FlowFixture, overrides: &Value) {
+pub(super) fn publish(flow: &FlowFixture, overrides: &Value) {
     let document = fetch(flow, overrides).unwrap();
     flow.fixture.transact(|tx| refresh(tx, &vo(), &document, &root())).unwrap();
 }
 
 /// Checks that Anna is asked and that nothing is written before she consents. Returns the access and refresh tokens.
-fn sign_in(flow: &FlowFixture, overrides: &Value, redirect_uri: &str) -> (String, String) {
+pub(super) fn sign_in(flow: &FlowFixture, overrides: &Value, redirect_uri: &str) -> (String, String) {
     let document = Arc::new(fetch(flow, overrides).unwrap());
     let request = flow.parse_request(&public_client_query(ID, redirect_uri)).with_document(Some(document));
     let realm = flow.fixture.realm();

@@ -1,0 +1,125 @@
+//! Tests that a restore revives neither a suspended client with a metadata document, nor its revoked tokens.
+
+use serde_json::json;
+
+use super::FetchNeed;
+use super::tests::{CALLBACK, ID, need, publish, set_sources, setup, sign_in, stored};
+use crate::clients::client;
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, public_client_query};
+use crate::protocols::oauth::refresh::validate;
+use crate::restore::Revocations;
+use crate::restore::testing::{
+    find_revocations, find_revocations_without_events, fork_restore_point, plan_restore, restore, sync_operator,
+};
+use crate::testing::{TestRealm, id, root, vo};
+
+type RevocationFinder = fn(&TestRealm, &TestRealm) -> Revocations;
+
+const FINDERS: [RevocationFinder; 2] = [find_revocations, find_revocations_without_events];
+
+fn restore_to(flow: &mut FlowFixture, point: &TestRealm, find: RevocationFinder) {
+    flow.fixture = restore(point, &flow.fixture, find(point, &flow.fixture));
+}
+
+fn resume(flow: &FlowFixture) {
+    flow.fixture.transact(|tx| client::set_active(tx, &vo(), &id(ID), true, &sync_operator())).unwrap();
+}
+
+fn delete(flow: &FlowFixture) {
+    flow.fixture.transact(|tx| client::delete(tx, &vo(), &id(ID), &sync_operator())).unwrap();
+}
+
+fn are_valid(flow: &FlowFixture, (access_token, refresh_token): &(String, String)) -> [bool; 2] {
+    let refresh = flow.fixture.store.with_view(|view| validate(view, &vo(), refresh_token)).unwrap();
+    [flow.fixture.is_active(access_token), refresh.is_ok()]
+}
+
+#[test]
+fn restore_keeps_the_tokens_of_a_document_client_unless_they_were_revoked() {
+    for find in FINDERS {
+        for change in ["nothing", "source", "revocation", "deletion"] {
+            let mut flow = setup();
+            let tokens = sign_in(&flow, &json!({}), CALLBACK);
+            let point = fork_restore_point(&flow.fixture);
+            match change {
+                "source" => set_sources(&flow, ""),
+                "revocation" => flow.fixture.transact(|tx| client::revoke_tokens(tx, &vo(), &id(ID), &root())).unwrap(),
+                "deletion" => delete(&flow),
+                _ => {}
+            }
+            restore_to(&mut flow, &point, find);
+            resume(&flow);
+            assert_eq!(are_valid(&flow, &tokens), [change == "nothing"; 2], "{change}");
+        }
+    }
+}
+
+#[test]
+fn document_client_lost_in_a_restore_registers_again_without_its_tokens() {
+    let mut flow = setup();
+    let point = fork_restore_point(&flow.fixture);
+    let tokens = sign_in(&flow, &json!({}), CALLBACK);
+    restore_to(&mut flow, &point, find_revocations);
+    assert_eq!(stored(&flow), None);
+    flow.sign_in(ANNA);
+    assert_eq!(are_valid(&flow, &sign_in(&flow, &json!({}), CALLBACK)), [true; 2]);
+    assert_eq!(are_valid(&flow, &tokens), [false; 2]);
+}
+
+#[test]
+fn document_client_created_and_suspended_after_the_restore_point_is_blocked_until_resumed() {
+    for find in FINDERS {
+        let mut flow = setup();
+        let point = fork_restore_point(&flow.fixture);
+        let tokens = sign_in(&flow, &json!({}), CALLBACK);
+        flow.fixture.disable_client(ID);
+        // The second restore finds the suspension that the first has reapplied.
+        for _ in 0..2 {
+            restore_to(&mut flow, &point, find);
+            assert_eq!(flow.outcome(&public_client_query(ID, CALLBACK)), "page: the client is suspended");
+        }
+        resume(&flow);
+        assert_eq!(need(&flow), Ok(Some(FetchNeed::Refresh { is_within_grace: false })));
+        publish(&flow, &json!({}));
+        flow.sign_in(ANNA);
+        assert_eq!(are_valid(&flow, &sign_in(&flow, &json!({}), CALLBACK)), [true; 2]);
+        assert_eq!(are_valid(&flow, &tokens), [false; 2]);
+    }
+}
+
+#[test]
+fn lifted_suspension_of_a_new_document_client_returns_only_if_an_excluded_author_lifted_it() {
+    for lift in [resume, delete] {
+        let mut flow = setup();
+        let point = fork_restore_point(&flow.fixture);
+        sign_in(&flow, &json!({}), CALLBACK);
+        flow.fixture.disable_client(ID);
+        lift(&flow);
+        let mut revocations = find_revocations(&point, &flow.fixture);
+        revocations.without_author("Sync").unwrap();
+        let without_author = restore(&point, &flow.fixture, revocations);
+        restore_to(&mut flow, &point, find_revocations);
+        assert_eq!(stored(&flow), None);
+        flow.fixture = without_author;
+        assert!(!stored(&flow).unwrap().active);
+    }
+}
+
+#[test]
+fn lost_restriction_of_a_suspended_document_client_is_listed_and_can_be_repeated() {
+    let mut flow = setup();
+    let point = fork_restore_point(&flow.fixture);
+    sign_in(&flow, &json!({}), CALLBACK);
+    let patch = client::ClientPatch { restrict_access: Some(true), ..client::ClientPatch::default() };
+    flow.patch_client(ID, &patch);
+    flow.fixture.disable_client(ID);
+    let listed = plan_restore(&point, &flow.fixture, find_revocations(&point, &flow.fixture)).reverted_restrictions;
+    assert!(listed.iter().any(|entry| entry.change.ends_with("document, then restricted or changed")), "{listed:?}");
+    restore_to(&mut flow, &point, find_revocations);
+    flow.patch_client(ID, &patch);
+    resume(&flow);
+    publish(&flow, &json!({}));
+    let client = stored(&flow).unwrap();
+    assert!(client.restrict_access);
+    assert_eq!(client.redirect_uris, [CALLBACK]);
+}
