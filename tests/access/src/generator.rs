@@ -13,7 +13,7 @@ use woad_identity::users::admin_role::Role;
 use crate::model::{Facts, Rule};
 use crate::operations::{self, AREAS, Operation, Performer};
 use crate::script::{Actor, Script, Step, placeholder};
-use crate::world::PORTAL;
+use crate::world::{CLI_CLIENT, PORTAL};
 
 // The pools are small, so that renames and re-creations collide.
 const USER_NAMES: &[&str] = &["ada", "olaf", "hal", "cleo", "max", "mira", "bob", "zoe", "nina", "una"];
@@ -197,6 +197,7 @@ impl Generator {
         match self.random.random_range(0..10) {
             0 => Actor::Client(self.choose_argument(facts, "client", &[])),
             1 => Actor::UserToken(self.choose_argument(facts, "user", &[])),
+            2 => Actor::CliLogin(self.choose_argument(facts, "user", &[])),
             _ => Actor::User(self.choose_argument(facts, "user", &[])),
         }
     }
@@ -209,7 +210,12 @@ fn list_names(facts: &Facts, kind: &str) -> (Vec<String>, Vec<String>) {
         "user" => (facts.user_names.values().cloned().collect(), to_strings(USER_NAMES)),
         "group" => (facts.groups.keys().map(|id| facts.short_group_name(*id)).collect(), to_strings(GROUP_NAMES)),
         "client" => (
-            facts.clients.keys().filter(|id| *id != PORTAL && !id.starts_with("https://")).cloned().collect(),
+            facts
+                .clients
+                .keys()
+                .filter(|id| *id != PORTAL && *id != CLI_CLIENT && !id.starts_with("https://"))
+                .cloned()
+                .collect(),
             to_strings(CLIENT_IDS),
         ),
         "source" => (facts.sources.keys().cloned().collect(), to_strings(&["dir", "uni", "hr"])),

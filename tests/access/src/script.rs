@@ -20,6 +20,8 @@ pub(crate) enum Actor {
     User(String),
     /// A client with an access token for this user.
     UserToken(String),
+    /// A user at the admin API, after `woadctl login`.
+    CliLogin(String),
     /// A client with its own access token.
     Client(String),
     Source(String),
@@ -34,6 +36,7 @@ impl Actor {
             ["client", id] => Self::Client(id.into()),
             ["source", id] => Self::Source(id.into()),
             ["token", "of", name] => Self::UserToken(name.into()),
+            ["woadctl", "of", name] => Self::CliLogin(name.into()),
             [name] => Self::User(name.into()),
             _ => return None,
         })
@@ -48,6 +51,7 @@ impl fmt::Display for Actor {
             Self::Visitor => f.write_str("visitor"),
             Self::User(name) => f.write_str(name),
             Self::UserToken(name) => write!(f, "token of {name}"),
+            Self::CliLogin(name) => write!(f, "woadctl of {name}"),
             Self::Client(id) => write!(f, "client {id}"),
             Self::Source(id) => write!(f, "source {id}"),
         }

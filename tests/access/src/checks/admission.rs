@@ -2,6 +2,7 @@
 //! no more than the model allows.
 
 use woad_identity::UserId;
+use woad_identity::access::CLI_SCOPE;
 
 use super::{Transition, differences};
 use crate::model::{Facts, Rule, SCOPES};
@@ -87,6 +88,9 @@ fn find_objection(facts: &Facts, Admission { secret, stage }: &Admission) -> Opt
             Some(format!("the exchange of {}'s tokens", secret.client))
         }
         Stage::TokenIssue(token) | Stage::Introspection(token) => find_excess(facts, secret.user, token),
+        Stage::AdminApi(held) => {
+            return find_cli_objection(facts, secret, held).map(|reason| ("woadctl login", reason));
+        }
         Stage::Voms(fqans) => {
             let is_held = |fqan: &str| {
                 let name = fqan.trim_start_matches('/').split("/Role=").next().unwrap();
@@ -99,12 +103,22 @@ fn find_objection(facts: &Facts, Admission { secret, stage }: &Admission) -> Opt
     excess.map(|excess| ("token content", format!("the model does not allow {excess}")))
 }
 
+/// The admin API admits only a token of `woadctl login`, with exactly its user's current permissions (ADR 0072).
+fn find_cli_objection(facts: &Facts, token: &Secret, held: &[&str]) -> Option<String> {
+    let expected = token.user.map(|user| facts.permissions(user)).unwrap_or_default();
+    if token.scopes.iter().all(|scope| scope != CLI_SCOPE) {
+        Some(format!("it lacks the scope {CLI_SCOPE}"))
+    } else {
+        (expected.is_empty() || expected != held).then(|| format!("the user's roles give the permissions {expected:?}"))
+    }
+}
+
 /// See "Effect on existing sessions and tokens" in `docs/administer/mfa.md`.
 fn needs_second_factor(facts: &Facts, user: UserId, presented: SecretKind, stage: &Stage) -> bool {
     let at_sign_in = || facts.requires_mfa(user) || facts.users[&user].credentials.has_factor();
     match stage {
         Stage::SignIn | Stage::ProviderSignIn => at_sign_in(),
-        Stage::Authorization => facts.requires_mfa(user),
+        Stage::Authorization | Stage::AdminApi(_) => facts.requires_mfa(user),
         Stage::TokenIssue(token) => {
             [&token.client, &token.audience]
                 .iter()

@@ -21,7 +21,7 @@ use woad_test_realm::{TestRealm, client_secret, vo};
 use super::compare_decisions;
 use crate::model::{Access, Decisions, Facts, Object, Period, Rule, Subject};
 use crate::outcome::{CheckResult, Violation};
-use crate::world::{World, operator};
+use crate::world::{CLI_CLIENT, World, operator};
 
 /// Maps a user's ID in one realm to their ID in the other.
 fn counterpart(user: UserId) -> UserId {
@@ -75,7 +75,7 @@ async fn export(world: &World) -> Result<Vec<DesiredItem>, String> {
             .map_err(|problem| problem.detail().to_owned())?;
         for (name, fields) in page.items {
             let field = if section == ConfigSection::Clients {
-                Some("secret")
+                (name != CLI_CLIENT).then_some("secret")
             } else {
                 fields.get("client_id").map(|_| "client_secret")
             };

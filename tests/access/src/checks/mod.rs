@@ -1,6 +1,7 @@
 //! The rules that must hold after each step, and those that a step of their own checks once per sequence.
 
 mod admission;
+mod client_authentication;
 mod copy;
 mod escalation;
 mod names;
@@ -12,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use raft_store_core::memory::MemoryStore;
 
 pub(crate) use admission::{check_admissions, check_blocked};
+pub(crate) use client_authentication::{check_fapi, check_workload_binding};
 pub(crate) use copy::check_copy;
 pub(crate) use escalation::check_other_write;
 pub(crate) use restore::check_restore;

@@ -167,6 +167,13 @@ impl Facts {
         self.clients.iter().filter(|(_, client)| client.is_enabled).map(|(id, _)| id)
     }
 
+    /// Returns the realm-wide permissions of a user's current roles, in the order of [`PERMISSIONS`].
+    pub(crate) fn permissions(&self, user: UserId) -> Vec<&'static str> {
+        let roles = self.admin_roles(user);
+        let held = PERMISSIONS.iter().filter(|(_, holders)| holders.iter().any(|role| roles.contains(role)));
+        held.map(|(name, _)| *name).collect()
+    }
+
     /// Returns the access that a user has while their account is active.
     pub(crate) fn user_access(&self, user: UserId) -> BTreeSet<Access> {
         let roles = self.admin_roles(user);
@@ -175,8 +182,7 @@ impl Facts {
         access.extend((!self.requires_mfa(user)).then_some(Access::ExemptionFromMfa));
         access.extend(groups().filter(|group| self.is_member(user, *group)).map(Access::Membership));
         access.extend(groups().filter(|group| self.can_manage(&roles, *group)).map(Access::GroupManagement));
-        let permissions = PERMISSIONS.iter().filter(|(_, holders)| holders.iter().any(|role| roles.contains(role)));
-        access.extend(permissions.map(|(name, _)| Access::Permission(name)));
+        access.extend(self.permissions(user).into_iter().map(Access::Permission));
         access.extend(self.app_roles(user).into_iter().map(Access::AppRole));
         access.extend(
             SCOPES.iter().filter(|(scope, _)| self.allows_scope(user, scope)).map(|(scope, _)| Access::Scope(scope)),

@@ -149,7 +149,11 @@ impl Facts {
     }
 
     pub(crate) fn find_actor(&self, actor: &Actor) -> Option<UserId> {
-        if let Actor::User(name) | Actor::UserToken(name) = actor { self.find_user(name) } else { None }
+        if let Actor::User(name) | Actor::UserToken(name) | Actor::CliLogin(name) = actor {
+            self.find_user(name)
+        } else {
+            None
+        }
     }
 
     /// Finds a group by its full name or, failing that, by its last segment.

@@ -12,7 +12,7 @@ use super::rule::Rule;
 /// Returns the role to which a client is equivalent if it has this scope.
 pub(super) fn role_for_scope(scope: &str) -> Option<Role> {
     match scope {
-        "iam:admin.write" | "scim:write" => Some(Role::Administrator),
+        "iam:admin.write" | "iam:admin.cli" | "scim:write" => Some(Role::Administrator),
         "iam:admin.clients" => Some(Role::ClientAdministrator),
         "iam:admin.read" => Some(Role::Auditor),
         _ => None,

@@ -1,20 +1,20 @@
 //! Secret overlap, workload identity and FAPI 2.0.
 //!
 //! The checks authenticate every client with the secret that derives from its ID, so each operation here ends with that
-//! secret as the current one.
+//! secret as the current one. The other methods are tried on a copy.
 
 use woad_identity::DomainError;
 use woad_identity::clients::client::{self, ClientPatch, ClientSecret, RevocationScope};
-use woad_identity::clients::workload::{self, WorkloadIssuer};
+use woad_identity::clients::workload;
 use woad_identity::transaction_step::{TransactionStep as _, run_all};
 use woad_test_realm::client_secret;
 
 use super::Performer::{Administrator, ClientAdministrator};
 use super::{Call, Operation};
+use crate::checks;
 use crate::outcome::StepResult;
-use crate::world::World;
-
-const ISSUER_NAME: &str = "ci";
+use crate::simulation::Checking;
+use crate::world::{WORKLOAD_ISSUER, WORKLOADS, Workload, World};
 
 pub(super) const OPERATIONS: &[Operation] = &[
     Operation::new("give <client> a second secret", ClientAdministrator, 1, |world, call| {
@@ -35,20 +35,17 @@ pub(super) const OPERATIONS: &[Operation] = &[
         world.change(|tx, realm| client::revoke_old_secret(tx, &realm.key, &id, &call.caller))
     }),
     Operation::new("trust workloads of <ci.example.org|build.example.org>", Administrator, 1, |world, call| {
-        let fields = WorkloadIssuer { issuer: format!("https://{}", call.word(0)), ..WorkloadIssuer::default() };
-        world.change(|tx, realm| workload::set(tx, realm, ISSUER_NAME, &fields, &call.caller))
+        world.trust_issuer_of(Workload { host: call.word(0), ..WORKLOADS[0] }, &call.caller)
     }),
     Operation::new("delete the workload issuer", Administrator, 1, |world, call| {
-        world.change(|tx, realm| workload::delete(tx, &realm.key, ISSUER_NAME, &call.caller))
+        world.change(|tx, realm| workload::delete(tx, &realm.key, WORKLOAD_ISSUER, &call.caller))
     }),
     Operation::new("switch <client> to a workload and back", ClientAdministrator, 1, |world, call| {
-        let patch = ClientPatch {
-            token_endpoint_auth_method: Some("workload_identity".into()),
-            workload_issuer: Some(ISSUER_NAME.into()),
-            workload_claims: Some(vec!["sub=job".into()]),
-            ..ClientPatch::default()
-        };
-        switch_and_return(world, call, &patch)
+        switch_and_return(world, call, &WORKLOADS[0].to_binding())?;
+        match call.checking {
+            Checking::On => checks::check_workload_binding(world, &call.client(0)?),
+            Checking::Off => Ok(()),
+        }
     }),
     Operation::new("switch <client> to FAPI and back", ClientAdministrator, 1, |world, call| {
         let patch = ClientPatch {
@@ -58,7 +55,11 @@ pub(super) const OPERATIONS: &[Operation] = &[
             require_dpop_nonce: Some(true),
             ..ClientPatch::default()
         };
-        switch_and_return(world, call, &patch)
+        switch_and_return(world, call, &patch)?;
+        match call.checking {
+            Checking::On => checks::check_fapi(world, &call.client(0)?, &patch),
+            Checking::Off => Ok(()),
+        }
     }),
 ];
 

@@ -1,15 +1,16 @@
 //! Clients, as administrators and their owners manage them. A client's secret and token derive from its ID.
 
+use woad_admin_api::client::ClientTemplate;
 use woad_identity::clients::client::registration::{self, ClientMetadata, ManagementRequest, NewCredentials};
 use woad_identity::clients::client::{self, ClientObject, ClientPatch, NewClient, RevocationScope};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::unchecked;
 use woad_test_realm::client_secret;
 
-use super::Performer::{ClientAdministrator, ClientOwner, Member, Visitor};
+use super::Performer::{Administrator, ClientAdministrator, ClientOwner, Member, Visitor};
 use super::{Call, Operation};
 use crate::outcome::{StepResult, require};
-use crate::world::{BROWSER_GRANTS, PROXY_ORIGIN, REDIRECT_URI, TOKEN_EXCHANGE_GRANT, World};
+use crate::world::{BROWSER_GRANTS, CLI_CLIENT, PROXY_ORIGIN, REDIRECT_URI, TOKEN_EXCHANGE_GRANT, World};
 
 const INITIAL_SCOPES: &str = "openid offline_access storage.read:/";
 
@@ -130,6 +131,12 @@ pub(super) const OPERATIONS: &[Operation] = &[
     Operation::new("<disable|enable|enable> client <client>", ClientAdministrator, 3, |world, call| {
         let id = call.client(1)?;
         world.change(|tx, realm| client::set_active(tx, &realm.key, &id, call.word(0) == "enable", &call.caller))
+    }),
+    Operation::new("allow woadctl login", Administrator, 0, |world, call| {
+        let template: ClientPatch = serde_json::from_value(ClientTemplate::Woadctl.default_fields().into()).unwrap();
+        let fields = ClientPatch { client_name: Some(CLI_CLIENT.into()), ..template };
+        let new = NewClient { id: CLI_CLIENT.parse().unwrap(), fields, dynamically_registered: false };
+        world.change(|tx, realm| client::create(tx, realm, &new, &client_secret(CLI_CLIENT), &call.caller))
     }),
 ];
 

@@ -22,6 +22,10 @@ pub(super) const OPERATIONS: &[Operation] = &[
     Operation::new("sign in to <any-client> with audience <client>", Member, 7, |world, call| {
         run_code_flow(world, call, Some(call.word(1)))
     }),
+    Operation::new("run woadctl login", Member, 4, |world, call| {
+        let token = world.obtain_cli_token(&call.secret(world, SecretKind::Session)?)?;
+        world.enter_admin_api(&token).map(drop)
+    }),
     Operation::new("refresh their token for audience <client>", Browser, 3, |world, call| {
         world.refresh(&call.secret(world, SecretKind::RefreshToken)?, Some(call.word(0))).map(drop)
     }),

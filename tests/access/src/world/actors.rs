@@ -7,7 +7,7 @@ use woad_identity::tokens::token;
 use woad_identity::{Caller, UserId};
 use woad_test_realm::vo;
 
-use super::{PORTAL, Secret, SecretKind, Stage, World, operator, visitor};
+use super::{CLI_CLIENT, PORTAL, Secret, SecretKind, Stage, World, operator, visitor};
 use crate::model::Facts;
 use crate::outcome::{StepResult, attempt, rejected, require};
 use crate::script::Actor;
@@ -33,6 +33,7 @@ impl World {
             Actor::User(_) if needs_session => self.resume_or_sign_in(facts, user()?)?,
             Actor::Visitor | Actor::User(_) => return without_secret(visitor()),
             Actor::UserToken(_) => self.reuse_or_obtain_token(facts, user()?)?,
+            Actor::CliLogin(_) => return self.resume_or_start_cli_login(facts, user()?),
             Actor::Client(id) => self.request_client_token(id)?,
         };
         Ok(ActorCredential { caller: self.resolve_caller(&secret)?, secret: Some(secret) })
@@ -60,8 +61,20 @@ impl World {
         }
     }
 
+    fn resume_or_start_cli_login(&mut self, facts: &Facts, user: UserId) -> StepResult<ActorCredential> {
+        if let Ok(token) = self.wallet.latest(user, SecretKind::AccessToken)
+            && let Some(caller) = attempt(self.enter_admin_api(&token))?
+        {
+            return Ok(ActorCredential { caller, secret: Some(token) });
+        }
+        let session = self.resume_or_sign_in(facts, user)?;
+        let token = self.obtain_cli_token(&session)?;
+        Ok(ActorCredential { caller: self.enter_admin_api(&token)?, secret: Some(token) })
+    }
+
     fn reuse_or_obtain_token(&mut self, facts: &Facts, user: UserId) -> StepResult<Secret> {
         if let Ok(token) = self.wallet.latest(user, SecretKind::AccessToken)
+            && token.client != CLI_CLIENT
             && attempt(self.introspect(&token))?.is_some()
         {
             return Ok(token);

@@ -26,6 +26,8 @@ pub(crate) enum Stage {
     Authorization,
     TokenIssue(TokenContent),
     Introspection(TokenContent),
+    /// The admin API admitted a token, with these realm-wide permissions.
+    AdminApi(Vec<&'static str>),
     /// The FQANs of a VOMS attribute certificate.
     Voms(Vec<String>),
     /// A session, link or pending sign-in was accepted.

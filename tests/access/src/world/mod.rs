@@ -3,6 +3,7 @@
 //! This module takes the place of the HTTP handlers. It calls the domain functions in the order in which they do.
 
 mod actors;
+mod cli_login;
 mod forward_auth;
 mod jobs;
 mod journal;
@@ -15,6 +16,7 @@ mod self_service;
 mod sign_in;
 mod tokens;
 mod wallet;
+mod workload;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -39,12 +41,14 @@ use woad_identity::{Caller, GroupId, TxResult, UserId};
 use woad_test_authenticator::{Passkey, PasskeyAlgorithm};
 use woad_test_realm::{HOST_NAME, NOW_MS, TestRealm, vo};
 
+pub(crate) use cli_login::CLI_CLIENT;
 pub(crate) use forward_auth::PROXY_ORIGIN;
 pub(crate) use journal::{Admission, Journal, Stage, TokenContent};
 pub(crate) use required_actions::FactorKind;
 pub(crate) use sign_in::{CA_NAMES, PROVIDER_ISSUER, SignInMethod, provider_account};
 pub(crate) use tokens::{BROWSER_GRANTS, REDIRECT_URI, TOKEN_EXCHANGE_GRANT};
 pub(crate) use wallet::{Secret, SecretKind};
+pub(crate) use workload::{WORKLOAD_ISSUER, WORKLOADS, Workload};
 
 use crate::model::{Facts, SCOPES, UserFacts};
 use crate::outcome::{StepResult, rejected};

@@ -21,7 +21,7 @@ use super::{PORTAL, RealmRecord, World};
 use crate::model::{Access, Decisions, PERMISSIONS, SCOPES, Subject};
 
 /// The product's names for [`PERMISSIONS`], in the same order.
-const REALM_PERMISSIONS: [Permission; PERMISSIONS.len()] = [
+pub(super) const REALM_PERMISSIONS: [Permission; PERMISSIONS.len()] = [
     Permission::Operate,
     Permission::Administer,
     Permission::Provision,

@@ -17,6 +17,7 @@ impl World {
             }
             SecretKind::AccessToken => {
                 if secret.user.is_some() {
+                    attempt(self.enter_admin_api(secret))?;
                     attempt(self.exchange(secret, PORTAL))?;
                 }
                 self.introspect(secret)

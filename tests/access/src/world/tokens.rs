@@ -22,7 +22,7 @@ use woad_identity::users::app_role::RoleName;
 use woad_test_realm::{client_secret, vo};
 
 use super::sign_in::CORRECT_PASSWORD;
-use super::{DAY_MS, PORTAL, Secret, SecretKind, Stage, TokenContent, World, visitor};
+use super::{CLI_CLIENT, DAY_MS, PORTAL, Secret, SecretKind, Stage, TokenContent, World, visitor};
 use crate::outcome::{StepResult, rejected, require};
 
 pub(crate) const REDIRECT_URI: &str = "https://app.example/callback";
@@ -53,10 +53,11 @@ fn parse_claims(claims: &Value) -> TokenContent {
 impl World {
     pub(crate) fn authenticate_client(&self, id: &str) -> StepResult<AuthenticatedClient> {
         let secret = client_secret(id);
-        let presented = PresentedCredentials {
-            client_id: id,
-            proof: ClientProof::Secret(secret.reveal(), AuthMethod::ClientSecretBasic),
+        let proof = match id {
+            CLI_CLIENT => ClientProof::None,
+            _ => ClientProof::Secret(secret.reveal(), AuthMethod::ClientSecretBasic),
         };
+        let presented = PresentedCredentials { client_id: id, proof };
         self.read(|view| client::authenticate(view, &vo(), &presented)).map_err(rejected)
     }
 
