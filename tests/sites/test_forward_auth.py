@@ -44,7 +44,12 @@ def client(request: pytest.FixtureRequest) -> str:
 def origin(woad: Deployment, backend: str, client: str) -> str:
     """Creates the client and starts its proxy."""
     address = free_address(APPLICATION_HOST)
+    failing_node = free_address(APPLICATION_HOST)
+    tls = f"ssl_certificate {woad.shell.directory}/tls.pem; ssl_certificate_key {woad.shell.directory}/tls.key;"
     replacements = {
+        # nginx gets a second node, which responds like one without a quorum.
+        "upstream woad {": f"server {{ listen {failing_node} ssl; {tls} return 503; }}\n"
+        f"upstream woad {{ server {failing_node} max_fails=0;",
         f"{woad.address}:443": woad.address,
         "listen 443": f"listen {address}",
         "https://app.example.org": f"https://{address}",
@@ -145,6 +150,22 @@ def test_visitors_forwarding_headers_do_not_change_the_decision(woad: Deployment
     assert fetch(new_browser(woad), origin, headers).status_code == 401
     browser, _ = sign_in(woad, origin, member)
     assert fetch(browser, origin, headers).json()["remote-user"] == member
+
+
+def test_visitor_cannot_choose_their_address(woad: Deployment, origin: str, member: str) -> None:
+    browser, _ = sign_in(woad, origin, member)
+    echo = fetch(browser, origin, {"X-Forwarded-For": "192.0.2.1", "X-Forwarded-Proto": "http"}).json()
+    assert echo["x-forwarded-for"].startswith("127.")
+    assert echo["x-forwarded-proto"] == "https"
+
+
+def test_upgrade_requests_are_checked_and_passed_on(woad: Deployment, origin: str, member: str) -> None:
+    websocket = {"Connection": "Upgrade", "Upgrade": "websocket"}
+    assert fetch(new_browser(woad), origin, websocket).status_code == 401
+    browser, _ = sign_in(woad, origin, member)
+    echo = fetch(browser, origin, websocket).json()
+    assert (echo["connection"].lower(), echo["upgrade"]) == ("upgrade", "websocket")
+    assert fetch(browser, origin, {**websocket, "Upgrade": "h2c"}).json()["remote-user"] == member
 
 
 def test_long_list_of_groups_arrives_complete(woad: Deployment, origin: str, member: str) -> None:
