@@ -42,6 +42,11 @@ struct OAuthRejection {
 }
 
 impl OAuthRejection {
+    /// A refresh by a suspended client fails with `invalid_grant`, so only the description identifies that case.
+    fn is_about_client(&self, client_id: &str) -> bool {
+        self.error == "invalid_client" || self.reason() == format!("Client {client_id} is suspended")
+    }
+
     fn reason(&self) -> String {
         self.error_description.as_ref().unwrap_or(&self.error).replace(char::is_control, " ")
     }
@@ -140,7 +145,7 @@ impl OAuthClient {
         let outcome = self.post("/token", &[("grant_type", "refresh_token"), ("refresh_token", token)]).await?;
         match outcome {
             Ok(response) => parse_tokens(&response),
-            Err(rejection) if rejection.error == "invalid_client" => Err(client_rejected_error(&self.client_id)),
+            Err(rejection) if rejection.is_about_client(&self.client_id) => Err(client_rejected_error(&self.client_id)),
             Err(rejection) => Err(login_ended_error(&rejection.reason())),
         }
     }
@@ -150,5 +155,19 @@ impl OAuthClient {
         let token = tokens.refresh_token.as_ref().unwrap_or(&tokens.access_token);
         let outcome = self.post("/revoke", &[("token", token.as_str())]).await?;
         outcome.map(drop).map_err(|rejection| CliError::Aborted(rejection.reason()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::OAuthRejection;
+
+    #[test]
+    fn suspended_client_is_distinguished_from_an_ended_login() {
+        for (description, expected) in [("Client woadctl is suspended", true), ("Invalid refresh token", false)] {
+            let rejection =
+                OAuthRejection { error: "invalid_grant".into(), error_description: Some(description.into()) };
+            assert_eq!(rejection.is_about_client("woadctl"), expected, "{description}");
+        }
     }
 }
