@@ -59,9 +59,12 @@ fn group_that_hundreds_of_clients_list_is_deleted_immediately_and_unlisted_in_st
         let fields = json!({"restrict_access": true, "access_groups": ["cms", "cms/uscms"]});
         fixture.add_client(name, "openid", serde_json::from_value(fields).unwrap());
     }
+    let fields = json!({"restrict_access": true, "access_groups": ["cms/uscms"]});
+    fixture.add_client("wiki520", "openid", serde_json::from_value(fields).unwrap());
     let load = |name: &str| fixture.store.with_view(|view| client::get(view, &vo(), &id(name))).unwrap().unwrap().row;
     fixture.remove_member(1, 2);
     fixture.transact(|tx| group::delete(tx, &vo(), gid(2), &root())).unwrap();
+    assert_eq!(update(&fixture, "wiki520", json!({"restrict_access": false})), Ok(()));
     let last = load("wiki519");
     assert_eq!(fixture.store.with_view(|view| client::access_group_names(view, &vo(), &last)).unwrap(), ["cms"]);
     while fixture.store.run(|tx| group::purge_step(tx, &vo(), gid(2))).unwrap() == PurgeProgress::More {}

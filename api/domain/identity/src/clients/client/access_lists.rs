@@ -34,6 +34,10 @@ pub(super) fn bind(
     row: &mut Client,
 ) -> Result<Result<(), InvalidClientError>, AbortError> {
     let invalid = |field, reason| Ok(Err(InvalidClientError { field, reason }));
+    // A deleted group is removed from its clients in batches, so it may still be listed.
+    if !row.restrict_access && patch.access_groups.is_none() && access_group_names(read, realm, row)?.is_empty() {
+        row.access_groups.clear();
+    }
     // A list without effect would make an open client look restricted.
     let has_entries = !row.access_groups.is_empty() || !row.access_roles.is_empty();
     if has_entries && !row.restrict_access {
