@@ -65,7 +65,11 @@ const FIELDS: [(&str, &str); 4] =
 
 fn render_list(response: &Value) -> String {
     let to_row = |issuer: &Value| {
-        let keys = if issuer.get("jwks").is_some_and(|jwks| jwks != "") { "stored" } else { "discovery" };
+        let keys = match issuer.get("jwks").and_then(Value::as_str) {
+            None | Some("") => "discovery",
+            Some(r#"{"keys":[]}"#) => "none",
+            Some(_) => "stored",
+        };
         let cells = ["name", "issuer", "max_lifetime_seconds"].map(|field| format_cell(issuer, field));
         cells.into_iter().chain([keys.to_owned()]).collect()
     };
@@ -110,4 +114,17 @@ async fn set(operator: &OperatorContext, args: SetWorkloadIssuerArgs) -> Result<
     operator
         .call_and_show(ApiCall::with_body(&SET, &[&realm, &name], &body), |issuer| render_key_values(issuer, &FIELDS))
         .await
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::render_list;
+
+    #[test]
+    fn empty_key_set_is_listed_as_none() {
+        let list = render_list(&json!({"workload_issuers": [{"name": "ci", "jwks": r#"{"keys":[]}"#}]}));
+        assert!(list.trim_end().ends_with("none"), "{list}");
+    }
 }

@@ -233,7 +233,7 @@ fn custom_claims_and_workload_issuers() {
     let claim = custom_claim::CustomClaim { expression: text("e"), value_type: 2, destinations: 3 };
     record!(lines, custom_claim::ClaimSets, (vo(), 1, text("wiki")), { claims: [(text("n"), claim)].into() });
     record!(lines, workload::WorkloadIssuers, (vo(), text("ci")), {
-        issuer: text("i"), jwks: text("k"), max_lifetime_seconds: 3
+        issuer: text("i"), jwks: text("k"), max_lifetime_seconds: 3, created_revision: 4
     });
     compare("tables-claims-and-workloads.txt", &lines);
 }

@@ -27,7 +27,12 @@ pub(crate) struct ListWorkloadIssuersResponse {
 }
 
 pub(crate) fn to_record(request: SetWorkloadIssuerRequest) -> WorkloadIssuer {
-    WorkloadIssuer { issuer: request.issuer, jwks: request.jwks, max_lifetime_seconds: request.max_lifetime_seconds }
+    WorkloadIssuer {
+        issuer: request.issuer,
+        jwks: request.jwks,
+        max_lifetime_seconds: request.max_lifetime_seconds,
+        ..WorkloadIssuer::default()
+    }
 }
 
 pub(crate) fn to_request(row: WorkloadIssuer) -> SetWorkloadIssuerRequest {

@@ -38,7 +38,12 @@ impl Platform {
     }
 
     fn trust(&self, name: &str, key: &ClientKey, max_lifetime_seconds: u32) {
-        let fields = WorkloadIssuer { issuer: self.issuer.to_owned(), jwks: key.jwk.to_string(), max_lifetime_seconds };
+        let fields = WorkloadIssuer {
+            issuer: self.issuer.to_owned(),
+            jwks: key.jwk.to_string(),
+            max_lifetime_seconds,
+            ..WorkloadIssuer::default()
+        };
         self.fixture.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             workload::set(tx, &realm, name, &fields, &Caller::system())

@@ -65,6 +65,8 @@ pub struct RevocationCollector<'a> {
     authors: BTreeSet<Arc<str>>,
     /// The chains that have lost events from after the restore point.
     pruned_chains: BTreeSet<String>,
+    /// Each workload issuer's URL and keys after its latest event; `None` if that event has none, as in a deletion.
+    issuer_keys: BTreeMap<(RealmId, String), Option<(String, String)>>,
 }
 
 /// Returns the revocations, suspensions and similar changes after the restore point that are still in effect. `restore_point` is
@@ -109,6 +111,7 @@ impl<'a> RevocationCollector<'a> {
             realms,
             authors,
             pruned_chains,
+            issuer_keys: BTreeMap::new(),
         }
     }
 
@@ -193,7 +196,7 @@ impl<'a> RevocationCollector<'a> {
     /// Returns whether an event changes anything that exists at the restore point. Also records whether a new expiry of
     /// an account or role is earlier than the old one.
     fn is_relevant(
-        &self,
+        &mut self,
         revocation: &mut Revocation,
         realm: Option<&RealmId>,
         event: &AuditEventBody<'_>,
@@ -281,24 +284,23 @@ impl<'a> RevocationCollector<'a> {
                     .any(|lost| remaining_includes.iter().all(|remaining| remaining != lost))
             }
             RevocationTarget::Invitation(id) => is_invitation_invalidated(restore_point_view, last, realm, *id)?,
-            RevocationTarget::WorkloadIssuer(name) => self.changes_issuer_keys(revocation, realm, name, event)?,
+            RevocationTarget::WorkloadIssuer(name) => self.changes_issuer_keys(realm, name, event)?,
             RevocationTarget::Realm | RevocationTarget::Key(_) | RevocationTarget::Event(_) => true,
         })
     }
 
     /// Returns whether an event may have changed the URL or keys of a workload issuer that exists at the restore point.
     fn changes_issuer_keys(
-        &self,
-        revocation: &Revocation,
+        &mut self,
         realm: &RealmId,
         name: &str,
         event: &AuditEventBody<'_>,
     ) -> Result<bool, AbortError> {
         let Some(old) = workload::get(self.restore_point, realm, name)? else { return Ok(false) };
-        let differs = |field: &str, value: &str| event.changes.get(field).and_then(Value::as_str) != Some(value);
-        // Going back to the old keys is a change too, and its author may be excluded.
-        let is_same_issuer = |other: &Revocation| other.target == revocation.target && other.realm == revocation.realm;
-        Ok(differs("issuer", &old.issuer) || differs("jwks", &old.jwks) || self.revocations.iter().any(is_same_issuer))
+        let field = |key: &str| event.changes.get(key).and_then(Value::as_str).map(str::to_owned);
+        let current = field("issuer").zip(field("jwks"));
+        let previous = self.issuer_keys.insert((realm.clone(), name.to_owned()), current.clone());
+        Ok(current.is_none() || current != previous.unwrap_or(Some((old.issuer, old.jwks))))
     }
 
     /// Returns the realm name of a chain, and the realm's ID if it exists at the restore point.

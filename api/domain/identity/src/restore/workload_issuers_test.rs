@@ -15,7 +15,12 @@ const NEW_KEY: &str = "PUAXw-hDiVqStwqnTRt-vJyYLM8uxJaMwM1V8Sr0Zgw";
 
 fn set_key(fixture: &TestRealm, key: &str, caller: &Caller) {
     let jwks = json!({"kty": "OKP", "crv": "Ed25519", "x": key}).to_string();
-    let fields = WorkloadIssuer { issuer: "https://ci.example".into(), jwks, max_lifetime_seconds: 0 };
+    save(fixture, jwks, 0, caller);
+}
+
+fn save(fixture: &TestRealm, jwks: String, max_lifetime_seconds: u32, caller: &Caller) {
+    let fields =
+        WorkloadIssuer { issuer: "https://ci.example".into(), jwks, max_lifetime_seconds, ..WorkloadIssuer::default() };
     let realm = fixture.realm();
     fixture.transact(|tx| workload::set(tx, &realm, "ci", &fields, caller)).unwrap();
 }
@@ -83,4 +88,32 @@ fn issuer_key_that_an_excluded_author_brought_back_is_removed_and_listed() {
     let listed = plan_restore(&point, &last, revocations.clone()).reverted_restrictions;
     assert!(listed.iter().any(|entry| entry.change.starts_with("workload issuer ci: a left-out")), "{listed:?}");
     assert_trusts_no_key(&restore(&point, &last, revocations));
+}
+
+#[test]
+fn restored_client_does_not_trust_a_later_issuer_of_the_same_name() {
+    let (point, last) = setup();
+    last.transact(|tx| client::delete(tx, &vo(), &id("job"), &root())).unwrap();
+    last.transact(|tx| workload::delete(tx, &vo(), "ci", &root())).unwrap();
+    set_key(&last, NEW_KEY, &root());
+    for revocations in [find_revocations(&point, &last), find_revocations_without_events(&point, &last)] {
+        assert_trusts_no_key(&restore(&point, &last, revocations));
+    }
+}
+
+#[test]
+fn changing_only_an_issuers_lifetime_is_not_a_key_change() {
+    let (point, last) = setup();
+    set_key(&last, NEW_KEY, &sync_operator());
+    save(&last, stored_keys(&last), 7200, &root());
+    let mut revocations = find_revocations(&point, &last);
+    revocations.without_author("Sync").unwrap();
+    assert_eq!(stored_keys(&restore(&point, &last, revocations)), stored_keys(&point));
+}
+
+#[test]
+fn issuer_without_keys_can_be_saved() {
+    let fixture = TestRealm::new();
+    save(&fixture, r#"{ "keys": [] }"#.to_owned(), 0, &root());
+    assert_trusts_no_key(&fixture);
 }

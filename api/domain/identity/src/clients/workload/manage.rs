@@ -79,7 +79,7 @@ fn normalise(fields: &WorkloadIssuer, own_issuer: &str) -> Result<WorkloadIssuer
         return Err(WorkloadIssuerError::KeysTooLarge);
     }
     let jwks = key_set::normalise(&fields.jwks);
-    if !jwks.is_empty() {
+    if !jwks.is_empty() && jwks != record::NO_KEYS {
         key_set::pem_error(&jwks).map_or_else(|| KeySet::parse(&jwks), Err)?;
     }
     let max_lifetime_seconds = match fields.max_lifetime_seconds {
@@ -87,7 +87,7 @@ fn normalise(fields: &WorkloadIssuer, own_issuer: &str) -> Result<WorkloadIssuer
         seconds if LIFETIME_RANGE.contains(&seconds) => seconds,
         _ => return Err(WorkloadIssuerError::InvalidLifetime),
     };
-    Ok(WorkloadIssuer { issuer: issuer.to_owned(), jwks, max_lifetime_seconds })
+    Ok(WorkloadIssuer { issuer: issuer.to_owned(), jwks, max_lifetime_seconds, created_revision: 0 })
 }
 
 /// Creates or replaces a workload issuer. A maximum lifetime of zero means one hour. Only administrators may, because
@@ -109,11 +109,13 @@ pub fn set(
     if !record::is_valid_name(name) {
         return fail(WorkloadIssuerError::InvalidName);
     }
-    let row = match normalise(fields, &realm.row.issuer) {
+    let mut row = match normalise(fields, &realm.row.issuer) {
         Ok(row) => row,
         Err(error) => return fail(error),
     };
-    match record::get(tx, &realm.key, name)? {
+    let existing = record::get(tx, &realm.key, name)?;
+    row.created_revision = existing.as_ref().map_or(tx.revision().0, |old| old.created_revision);
+    match existing {
         Some(old) if old == row => return Ok(TxDecision::NoWrite(Ok(row))),
         None if tx.count_bound::<WorkloadIssuersOfRealm>(&realm.key)? >= MAX_WORKLOAD_ISSUERS => {
             return fail(WorkloadIssuerError::TooMany);

@@ -8,5 +8,5 @@ mod token;
 pub use manage::{MAX_WORKLOAD_ISSUERS, WorkloadIssuerError, delete, list, set};
 pub use record::WorkloadIssuer;
 pub(crate) use record::WorkloadIssuers;
-pub(crate) use record::get;
+pub(crate) use record::{NO_KEYS, get};
 pub use token::{IssuerKeySource, WorkloadToken, WorkloadTokenError};

@@ -5,6 +5,9 @@ use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, 
 use crate::ids::RealmId;
 use crate::tables;
 
+/// A key set that verifies no token. An empty text would enable discovery instead.
+pub(crate) const NO_KEYS: &str = r#"{"keys":[]}"#;
+
 /// A platform whose tokens can authenticate clients.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct WorkloadIssuer {
@@ -17,6 +20,10 @@ pub struct WorkloadIssuer {
     /// The longest token lifetime that is accepted, in seconds.
     #[prost(uint32, tag = "3")]
     pub max_lifetime_seconds: u32,
+    /// The revision at which the issuer was created, by which a restore tells it from a later issuer of the same name.
+    /// Ignored in the input of [`set`](super::set).
+    #[prost(uint64, tag = "4")]
+    pub created_revision: u64,
 }
 
 impl WorkloadIssuer {

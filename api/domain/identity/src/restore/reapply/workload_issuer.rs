@@ -3,11 +3,8 @@
 use raft_store_core::{AbortError, Read, Tx};
 
 use crate::clients::client::ClientsWithWorkloadIssuer;
-use crate::clients::workload::{self, WorkloadIssuer, WorkloadIssuers};
+use crate::clients::workload::{self, NO_KEYS, WorkloadIssuer, WorkloadIssuers};
 use crate::ids::RealmId;
-
-/// A key set that verifies no token. An empty text would enable discovery instead.
-const NO_KEYS: &str = r#"{"keys":[]}"#;
 
 /// Copies an issuer's URL and keys from the last state. `last` is `None` if they must not be copied, which leaves the
 /// issuer without keys. Returns whether anything changed.
@@ -21,7 +18,12 @@ pub(super) fn reapply(
     let key = (realm.clone(), name.to_owned());
     let is_unused = tx.count_bound::<ClientsWithWorkloadIssuer>(&key)? == 0;
     let row = match last.map(|last| workload::get(last, realm, name)).transpose()? {
-        Some(Some(latest)) => WorkloadIssuer { max_lifetime_seconds: old.max_lifetime_seconds, ..latest },
+        // The restored clients were not bound to the keys of a later issuer of the same name.
+        Some(Some(latest))
+            if latest.created_revision == old.created_revision || latest.has_same_keys(&old) || is_unused =>
+        {
+            WorkloadIssuer { max_lifetime_seconds: old.max_lifetime_seconds, ..latest }
+        }
         // An issuer with restored clients stays, so that a later issuer of its name does not inherit them.
         Some(None) if is_unused => return tx.delete::<WorkloadIssuers>(&key),
         _ => WorkloadIssuer { jwks: NO_KEYS.to_owned(), ..old.clone() },
