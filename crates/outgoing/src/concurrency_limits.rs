@@ -36,8 +36,10 @@ impl ConcurrencyLimits {
 /// delay any other kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RequestPurpose {
-    /// Fetching the keys that clients publish.
+    /// Fetching the keys that clients publish, and the metadata documents of stored clients.
     ClientKeys,
+    /// Fetching the metadata documents of unknown clients, which anyone can trigger.
+    NewClients,
     /// Sending events to other systems.
     Webhooks,
     /// Calling the providers where users sign in, and the services that return their groups.
@@ -53,7 +55,7 @@ impl RequestPurpose {
     #[must_use]
     pub const fn limits(self, deliveries: usize) -> ConcurrencyLimits {
         let (connections, per_server, per_realm, lookups) = match self {
-            Self::ClientKeys => return ConcurrencyLimits::CLIENT_KEYS,
+            Self::ClientKeys | Self::NewClients => return ConcurrencyLimits::CLIENT_KEYS,
             Self::Metadata => (8, 2, 8, 8),
             // Administrators configure these servers, and every sign-in may depend on one of them.
             Self::IdentitySources => (32, 16, 32, 64),
@@ -69,7 +71,7 @@ impl RequestPurpose {
     pub const fn timeout(self) -> Duration {
         match self {
             // A caller is waiting for the response.
-            Self::ClientKeys | Self::IdentitySources => Duration::from_secs(5),
+            Self::ClientKeys | Self::NewClients | Self::IdentitySources => Duration::from_secs(5),
             // The time that the Standard Webhooks specification gives receivers.
             Self::Webhooks | Self::Subscriptions => Duration::from_secs(15),
             // Enough for a hundred megabytes over a slow link.
@@ -197,6 +199,16 @@ mod tests {
                 limit
             );
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn unknown_clients_leave_slots_to_stored_clients() {
+        let slots = SlotPool::new(32);
+        let mut hanging = Vec::new();
+        for purpose in [RequestPurpose::NewClients, RequestPurpose::ClientKeys] {
+            hanging.push(acquire_all(async || slots.acquire_connection(purpose.into(), &[]).await).await);
+        }
+        assert_eq!(hanging.iter().map(Vec::len).collect::<Vec<_>>(), [2, 2]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -102,10 +102,14 @@ impl DocumentResolver<'_> {
                 return Ok(Ok(None));
             }
         }
+        let purpose = match need {
+            FetchNeed::NewClient { .. } => RequestPurpose::NewClients,
+            FetchNeed::Refresh { .. } => RequestPurpose::ClientKeys,
+        };
         // The task outlives a caller who disconnects, who could otherwise avoid the backoff or prevent every refresh.
         let (services, url) = (self.services.clone(), id.clone());
         let task = tokio::spawn(async move {
-            let fetched = fetch(&services, &url, now).await.map(Arc::new);
+            let fetched = fetch(&services, purpose, &url, now).await.map(Arc::new);
             last.set(fetched.clone(), now);
             (last, fetched)
         });
@@ -139,16 +143,20 @@ impl DocumentResolver<'_> {
     }
 }
 
-async fn fetch(services: &Services, id: &ClientId, now: Timestamp) -> Result<FetchedDocument, DocumentError> {
+async fn fetch(
+    services: &Services,
+    purpose: RequestPurpose,
+    id: &ClientId,
+    now: Timestamp,
+) -> Result<FetchedDocument, DocumentError> {
     let outgoing = services.outgoing.as_deref().ok_or(DocumentError::Unreachable)?;
-    let response =
-        outgoing.get(RequestPurpose::ClientKeys, id.as_str(), MAX_DOCUMENT_BYTES).await.map_err(|error| {
-            tracing::warn!(client_id = id.as_str(), %error, "cannot fetch a client metadata document");
-            match error {
-                FetchError::Status(status) => DocumentError::Status(status.as_u16()),
-                FetchError::TooLarge(_) => DocumentError::too_large(),
-                _ => DocumentError::Unreachable,
-            }
-        })?;
+    let response = outgoing.get(purpose, id.as_str(), MAX_DOCUMENT_BYTES).await.map_err(|error| {
+        tracing::warn!(client_id = id.as_str(), %error, "cannot fetch a client metadata document");
+        match error {
+            FetchError::Status(status) => DocumentError::Status(status.as_u16()),
+            FetchError::TooLarge(_) => DocumentError::too_large(),
+            _ => DocumentError::Unreachable,
+        }
+    })?;
     FetchedDocument::parse(id, &response.body, now, cache_ttl(&response.headers))
 }
