@@ -235,10 +235,11 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, ClientPath>) -> Result<Json<
 pub(crate) async fn update(call: AdminCall<ClientPatch, ClientPath>) -> Result<Json<ClientObject>, Problem> {
     let id = parse_client_id(&call.path)?;
     validate_redirect_uris(&call.body)?;
+    let patch = ClientPatch { locks_named_fields: true, ..call.body.clone() };
     let updated = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         validate_access_lists(tx, &realm.key, &id, &call.body)??;
-        let row = client::update(tx, &realm, &id, &call.body, &call.caller).into_result()?;
+        let row = client::update(tx, &realm, &id, &patch, &call.caller).into_result()?;
         Ok(to_client_object(tx, &realm.key, &id, &row)?)
     });
     Ok(Json(updated.await?.value))

@@ -279,7 +279,8 @@ async fn create(operator: &OperatorContext, args: CreateClientArgs) -> Result<()
 
 /// Returns the client ID in the text of a metadata document.
 fn parse_document_id(text: &Value) -> Result<String, CliError> {
-    let document = text.as_str().and_then(|text| serde_json::from_str::<Value>(text).ok()).unwrap_or_default();
+    let text = text.as_str().map(|text| text.trim_start_matches('\u{feff}'));
+    let document = text.and_then(|text| serde_json::from_str::<Value>(text).ok()).unwrap_or_default();
     let id = document.get("client_id").and_then(Value::as_str).map(str::to_owned);
     id.ok_or_else(|| CliError::Usage("the metadata document must be a JSON object with a client_id".to_owned()))
 }

@@ -246,6 +246,7 @@ impl SaveClientRequest {
             access_roles: None,
             forward_auth_origins: None,
             allows_forward_references: false,
+            locks_named_fields: false,
             saml_metadata: None,
             metadata_document: None,
             saml_name_id: None,

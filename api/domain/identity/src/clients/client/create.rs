@@ -79,7 +79,8 @@ pub fn create(
     caller: &Caller,
 ) -> TxResult<CreatedClient, CreateClientError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageClients)?;
-    let new = &match super::registration::document::expand_patch(&new.id, &new.fields) {
+    let scope = default_scopes(tx, &realm.key)?;
+    let new = &match super::registration::document::expand_patch(&new.id, &new.fields, &scope) {
         Ok(fields) => NewClient { id: new.id.clone(), fields, dynamically_registered: new.dynamically_registered },
         Err(invalid) => return fail(invalid.into()),
     };

@@ -130,6 +130,10 @@ macro_rules! declare {
             /// file that creates them later.
             #[serde(skip)]
             pub allows_forward_references: bool,
+            /// Whether the caller sends only the fields that an administrator chose, and not a whole object. They then
+            /// override the client's metadata document even if their values do not change.
+            #[serde(skip)]
+            pub locks_named_fields: bool,
             $(
                 $(#[doc = $help])+
                 #[serde(deserialize_with = "given")]

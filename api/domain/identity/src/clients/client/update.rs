@@ -29,7 +29,7 @@ pub fn update(
     let write_access = access::authorize_client_management(tx, &realm.key, caller, id)?;
     let Some(stored) = super::get(tx, &realm.key, id)? else { return fail(ClientOperationError::NotFound) };
     let mut row = stored.row.clone();
-    let patch = &match registration::document::expand_patch(id, patch) {
+    let patch = &match registration::document::expand_patch(id, patch, &row.scope) {
         Ok(patch) => patch,
         Err(invalid) => return fail(ClientOperationError::Other(invalid)),
     };
@@ -42,6 +42,7 @@ pub fn update(
     if let Err(invalid) = access_lists::bind(tx, &realm.key, id, patch, &mut row)? {
         return fail(ClientOperationError::Other(invalid));
     }
+    registration::document::lock_named_fields(patch, &mut row);
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(row)));
     }

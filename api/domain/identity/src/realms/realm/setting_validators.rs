@@ -132,7 +132,8 @@ pub(super) fn entity_ids(text: &str, settings: &Settings) -> ValidationResult {
 }
 
 pub(super) fn document_sources(text: &str, settings: &Settings) -> ValidationResult {
-    let expected = "a space-separated list of lower-case hosts and https URLs with a path, without wildcards";
+    let expected =
+        "a space-separated list of lower-case hosts and https URLs with a path, without wildcards or port 443";
     let is_valid = text.is_empty() || (!text.trim().is_empty() && text.split_whitespace().all(document::is_source));
     require(is_valid, expected).and(bounded_text(text, settings))
 }

@@ -71,7 +71,7 @@ pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortEr
 }
 
 /// Whether an administrator has configured something that the client would lose by registering again.
-fn has_administrator_decision(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+pub(super) fn has_administrator_decision(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let Some(StoredRecord { row, .. }) = client::get(read, realm, id)? else { return Ok(false) };
     if row.document.is_none() {
         return Ok(row.restrict_access || row.has_custom_claims);

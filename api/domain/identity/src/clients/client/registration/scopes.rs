@@ -11,6 +11,8 @@ use crate::tokens::scope::{HeldScopes, Scope, ScopeList, canonicalise};
 
 /// The scope for groups in the WLCG profile. Like `profile`, it only describes the user.
 const WLCG_GROUPS_SCOPE: &str = "wlcg.groups";
+/// The reason for rejecting a client that can have none of the scopes that it requested.
+pub(super) const NONE_OFFERED: &str = "only an administrator can give these scopes to a client";
 
 /// The scopes that a client requested, split into granted and rejected ones.
 pub(super) struct ScopeSelection {
@@ -76,8 +78,7 @@ pub(super) fn select(
     let wider = HeldScopes::new(&rejected, &realm.path_scopes);
     granted.extend(current_scopes.iter().filter(|scope| wider.allows(scope)).cloned());
     if granted.is_empty() {
-        let reason = "only an administrator can give these scopes to a client";
-        return Ok(Err(InvalidClientError { field: "scope", reason }));
+        return Ok(Err(InvalidClientError { field: "scope", reason: NONE_OFFERED }));
     }
     Ok(Ok(ScopeSelection { granted: granted.into_iter().collect(), rejected }))
 }

@@ -1,21 +1,33 @@
-//! Storing a document by hand, and removing a source from the realm's list.
+//! Storing a document by hand, overriding it, and removing a source from the realm's list.
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 
 use super::parse::parse;
 use super::sources::find_source;
 use crate::clients::client::document_status::DocumentClients;
+use crate::clients::client::locked_fields::{is_locked, with_lockable_fields};
 use crate::clients::client::registration::Registrations;
-use crate::clients::client::{Client, ClientNotBefore, ClientPatch, InvalidClientError};
+use crate::clients::client::{Client, ClientNotBefore, ClientPatch, GrantType, InvalidClientError};
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::{Realm, Realms};
 
 /// Fills the fields that an administrator's patch omits from its `metadata_document`. The scopes are never taken from
-/// the document, because a third party wrote it.
-pub(crate) fn expand_patch(id: &ClientId, patch: &ClientPatch) -> Result<ClientPatch, InvalidClientError> {
+/// the document, because a third party wrote it. `default_scope` is what the client has if the patch sets none.
+pub(crate) fn expand_patch(
+    id: &ClientId,
+    patch: &ClientPatch,
+    default_scope: &str,
+) -> Result<ClientPatch, InvalidClientError> {
     let mut patch = patch.clone();
     let Some(text) = &patch.metadata_document else { return Ok(patch) };
-    let metadata = parse(id, text.as_bytes())?;
+    let mut metadata = parse(id, text.as_bytes())?;
+    // As for a fetched document, the scope implies the grant type.
+    if patch.scope.as_deref().unwrap_or(default_scope).split_whitespace().any(|scope| scope == "offline_access") {
+        let (grants, refresh) = (metadata.grant_types.get_or_insert_default(), GrantType::RefreshToken.name());
+        if !grants.iter().any(|name| name == refresh) {
+            grants.push(refresh.to_owned());
+        }
+    }
     if patch.jwk.is_none() && patch.jwks_uri.is_none() {
         patch.jwk = Some(metadata.jwks.map(|keys| keys.to_string()).unwrap_or_default());
         patch.jwks_uri = Some(metadata.jwks_uri.unwrap_or_default());
@@ -32,6 +44,37 @@ pub(crate) fn expand_patch(id: &ClientId, patch: &ClientPatch) -> Result<ClientP
         dpop_bound_access_tokens require_pushed_authorization_requests require_signed_request_object
     }
     Ok(patch)
+}
+
+macro_rules! declare {
+    ($($name:ident)+) => {
+        /// Lists the lockable fields that a patch sets.
+        fn named_fields(patch: &ClientPatch) -> Vec<&'static str> {
+            let names = [
+                patch.scope.is_some().then_some("scope"),
+                patch.grant_types.is_some().then_some("grant_types"),
+                $(patch.$name.is_some().then_some(stringify!($name))),+
+            ];
+            names.into_iter().flatten().collect()
+        }
+    };
+}
+with_lockable_fields!(declare);
+
+/// Keeps the document from changing the fields that an administrator's patch names, whatever their previous values.
+pub(crate) fn lock_named_fields(patch: &ClientPatch, row: &mut Client) {
+    let Some(status) = row.document.as_mut().filter(|_| patch.locks_named_fields) else { return };
+    // These fields have no locks of their own.
+    status.is_customised |= patch.pairwise_sector.is_some()
+        || patch.dpop_bound_access_tokens.is_some()
+        || patch.tls_client_certificate_bound_access_tokens.is_some()
+        || patch.require_pushed_authorization_requests.is_some()
+        || patch.require_signed_request_object.is_some();
+    for name in named_fields(patch) {
+        if patch.locked_fields.is_none() && !is_locked(row, name) {
+            row.locked_fields.push(name.to_owned());
+        }
+    }
 }
 
 /// Turns a client that follows its document into an ordinary one.

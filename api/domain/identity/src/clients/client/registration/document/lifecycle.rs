@@ -11,10 +11,11 @@ use super::sources::find_source;
 use crate::access::{self, Caller, WriteAccess};
 use crate::clients::client::document_status::{DocumentClients, DocumentStatus};
 use crate::clients::client::registration::{
-    ClientMetadata, ClientRegistration, RegistrationError, Registrations, UNUSED_LIFETIME_MS, locked_values,
+    ClientMetadata, ClientRegistration, RegistrationError, Registrations, UNUSED_LIFETIME_MS, expiry, locked_values,
+    scopes,
 };
 use crate::clients::client::update::diff_fields;
-use crate::clients::client::{self, Client, ClientNotBefore, Clients, InvalidClientError, locked_fields};
+use crate::clients::client::{self, Client, ClientNotBefore, Clients, GrantType, InvalidClientError, locked_fields};
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::{self, Realms};
 use crate::tokens::realm_scope;
@@ -112,26 +113,59 @@ fn apply(
     metadata.scope.take_if(|_| is_scope_locked);
     let mut patch = match metadata.to_patch(&realm.row, &known_scopes, &blank, by_user, read.level())? {
         Ok((patch, _)) => patch,
+        Err(RegistrationError::Invalid(invalid)) if invalid.reason == scopes::NONE_OFFERED => {
+            let reason = "the realm offers none of these scopes: an operator must add one to its --registration-scopes";
+            return Ok(Err(InvalidClientError { reason, ..invalid }));
+        }
         Err(RegistrationError::Invalid(invalid)) => return Ok(Err(invalid)),
         Err(_) => return Ok(Err(InvalidClientError { field: "grant_types", reason: "is not open to registration" })),
     };
     locked_values::ignore_locked_changes(old, &mut patch);
     patch.scope.take_if(|_| is_scope_locked);
     patch.grant_types.take_if(|_| locked_fields::is_locked(old, locked_fields::GRANT_TYPES));
+    let can_refresh = match &patch.grant_types {
+        Some(names) => names.iter().any(|name| name == GrantType::RefreshToken.name()),
+        None => old.allows_grant(GrantType::RefreshToken),
+    };
+    // MCP clients with this grant type request the scope, although their documents do not list it.
+    if let Some(scope) = patch.scope.as_mut().filter(|_| can_refresh)
+        && !scope.split_whitespace().any(|name| name == "offline_access")
+        && scopes::select(&realm.row, &known_scopes, &blank, Some("offline_access"))?.is_ok()
+    {
+        scope.push_str(" offline_access");
+    }
     // These fields have no locks, so any update by an administrator freezes them.
     let is_customised = old.document.as_ref().is_some_and(|status| status.is_customised);
-    patch.pairwise_sector.take_if(|_| is_customised);
+    // The placeholder from a restore still lacks the document's values. The patch can only add to its requirements.
+    let is_placeholder = old.document.as_ref().is_some_and(|status| status.fetched_ms == 0);
+    patch.pairwise_sector.take_if(|_| is_customised && !is_placeholder);
     for flag in [
         &mut patch.dpop_bound_access_tokens,
         &mut patch.tls_client_certificate_bound_access_tokens,
         &mut patch.require_pushed_authorization_requests,
         &mut patch.require_signed_request_object,
     ] {
-        *flag = (!is_customised).then_some(*flag == Some(true));
+        if !is_placeholder {
+            *flag = (!is_customised).then_some(*flag == Some(true));
+        }
     }
     let mut row = old.clone();
     let applied = patch.apply(&mut row, &realm.row, read.level())?;
     Ok(applied.and_then(|()| access::check_sector(Some(old), &row)).map(|()| row))
+}
+
+/// Finds a client that must give up its place in a full realm: its source is unlisted, and no administrator changed it.
+/// Expiring all of them when the source is removed would not fit into one transaction.
+fn find_replaceable(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Option<ClientId>, AbortError> {
+    for StoredRecord { key: (_, id), row, .. } in read.all::<DocumentClients>(&realm.key)? {
+        if !row.overrides_document()
+            && find_source(&realm.row, id.as_str()).is_err()
+            && !expiry::has_administrator_decision(read, &realm.key, &id)?
+        {
+            return Ok(Some(id));
+        }
+    }
+    Ok(None)
 }
 
 /// Builds the record of a client that is not stored yet.
@@ -143,7 +177,7 @@ pub fn build_draft(
     realm: &StoredRecord<Realms>,
     document: &FetchedDocument,
 ) -> Result<Result<StoredRecord<Clients>, DocumentError>, AbortError> {
-    if read.count_bound::<DocumentClients>(&realm.key)? >= MAX_CLIENTS {
+    if read.count_bound::<DocumentClients>(&realm.key)? >= MAX_CLIENTS && find_replaceable(read, realm)?.is_none() {
         return Ok(Err(DocumentError::TooManyClients));
     }
     let initial = Client {
@@ -163,9 +197,17 @@ pub(crate) fn store_if_new(
     tx: &mut Tx<'_>,
     StoredRecord { key, row, .. }: &StoredRecord<Clients>,
     write_access: &WriteAccess<'_>,
+    caller: &Caller,
 ) -> Result<(), AbortError> {
     if row.document.is_none() || tx.get::<Clients>(key)?.is_some() {
         return Ok(());
+    }
+    if tx.count_bound::<DocumentClients>(&key.0)? >= MAX_CLIENTS
+        && let Some(realm) = realm::get(tx, &key.0)?
+        && let Some(replaced) = find_replaceable(tx, &realm)?
+    {
+        client::delete_unchecked(tx, &key.0, &replaced, caller)?;
+        write_access.record_event(tx, "client.expire", key.0.as_str(), json!({"clients": [replaced.as_str()]}))?;
     }
     client::put(tx, &key.0, &key.1, row)?;
     let unused =

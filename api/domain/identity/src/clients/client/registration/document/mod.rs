@@ -20,7 +20,7 @@ pub use lifecycle::{FetchNeed, FetchedDocument, build_draft, find_fetch_need, re
 pub use parse::MAX_DOCUMENT_BYTES;
 pub use sources::{find_source, is_candidate};
 
-pub(crate) use administration::{adopt, expand_patch, revoke_unlisted};
+pub(crate) use administration::{adopt, expand_patch, lock_named_fields, revoke_unlisted};
 pub(crate) use lifecycle::store_if_new;
 pub(crate) use restore::{can_register_again, list_revoked_since, store_suspended};
 pub(crate) use sources::is_source;

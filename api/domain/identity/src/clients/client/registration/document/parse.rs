@@ -1,19 +1,21 @@
 //! Parses a metadata document, and applies the checks that need no stored state.
 
 use serde::Deserialize as _;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::error::TOO_LARGE;
 use super::sources::{INVALID_URL, parse_url};
 use crate::clients::client::registration::ClientMetadata;
 use crate::clients::client::{AuthMethod, GrantType, InvalidClientError};
 use crate::ids::ClientId;
+use crate::text;
 
 /// Maximum size of a document, as the draft recommends.
 pub const MAX_DOCUMENT_BYTES: usize = 5 * 1024;
 const DOCUMENT: &str = "metadata_document";
 const METHOD: &str = "token_endpoint_auth_method";
 const METHODS: &str = "token_endpoint_auth_methods_supported";
+const IGNORED: [&str; 4] = ["jwk", "logo_uri", "reuse_refresh_token", "software_statement"];
 
 const fn invalid(field: &'static str, reason: &'static str) -> InvalidClientError {
     InvalidClientError { field, reason }
@@ -26,14 +28,19 @@ pub(super) fn parse(id: &ClientId, body: &[u8]) -> Result<ClientMetadata, Invali
     if body.len() > MAX_DOCUMENT_BYTES {
         return Err(TOO_LARGE);
     }
-    let document = serde_json::from_slice::<Value>(body).ok().filter(Value::is_object);
-    let document = document.ok_or(invalid(DOCUMENT, "must be a JSON object"))?;
+    // RFC 8259 §8.1 allows ignoring a byte order mark.
+    let body = body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body);
+    let mut object: Map<String, Value> =
+        serde_json::from_slice(body).map_err(|_| invalid(DOCUMENT, "must be a JSON object"))?;
+    object.retain(|name, _| !IGNORED.contains(&name.as_str()));
+    let document = Value::Object(object);
     let metadata =
         ClientMetadata::deserialize(&document).map_err(|_| invalid(DOCUMENT, "a member has the wrong JSON type"))?;
     if metadata.client_id.as_deref() != Some(id.as_str()) {
         return Err(invalid("client_id", "must be exactly the URL of the metadata document"));
     }
-    if metadata.client_name.as_ref().is_none_or(String::is_empty) {
+    let client_name = metadata.client_name.as_deref().map(|name| text::trim(name).to_owned());
+    if client_name.as_ref().is_none_or(String::is_empty) {
         return Err(invalid("client_name", "is required in a metadata document"));
     }
     if metadata.redirect_uris.as_ref().is_none_or(Vec::is_empty) {
@@ -43,20 +50,22 @@ pub(super) fn parse(id: &ClientId, body: &[u8]) -> Result<ClientMetadata, Invali
     if let Some(field) = ["client_secret", "client_secret_expires_at"].into_iter().find(|name| member(name).is_some()) {
         return Err(invalid(field, "must be omitted, because a metadata document is public"));
     }
-    let method = select_auth_method(metadata.token_endpoint_auth_method.as_deref(), member(METHODS))?;
+    let has_keys = metadata.jwks.is_some() || metadata.jwks_uri.as_ref().is_some_and(|uri| !uri.is_empty());
+    let method = select_auth_method(metadata.token_endpoint_auth_method.as_deref(), member(METHODS), has_keys)?;
     Ok(ClientMetadata {
         token_endpoint_auth_method: Some(method.name().to_owned()),
         grant_types: Some(select_grant_types(metadata.grant_types.as_deref())?),
-        jwk: None,
-        logo_uri: None,
-        reuse_refresh_token: None,
-        software_statement: None,
+        client_name,
         ..metadata
     })
 }
 
-/// Selects the `single` method if it is supported, or else the strongest supported one in the list.
-fn select_auth_method(single: Option<&str>, list: Option<&Value>) -> Result<AuthMethod, InvalidClientError> {
+/// Selects the `single` method if it is supported, or else the strongest usable one in the list.
+fn select_auth_method(
+    single: Option<&str>,
+    list: Option<&Value>,
+    has_keys: bool,
+) -> Result<AuthMethod, InvalidClientError> {
     let declared = match list {
         Some(list) => Vec::<String>::deserialize(list).map_err(|_| invalid(METHODS, "must be a list of strings"))?,
         None => vec![single.unwrap_or("none").to_owned()],
@@ -68,7 +77,11 @@ fn select_auth_method(single: Option<&str>, list: Option<&Value>) -> Result<Auth
     if declared.iter().any(|name| name.starts_with("client_secret")) {
         return Err(invalid(METHOD, "must not use a shared secret: use none or private_key_jwt"));
     }
-    let supported = [AuthMethod::PrivateKeyJwt, AuthMethod::None];
+    let supported = if has_keys {
+        [AuthMethod::PrivateKeyJwt, AuthMethod::None]
+    } else {
+        [AuthMethod::None, AuthMethod::PrivateKeyJwt]
+    };
     let preferred = supported.into_iter().find(|method| single == Some(method.name()));
     let method = preferred.or_else(|| supported.into_iter().find(|method| is_declared(method.name())));
     method.ok_or(invalid(METHOD, "must be none or private_key_jwt"))

@@ -123,3 +123,18 @@ fn lost_restriction_of_a_suspended_document_client_is_listed_and_can_be_repeated
     assert!(client.restrict_access);
     assert_eq!(client.redirect_uris, [CALLBACK]);
 }
+
+#[test]
+fn updated_placeholder_gains_the_requirements_of_its_document() {
+    let mut flow = setup();
+    let point = fork_restore_point(&flow.fixture);
+    sign_in(&flow, &json!({}), CALLBACK);
+    flow.fixture.disable_client(ID);
+    restore_to(&mut flow, &point, find_revocations);
+    flow.patch_client(ID, &serde_json::from_value(json!({"require_pushed_authorization_requests": true})).unwrap());
+    resume(&flow);
+    publish(&flow, &json!({"dpop_bound_access_tokens": true, "subject_type": "pairwise"}));
+    let client = stored(&flow).unwrap();
+    assert!(client.dpop_bound_access_tokens && client.require_pushed_authorization_requests);
+    assert_eq!(client.pairwise_sector, "app.example");
+}

@@ -153,6 +153,7 @@ fn rejection_names_the_invalid_member() {
     for (field, value) in [
         ("client_id", json!("https://app.example/client.json/")),
         ("client_name", json!(null)),
+        ("client_name", json!("  ")),
         ("redirect_uris", json!([])),
         ("redirect_uris", json!(["http://app.example/cb"])),
         ("client_secret", json!("secret")),
@@ -236,7 +237,7 @@ fn removing_a_source_stops_its_clients_and_revokes_their_tokens() {
 }
 
 #[test]
-fn full_realm_accepts_no_new_client_and_can_still_remove_the_source() {
+fn full_realm_accepts_no_new_client_until_a_source_is_removed() {
     let flow = setup();
     let row = draft(&flow, &json!({})).unwrap();
     for number in 0..lifecycle::MAX_CLIENTS {
@@ -244,7 +245,14 @@ fn full_realm_accepts_no_new_client_and_can_still_remove_the_source() {
         flow.fixture.commit(|tx| assert!(tx.put::<Clients>(key.clone(), row.clone()).unwrap().is_ok()));
     }
     assert_eq!(draft(&flow, &json!({})), Err(DocumentError::TooManyClients));
-    set_sources(&flow, "");
+    flow.fixture.disable_client(&format!("{ID}/0"));
+    set_sources(&flow, ID);
+    sign_in(&flow, &json!({}), CALLBACK);
+    let exists = |number: usize| {
+        flow.fixture.store.with_view(|view| client::get(view, &vo(), &id(&format!("{ID}/{number}")))).unwrap().is_some()
+    };
+    assert!(exists(0));
+    assert_eq!((0..lifecycle::MAX_CLIENTS).filter(|number| !exists(*number)).count(), 1);
 }
 
 #[test]
@@ -264,6 +272,7 @@ fn document_stored_by_hand_gives_an_ordinary_client_that_is_never_overwritten() 
         publish(&flow, &json!({}));
         let client = stored(&flow).unwrap();
         assert_eq!(client.redirect_uris, [MOVED]);
+        assert_eq!(client.allows_grant(GrantType::RefreshToken), client.scope.contains("offline_access"));
         assert!(!client.dynamically_registered && !client.scope.contains("iam:admin.write"));
     }
 }
@@ -306,4 +315,35 @@ fn rejection_is_written_once_and_ends_the_grace_period_until_a_repair() {
     publish(&flow, &json!({}));
     flow.fixture.advance_seconds(3600);
     assert_eq!(need(&flow), Ok(Some(FetchNeed::Refresh { is_within_grace: true })));
+}
+
+#[test]
+fn unchanged_field_is_locked_if_the_administrator_named_it() {
+    for (locks_named_fields, expected) in [(true, CALLBACK), (false, MOVED)] {
+        let flow = setup();
+        sign_in(&flow, &json!({}), CALLBACK);
+        let patch: client::ClientPatch = serde_json::from_value(json!({"redirect_uris": [CALLBACK]})).unwrap();
+        flow.patch_client(ID, &client::ClientPatch { locks_named_fields, ..patch });
+        publish(&flow, &json!({"redirect_uris": [MOVED]}));
+        assert_eq!(stored(&flow).unwrap().redirect_uris, [expected]);
+    }
+}
+
+#[test]
+fn refresh_grant_adds_offline_access_to_offered_scopes() {
+    let flow = setup();
+    let grants = ["authorization_code", "refresh_token"];
+    assert_eq!(draft(&flow, &json!({"scope": "openid"})).unwrap().scope, "openid");
+    assert!(draft(&flow, &json!({"scope": "openid", "grant_types": grants})).unwrap().scope.contains("offline_access"));
+    let error = draft(&flow, &json!({"scope": "read write", "grant_types": grants})).unwrap_err();
+    assert!(error.to_string().contains("--registration-scopes"), "{error}");
+}
+
+#[test]
+fn harmless_flaws_in_a_document_are_tolerated() {
+    let methods = ["none", "private_key_jwt"];
+    let text = body(&json!({"client_name": " A ", "logo_uri": 1, "token_endpoint_auth_methods_supported": methods}));
+    let metadata = parse::parse(&id(ID), format!("\u{feff}{text}").as_bytes()).unwrap();
+    assert_eq!(metadata.client_name.as_deref(), Some("A"));
+    assert_eq!(metadata.token_endpoint_auth_method.as_deref(), Some("none"));
 }
