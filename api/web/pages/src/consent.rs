@@ -236,11 +236,14 @@ fn is_on_device(redirect_uri: &str) -> bool {
     })
 }
 
-/// Describes for the user where a URI leads: its host or, if it has no host, its scheme.
+/// Describes for the user where a URI leads: the host of a web address, or else the scheme. The app that handles a
+/// custom scheme receives the URI whatever its host is.
 fn describe_location(uri: &str) -> String {
-    let url = Url::parse(uri).ok();
-    let host = url.as_ref().and_then(|url| url.host_str().map(str::to_owned));
-    host.or_else(|| url.map(|url| format!("{}:", url.scheme()))).unwrap_or_default()
+    let Ok(url) = Url::parse(uri) else { return String::new() };
+    match (url.scheme(), url.host_str()) {
+        ("http" | "https", Some(host)) => host.to_owned(),
+        (scheme, _) => format!("{scheme}:"),
+    }
 }
 
 /// Handles `POST /consent`. Everything is evaluated again, in the transaction that issues the code.
@@ -323,4 +326,17 @@ async fn deny(page_request: &PageRequest, pending: &PendingAuthorization) -> Res
         || Err(page_request.fail(PageErrorKind::Stale)),
         |evaluation| respond_without_code(page_request, pending, evaluation),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::describe_location;
+
+    #[test]
+    fn only_a_web_address_is_described_by_its_host() {
+        assert_eq!(describe_location("https://assistant.example.org/cb"), "assistant.example.org");
+        assert_eq!(describe_location("http://localhost:8000/cb"), "localhost");
+        assert_eq!(describe_location("otherapp://assistant.example.org/cb"), "otherapp:");
+        assert_eq!(describe_location("org.example.app:/cb"), "org.example.app:");
+    }
 }

@@ -5,6 +5,7 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, View};
+use url::Url;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RecordKey as _;
@@ -47,6 +48,8 @@ struct AuthorizedClientRow {
     until: Option<FormattedTime>,
     /// A note on how the client obtained access, if that is unusual.
     note: Option<String>,
+    /// The sentence that names the host of the client's metadata document, if it follows one.
+    publisher: Option<String>,
     /// The label of the revoke button, including the client's name.
     revoke_label: String,
 }
@@ -69,6 +72,9 @@ impl AuthorizedClientRow {
         access: &ClientAccess,
     ) -> Result<Self, AbortError> {
         let name = client_summary::display_name(&access.client).to_owned();
+        let document_url =
+            access.client.row.document.as_ref().and_then(|_| Url::parse(access.client.client_id().as_str()).ok());
+        let host = document_url.as_ref().and_then(Url::host_str);
         let note = if access.client.row.approved_for_everybody {
             Some("own-applications-preapproved")
         } else {
@@ -87,6 +93,7 @@ impl AuthorizedClientRow {
             since: time_format::format_date(lang, access.granted_ms),
             until: access.expires_ms.map(|until| time_format::format_date_time(lang, until)),
             note: note.map(|key| lang.text(key)),
+            publisher: host.map(|host| lang.with("consent-warn-document", "host", host)),
             revoke_label: lang.with("own-applications-revoke-name", "name", name.as_str()),
             name,
         })
