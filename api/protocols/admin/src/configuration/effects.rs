@@ -5,6 +5,7 @@ use serde_json::Value;
 use woad_admin_api::configuration::{ConfigSection, FieldDifference, PlanAction, PlanStep};
 use woad_admin_api::realm::{ALGORITHM_SETTINGS, find_algorithm_warning};
 use woad_authorization::role;
+use woad_identity::clients::client::registration::document::find_source;
 use woad_identity::lifecycle::aup;
 use woad_identity::references::{OnDelete, ReferenceTarget, ReferrerKind, Referrers};
 use woad_identity::users::group::GroupList;
@@ -47,6 +48,10 @@ fn describe_deletion(
         ConfigSection::Scopes => Some(ReferenceTarget::Scope(step.name.clone())),
         ConfigSection::Clients => {
             effects.push("its tokens are revoked, and users lose their sign-in to it and all its roles".to_owned());
+            if find_source(&context.load_realm(view)?.row, &step.name).is_ok() {
+                let effect = "client_document_sources allow its ID, so it returns unrestricted at the next consent";
+                effects.push(format!("{effect}; to block it, set disabled: true instead"));
+            }
             Some(ReferenceTarget::Client(step.name.clone()))
         }
         ConfigSection::ApplicationPolicies => {
@@ -170,6 +175,9 @@ fn describe_change(
         }
         (ConfigSection::Clients, "restrict_access") => "all users get access".to_owned(),
         _ if removed.is_empty() => return Ok(None),
+        (ConfigSection::Settings, "client_document_sources") => {
+            format!("clients that only these sources allow stop, and their tokens are revoked: {}", removed.join(", "))
+        }
         (ConfigSection::Clients, "access_groups" | "access_roles") => {
             format!("these no longer admit users while it is restricted: {}", removed.join(", "))
         }

@@ -23,17 +23,25 @@ fn parse_definitions(fields: &ItemFields) -> Result<BTreeMap<String, ClaimDefini
     Ok(requests.into_iter().map(|(name, request)| (name, to_definition(request))).collect())
 }
 
+/// Omits dynamically registered clients, so that their claims are neither exported nor pruned.
 pub(super) fn list_names(
     read: &impl Read,
     context: &ConfigContext,
     section: ConfigSection,
 ) -> ConfigResult<Vec<String>> {
-    let to_name = |owner| match (owner, section) {
-        (ClaimOwner::Client(id), ConfigSection::ClientClaims) => Some(id.to_string()),
-        (ClaimOwner::Scope(scope), ConfigSection::ScopeClaims) => Some(scope),
-        _ => None,
-    };
-    Ok(custom_claim::list_owners(read, &context.realm, &context.caller)?.into_iter().filter_map(to_name).collect())
+    let access = context.authorize_read(read)?;
+    let mut names = Vec::new();
+    for owner in custom_claim::list_owners(read, &context.realm, &context.caller)? {
+        match (owner, section) {
+            (ClaimOwner::Client(id), ConfigSection::ClientClaims) => {
+                let is_managed = access.client(&id)?.is_some_and(|client| !client.row.dynamically_registered);
+                names.extend(is_managed.then(|| id.to_string()));
+            }
+            (ClaimOwner::Scope(scope), ConfigSection::ScopeClaims) => names.push(scope),
+            _ => {}
+        }
+    }
+    Ok(names)
 }
 
 pub(super) fn read(read: &impl Read, context: &ConfigContext, owner: &ClaimOwner) -> ConfigResult<Option<StoredItem>> {
