@@ -25,6 +25,26 @@ fn authorize_url(client_id: &str) -> Result<String> {
     Ok(format!("/authorize?{}", Url::parse_with_params(REDIRECT_URI, parameters)?.query().unwrap_or_default()))
 }
 
+/// Checks the export of the fetched client at `path`, and the plans that remove the sources or a client stored by hand.
+async fn check_configuration(fixture: &Fixture, path: &str, listed_id: &str) -> Result<()> {
+    let claim = fixture.call("PUT", &format!("{path}/claims/team"), &json!({"expression": "'blue'"})).await?;
+    ensure!(claim.status < 300, "{}", claim.body);
+    let exported = fixture.call("GET", "/configuration/sections/client_claims", &Value::Null).await?;
+    ensure!(exported.status == 200 && !exported.body.contains("blue"), "{}", exported.body);
+
+    let client = json!({"client_name": "Stored", "grant_types": ["client_credentials"]});
+    fixture.call("POST", "/clients", &json!({"client_id": listed_id, "client": client})).await?.expect_status(201)?;
+    let items = json!({"items": [
+        {"section": "settings", "name": "", "fields": {"client_document_sources": ""}},
+        {"section": "clients", "name": listed_id, "fields": null},
+    ]});
+    let plan = fixture.call("POST", "/configuration/plan", &items).await?;
+    for effect in ["only these sources allow", "returns unrestricted"] {
+        ensure!(plan.body.contains(effect), "no {effect}: {}", plan.body);
+    }
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn any_node_serves_any_step_for_a_client_with_a_metadata_document() -> Result<()> {
     let ca = TestCa::with_name("Documents")?;
@@ -70,7 +90,15 @@ async fn any_node_serves_any_step_for_a_client_with_a_metadata_document() -> Res
     ];
     let tokens = TokenSet::from_response(fixture.endpoint().post_form("/token", &form).await?)?;
     ensure!(fixture.is_active_anywhere(&tokens).await?);
+    let page = browser.open("/account/applications").await?;
+    ensure!(page_contains(&page, "is published by"), "{page:?}");
+    let path = format!("/clients/{}", id.replace('/', "%2F"));
+    check_configuration(&fixture, &path, &format!("{id}/missing")).await?;
     fixture.update_realm_settings(&json!({"client_document_sources": ""})).await?;
     ensure!(!fixture.is_active_anywhere(&tokens).await?);
+    let explained = fixture.call("POST", "/explain-token", &json!({"client": id, "user": "alice"})).await?;
+    ensure!(explained.body.contains("no longer allow"), "{}", explained.body);
+    let shown = fixture.call("GET", &path, &Value::Null).await?;
+    ensure!(shown.body.contains("no longer allow"), "{}", shown.body);
     fixture.cluster.finish().await
 }

@@ -12,10 +12,11 @@ use woad_admin_api::client::{CreateClientRequest, SHOW};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
-use woad_identity::clients::client::registration::ClientRegistration;
+use woad_identity::clients::client::registration::{ClientRegistration, find_document_error};
 use woad_identity::clients::client::{
     self, Client, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, to_object,
 };
+use woad_identity::realms::realm;
 use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{ClientId, RealmId, RecordKey as _, UserId};
 
@@ -33,6 +34,10 @@ pub(crate) fn to_client_object(
 ) -> Result<ClientObject, AbortError> {
     let mut object = to_object(id, row)?;
     object.access_groups = client::access_group_names(read, realm, row)?;
+    if row.document.is_some() {
+        let error = realm::get(read, realm)?.and_then(|realm| find_document_error(&realm.row, id, row));
+        object.document_error = error.as_ref().map(ToString::to_string);
+    }
     Ok(object)
 }
 

@@ -229,6 +229,7 @@ pub(crate) fn map_issue_denial(denial: &IssueTokenError, client_id: &str) -> OAu
         IssueTokenError::Scope(ScopeRequestError::Malformed(_) | ScopeRequestError::NotMember(_)) => {
             OAuthError::new(OAuthErrorCode::InvalidScope, description)
         }
+        IssueTokenError::Document(_) => OAuthError::new(OAuthErrorCode::InvalidClient, description),
         IssueTokenError::ClientSuspended => suspended_client_error(client_id),
         IssueTokenError::GrantTypeNotAllowed(_) | IssueTokenError::PublicClient | IssueTokenError::OwnerInactive => {
             OAuthError::new(OAuthErrorCode::UnauthorizedClient, description)

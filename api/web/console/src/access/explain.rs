@@ -86,6 +86,7 @@ fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option
         IssueTokenError::ClientSuspended => "policy-explain-suspended-application",
         IssueTokenError::GrantTypeNotAllowed(_) if for_user => "policy-explain-no-users",
         IssueTokenError::GrantTypeNotAllowed(_) | IssueTokenError::PublicClient => "policy-explain-not-itself",
+        IssueTokenError::Document(_) => "policy-explain-document",
         IssueTokenError::OwnerInactive => "policy-explain-owner",
         IssueTokenError::UserNotFound => "policy-no-user",
         IssueTokenError::ClientAccessDenied(_) => "policy-explain-restricted",

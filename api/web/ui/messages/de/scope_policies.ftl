@@ -177,6 +177,7 @@ policy-explain-nothing = { $name } bekommt nichts davon.
 policy-explain-no-token = { $name } bekommt gar kein Token.
 policy-explain-yes-rule = { $scope }: ja. { $rule }
 policy-explain-no-rule = { $scope }: nein. { $rule }
+policy-explain-document = Das Metadatendokument der Anwendung ist ungültig, fehlt oder ist nicht mehr erlaubt.
 policy-explain-owner = Die Anwendung gehört niemandem oder einer Person, die nicht aktiv ist.
 policy-explain-owners-scope = { $scope }: nein. Die Anwendung gehört niemandem oder einer Person, die nicht aktiv ist.
 policy-explain-unruled = { $scope }: nein. Keine Regel erlaubt es.

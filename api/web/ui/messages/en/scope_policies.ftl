@@ -177,6 +177,7 @@ policy-explain-nothing = { $name } gets none of that.
 policy-explain-no-token = { $name } gets no token at all.
 policy-explain-yes-rule = { $scope }: yes. { $rule }
 policy-explain-no-rule = { $scope }: no. { $rule }
+policy-explain-document = The metadata document of the application is invalid, gone or no longer allowed.
 policy-explain-owner = The application has no owner, or one who is not active.
 policy-explain-owners-scope = { $scope }: no. The application has no owner, or one who is not active.
 policy-explain-unruled = { $scope }: no. No rule allows it.

@@ -177,6 +177,7 @@ policy-explain-nothing = { $name } n’obtient rien de cela.
 policy-explain-no-token = { $name } n’obtient aucun jeton.
 policy-explain-yes-rule = { $scope } : oui. { $rule }
 policy-explain-no-rule = { $scope } : non. { $rule }
+policy-explain-document = Le document de métadonnées de l’application est invalide, introuvable ou n’est plus autorisé.
 policy-explain-owner = L’application n’a pas de propriétaire, ou l’un d’eux n’est pas actif.
 policy-explain-owners-scope = { $scope } : non. L’application n’a pas de propriétaire, ou l’un d’eux n’est pas actif.
 policy-explain-unruled = { $scope } : non. Aucune règle ne l’autorise.

@@ -177,6 +177,7 @@ policy-explain-nothing = { $name } non ottiene nulla di questo.
 policy-explain-no-token = { $name } non ottiene alcun token.
 policy-explain-yes-rule = { $scope }: sì. { $rule }
 policy-explain-no-rule = { $scope }: no. { $rule }
+policy-explain-document = Il documento di metadati dell’applicazione non è valido, non esiste più o non è più consentito.
 policy-explain-owner = L’applicazione non ha proprietari, oppure uno di loro non è attivo.
 policy-explain-owners-scope = { $scope }: no. L’applicazione non ha proprietari, oppure uno di loro non è attivo.
 policy-explain-unruled = { $scope }: no. Nessuna regola lo consente.

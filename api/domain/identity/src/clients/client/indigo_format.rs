@@ -138,6 +138,9 @@ pub struct ClientObject {
     pub trust_chain_expires_ms: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub document_fetched_ms: Option<u64>,
+    /// The reason why the client cannot use its metadata document. Only the admin API reports it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub document_error: Option<String>,
     #[serde(flatten)]
     saml: Option<SamlObject>,
 }
@@ -266,6 +269,7 @@ pub fn to_object(id: &ClientId, row: &Client) -> Result<ClientObject, AbortError
         trust_anchor: row.trust.as_ref().map(|trust| trust.anchor.clone()),
         trust_chain_expires_ms: row.trust.as_ref().map(|trust| trust.expires_at_ms),
         document_fetched_ms: row.document.as_ref().map(|status| status.fetched_ms),
+        document_error: None,
         saml: row.saml.as_deref().map(to_saml_object),
     })
 }

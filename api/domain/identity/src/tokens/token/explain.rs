@@ -6,6 +6,7 @@ use super::issuance_decision::{IssueTokenError, compute_lifetime};
 use super::profile::JwtProfile;
 use super::roles::seconds_until;
 use super::scope_evaluation::{EvaluationInput, ScopeSource, ScopeVerdict, evaluate};
+use crate::clients::client::registration::find_document_error;
 use crate::clients::client::{Clients, GrantType};
 use crate::ids::UserId;
 use crate::realms::realm::Realms;
@@ -93,7 +94,10 @@ pub fn explain(
         return Err(AbortError::corrupt("client of another realm"));
     }
     let evaluation = evaluate(read, realm, &build_input(request)?)?;
-    let outcome = evaluation.outcome();
+    let outcome = match find_document_error(&realm.row, &request.client.key.1, &request.client.row) {
+        Some(error) if request.client.row.active => Err(IssueTokenError::Document(error)),
+        _ => evaluation.outcome(),
+    };
     let groups = match (&outcome, &evaluation.user) {
         (Ok(scopes), Some(token_user)) => token_user.token_group_names(scopes, evaluation.profile),
         _ => Vec::new(),

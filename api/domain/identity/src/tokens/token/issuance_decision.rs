@@ -10,6 +10,7 @@ use super::roles::{TokenRoles, seconds_until};
 use super::scope_evaluation::{EvaluationInput, OPENID, ScopeSource, evaluate};
 use super::user_claims::TokenUser;
 use crate::authentication::session::{Acr, Amr};
+use crate::clients::client::registration::UnusableDocumentError;
 use crate::clients::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
 use crate::realms::realm::{Realm, Realms};
@@ -110,6 +111,9 @@ pub enum IssueTokenError {
     /// The client is disabled.
     #[error("client suspended")]
     ClientSuspended,
+    /// The client cannot use its metadata document. Only explanations report this, because a real request fails earlier.
+    #[error(transparent)]
+    Document(UnusableDocumentError),
     /// The client may not use this grant type.
     #[error("Unauthorized grant type: {}", .0.name())]
     GrantTypeNotAllowed(GrantType),

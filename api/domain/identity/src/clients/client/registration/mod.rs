@@ -28,6 +28,7 @@ mod renew_secret;
 mod scopes;
 mod sector;
 mod set_token;
+mod unusable_document;
 
 #[cfg(test)]
 mod expiry_test;
@@ -50,6 +51,7 @@ pub use record::{ClientOwner, ClientOwners, ClientRegistration, RegistrationRate
 pub use register::{NewCredentials, RegisteredClient, RegistrationError, register};
 pub use renew_secret::renew_secret;
 pub use set_token::set_token;
+pub use unusable_document::{UnusableDocumentError, find_document_error};
 
 pub(crate) use claim::claim;
 pub(crate) use owner::{list_accountable_owners, list_owned_clients, list_owners, purge_ownerships, release_ownership};

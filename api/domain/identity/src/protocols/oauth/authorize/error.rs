@@ -151,6 +151,7 @@ impl From<IssueTokenError> for AuthorizeError {
             IssueTokenError::ClientSuspended
             | IssueTokenError::GrantTypeNotAllowed(_)
             | IssueTokenError::PublicClient
+            | IssueTokenError::Document(_)
             | IssueTokenError::OwnerInactive => Self::UnauthorizedClient,
             IssueTokenError::Scope(_) => Self::InvalidScope(message),
             IssueTokenError::UserBlocked(UserBlockedError { blocker: AccessBlocker::AupUnsigned, .. }) => {
