@@ -72,7 +72,7 @@ impl DocumentResolver<'_> {
         let is_within_grace = matches!(need, FetchNeed::Refresh { is_within_grace: true });
         Ok(match self.load(id, &need, now).await? {
             Err(error) if is_within_grace && error.is_transient() => Ok(None),
-            Err(error) if is_within_grace => {
+            Err(error) if matches!(need, FetchNeed::Refresh { .. }) && !error.is_transient() => {
                 let (store, request) = (&self.services.store, self.context.store_request());
                 store.transact(&request, |tx| document::record_rejection(tx, &self.realm.key, id, now)).await?;
                 Err(error)

@@ -79,4 +79,10 @@ async fn expired_document_is_fetched_again_and_its_changes_apply() {
         let client = fixture.realm.read_as_system(|reader| reader.client(&id)).unwrap();
         assert_eq!(client.row.redirect_uris, [stored_uri], "{status} after {seconds} s");
     }
+
+    // Administrators also learn of a rejection that first happens after the grace period.
+    publish("404 Not Found", MOVED);
+    fixture.realm.advance_time(Duration::from_secs(100_000));
+    assert_eq!(resolver.resolve(&url, IfUnknown::Ignore).await.unwrap().err(), Some(DocumentError::Status(404)));
+    assert!(fixture.realm.read_as_system(|reader| reader.client(&id)).unwrap().row.document.unwrap().is_rejected);
 }
