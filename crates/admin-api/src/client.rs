@@ -79,6 +79,8 @@ impl ClientTemplate {
                 "token_endpoint_auth_method": "none",
                 "code_challenge_method": "S256",
                 "approved_for_everybody": true,
+                // With this, the error for a missing origin names the origins instead of the redirect URIs.
+                "forward_auth_origins": [],
                 "scope": "openid profile email groups",
             }),
             Self::Service => json!({

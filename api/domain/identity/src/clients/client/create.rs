@@ -7,7 +7,7 @@ use super::field_enums::{AuthMethod, IdTokenAlg};
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};
 use super::secret::{self, ClientSecret};
-use super::{access_lists, role_audiences, workload_binding};
+use super::{access_lists, forward_auth, role_audiences, workload_binding};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
@@ -142,6 +142,9 @@ pub(super) fn create_unchecked(
     }
     if let Err(invalid) = workload_binding::check_issuer_exists(tx, &realm.key, &new.fields)? {
         return Ok(Err(invalid.into()));
+    }
+    if let Err(reason) = forward_auth::validate_added_origins(tx, &new.id, &[], &row)? {
+        return Ok(Err(InvalidClientError { field: "forward_auth_origins", reason }.into()));
     }
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, &new.fields)? {
         return Ok(Err(invalid.into()));

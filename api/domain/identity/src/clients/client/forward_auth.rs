@@ -1,6 +1,6 @@
 //! A client's origins for [forward authentication](crate::protocols::forward_auth).
 
-use raft_store_core::{AbortError, View};
+use raft_store_core::{AbortError, Read, View};
 use url::Url;
 
 use super::field_enums::GrantType;
@@ -8,7 +8,7 @@ use super::field_validators::MAX_LIST;
 use super::record::Client;
 use super::uris;
 use crate::ids::{ClientId, RealmId};
-use crate::realms::realm::Realm;
+use crate::realms::realm::{self, Realm};
 
 /// The path on each origin at which a sign-in ends. It is a redirect URI without being registered as one.
 pub const FORWARD_AUTH_CALLBACK_PATH: &str = "/.woad/callback";
@@ -47,6 +47,29 @@ pub(super) fn origins(values: &[String], realm: &Realm) -> Result<(), &'static s
         return Err("must not use a host name of the realm, because the application would receive its session cookie");
     }
     Ok(())
+}
+
+/// Validates the origins that a client gains. A realm that was created later does not block other changes to a client.
+pub(super) fn validate_added_origins(
+    read: &impl Read,
+    id: &ClientId,
+    previous: &[String],
+    row: &Client,
+) -> Result<Result<(), &'static str>, AbortError> {
+    let added: Vec<&String> = row.forward_auth_origins.iter().filter(|origin| !previous.contains(origin)).collect();
+    if added.is_empty() {
+        return Ok(Ok(()));
+    }
+    if id.as_str().contains(['/', '\\', '?', '#', '%']) {
+        return Ok(Err("needs a client ID without /, \\, ?, # or %, because the proxy sends the ID in a URL's path"));
+    }
+    let hosts: Vec<String> = realm::list(read)?.into_iter().flat_map(|realm| realm.row.hosts).collect();
+    if added.iter().any(|origin| is_on_any_host(origin, &hosts)) {
+        return Ok(Err(
+            "must not use a host name of any realm, because the application would receive its session cookie",
+        ));
+    }
+    Ok(Ok(()))
 }
 
 /// Finds a client with an origin on one of these hosts, and returns it with that origin. Reads all of the realm's

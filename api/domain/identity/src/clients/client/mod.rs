@@ -15,6 +15,8 @@ mod fapi;
 mod field_enums;
 mod field_validators;
 mod forward_auth;
+#[cfg(test)]
+mod forward_auth_test;
 mod home_page;
 pub(crate) mod import;
 mod indigo_format;

@@ -199,7 +199,7 @@ impl ClientPatch {
             .and_then(|()| self.set_saml(row, level))
             .and_then(|()| self.set_scope(row, realm))
             .and_then(|()| self.end_legacy_role_access(row, level))
-            .and_then(|()| validate_record(row, realm, level))
+            .and_then(|()| validate_record(self, row, realm, level))
         {
             return Ok(Err(error));
         }
@@ -352,7 +352,12 @@ fn deduplicate(kinds: Option<Vec<i32>>, field: &'static str) -> Result<Vec<i32>,
     Ok(kinds.into_iter().filter(|kind| seen.insert(*kind)).collect())
 }
 
-fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(), InvalidClientError> {
+fn validate_record(
+    patch: &ClientPatch,
+    row: &Client,
+    realm: &Realm,
+    level: ClusterLevel,
+) -> Result<(), InvalidClientError> {
     if text::validate(&row.client_name, 1, MAX_NAME_CHARS).is_err() {
         return invalid("client_name", "must be 1 to 256 visible characters");
     }
@@ -386,6 +391,9 @@ fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(
     }
     let redirects = [GrantType::AuthorizationCode, GrantType::Implicit];
     if redirects.iter().any(|grant| row.allows_grant(*grant)) && row.redirect_uris.is_empty() && !has_origins {
+        if patch.forward_auth_origins.is_some() {
+            return invalid("forward_auth_origins", "at least one is required, unless the client has redirect_uris");
+        }
         return invalid("redirect_uris", "at least one is required for the authorization_code and implicit grants");
     }
     Ok(())

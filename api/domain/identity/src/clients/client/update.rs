@@ -7,7 +7,7 @@ use super::error::ClientOperationError;
 use super::indigo_format::to_object;
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::Client;
-use super::{access_lists, put, registration, role_audiences, workload_binding};
+use super::{access_lists, forward_auth, put, registration, role_audiences, workload_binding};
 use crate::access::{self, Caller, PrivilegeHolder};
 use crate::ids::ClientId;
 use crate::realms::realm::Realms;
@@ -50,6 +50,9 @@ pub fn update(
     access::authorize_client_extension(tx, &realm.key, caller, Some(&stored.row), &row)?;
     if let Err(invalid) = workload_binding::check_issuer_exists(tx, &realm.key, patch)? {
         return fail(ClientOperationError::Other(invalid));
+    }
+    if let Err(reason) = forward_auth::validate_added_origins(tx, id, &stored.row.forward_auth_origins, &row)? {
+        return fail(ClientOperationError::Other(InvalidClientError { field: "forward_auth_origins", reason }));
     }
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, patch)? {
         return fail(ClientOperationError::Other(invalid));
