@@ -15,7 +15,7 @@ pub enum SearchField {
     /// The name and the ID.
     #[default]
     Name,
-    /// The name, the ID and each redirect URI.
+    /// The name, the ID and each redirect URI or forward authentication origin.
     NameOrRedirectUri,
     /// Each contact.
     Contacts,
@@ -23,7 +23,7 @@ pub enum SearchField {
     Scope,
     /// The name of each grant type that the client may use.
     GrantType,
-    /// Each redirect URI.
+    /// Each redirect URI or forward authentication origin.
     RedirectUri,
 }
 
@@ -91,7 +91,8 @@ impl ClientSearch {
     fn matches_text(&self, id: &ClientId, client: &Client) -> bool {
         let needle = self.text.to_lowercase();
         let contains_needle = |text: &str| needle.is_empty() || text.to_lowercase().contains(&needle);
-        let matches_redirect_uri = || client.redirect_uris.iter().any(|uri| contains_needle(uri));
+        let matches_redirect_uri =
+            || client.redirect_uris.iter().chain(&client.forward_auth_origins).any(|uri| contains_needle(uri));
         match self.field {
             SearchField::Name => contains_needle(id.as_str()) || contains_needle(&client.client_name),
             SearchField::NameOrRedirectUri => {
@@ -129,6 +130,7 @@ mod tests {
             client_name: name.into(),
             scope: "openid storage.read:/".into(),
             redirect_uris: vec![format!("https://{id}.example/cb")],
+            forward_auth_origins: vec![format!("https://{id}.proxy.example")],
             dynamically_registered: id == "agent",
             created_ms,
             ..Client::default()
@@ -155,6 +157,10 @@ mod tests {
             (
                 ClientSearch { text: "laptop".into(), field: SearchField::NameOrRedirectUri, ..default_search() },
                 "agent",
+            ),
+            (
+                ClientSearch { text: "fts.proxy".into(), field: SearchField::NameOrRedirectUri, ..default_search() },
+                "fts",
             ),
             (ClientSearch { text: "storage".into(), field: SearchField::Scope, ..default_search() }, "agent fts rucio"),
             (ClientSearch { text: "a".into(), field: SearchField::Contacts, ..default_search() }, ""),
