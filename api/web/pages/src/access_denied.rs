@@ -31,6 +31,8 @@ pub(crate) struct AccessDeniedPage {
     contacts: Option<Safe<String>>,
     /// The code that a device shows; `None` if the request came through the browser.
     user_code: Option<String>,
+    /// Whether the application has a page to which the user can return.
+    can_return: bool,
 }
 
 impl AccessDeniedPage {
@@ -74,6 +76,13 @@ impl AccessDeniedPage {
             contacts: (!contacts.is_empty())
                 .then(|| message_with_text(lang, "consent-contacts", "contacts", &contacts)),
             user_code: user_code.map(str::to_owned),
+            can_return: true,
         })
+    }
+
+    /// Hides the way back if it leads to the callback of forward authentication, which could only repeat the denial.
+    pub(crate) fn with_redirect_uri(self, redirect_uri: Option<&str>) -> Self {
+        let is_callback = redirect_uri.is_some_and(|uri| uri.ends_with(client::FORWARD_AUTH_CALLBACK_PATH));
+        Self { can_return: !is_callback, ..self }
     }
 }

@@ -137,14 +137,8 @@ fn next_step(
         }
         (AuthorizeDecision::ClientAccessDenied(denial), Some(session)) => {
             tracing::info!(client_id = pending.request.client_id(), error = %denial, "authorization request rejected");
-            ConsentStep::AccessDenied(Box::new(AccessDeniedPage::build(
-                page_request,
-                read,
-                &denial,
-                &session,
-                &pending.text,
-                None,
-            )?))
+            let page = AccessDeniedPage::build(page_request, read, &denial, &session, &pending.text, None)?;
+            ConsentStep::AccessDenied(Box::new(page.with_redirect_uri(pending.request.redirect_uri())))
         }
         (AuthorizeDecision::Consent(_) | AuthorizeDecision::ClientAccessDenied(_) | AuthorizeDecision::Login(_), _) => {
             ConsentStep::Login

@@ -3,6 +3,7 @@
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::{LOCATION, SET_COOKIE};
+use raft_store_core::{Freshness, View};
 use woad_http::page::SessionlessCall;
 use woad_http::{PageCall, PageErrorKind, Services, cookie, render_error_page};
 use woad_identity::lifecycle::expiry::LifecycleSubject;
@@ -13,12 +14,19 @@ use woad_identity::{ClientId, RealmId, UserId, fail};
 
 /// The error page. It is opened on the realm's host, because its style sheet and links do not work on an application's.
 pub(crate) const ERROR_PATH: &str = "/forward-auth/error";
+/// Maximum length of a query parameter in the log.
+const MAX_LOGGED_CHARS: usize = 200;
 
 /// Redeems the code, sets the application's cookie and returns to the page that the user had requested.
 pub(crate) async fn handle_callback(services: Services, SessionlessCall(call): SessionlessCall) -> Response {
     let signed_in = match redeem(&services, &call).await {
         Ok(signed_in) => signed_in,
-        Err(kind) => return redirect_to_realm(&call, &format!("{ERROR_PATH}?reason={}", kind.name())),
+        Err(kind) => {
+            return redirect_to_realm(
+                &call,
+                &format!("{ERROR_PATH}?reason={}&request={}", kind.name(), call.context.id),
+            );
+        }
     };
     let target = &signed_in.target;
     record_activity(&services, &call.realm.key, &target.client, signed_in.user);
@@ -32,8 +40,16 @@ pub(crate) async fn handle_callback(services: Services, SessionlessCall(call): S
 }
 
 async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn, PageErrorKind> {
-    // The authorization endpoint has logged its own errors.
-    let code = call.query.get("code").ok_or(PageErrorKind::Forbidden)?;
+    let Some(code) = call.query.get("code") else {
+        let error = truncate_parameter(call, "error");
+        let reason = truncate_parameter(call, "error_description");
+        tracing::info!(error = error.as_str(), reason = reason.as_str(), "forward authentication received no code");
+        return Err(match error.as_str() {
+            "access_denied" => PageErrorKind::Forbidden,
+            "server_error" | "temporarily_unavailable" => PageErrorKind::Unavailable,
+            _ => PageErrorKind::BadRequest,
+        });
+    };
     let verifiers: Vec<&str> = cookie::APPLICATION_VERIFIER.list(&call.parts.headers).map(|(_, value)| value).collect();
     let nonce: [u8; 12] = services.random().map_err(|_| PageErrorKind::Unavailable)?;
     let request = call.context.store_request();
@@ -45,18 +61,31 @@ async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn,
         tracing::info!(reason = %error, "forward authentication unavailable");
         PageErrorKind::Unavailable
     })?;
-    outcome.value.map_err(|denial| {
-        tracing::info!(reason = %denial, "forward authentication denied");
-        if denial.needs_sign_in() { PageErrorKind::Stale } else { PageErrorKind::Forbidden }
-    })
+    let denial = match outcome.value {
+        Ok(signed_in) => return Ok(signed_in),
+        Err(denial) => denial,
+    };
+    let query = |view: &View<'_>| forward_auth::find_code_client(view, &call.realm.key, code);
+    let client = services.store.view(&request, Freshness::Local, query).await.ok().and_then(|found| found.value);
+    let client_id = client.as_ref().map(ClientId::as_str);
+    tracing::info!(client_id, reason = %denial, "forward authentication denied");
+    Err(if denial.needs_sign_in() { PageErrorKind::Stale } else { PageErrorKind::Forbidden })
+}
+
+fn truncate_parameter(call: &PageCall, name: &'static str) -> String {
+    let text = call.query.get(name).unwrap_or_default();
+    text.chars().filter(|character| !character.is_control()).take(MAX_LOGGED_CHARS).collect()
 }
 
 /// Shows why a sign-in failed.
 pub(crate) async fn handle_error(services: Services, SessionlessCall(call): SessionlessCall) -> Response {
-    let kind = [PageErrorKind::Forbidden, PageErrorKind::Unavailable]
+    let kind = [PageErrorKind::Forbidden, PageErrorKind::Unavailable, PageErrorKind::BadRequest]
         .into_iter()
         .find(|kind| call.query.get("reason") == Some(kind.name()));
     let mut page = call.error_page(kind.unwrap_or(PageErrorKind::Stale));
+    // Leads from the page's reference to the request that logged the cause.
+    let callback = truncate_parameter(&call, "request");
+    tracing::info!(reason = page.kind.name(), callback_request_id = callback.as_str(), "sign-in at a proxy failed");
     page.retry_url = None;
     render_error_page(services.page_renderer.as_ref(), &page)
 }

@@ -57,7 +57,10 @@ pub(crate) async fn handle(services: Services, WithPath(call, path): WithPath<Pu
         Ok(response) if response.status() == StatusCode::OK => ("allowed", response),
         Ok(response) => ("sign_in", response),
         Err(error @ (CheckError::Request(_) | CheckError::Denied(_))) => {
-            tracing::info!(client_id = path.client.as_str(), reason = %error, "forward authentication denied");
+            // Parsed again, so that an admitted request does no work for the log.
+            let original = OriginalRequest::parse(&path.proxy, &call.parts.headers).ok();
+            let origin = original.as_ref().map(|original| original.origin.as_str());
+            tracing::info!(client_id = path.client.as_str(), origin, reason = %error, "forward authentication denied");
             ("denied", (StatusCode::FORBIDDEN, format!("Access denied: {error}.\n")).into_response())
         }
         Err(error) => {

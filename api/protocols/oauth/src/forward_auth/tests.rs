@@ -13,6 +13,10 @@ use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, OAuthErrorExt};
 const HOME: &str = "https://wiki.example/";
 const STALE: &str = "https://iam.example.org/forward-auth/error?reason=stale";
 
+fn without_request_id(url: &str) -> &str {
+    url.split("&request=").next().unwrap()
+}
+
 #[tokio::test]
 async fn check_identifies_the_user_and_writes_nothing() {
     let fixture = Fixture::with_proxy();
@@ -142,7 +146,7 @@ async fn code_works_once_in_its_browser_and_yields_no_token() {
     for (cookies, expected) in
         [("", STALE), (other.as_str(), STALE), (verifier.as_str(), HOME), (verifier.as_str(), STALE)]
     {
-        assert_eq!(fixture.open_callback(&url, cookies).await.location(), expected);
+        assert_eq!(without_request_id(fixture.open_callback(&url, cookies).await.location()), expected);
     }
     assert_eq!(fixture.get("/forward-auth/error?reason=stale").await.status, 400);
 }
@@ -152,7 +156,8 @@ async fn user_cannot_hide_their_groups_by_requesting_fewer_scopes() {
     let fixture = Fixture::with_proxy();
     let check = fixture.check_wiki("").await;
     let authorized = fixture.follow_check(&check, &fixture.sign_in(), "&scope=openid+profile+email").await;
-    assert_eq!(fixture.open_callback(authorized.location(), &cookie_from(&check)).await.location(), STALE);
+    let response = fixture.open_callback(authorized.location(), &cookie_from(&check)).await;
+    assert_eq!(without_request_id(response.location()), STALE);
 }
 
 #[test]
@@ -175,5 +180,16 @@ fn invalid_origins_and_conflicting_settings_are_rejected() {
         });
         let error = result.unwrap().unwrap_err().to_string();
         assert!(error.contains("forward_auth_origins"), "{error}");
+    }
+}
+
+#[tokio::test]
+async fn error_page_matches_the_authorization_error() {
+    let fixture = Fixture::with_proxy();
+    for (error, status) in [("access_denied", 403), ("invalid_scope", 400), ("temporarily_unavailable", 503)] {
+        let response = fixture.open_callback(&format!("{ORIGIN}/.woad/callback?error={error}"), "").await;
+        let path = response.location().strip_prefix("https://iam.example.org").unwrap();
+        assert!(path.contains("&request="), "{path}");
+        assert_eq!(fixture.get(path).await.status, status, "{error}");
     }
 }

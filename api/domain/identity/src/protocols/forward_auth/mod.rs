@@ -13,4 +13,4 @@ pub use check::{AdmittedRequest, check};
 pub use cookie::ProtectedOrigin;
 pub use error::ForwardAuthDenial;
 pub use headers::{IDENTITY_HEADERS, is_identity_header_alias};
-pub use sign_in::{CompletedSignIn, authorization_url, redeem_code};
+pub use sign_in::{CompletedSignIn, authorization_url, find_code_client, redeem_code};

@@ -4,13 +4,13 @@
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use percent_encoding::{AsciiSet, CONTROLS, percent_encode};
-use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
 use super::check::admit;
 use super::cookie::{CookieContent, ProtectedOrigin};
 use super::error::ForwardAuthDenial;
 use crate::clients::client::FORWARD_AUTH_CALLBACK_PATH;
-use crate::ids::UserId;
+use crate::ids::{ClientId, RealmId, UserId};
 use crate::opaque_token::TokenHash;
 use crate::protocols::oauth::authorize::{RedirectUrl, pkce};
 use crate::protocols::oauth::code::Codes;
@@ -62,6 +62,16 @@ pub fn authorization_url(issuer: &str, target: &ProtectedOrigin, path: &[u8], ve
         ("state", state.as_str()),
     ];
     RedirectUrl::new(&endpoint_url(issuer, AUTHORIZATION_PATH), &parameters)
+}
+
+/// Finds the client of a code that has not been redeemed.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_code_client(read: &impl Read, realm: &RealmId, code: &str) -> Result<Option<ClientId>, AbortError> {
+    let Some(hash) = TokenHash::from_presented(code) else { return Ok(None) };
+    let Some(code) = read.get::<Codes>(&(realm.clone(), hash))? else { return Ok(None) };
+    Ok(Some(code.row.grant()?.client()?))
 }
 
 /// Redeems a code, once, if one of the browser's verifiers matches it. `nonce` must be fresh random bytes.
