@@ -311,3 +311,23 @@ async fn logout_page_reports_a_rejected_redirect_uri() {
         assert_eq!((page.status, page.contains_text("You will not return")), (200, is_rejected), "{uri}");
     }
 }
+
+#[tokio::test]
+async fn form_in_a_second_tab_continues_unless_a_new_sign_in_is_needed() {
+    let fixture = Fixture::new();
+    let browser = fixture.signed_in("alice").await;
+    fixture.advance_time(Duration::from_secs(5));
+    for (username, prompt, site, status) in [
+        ("alice", "consent", "same-origin", 303),
+        ("alice", "login", "same-origin", 403),
+        ("bob", "consent", "same-origin", 403),
+        ("alice", "consent", "cross-site", 403),
+    ] {
+        let continuation = fixture.continuation("app", &[("prompt", prompt)]);
+        let fields = [("username", username), ("csrf", "old"), ("continue", continuation.as_str())];
+        let headers = [("sec-fetch-site", site), ("content-type", crate::testing::FORM_CONTENT_TYPE)];
+        let response = browser.send("POST", "/login", &headers, &crate::testing::encode_form(&fields)).await;
+        assert_eq!(response.status, status, "{username} {prompt} {site}");
+        assert!(response.cookie(SESSION_COOKIE).is_none());
+    }
+}

@@ -2,11 +2,12 @@
 
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::Freshness;
+use raft_store_core::{AbortError, Freshness, Read};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{AUTH_FAILURE_EVENT, Services};
 use woad_identity::authentication::signin::{PasswordSignInError, SignInProgress, ThrottledError};
+use woad_identity::protocols::oauth::authorize::{self, AuthorizeDecision};
 use woad_identity::text;
 use woad_identity::users::organisation;
 use zeroize::Zeroizing;
@@ -16,8 +17,24 @@ use super::{LoginPageState, redirect_after_login, render};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::page_request::PageRequest;
-use crate::return_target::ReturnTarget;
+use crate::return_target::{PendingAuthorization, ReturnTarget};
 use crate::{page, time_format};
+
+/// Returns whether the browser has a session of this user, and the request does not demand a new sign-in.
+fn is_signed_in(
+    page_request: &PageRequest,
+    read: &impl Read,
+    pending: &PendingAuthorization,
+    username: &str,
+) -> Result<bool, AbortError> {
+    let realm = &page_request.call.realm;
+    let Some(session) = page_request.session(read)? else { return Ok(false) };
+    if !session.user().row.user_name.eq_ignore_ascii_case(username) {
+        return Ok(false);
+    }
+    let decision = authorize::evaluate(read, realm, &pending.with_session(Some(&session)))?;
+    Ok(!matches!(decision, AuthorizeDecision::Login(_)))
+}
 
 /// Handles the sign-in form. A rejected sign-in gets the same message whatever the reason, which is only logged.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -44,6 +61,13 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let username = text::trim(page_request.call.form.get("username").unwrap_or_default()).to_owned();
     let state = LoginPageState { username: username.clone(), ..LoginPageState::default() };
     if !has_valid_csrf {
+        // A sign-in in another tab invalidates this form. The authorization endpoint checks the session again.
+        if let Some(pending) = return_target.as_ref().and_then(ReturnTarget::request)
+            && page_request.call.is_same_origin()
+            && page_request.view(Freshness::Local, |view| is_signed_in(&page_request, view, pending, &username)).await?
+        {
+            return Ok(page::see_other(&pending.authorize_url()));
+        }
         // The page was open for too long, or another site sent the form: nothing is checked, and the entered username
         // is kept.
         let error = Some(lang.text("common-expired"));
