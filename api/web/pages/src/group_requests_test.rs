@@ -215,3 +215,21 @@ async fn denial_page_reports_a_pending_request_instead_of_offering_another() {
     assert!(page.status == 403 && page.contains_text("is waiting for approval"), "{}", page.text);
     assert!(!page.contains_text("Ask to join") && !page.contains_text("To request access"));
 }
+
+#[tokio::test]
+async fn denial_page_does_not_lead_back_to_a_proxy() {
+    let fixture = fixture_with_groups();
+    let fields = ClientPatch {
+        restrict_access: Some(true),
+        access_groups: Some(vec![ATLAS.to_string()]),
+        forward_auth_origins: Some(vec!["https://wiki.example".to_owned()]),
+        ..ClientPatch::default()
+    };
+    fixture.create_client("wiki", fields);
+    let alice = fixture.signed_in("alice").await;
+    for (uri, has_button) in [(crate::testing::CALLBACK, true), ("https://wiki.example/.woad/callback", false)] {
+        let continuation = fixture.continuation("wiki", &[("redirect_uri", uri)]);
+        let page = alice.get(&format!("/consent?continue={continuation}")).await;
+        assert_eq!((page.status, page.contains_text("Back to the application")), (403, has_button), "{uri}");
+    }
+}

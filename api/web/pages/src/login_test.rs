@@ -323,7 +323,7 @@ async fn form_in_a_second_tab_continues_unless_a_new_sign_in_is_needed() {
         ("bob", "consent", "same-origin", 403),
         ("alice", "consent", "cross-site", 403),
     ] {
-        let continuation = fixture.continuation("app", &[("prompt", prompt)]);
+        let continuation = fixture.continuation("rp", &[("prompt", prompt)]);
         let fields = [("username", username), ("csrf", "old"), ("continue", continuation.as_str())];
         let headers = [("sec-fetch-site", site), ("content-type", crate::testing::FORM_CONTENT_TYPE)];
         let response = browser.send("POST", "/login", &headers, &crate::testing::encode_form(&fields)).await;
