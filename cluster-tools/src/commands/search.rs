@@ -40,8 +40,12 @@ impl SearchArgs {
     /// Filters the entries by the fields in `keys`, sorts them by the first of those, and returns the requested
     /// page.
     pub(super) fn apply(&self, mut entries: Vec<Value>, keys: &[&str]) -> SearchResults {
-        let lowercase_field =
-            |entry: &Value, key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default().to_lowercase();
+        let lowercase_field = |entry: &Value, key: &str| match entry.get(key) {
+            Some(Value::Array(items)) => {
+                items.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(" ").to_lowercase()
+            }
+            value => value.and_then(Value::as_str).unwrap_or_default().to_lowercase(),
+        };
         let sort_key = |entry: &Value| keys.first().map(|key| lowercase_field(entry, key));
         let search = self.search.as_deref().unwrap_or_default().to_lowercase();
         for word in search.split_whitespace() {
@@ -92,8 +96,11 @@ mod tests {
     }
 
     fn matching_names(args: &SearchArgs) -> (Vec<String>, Option<String>) {
-        let items =
-            vec![json!({"name": "b", "about": "Runs Jobs"}), json!({"name": "A"}), json!({"name": "jobs of b"})];
+        let items = vec![
+            json!({"name": "b", "about": "Runs Jobs"}),
+            json!({"name": "A", "about": ["x", "Wiki"]}),
+            json!({"name": "jobs of b"}),
+        ];
         let results = args.apply(items, &["name", "about"]);
         (results.entries.iter().map(|entry| entry["name"].as_str().unwrap().to_owned()).collect(), results.next)
     }
@@ -103,6 +110,7 @@ mod tests {
         let search_names = |text: Option<&str>| matching_names(&search_args(text, None, None)).0;
         assert_eq!(search_names(None), ["A", "b", "jobs of b"]);
         assert_eq!(search_names(Some("JOBS b")), ["b", "jobs of b"]);
+        assert_eq!(search_names(Some("wiki")), ["A"]);
         assert_eq!(search_names(Some("none")), [""; 0]);
     }
 

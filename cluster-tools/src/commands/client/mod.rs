@@ -289,7 +289,8 @@ fn parse_document_id(text: &Value) -> Result<String, CliError> {
 async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), CliError> {
     let clients =
         Paginator::new(&operator.admin, "clients", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
-    let matched = args.search.apply(clients, &["client_name", "client_id", "client_description"]);
+    let matched =
+        args.search.apply(clients, &["client_name", "client_id", "client_description", "forward_auth_origins"]);
     operator.output.print(&matched.to_json("clients"), |response| {
         let mut keys = vec!["client_id", "client_name", "active", "grant_types"];
         let mut headings = vec!["ID", "NAME", "ACTIVE", "GRANT TYPES"];
