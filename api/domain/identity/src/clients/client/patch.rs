@@ -391,7 +391,7 @@ fn validate_record(
     }
     let redirects = [GrantType::AuthorizationCode, GrantType::Implicit];
     if redirects.iter().any(|grant| row.allows_grant(*grant)) && row.redirect_uris.is_empty() && !has_origins {
-        if patch.forward_auth_origins.is_some() {
+        if patch.forward_auth_origins.is_some() && patch.redirect_uris.is_none() {
             return invalid("forward_auth_origins", "at least one is required, unless the client has redirect_uris");
         }
         return invalid("redirect_uris", "at least one is required for the authorization_code and implicit grants");
