@@ -124,6 +124,13 @@ impl ClientId {
     pub fn from_random(random: [u8; 16]) -> Self {
         Self(UserId::from_random(random).to_string())
     }
+
+    /// Derives a UUID from a seed. The same seed gives the same ID, but no seed can be found for a given ID.
+    #[must_use]
+    pub fn from_seed(seed: &str) -> Self {
+        let hash = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, seed.as_bytes());
+        Self::from_random(hash.as_ref().first_chunk().copied().unwrap_or_default())
+    }
 }
 
 macro_rules! uuid_id {

@@ -11,7 +11,7 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::client::{CreateClientRequest, SHOW};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::access::ReadAccess;
+use woad_identity::access::{self, ReadAccess};
 use woad_identity::clients::client::registration::{ClientRegistration, find_document_error};
 use woad_identity::clients::client::{
     self, Client, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, to_object,
@@ -161,9 +161,8 @@ pub(crate) async fn create(
     let result = call.transact(|tx| {
         let create_client = |tx: &mut Tx<'_>| {
             let realm = call.load_realm(tx)?;
-            // A client's ID is the `sub` of its own tokens, so it could pass for a pairwise subject.
-            if call.body.client_id.is_some() && UserId::parse(id.as_str()).is_ok() {
-                call.authorize_operator(tx)?;
+            if call.body.client_id.is_some() {
+                access::authorize_chosen_client_id(tx, &realm.key, &call.caller, &id)?;
             }
             validate_access_lists(tx, &realm.key, &id, &new.fields)??;
             Ok(client::create(tx, &realm, &new, &secret, &call.caller).into_result()?)

@@ -6,7 +6,7 @@ use super::authorize;
 use super::caller::Caller;
 use super::permission::Permission;
 use crate::clients::client::{self, Client, GrantType};
-use crate::ids::{ClientId, RealmId};
+use crate::ids::{ClientId, RealmId, UserId};
 use crate::mutant::Mutant;
 use crate::protocols::oauth::exchange;
 use crate::protocols::oauth::exchange::policy::ClientSelector;
@@ -26,6 +26,25 @@ pub(crate) fn authorize_client_extension(
     let gains_passwords =
         new.allows_grant(GrantType::Password) && !old.is_some_and(|old| old.allows_grant(GrantType::Password));
     if gains_passwords {
+        authorize(read, realm, caller, Permission::Administer)?;
+    }
+    Ok(())
+}
+
+/// Authorizes an ID that the caller chose for a new client.
+///
+/// A client's ID is the `sub` of its own tokens, so a UUID could pass for a user's pairwise subject. Those cannot be
+/// looked up without their sector, so any UUID requires an administrator, who controls all accounts anyway.
+///
+/// # Errors
+/// When the caller is denied, or storage fails.
+pub fn authorize_chosen_client_id(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    id: &ClientId,
+) -> Result<(), AbortError> {
+    if UserId::parse(id.as_str()).is_ok() {
         authorize(read, realm, caller, Permission::Administer)?;
     }
     Ok(())

@@ -75,7 +75,7 @@ pub use client_owners::has_unverified_sector;
 pub(crate) use client_owners::{
     can_claim_client, can_delete_own_client, check_owner_update, check_privileged_update, check_sector, sector_host,
 };
-pub use clients::can_request_decisions;
+pub use clients::{authorize_chosen_client_id, can_request_decisions};
 pub(crate) use clients::{authorize_client_extension, authorize_dependant_deletion};
 pub use enrolment::{
     authorize_admission, can_add_invitee, can_admit, can_invite, can_label_new_user, identify_inviter,

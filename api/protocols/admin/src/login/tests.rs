@@ -213,17 +213,15 @@ async fn changing_ones_own_credentials_needs_a_recent_sign_in() {
 }
 
 #[tokio::test]
-async fn only_an_operator_chooses_a_uuid_as_a_client_id() {
+async fn only_an_administrator_chooses_a_uuid_as_a_client_id() {
     let fixture = Fixture::new().await;
     let create = |id: &str| {
         format!("POST /clients {}", json!({"client_id": id, "template": "service", "client": {"client_name": id}}))
     };
     let with_uuid = create("0a0a0a0a-0a0a-4a0a-8a0a-0a0a0a0a0a0a");
-    for name in ["cleo", "ada"] {
-        fixture.assert_outcome(&fixture.login(name), &with_uuid, "403 operator-only").await;
-    }
+    fixture.assert_outcome(&fixture.login("cleo"), &with_uuid, "403 not-allowed").await;
     fixture.assert_outcome(&fixture.login("cleo"), &create("job"), "201").await;
-    fixture.operator.run(&with_uuid).await;
+    fixture.assert_outcome(&fixture.login("ada"), &with_uuid, "201").await;
 }
 
 #[tokio::test]

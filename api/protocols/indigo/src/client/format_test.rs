@@ -1,7 +1,7 @@
 //! Tests of the client representation, and that saving an unchanged client changes nothing.
 
 use serde_json::{Value, json};
-use woad_identity::clients::client::{AuthMethod, ClientProof, PresentedCredentials, authenticate};
+use woad_identity::clients::client::{AuthMethod, ClientPatch, ClientProof, PresentedCredentials, authenticate};
 use woad_test_realm::vo;
 
 use crate::testing::{ADMIN, Fixture, TestCaller};
@@ -148,6 +148,24 @@ async fn put_replaces_the_client() {
     let (status, rejection) = fixture.send_change("PUT", &path, json!({ "grant_types": ["authorization_code"] })).await;
     let error = json!({ "error": "Invalid redirect_uris: at least one is required for the authorization_code and implicit grants" });
     assert_eq!((status, rejection), (400, error));
+}
+
+#[tokio::test]
+async fn only_an_administrator_chooses_a_uuid_as_a_client_id() {
+    let fixture = Fixture::new();
+    let scope = Some("iam:admin.clients iam:admin.write".into());
+    fixture.patch_client("robot", &ClientPatch { scope, ..ClientPatch::default() });
+    let uuid = "0a0a0a0a-0a0a-4a0a-8a0a-0a0a0a0a0a0a";
+    for (scope, id, status) in [
+        ("iam:admin.clients", uuid, 403),
+        ("iam:admin.clients", "job", 201),
+        ("iam:admin.clients", "", 201),
+        ("iam:admin.write", uuid, 201),
+    ] {
+        let body = json!({ "client_id": id, "client_name": "Job", "grant_types": ["client_credentials"] }).to_string();
+        let response = fixture.send(TestCaller::ClientToken(scope), "POST", "/iam/api/clients", &[], &body).await;
+        assert_eq!(response.status, status, "{scope} {id}");
+    }
 }
 
 #[tokio::test]

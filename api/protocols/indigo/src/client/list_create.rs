@@ -4,7 +4,7 @@ use axum::Json;
 use woad_http::IamError;
 use woad_identity::ClientId;
 use woad_identity::RecordKey as _;
-use woad_identity::access::Permission;
+use woad_identity::access::{self, Permission};
 use woad_identity::clients::client::{self, ClientSecret, CreateClientError, MIN_SECRET_CHARS, NewClient, to_object};
 
 use super::body::SaveClientRequest;
@@ -50,6 +50,9 @@ async fn create(call: IamCall<SaveClientRequest>) -> Result<CreatedResponse<Clie
         call.authorize(tx, Permission::ManageClients)?;
         let realm = call.load_realm(tx)?;
         let id = id.clone()?;
+        if !body.client_id.trim().is_empty() {
+            access::authorize_chosen_client_id(tx, &realm.key, &call.caller, &id)?;
+        }
         let secret = secret.clone()?;
         let fields = body.clone().into_create_patch(&realm.row);
         let new = NewClient { id: id.clone(), fields, dynamically_registered: false };

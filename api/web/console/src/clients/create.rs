@@ -30,8 +30,6 @@ use super::setting::{ClientJson, ClientSetting};
 use super::settings_catalogue::{advanced_settings, claim_settings, other_scopes_setting};
 use crate::client_form::{self, ClientCredentialsPage, ClientFormInputs, FORM, SCOPE};
 
-/// The form field with the new client's ID, so that submitting the form twice creates only one client.
-const ID: &str = "id";
 const APPROVED: &str = "approved_for_everybody";
 /// The collapsed settings that are also offered at creation, by their INDIGO IAM names.
 const INITIAL_SETTINGS: [&str; 3] = [APPROVED, "scope-offline_access", "lines-post_logout_redirect_uris"];
@@ -42,7 +40,7 @@ struct CreateClientPage {
     layout: PageLayout,
     csrf: String,
     signed_in_user_id: String,
-    id: String,
+    id_seed: String,
     primary_inputs: Vec<FormInput>,
     scope_inputs: Vec<FormInput>,
     collapsed_inputs: Vec<FormInput>,
@@ -65,20 +63,26 @@ fn extra_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetti
     (claim_settings(profile).collect(), initial.chain([other_scopes_setting()]).collect())
 }
 
+/// Returns the seed of the new client's ID. The form carries it, so that submitting twice creates only one client. It
+/// does not carry the ID itself, which the user could then choose.
+pub(super) fn read_id_seed(request: &AuthenticatedRequest) -> Result<String, PageError> {
+    match request.form().get("id") {
+        Some(seed) if !seed.is_empty() => Ok(seed.to_owned()),
+        _ => Ok(ClientId::from_random(request.page.random()?).to_string()),
+    }
+}
+
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let id = match request.form().get(ID).map(ClientId::parse) {
-        Some(Ok(id)) => id,
-        _ => ClientId::from_random(request.page.random()?),
-    };
+    let id_seed = read_id_seed(request)?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let template = request.read(|view| build_page(request, view, &id, errors.clone())).await?;
+    let template = request.read(|view| build_page(request, view, &id_seed, errors.clone())).await?;
     Ok(page::render_console(status, &template))
 }
 
 fn build_page(
     request: &AuthenticatedRequest,
     view: &View<'_>,
-    id: &ClientId,
+    id_seed: &str,
     errors: FormErrors,
 ) -> Result<CreateClientPage, AbortError> {
     access::authorize(view, request.realm(), &request.caller, Permission::ManageClients)?;
@@ -110,7 +114,7 @@ fn build_page(
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
         signed_in_user_id: request.user_id().to_string(),
-        id: id.to_string(),
+        id_seed: id_seed.to_owned(),
         primary_inputs: client_form_inputs.primary_inputs,
         scope_inputs: disclosure_settings.into_iter().map(build_input).collect(),
         collapsed_inputs: advanced_inputs,
@@ -154,10 +158,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&request, FormErrors::empty()).await;
     }
     let profile = request.read(|_| request.page.call.realm.row.default_profile()).await?;
-    let id = match form.get(ID).map(ClientId::parse) {
-        Some(Ok(id)) => id,
-        _ => ClientId::from_random(request.page.random()?),
-    };
+    let id = ClientId::from_seed(&read_id_seed(&request)?);
     let fields: ClientPatch = match serde_json::from_value(Value::Object(parse_fields(form, profile))) {
         Ok(fields) => fields,
         Err(error) => {

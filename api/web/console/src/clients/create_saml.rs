@@ -23,6 +23,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
+use super::create::read_id_seed;
 use super::href;
 use super::setting::{ClientJson, ClientSetting, SettingTarget};
 use super::settings_catalogue::saml_settings;
@@ -34,21 +35,13 @@ struct CreateSamlClientPage {
     layout: PageLayout,
     csrf: String,
     signed_in_user_id: String,
-    id: String,
+    id_seed: String,
     /// The URL of the realm's own SAML metadata.
     idp_metadata_url: String,
     primary_inputs: Vec<FormInput>,
     scope_inputs: Vec<FormInput>,
     collapsed_inputs: Vec<FormInput>,
     errors: FormErrors,
-}
-
-/// Returns the new client's ID. It is carried in the form, so that submitting the form twice creates only one client.
-fn new_client_id(request: &AuthenticatedRequest) -> Result<ClientId, PageError> {
-    match request.form().get("id").map(ClientId::parse) {
-        Some(Ok(id)) => Ok(id),
-        _ => Ok(ClientId::from_random(request.page.random()?)),
-    }
 }
 
 fn load_settings(
@@ -62,7 +55,7 @@ fn load_settings(
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let id = new_client_id(request)?;
+    let id_seed = read_id_seed(request)?;
     let defaults = ClientTemplate::Web.default_fields();
     let template = request.read(|view| {
         let (profile, first, advanced_settings) = load_settings(request, view)?;
@@ -87,7 +80,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             layout,
             csrf,
             signed_in_user_id: user_id,
-            id: id.to_string(),
+            id_seed: id_seed.clone(),
             idp_metadata_url: metadata_url,
             primary_inputs,
             scope_inputs: disclosure_inputs,
@@ -123,7 +116,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let fields =
         serde_json::from_value(Value::Object(fields)).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
-    let new = NewClient { id: new_client_id(&request)?, fields, dynamically_registered: false };
+    let new = NewClient { id: ClientId::from_seed(&read_id_seed(&request)?), fields, dynamically_registered: false };
     let unused = ClientSecret::from_random(&request.page.random()?);
     let result = request.transact(|tx| client::create(tx, &request.page.call.realm, &new, &unused, &request.caller));
     let message_key = match result.await? {

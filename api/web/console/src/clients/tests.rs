@@ -112,7 +112,8 @@ async fn client_is_created_from_five_fields() {
     let values = [("name", "Sky viewer"), ("lines-back", "sky.example/callback")];
     let created = save(&ada, "/applications/new", &page, &values).await;
     assert_eq!(created.status, 200, "{}", created.text);
-    let id = page.field_value("id");
+    let id = fixture.read_as_system(|reader| reader.clients(None, 9))[0].key.1.to_string();
+    assert_ne!(id, page.field_value("id"), "the form must not choose the ID");
     let secret = created.text.split("id=\"client-secret\">").nth(1).unwrap().split('<').next().unwrap();
     let row = load_client(&fixture, &id);
     assert_eq!(row.redirect_uris, ["https://sky.example/callback"]);

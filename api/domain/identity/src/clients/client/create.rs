@@ -22,7 +22,7 @@ use crate::{TxResult, fail};
 /// A client to create.
 #[derive(Clone, Debug)]
 pub struct NewClient {
-    /// The client ID, which never changes.
+    /// The client ID, which never changes. Unless it is generated, it needs [`access::authorize_chosen_client_id`].
     pub id: ClientId,
     /// The client's fields. The default method is `client_secret_basic`; without scopes the client gets the default
     /// system scopes.

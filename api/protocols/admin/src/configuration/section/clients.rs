@@ -172,6 +172,7 @@ pub(super) fn write(
     if old.is_some() {
         client::update(tx, &realm, &id, &fields, caller).into_result()?;
     } else {
+        woad_identity::access::authorize_chosen_client_id(tx, &realm.key, caller, &id)?;
         let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
         let generated = ClientSecret::from_random(random);
         client::create(tx, &realm, &new, secret.as_ref().unwrap_or(&generated), caller).into_result()?;
