@@ -284,6 +284,7 @@ pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);
 pub(crate) const BINDINGS_BY_EXTERNAL_ID: IndexId = IndexId(184);
 pub(crate) const CLIENTS_BY_ACCESS_GROUP: IndexId = IndexId(185);
 pub(crate) const CLIENTS_BY_WORKLOAD_ISSUER: IndexId = IndexId(186);
+pub(crate) const CLIENTS_BY_ORIGIN_HOST: IndexId = IndexId(190);
 pub(crate) const DOCUMENT_CLIENTS_BY_REALM: IndexId = IndexId(194);
 pub(crate) const REQUEST_BY_LINK: IndexId = IndexId(144);
 pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);
@@ -346,6 +347,7 @@ pub(crate) const CLIENTS_WITH_ACCESS_GROUP: SetId = SetId(185);
 pub(crate) const CLIENTS_WITH_WORKLOAD_ISSUER: SetId = SetId(186);
 pub(crate) const WORKLOAD_ISSUERS_OF_REALM: SetId = SetId(187);
 pub(crate) const CLAIM_SETS_OF_KIND: SetId = SetId(188);
+pub(crate) const CLIENTS_WITH_ORIGIN_HOST: SetId = SetId(190);
 pub(crate) const DOCUMENT_CLIENTS: SetId = SetId(194);
 
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);

@@ -1,14 +1,15 @@
 //! A client's origins for [forward authentication](crate::protocols::forward_auth).
 
-use raft_store_core::{AbortError, Read, View};
+use raft_store_core::{AbortError, Index, IndexId, Read, RecordSet, SetAccessPath, SetId};
 use url::Url;
 
 use super::field_enums::GrantType;
 use super::field_validators::MAX_LIST;
-use super::record::Client;
+use super::record::{Client, Clients};
 use super::uris;
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::{self, Realm};
+use crate::tables;
 
 /// The path on each origin at which a sign-in ends. It is a redirect URI without being registered as one.
 pub const FORWARD_AUTH_CALLBACK_PATH: &str = "/.woad/callback";
@@ -49,7 +50,7 @@ pub(super) fn origins(values: &[String], realm: &Realm) -> Result<(), &'static s
     Ok(())
 }
 
-/// Validates the origins that a client gains. A realm that was created later does not block other changes to a client.
+/// Validates the origins that a client gains.
 pub(super) fn validate_added_origins(
     read: &impl Read,
     id: &ClientId,
@@ -72,27 +73,50 @@ pub(super) fn validate_added_origins(
     Ok(Ok(()))
 }
 
-/// Finds a client with an origin on one of these hosts, and returns it with that origin. Reads all of the realm's
-/// clients, unless `hosts` is empty.
-pub(crate) fn find_origin_on_hosts(
-    view: &View<'_>,
-    realm: &RealmId,
+/// An application behind forward authentication runs on a host that a realm is to use.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "the application at {origin} would receive the realm's session cookie: choose another host name, or remove the \
+     origin from forward_auth_origins of the client {client} in the realm {realm}"
+)]
+pub struct OriginConflictError {
+    /// The client's realm.
+    pub realm: RealmId,
+    /// The application's client.
+    pub client: ClientId,
+    /// The client's origin on that host.
+    pub origin: String,
+}
+
+/// Finds a client of any realm with an origin on one of these hosts.
+pub(crate) fn find_origin_conflict(
+    read: &impl Read,
     hosts: &[String],
-) -> Result<Option<(ClientId, String)>, AbortError> {
-    if hosts.is_empty() {
-        return Ok(None);
-    }
-    let mut after = None;
-    loop {
-        let clients = super::list(view, realm, after.as_ref(), super::MAX_PAGE)?;
-        for client in &clients {
-            if let Some(origin) = client.row.forward_auth_origins.iter().find(|origin| is_on_any_host(origin, hosts)) {
-                return Ok(Some((client.key.1.clone(), origin.clone())));
+) -> Result<Option<OriginConflictError>, AbortError> {
+    for name in hosts.iter().filter_map(|host| parse_host(&format!("https://{host}"))) {
+        for stored in read.all::<ClientsWithOriginHost>(&name)? {
+            let (realm, client) = stored.key;
+            if let Some(origin) =
+                stored.row.forward_auth_origins.into_iter().find(|origin| is_on_any_host(origin, hosts))
+            {
+                return Ok(Some(OriginConflictError { realm, client, origin }));
             }
         }
-        let Some(last) = clients.last() else { return Ok(None) };
-        after = Some(last.key.1.clone());
     }
+    Ok(None)
+}
+
+/// Whether an active client of the realm has this origin.
+///
+/// # Errors
+/// When storage fails.
+pub fn is_forward_auth_origin(read: &impl Read, realm: &RealmId, origin: &str) -> Result<bool, AbortError> {
+    let Some(host) = parse_host(origin).filter(|host| host.len() <= MAX_ORIGIN_BYTES) else { return Ok(false) };
+    Ok(read.all::<ClientsWithOriginHost>(&host)?.iter().any(|client| {
+        client.key.0 == *realm
+            && client.row.is_active_at(read.now())
+            && client.row.forward_auth_origins.iter().any(|registered| registered == origin)
+    }))
 }
 
 /// Ignores ports, because browsers send a host's cookies to all of them.
@@ -103,4 +127,39 @@ fn is_on_any_host(origin: &str, hosts: &[String]) -> bool {
 
 fn parse_host(origin: &str) -> Option<String> {
     Url::parse(origin).ok()?.host_str().map(str::to_owned)
+}
+
+/// Index of the clients of all realms by the host names of their origins. No released format has origins, so it needs no
+/// filling.
+#[derive(Clone, Copy, Debug)]
+pub struct ClientsByOriginHost;
+
+impl Index for ClientsByOriginHost {
+    type Table = Clients;
+    type Key = String;
+    const ID: IndexId = tables::CLIENTS_BY_ORIGIN_HOST;
+    const NAME: &'static str = "clients by origin host";
+    const UNIQUE: bool = false;
+
+    fn keys(_: &(RealmId, ClientId), row: &Client) -> Vec<String> {
+        let mut hosts: Vec<String> = row.forward_auth_origins.iter().filter_map(|origin| parse_host(origin)).collect();
+        hosts.sort();
+        hosts.dedup();
+        hosts
+    }
+}
+
+/// The clients with an origin on one host, under one guard.
+#[derive(Clone, Copy, Debug)]
+pub struct ClientsWithOriginHost;
+
+impl RecordSet for ClientsWithOriginHost {
+    type Table = Clients;
+    type Prefix = String;
+    const ID: SetId = tables::CLIENTS_WITH_ORIGIN_HOST;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::CLIENTS_BY_ORIGIN_HOST);
+
+    fn prefixes(key: &(RealmId, ClientId), row: &Client) -> Vec<String> {
+        ClientsByOriginHost::keys(key, row)
+    }
 }

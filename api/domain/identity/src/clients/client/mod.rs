@@ -73,8 +73,8 @@ pub use error::{ClientNotFoundError, ClientOperationError};
 pub use field_enums::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
-pub use forward_auth::FORWARD_AUTH_CALLBACK_PATH;
-pub(crate) use forward_auth::find_origin_on_hosts;
+pub(crate) use forward_auth::find_origin_conflict;
+pub use forward_auth::{FORWARD_AUTH_CALLBACK_PATH, OriginConflictError, is_forward_auth_origin};
 pub use home_page::ClientsWithHomePage;
 pub(crate) use home_page::list_with_home_page;
 pub use indigo_format::{ClientObject, to_object};

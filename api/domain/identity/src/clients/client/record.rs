@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Marker, MarkerId, Table, TableId, Timestamp};
 use super::access_index::{ClientsByAccessGroup, ClientsWithAccessGroup};
 use super::document_status::{DocumentClients, DocumentClientsByRealm, DocumentStatus};
 use super::field_enums::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
+use super::forward_auth::{ClientsByOriginHost, ClientsWithOriginHost};
 use super::home_page::ClientsWithHomePage;
 use super::role_audiences::{ClientsByRoleAudience, ClientsWithRoleAudience};
 use super::saml::SamlSettings;
@@ -306,8 +307,15 @@ impl Table for Clients {
         ClientsByAccessGroup,
         ClientsByWorkloadIssuer,
         DocumentClientsByRealm,
+        ClientsByOriginHost,
     );
-    type Sets = (ClientsWithRoleAudience, ClientsWithAccessGroup, ClientsWithWorkloadIssuer, DocumentClients);
+    type Sets = (
+        ClientsWithRoleAudience,
+        ClientsWithAccessGroup,
+        ClientsWithWorkloadIssuer,
+        DocumentClients,
+        ClientsWithOriginHost,
+    );
     const ID: TableId = tables::CLIENTS;
     const NAME: &'static str = "clients";
 }

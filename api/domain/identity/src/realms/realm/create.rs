@@ -9,6 +9,7 @@ use super::record::{Realm, RealmByHost, RealmByIssuer, Realms};
 use super::secrets::{self, CLIENT_SECRET_KEY_LEN};
 use super::settings::{SettingError, Settings};
 use crate::access::{self, Caller, Permission};
+use crate::clients::client::{OriginConflictError, find_origin_conflict};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::text::{self, InvalidTextError};
@@ -48,6 +49,9 @@ pub enum CreateRealmError {
     /// Another realm serves one of these host names.
     #[error("another realm already uses one of these host names")]
     HostTaken,
+    /// An application behind forward authentication runs on one of the hosts.
+    #[error(transparent)]
+    HostUsedByClient(OriginConflictError),
     /// The issuer's host is not among the host names, so the issuer's endpoints could not be reached.
     #[error("the issuer's host is not among the host names")]
     IssuerHostMissing,
@@ -73,7 +77,7 @@ impl ClassifiedError for CreateRealmError {
         match self {
             Self::AlreadyExists => (ErrorClass::AlreadyExists, "exists"),
             Self::IssuerTaken => (ErrorClass::AlreadyExists, "issuer-taken"),
-            Self::HostTaken => (ErrorClass::AlreadyExists, "host-taken"),
+            Self::HostTaken | Self::HostUsedByClient(_) => (ErrorClass::AlreadyExists, "host-taken"),
             Self::IssuerHostMissing | Self::InvalidHosts | Self::InvalidDisplayName(_) | Self::InvalidSetting(_) => {
                 (ErrorClass::Invalid, "invalid-realm")
             }
@@ -113,6 +117,9 @@ pub fn create(
         ..Realm::default()
     };
     new.settings.write_to(&mut row);
+    if let Some(conflict) = find_origin_conflict(tx, &row.hosts)? {
+        return fail(CreateRealmError::HostUsedByClient(conflict));
+    }
     if let Err(duplicate_error) = tx.insert::<Realms>(new.id.clone(), row.clone())? {
         return fail(match duplicate_error.index {
             index if index == <RealmByHost as raft_store_core::Index>::NAME => CreateRealmError::HostTaken,

@@ -10,10 +10,10 @@ use super::record::{Realm, Realms};
 use super::settings::{SettingError, SettingsPatch};
 use crate::access::{self, Caller, Permission};
 use crate::authentication::factor;
-use crate::clients::client::find_origin_on_hosts;
 use crate::clients::client::registration::document;
+use crate::clients::client::{OriginConflictError, find_origin_conflict};
 use crate::domain_error::{ClassifiedError, ErrorClass};
-use crate::ids::{ClientId, RealmId};
+use crate::ids::RealmId;
 use crate::lifecycle::last_use;
 use crate::references::settings::bind_realm;
 use crate::text::{self, InvalidTextError};
@@ -63,16 +63,8 @@ pub enum UpdateRealmError {
     #[error("another realm already uses one of these host names")]
     HostTaken,
     /// An application behind forward authentication runs on one of the new hosts.
-    #[error(
-        "the application at {origin} would receive the realm's session cookie: choose another host name, or remove \
-         the origin from forward_auth_origins of the client {client}"
-    )]
-    HostUsedByClient {
-        /// The application's client.
-        client: ClientId,
-        /// The client's origin on that host.
-        origin: String,
-    },
+    #[error(transparent)]
+    HostUsedByClient(OriginConflictError),
     /// The issuer's host is not among the host names, so the issuer's endpoints could not be reached.
     #[error("the issuer's host is not among the host names")]
     IssuerHostMissing,
@@ -89,7 +81,7 @@ impl ClassifiedError for UpdateRealmError {
         match self {
             Self::NotFound => (ErrorClass::NotFound, "no-such-realm"),
             Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
-            Self::HostTaken | Self::HostUsedByClient { .. } => (ErrorClass::AlreadyExists, "host-taken"),
+            Self::HostTaken | Self::HostUsedByClient(_) => (ErrorClass::AlreadyExists, "host-taken"),
             Self::LocksOutAdministrators => (ErrorClass::Conflict, "last-administrator"),
             Self::InvalidDisplayName(_)
             | Self::InvalidLogo(_)
@@ -137,8 +129,8 @@ pub fn update(
         }
         let hosts: Vec<String> = hosts.iter().map(|host| host.as_str().to_owned()).collect();
         let added: Vec<String> = hosts.iter().filter(|host| !row.hosts.contains(host)).cloned().collect();
-        if let Some((client, origin)) = find_origin_on_hosts(tx.unguarded(), realm, &added)? {
-            return fail(UpdateRealmError::HostUsedByClient { client, origin });
+        if let Some(conflict) = find_origin_conflict(tx, &added)? {
+            return fail(UpdateRealmError::HostUsedByClient(conflict));
         }
         if row.hosts != hosts {
             changed.push("hosts");

@@ -3,6 +3,7 @@ use raft_store_core::{ClusterLevel, Revision, StoredRecord};
 use woad_settings::{FieldType, REALM_SETTINGS};
 
 use super::*;
+use crate::clients::client::OriginConflictError;
 use crate::golden::{compare, hex};
 use crate::ids::GroupId;
 use crate::testing::{TestRealm, id, root, vo};
@@ -258,8 +259,8 @@ fn host_of_a_forward_auth_origin_cannot_be_added() {
         patch_realm(&fixture, &RealmPatch { hosts: Some(hosts), ..RealmPatch::default() }).map(drop)
     };
     for host in ["wiki.example.org", "wiki.example.org:8443", "WIKI.example.org:9000"] {
-        let error = UpdateRealmError::HostUsedByClient { client: id("wiki"), origin: origin.to_owned() };
-        assert_eq!(add_host(host), Err(error), "{host}");
+        let conflict = OriginConflictError { realm: vo(), client: id("wiki"), origin: origin.to_owned() };
+        assert_eq!(add_host(host), Err(UpdateRealmError::HostUsedByClient(conflict)), "{host}");
     }
     assert_eq!(add_host("login.example.org"), Ok(()));
 }
