@@ -6,7 +6,7 @@ use std::sync::Arc;
 use raft_store_core::{AbortError, Read, Revision, Timestamp, View};
 use serde_json::Value;
 
-use super::distrusted_credentials::PasswordReset;
+use super::distrusted_credentials::{NewWorkloadBinding, PasswordReset};
 use super::lost_access::{LostAccess, find_invalidated_invitations, find_losses, is_invitation_invalidated};
 use super::reapply::{is_role_deleted, lost_includes, removals_to_reapply};
 use super::restriction::{AuditedChange, ChangeHistories};
@@ -443,7 +443,12 @@ impl<'a> RevocationCollector<'a> {
                 )?;
             }
         }
+        let mut bindings = Vec::new();
+        for revocation in &self.revocations {
+            bindings.extend(NewWorkloadBinding::find(self.restore_point, self.last_state, revocation)?);
+        }
         let mut revocations = Revocations::from_events(self.revocations);
+        revocations.new_workload_bindings = bindings;
         revocations.histories = self.histories;
         revocations.password_resets = self.password_resets;
         Ok(revocations)

@@ -3,12 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use raft_store_core::{AbortError, Read};
 use serde_json::Value;
 
 use super::revocation::{Revocation, RevocationTarget};
 use super::revocation_kind::RevocationKind;
+use crate::clients::client;
 use crate::events::event::AuditEventBody;
-use crate::ids::UserId;
+use crate::ids::{ClientId, RealmId, UserId};
 
 /// An event that lets its author set credentials in a user's name: a password link, another email address, or a linked
 /// certificate or account.
@@ -28,6 +30,37 @@ impl PasswordReset {
         (matches!(&*event.event_name, "link.create" | "user.link_identity") || changes_emails)
             .then(|| UserId::parse(&event.object).ok())
             .flatten()
+    }
+}
+
+/// A client that was bound to a workload after the restore point.
+#[derive(Clone, Debug)]
+pub(super) struct NewWorkloadBinding {
+    realm: Arc<str>,
+    client: ClientId,
+    issuer: Box<str>,
+}
+
+impl NewWorkloadBinding {
+    /// Returns the binding that reapplying this revocation would copy, unless the client had it at the restore point.
+    pub(super) fn find(
+        restore_point: &impl Read,
+        last: &impl Read,
+        revocation: &Revocation,
+    ) -> Result<Option<Self>, AbortError> {
+        let (RevocationKind::ClientSecret, RevocationTarget::Client(id)) = (revocation.kind, &revocation.target) else {
+            return Ok(None);
+        };
+        let realm = RealmId::parse(&revocation.realm).map_err(|_| AbortError::corrupt("realm of an audit event"))?;
+        let old = client::get(restore_point, &realm, id)?.map(|client| client.row).unwrap_or_default();
+        let new = client::get(last, &realm, id)?.map(|client| client.row).unwrap_or_default();
+        let is_new = !new.workload_issuer.is_empty()
+            && (new.workload_issuer != old.workload_issuer || new.workload_claims != old.workload_claims);
+        Ok(is_new.then(|| Self {
+            realm: Arc::clone(&revocation.realm),
+            client: id.clone(),
+            issuer: new.workload_issuer.into(),
+        }))
     }
 }
 
@@ -65,6 +98,17 @@ impl DistrustedCredentials {
                 &reset.realm,
                 &RevocationTarget::User(reset.user),
             );
+        }
+    }
+
+    /// Adds the bindings to distrusted issuers. Such an issuer may return to a URL and keys that the binding was not
+    /// meant for.
+    pub(super) fn add_bindings(&mut self, bindings: &[NewWorkloadBinding]) {
+        for NewWorkloadBinding { realm, client, issuer } in bindings {
+            let issuer = RevocationTarget::WorkloadIssuer(issuer.clone());
+            if self.0.contains(&(RevocationKind::WorkloadIssuer, Arc::clone(realm), issuer)) {
+                self.add(&[RevocationKind::ClientSecret], realm, &RevocationTarget::Client(client.clone()));
+            }
         }
     }
 

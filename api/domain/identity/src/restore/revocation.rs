@@ -10,7 +10,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::Timestamp;
 use serde_json::Value;
 
-use super::distrusted_credentials::{DistrustedCredentials, PasswordReset};
+use super::distrusted_credentials::{DistrustedCredentials, NewWorkloadBinding, PasswordReset};
 use super::restriction::ChangeHistories;
 use super::revocation_kind::RevocationKind;
 use crate::ids::{ClientId, GroupId, InvitationId, Kid, UserId};
@@ -206,6 +206,7 @@ pub struct Revocations {
     pub(super) excluded_authors: BTreeSet<Arc<str>>,
     pub(super) distrusted_credentials: DistrustedCredentials,
     pub(super) password_resets: Vec<PasswordReset>,
+    pub(super) new_workload_bindings: Vec<NewWorkloadBinding>,
     pub(super) histories: ChangeHistories,
 }
 
@@ -317,6 +318,7 @@ impl Revocations {
         excluded.extend(self.iter().filter(|revocation| revocation.author == author).cloned());
         let mut revocations = std::mem::take(&mut self.all);
         self.distrusted_credentials.add_author(&author, &revocations, &self.password_resets);
+        self.distrusted_credentials.add_bindings(&self.new_workload_bindings);
         revocations.retain(|revocation| revocation.author != author);
         let remaining = Self::from_events(revocations);
         self.all = remaining.all;

@@ -35,17 +35,21 @@ fn assert_trusts_no_key(fixture: &TestRealm) {
     assert_eq!(KeySet::parse(&keys), Err(client::KeySetError::NoSigningKey));
 }
 
+fn binding(claim: &str) -> ClientPatch {
+    ClientPatch {
+        token_endpoint_auth_method: Some("workload_identity".into()),
+        workload_issuer: Some("ci".into()),
+        workload_claims: Some(vec![claim.into()]),
+        ..ClientPatch::default()
+    }
+}
+
 /// Returns the restore point and the last state of a realm whose client `job` uses the issuer `ci`.
 fn setup() -> (TestRealm, TestRealm) {
     let last = TestRealm::new();
     set_key(&last, LEAKED_KEY, &root());
-    let patch = ClientPatch {
-        token_endpoint_auth_method: Some("workload_identity".into()),
-        workload_issuer: Some("ci".into()),
-        workload_claims: Some(vec!["sub=job".into()]),
-        ..ClientPatch::default()
-    };
-    last.add_client("job", "openid", patch);
+    last.add_client("job", "openid", binding("sub=job"));
+    last.add_client("robot", "openid", ClientPatch::default());
     (fork_restore_point(&last), last)
 }
 
@@ -88,6 +92,30 @@ fn issuer_key_that_an_excluded_author_brought_back_is_removed_and_listed() {
     let listed = plan_restore(&point, &last, revocations.clone()).reverted_restrictions;
     assert!(listed.iter().any(|entry| entry.change.starts_with("workload issuer ci: a left-out")), "{listed:?}");
     assert_trusts_no_key(&restore(&point, &last, revocations));
+}
+
+#[test]
+fn new_binding_does_not_trust_the_keys_that_an_excluded_author_replaced() {
+    for name in ["robot", "job"] {
+        let (point, last) = setup();
+        set_key(&last, NEW_KEY, &sync_operator());
+        let realm = last.realm();
+        last.transact(|tx| client::update(tx, &realm, &id(name), &binding("sub=new"), &root())).unwrap();
+        let restored_issuer = |revocations| {
+            let restored = restore(&point, &last, revocations);
+            restored.store.with_view(|view| client::get(view, &vo(), &id(name))).unwrap().unwrap().row.workload_issuer
+        };
+        let mut revocations = find_revocations(&point, &last);
+        assert_eq!(restored_issuer(revocations.clone()), "ci");
+
+        revocations.without_author("Sync").unwrap();
+        let listed = plan_restore(&point, &last, revocations.clone()).reverted_restrictions;
+        assert!(
+            listed.iter().any(|entry| entry.change.starts_with(&format!("client {name}: a left-out"))),
+            "{listed:?}"
+        );
+        assert_eq!(restored_issuer(revocations), "");
+    }
 }
 
 #[test]
