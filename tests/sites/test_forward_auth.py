@@ -105,6 +105,15 @@ def test_outsider_is_denied(woad: Deployment, origin: str, outsider: str) -> Non
     assert fetch(browser, origin).status_code == 401
 
 
+def test_error_page_links_only_to_a_registered_origin(woad: Deployment, origin: str) -> None:
+    session = new_browser(woad).session
+    page = session.get(f"{origin}/.woad/callback?code=used", timeout=30)
+    assert f'href="{origin}/"' in page.text
+    page = session.get(f"{woad.issuer}/forward-auth/error?origin=https://other.invalid", timeout=30)
+    assert page.status_code == 400
+    assert "Back to the application" not in page.text
+
+
 def test_only_suspended_user_loses_access(woad: Deployment, origin: str, member: str) -> None:
     colleague, _ = sign_in(woad, origin, woad.create_user("cms"))
     browser, _ = sign_in(woad, origin, member)

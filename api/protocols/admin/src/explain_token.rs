@@ -10,6 +10,7 @@ use woad_admin_api::explain::ExplainTokenRequest;
 use woad_http::Problem;
 use woad_identity::access::{AccessSubject, ClientAccessDenial, check_client_access};
 use woad_identity::clients::client::{Client, GrantType, access_group_names};
+use woad_identity::protocols::forward_auth::{self, ForwardAuthDenial};
 use woad_identity::protocols::oauth::exchange::{self, ExchangeError, ScopeCheckOutcome};
 use woad_identity::tokens::audience::Audience;
 use woad_identity::tokens::scope::ScopeList;
@@ -191,6 +192,16 @@ impl TokenExplanationView {
         }
     }
 
+    /// Adds a denial at the client's origins. It is only a warning if the client also gets tokens at redirect URIs.
+    fn add_forward_auth_denial(&mut self, client: &Client, denial: &ForwardAuthDenial) {
+        let reason = format!("forward authentication denies the user: {denial}");
+        if client.redirect_uris.is_empty() {
+            self.reject(reason);
+        } else {
+            self.warning = Some(self.warning.take().into_iter().chain([reason]).collect::<Vec<_>>().join("; "));
+        }
+    }
+
     /// Marks the request as rejected. The first reason is kept.
     fn reject(&mut self, reason: String) {
         self.verdict = "refused";
@@ -268,6 +279,11 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
         }
         if grant != GrantType::TokenExchange {
             response.add_claims(token::preview_request(view, &realm, &preview, &audience, body.mfa, &call.caller)?);
+        }
+        if let (Some(user), GrantType::AuthorizationCode) = (user, grant)
+            && let Some(denial) = forward_auth::preview_denial(view, &realm, &client, user)?
+        {
+            response.add_forward_auth_denial(&client.row, &denial);
         }
         Ok(response)
     });

@@ -268,6 +268,29 @@ async fn policies_are_created_replaced_and_deleted() {
 }
 
 #[tokio::test]
+async fn a_withheld_username_is_explained_for_forward_authentication() {
+    let node = setup_with_tree().await;
+    for (id, redirect_uris) in [("proxy", json!([])), ("both", json!(["https://a/cb"]))] {
+        let client = json!({"client_id": id, "client": {
+            "client_name": id, "grant_types": ["authorization_code"], "scope": "openid profile",
+            "redirect_uris": redirect_uris, "forward_auth_origins": ["https://wiki.example"],
+        }});
+        assert_eq!(node.post("/v1/realms/vo/clients", &client.to_string()).await.status, 201);
+    }
+    let explain = async |client: &str| {
+        node.post("/v1/realms/vo/explain-token", &json!({"client": client, "user": "alice"}).to_string()).await.json()
+    };
+    assert_eq!(explain("proxy").await["verdict"], "issued");
+
+    node.post("/v1/realms/vo/scope-policies", &json!({"rule": "DENY", "scopes": ["profile"]}).to_string()).await;
+    for (client, verdict, field) in [("proxy", "refused", "why"), ("both", "issued", "warning")] {
+        let explained = explain(client).await;
+        assert_eq!(explained["verdict"], verdict);
+        assert!(explained[field].as_str().unwrap().contains("needs for the username"), "{explained}");
+    }
+}
+
+#[tokio::test]
 async fn a_token_is_explained_scope_by_scope() {
     let node = setup_with_tree().await;
     let client = json!({"client_id": "c", "client": {

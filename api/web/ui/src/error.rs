@@ -70,6 +70,9 @@ fn shorten_reference(reference: &str) -> &str {
 /// Chooses the page's link: the same URL if a retry may succeed shortly, the password reset page if the user's link no
 /// longer works, and otherwise their account.
 fn build_next_link(lang: Lang, page: &ErrorPage) -> Option<(String, String)> {
+    if let Some(url) = &page.application_url {
+        return Some((url.clone(), lang.text("common-returning")));
+    }
     let is_password_link = page.kind == PageErrorKind::InvalidLink
         && page.retry_url.as_ref().is_some_and(|path| path.starts_with("/link/"));
     if is_password_link
@@ -149,6 +152,7 @@ mod tests {
             languages: String::new(),
             retry_after: None,
             retry_url: None,
+            application_url: None,
             has_mail_server: false,
         };
         assert_eq!(error_message(Lang::En, &page), "Please wait a little and try again.");

@@ -4,13 +4,17 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::{LOCATION, SET_COOKIE};
 use raft_store_core::{Freshness, View};
+use url::form_urlencoded;
 use woad_http::page::SessionlessCall;
 use woad_http::{PageCall, PageErrorKind, Services, cookie, render_error_page};
+use woad_identity::clients::client::is_forward_auth_origin;
 use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::protocols::forward_auth::{self, CompletedSignIn, ForwardAuthDenial};
 use woad_identity::realms::realm;
 use woad_identity::tokens::discovery::{END_SESSION_PATH, endpoint_url};
 use woad_identity::{ClientId, RealmId, UserId, fail};
+
+use super::original_request::to_origin;
 
 /// The error page. It is opened on the realm's host, because its style sheet and links do not work on an application's.
 pub(crate) const ERROR_PATH: &str = "/forward-auth/error";
@@ -21,12 +25,7 @@ const MAX_LOGGED_CHARS: usize = 200;
 pub(crate) async fn handle_callback(services: Services, SessionlessCall(call): SessionlessCall) -> Response {
     let signed_in = match redeem(&services, &call).await {
         Ok(signed_in) => signed_in,
-        Err(kind) => {
-            return redirect_to_realm(
-                &call,
-                &format!("{ERROR_PATH}?reason={}&request={}", kind.name(), call.context.id),
-            );
-        }
+        Err(kind) => return redirect_to_error_page(&call, kind),
     };
     let target = &signed_in.target;
     record_activity(&services, &call.realm.key, &target.client, signed_in.user);
@@ -65,16 +64,34 @@ async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn,
         Ok(signed_in) => return Ok(signed_in),
         Err(denial) => denial,
     };
-    let query = |view: &View<'_>| forward_auth::find_code_client(view, &call.realm.key, code);
-    let client = services.store.view(&request, Freshness::Local, query).await.ok().and_then(|found| found.value);
+    let query = |view: &View<'_>| forward_auth::find_code_parties(view, &call.realm.key, code);
+    let parties = services.store.view(&request, Freshness::Local, query).await.ok().and_then(|found| found.value);
+    let (client, user) = parties.unzip();
     let client_id = client.as_ref().map(ClientId::as_str);
-    tracing::info!(client_id, reason = %denial, "forward authentication denied");
+    tracing::info!(client_id, sub = user.map(tracing::field::display), reason = %denial, "forward authentication denied");
     Err(if denial.needs_sign_in() { PageErrorKind::Stale } else { PageErrorKind::Forbidden })
 }
 
 fn truncate_parameter(call: &PageCall, name: &'static str) -> String {
     let text = call.query.get(name).unwrap_or_default();
     text.chars().filter(|character| !character.is_control()).take(MAX_LOGGED_CHARS).collect()
+}
+
+fn redirect_to_error_page(call: &PageCall, kind: PageErrorKind) -> Response {
+    let mut query = form_urlencoded::Serializer::new(String::new());
+    query.append_pair("reason", kind.name()).append_pair("request", call.context.id.as_ref());
+    if let Some(host) = call.parts.headers.get("x-forwarded-host") {
+        query.append_pair("origin", &to_origin(host.as_bytes()));
+    }
+    redirect_to_realm(call, &format!("{ERROR_PATH}?{}", query.finish()))
+}
+
+/// Returns the origin in the query. Any site can link to the error page, so the origin must be registered.
+async fn find_application_url(services: &Services, call: &PageCall) -> Option<String> {
+    let origin = call.query.get("origin")?;
+    let query = |view: &View<'_>| is_forward_auth_origin(view, &call.realm.key, origin);
+    let is_registered = services.store.view(&call.context.store_request(), Freshness::Local, query).await.ok()?.value;
+    is_registered.then(|| format!("{origin}/"))
 }
 
 /// Shows why a sign-in failed.
@@ -87,6 +104,7 @@ pub(crate) async fn handle_error(services: Services, SessionlessCall(call): Sess
     let callback = truncate_parameter(&call, "request");
     tracing::info!(reason = page.kind.name(), callback_request_id = callback.as_str(), "sign-in at a proxy failed");
     page.retry_url = None;
+    page.application_url = find_application_url(&services, &call).await;
     render_error_page(services.page_renderer.as_ref(), &page)
 }
 

@@ -57,10 +57,7 @@ pub(crate) async fn handle(services: Services, WithPath(call, path): WithPath<Pu
         Ok(response) if response.status() == StatusCode::OK => ("allowed", response),
         Ok(response) => ("sign_in", response),
         Err(error @ (CheckError::Request(_) | CheckError::Denied(_))) => {
-            // Parsed again, so that an admitted request does no work for the log.
-            let original = OriginalRequest::parse(&path.proxy, &call.parts.headers).ok();
-            let origin = original.as_ref().map(|original| original.origin.as_str());
-            tracing::info!(client_id = path.client.as_str(), origin, reason = %error, "forward authentication denied");
+            Box::pin(log_denial(&services, &call, &path, &error)).await;
             ("denied", (StatusCode::FORBIDDEN, format!("Access denied: {error}.\n")).into_response())
         }
         Err(error) => {
@@ -71,6 +68,20 @@ pub(crate) async fn handle(services: Services, WithPath(call, path): WithPath<Pu
     };
     services.metrics.record_forward_auth_check(outcome);
     response
+}
+
+/// Logs a denial. The request is parsed again, so that an admitted request does no work for the log.
+async fn log_denial(services: &Services, call: &PublicCall, path: &CheckPath, error: &CheckError) {
+    let original = OriginalRequest::parse(&path.proxy, &call.parts.headers).ok();
+    let origin = original.as_ref().map(|original| original.origin.as_str());
+    let find_user = async {
+        let target = ProtectedOrigin { client: ClientId::parse(&path.client).ok()?, origin: origin?.to_owned() };
+        let presented = cookie::APPLICATION.get(&call.parts.headers, &target.cookie_suffix())?;
+        let query = |view: &View<'_>| forward_auth::find_cookie_user(view, &call.realm.key, &target, presented);
+        services.store.view(&call.context.store_request(), Freshness::Local, query).await.ok()?.value
+    };
+    let sub = find_user.await.map(tracing::field::display);
+    tracing::info!(client_id = path.client.as_str(), origin, sub, reason = %error, "forward authentication denied");
 }
 
 async fn respond(services: &Services, call: &PublicCall, path: &CheckPath) -> Result<Response, CheckError> {

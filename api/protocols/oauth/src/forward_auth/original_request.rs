@@ -47,10 +47,14 @@ impl<'a> OriginalRequest<'a> {
             ),
             _ => return Err(ProxyRequestError::UnknownProxy),
         };
-        let host = String::from_utf8_lossy(host.strip_suffix(b":443").unwrap_or(host)).to_ascii_lowercase();
         let redirect_status = (method == b"GET" && is_navigation(headers)).then_some(status);
-        Ok(Self { origin: format!("https://{host}"), path, redirect_status })
+        Ok(Self { origin: to_origin(host), path, redirect_status })
     }
+}
+
+/// Converts a host with an optional port to an origin in its registered spelling.
+pub(super) fn to_origin(host: &[u8]) -> String {
+    format!("https://{}", String::from_utf8_lossy(host.strip_suffix(b":443").unwrap_or(host)).to_ascii_lowercase())
 }
 
 fn get_single<'a>(headers: &'a HeaderMap, name: &'static str) -> Result<&'a [u8], ProxyRequestError> {

@@ -146,6 +146,8 @@ pub struct ErrorPage {
     pub retry_after: Option<u64>,
     /// The page's own URL, at which the user can try again, or `None` if it cannot be reopened.
     pub retry_url: Option<String>,
+    /// The verified URL of the application that the user came from.
+    pub application_url: Option<String>,
     /// Whether the node can send email, so that the page may offer a new link.
     pub has_mail_server: bool,
 }
@@ -169,6 +171,7 @@ impl ErrorPage {
             retry_after: None,
             has_mail_server: false,
             retry_url: None,
+            application_url: None,
         }
     }
 

@@ -3,7 +3,7 @@
 use raft_store_core::Tx;
 use serde_json::json;
 
-use super::{ClientPatch, update};
+use super::{ClientPatch, is_forward_auth_origin, update};
 use crate::realms::realm::{self, HostName, RealmPatch};
 use crate::testing::{TestRealm, id, key_pair, new_realm, root};
 
@@ -77,5 +77,19 @@ fn proxy_client_needs_an_origin_and_an_id_that_fits_in_a_path() {
     for client in ["a/b", "a?b", "a#b", "a%2Fb"] {
         let error = fixture.create_client(client, proxy_fields(&["https://wiki.example"])).unwrap_err().to_string();
         assert!(error.contains("needs a client ID"), "{error}");
+    }
+}
+
+#[test]
+fn origin_is_recognised_only_in_its_realm_and_spelling() {
+    let fixture = TestRealm::new();
+    fixture.create_client("wiki", proxy_fields(&["https://wiki.example"])).unwrap();
+    let is_origin = |realm, origin: &str| {
+        fixture.store.with_view(|view| is_forward_auth_origin(view, &new_realm(realm).id, origin)).unwrap()
+    };
+    assert!(is_origin("vo", "https://wiki.example"));
+    assert!(!is_origin("atlas", "https://wiki.example"));
+    for origin in ["https://wiki.example:8443", "https://wiki.example/x", "javascript://wiki.example", ""] {
+        assert!(!is_origin("vo", origin), "{origin}");
     }
 }

@@ -7,6 +7,7 @@ use super::error::ForwardAuthDenial;
 use super::headers;
 use crate::authentication::session::{self, Amr, LiveSession};
 use crate::clients::client::{self, Clients};
+use crate::ids::{RealmId, UserId};
 use crate::opaque_token::TokenHash;
 use crate::protocols::oauth::authorize;
 use crate::realms::realm::Realms;
@@ -49,6 +50,36 @@ pub fn check(
     // A problem with the client takes precedence, because signing in would not resolve it.
     let client = client::get(read, &realm.key, &target.client)?.ok_or(ForwardAuthDenial::UnknownOrigin);
     Ok(client.and_then(|client| check_client(read, &client, target)).and(decision))
+}
+
+/// Finds the user to whom a cookie was issued, whether or not it is still valid.
+///
+/// # Errors
+/// When storage fails, or this node is sealed.
+pub fn find_cookie_user(
+    read: &impl Read,
+    realm: &RealmId,
+    target: &ProtectedOrigin,
+    cookie: &str,
+) -> Result<Option<UserId>, AbortError> {
+    CookieContent::decrypt(read, realm, target, cookie)?.map(|content| content.grant.user()).transpose()
+}
+
+/// Finds the reason why the client's origins would deny a user who would get its tokens.
+///
+/// # Errors
+/// When storage fails.
+pub fn preview_denial(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    client: &StoredRecord<Clients>,
+    user: UserId,
+) -> Result<Option<ForwardAuthDenial>, AbortError> {
+    if client.row.forward_auth_origins.is_empty() {
+        return Ok(None);
+    }
+    let identity = token::release_identity(read, realm, client, user)?.ok();
+    Ok(identity.and_then(|identity| headers::build_values(&client.row, &identity).err()))
 }
 
 fn check_client(

@@ -9,8 +9,8 @@ mod error;
 mod headers;
 mod sign_in;
 
-pub use check::{AdmittedRequest, check};
+pub use check::{AdmittedRequest, check, find_cookie_user, preview_denial};
 pub use cookie::ProtectedOrigin;
 pub use error::ForwardAuthDenial;
 pub use headers::{IDENTITY_HEADERS, is_identity_header_alias};
-pub use sign_in::{CompletedSignIn, authorization_url, find_code_client, redeem_code};
+pub use sign_in::{CompletedSignIn, authorization_url, find_code_parties, redeem_code};

@@ -64,14 +64,19 @@ pub fn authorization_url(issuer: &str, target: &ProtectedOrigin, path: &[u8], ve
     RedirectUrl::new(&endpoint_url(issuer, AUTHORIZATION_PATH), &parameters)
 }
 
-/// Finds the client of a code that has not been redeemed.
+/// Finds the client and the user of a code that has not been redeemed.
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_code_client(read: &impl Read, realm: &RealmId, code: &str) -> Result<Option<ClientId>, AbortError> {
+pub fn find_code_parties(
+    read: &impl Read,
+    realm: &RealmId,
+    code: &str,
+) -> Result<Option<(ClientId, UserId)>, AbortError> {
     let Some(hash) = TokenHash::from_presented(code) else { return Ok(None) };
     let Some(code) = read.get::<Codes>(&(realm.clone(), hash))? else { return Ok(None) };
-    Ok(Some(code.row.grant()?.client()?))
+    let grant = code.row.grant()?;
+    Ok(Some((grant.client()?, grant.user()?)))
 }
 
 /// Redeems a code, once, if one of the browser's verifiers matches it. `nonce` must be fresh random bytes.

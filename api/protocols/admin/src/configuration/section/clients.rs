@@ -13,7 +13,7 @@ use woad_identity::clients::client::{
     self, ClientPatch, ClientSecret, MAX_PAGE, MIN_SECRET_CHARS, NewClient, RevocationScope,
 };
 use woad_identity::transaction_step::TransactionStep as _;
-use woad_identity::{ClientId, RecordKey as _};
+use woad_identity::{ClientId, RecordKey as _, access};
 
 use super::NamePage;
 use crate::call::bad_request;
@@ -172,7 +172,7 @@ pub(super) fn write(
     if old.is_some() {
         client::update(tx, &realm, &id, &fields, caller).into_result()?;
     } else {
-        woad_identity::access::authorize_chosen_client_id(tx, &realm.key, caller, &id)?;
+        access::authorize_chosen_client_id(tx, &realm.key, caller, &id)?;
         let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
         let generated = ClientSecret::from_random(random);
         client::create(tx, &realm, &new, secret.as_ref().unwrap_or(&generated), caller).into_result()?;
