@@ -9,6 +9,7 @@ use serde_json::{Map, Value};
 use woad_admin_api::explain::ExplainTokenRequest;
 use woad_http::Problem;
 use woad_identity::access::{AccessSubject, ClientAccessDenial, check_client_access};
+use woad_identity::clients::client::registration::document;
 use woad_identity::clients::client::{Client, GrantType, access_group_names};
 use woad_identity::protocols::forward_auth::{self, ForwardAuthDenial};
 use woad_identity::protocols::oauth::exchange::{self, ExchangeError, ScopeCheckOutcome};
@@ -249,7 +250,10 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
     let explained = call.read(|view| {
         let realm = call.load_realm(view)?;
         let access = call.authorize_read(view, &realm.key)?;
-        let client = access.client(&client)?.ok_or_else(client_not_found)?;
+        let mut client = access.client(&client)?.ok_or_else(client_not_found)?;
+        if let Some(row) = document::recompute_scopes(view, &client)? {
+            client.row = row;
+        }
         let user = user.as_ref().map(|user| user.load(access)).transpose()?.map(|user| user.id());
         let grant = match (grant, &from) {
             (_, Some(_)) => GrantType::TokenExchange,

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, StoredRecord};
 
-use crate::clients::client::{AuthMethod, Client, Clients};
+use crate::clients::client::{AuthMethod, Client, Clients, DocumentStatus};
 use crate::lifecycle::aup::{AupDocument, AupDocuments};
 use crate::protocols::oauth::exchange::policy::{ExchangePolicies, ExchangePolicy};
 use crate::realms::realm::{Realm, Realms};
@@ -117,7 +117,9 @@ pub(crate) fn scrub_client(
         require_auth_time: old.require_auth_time,
         code_challenge_method: old.code_challenge_method,
         dynamically_registered: old.dynamically_registered,
-        document: old.document,
+        document: old.document.map(|status| {
+            Box::new(DocumentStatus { requested_scope: scrub_scopes(status.requested_scope), ..*status })
+        }),
         created_ms: old.created_ms,
         active: old.active,
         status_changed_ms: old.status_changed_ms,

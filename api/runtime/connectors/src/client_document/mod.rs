@@ -57,12 +57,21 @@ impl DocumentResolver<'_> {
         Ok(result.inspect_err(|error| tracing::info!(client_id, reason = %error, "client metadata document rejected")))
     }
 
+    fn caller(&self) -> Caller {
+        Caller::anonymous(self.context.client_ip(), self.context.id.as_ref())
+    }
+
     async fn resolve_url(&self, id: &ClientId, if_unknown: IfUnknown) -> Result<DocumentResult, StoreError> {
         let request = self.context.store_request();
         let lookup = self.services.store.view(&request, Freshness::Linearizable, |view| {
-            Ok((document::find_fetch_need(view, &self.realm.key, id)?, view.now()))
+            let need = document::find_fetch_need(view, &self.realm.key, id)?;
+            Ok((need, document::has_outdated_scopes(view, &self.realm.key, id)?, view.now()))
         });
-        let (need, now) = lookup.await?.value;
+        let (need, has_outdated_scopes, now) = lookup.await?.value;
+        if has_outdated_scopes && need.is_ok() {
+            let (store, request, caller) = (&self.services.store, self.context.store_request(), self.caller());
+            store.transact(&request, |tx| document::update_scopes(tx, &self.realm.key, id, &caller)).await?;
+        }
         let need = match (need, if_unknown) {
             (Ok(None), _) | (Ok(Some(FetchNeed::NewClient { .. })) | Err(_), IfUnknown::Ignore) => return Ok(Ok(None)),
             (Ok(Some(FetchNeed::NewClient { .. })), IfUnknown::Reject) => return Ok(Err(DocumentError::NotStored)),
@@ -132,7 +141,7 @@ impl DocumentResolver<'_> {
         };
         let (store, request) = (&self.services.store, self.context.store_request());
         let applied = if matches!(need, FetchNeed::Refresh { .. }) {
-            let caller = Caller::anonymous(self.context.client_ip(), self.context.id.as_ref());
+            let caller = self.caller();
             store.transact(&request, |tx| document::refresh(tx, &self.realm.key, &fetched, &caller)).await?.value
         } else {
             let draft =

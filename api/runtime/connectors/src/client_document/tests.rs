@@ -15,7 +15,7 @@ use woad_identity::tokens::scope::ScopeList;
 use woad_identity::{Caller, ClientId};
 use woad_test_realm::vo;
 
-use super::{DocumentResolver, IfUnknown};
+use super::{DocumentResolver, DocumentResult, IfUnknown};
 use crate::testing::Fixture;
 
 const CALLBACK: &str = "https://app.example/cb";
@@ -45,13 +45,32 @@ fn give_consent(fixture: &Fixture, document: Arc<FetchedDocument>) {
     assert!(url.as_str().starts_with(CALLBACK));
 }
 
+fn set_setting(fixture: &Fixture, name: &str, value: &str) {
+    let settings = serde_json::from_value(json!({name: value})).unwrap();
+    let patch = RealmPatch { settings, ..RealmPatch::default() };
+    fixture.realm.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+}
+
+/// Publishes and allows a document, and returns its URL.
+fn publish_document(fixture: &Fixture) -> ClientId {
+    let url = fixture.server.url("localhost");
+    set_setting(fixture, "client_document_sources", &url);
+    let document = json!({"client_id": url, "client_name": "Assistant", "redirect_uris": [CALLBACK]});
+    fixture.server.set_response("200 OK", "", &document.to_string());
+    ClientId::parse(&url).unwrap()
+}
+
+async fn resolve(fixture: &Fixture, client_id: &str) -> DocumentResult {
+    let realm = fixture.load_realm();
+    let resolver = DocumentResolver { services: &fixture.services, context: &fixture.context, realm: &realm };
+    resolver.resolve(client_id, IfUnknown::Fetch).await.unwrap()
+}
+
 #[tokio::test]
 async fn expired_document_is_fetched_again_and_its_changes_apply() {
     let fixture = Fixture::start().await;
     let url = fixture.server.url("localhost");
-    let settings = serde_json::from_value(json!({"client_document_sources": url})).unwrap();
-    let patch = RealmPatch { settings, ..RealmPatch::default() };
-    fixture.realm.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    set_setting(&fixture, "client_document_sources", &url);
     let publish = |status: &str, redirect_uri: &str| {
         let document = json!({"client_id": url, "client_name": "Assistant", "redirect_uris": [redirect_uri]});
         fixture.server.set_response(status, "cache-control: max-age=600\r\n", &document.to_string());
@@ -85,4 +104,19 @@ async fn expired_document_is_fetched_again_and_its_changes_apply() {
     fixture.realm.advance_time(Duration::from_secs(100_000));
     assert_eq!(resolver.resolve(&url, IfUnknown::Ignore).await.unwrap().err(), Some(DocumentError::Status(404)));
     assert!(fixture.realm.read_as_system(|reader| reader.client(&id)).unwrap().row.document.unwrap().is_rejected);
+}
+
+#[tokio::test]
+async fn registration_scopes_apply_to_the_next_request_even_in_an_outage() {
+    let fixture = Fixture::start().await;
+    let id = publish_document(&fixture);
+    give_consent(&fixture, resolve(&fixture, id.as_str()).await.unwrap().unwrap());
+    fixture.server.set_response("503 Service Unavailable", "", "");
+    for (seconds, scopes) in [(1, "mcp:tools"), (1, ""), (3600, "mcp:tools"), (3600, "")] {
+        fixture.realm.advance_time(Duration::from_secs(seconds));
+        set_setting(&fixture, "registration_scopes", scopes);
+        assert_eq!(resolve(&fixture, id.as_str()).await, Ok(None));
+        let client = fixture.realm.read_as_system(|reader| reader.client(&id)).unwrap();
+        assert_eq!(client.row.scope.contains("mcp:tools"), !scopes.is_empty(), "after {seconds} s");
+    }
 }

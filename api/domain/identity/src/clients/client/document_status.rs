@@ -8,7 +8,7 @@ use crate::ids::{ClientId, RealmId};
 use crate::tables;
 
 /// The state of the metadata document that a client's record follows.
-#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+#[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct DocumentStatus {
     /// The time at which the document was fetched, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
@@ -22,6 +22,12 @@ pub struct DocumentStatus {
     /// Whether the document was found invalid or gone since it was last applied.
     #[prost(bool, tag = "4")]
     pub is_rejected: bool,
+    /// The document's `scope`. If empty, it requests all scopes that are open to registration.
+    #[prost(string, tag = "5")]
+    pub requested_scope: String,
+    /// Whether the document lists the `refresh_token` grant.
+    #[prost(bool, tag = "6")]
+    pub requests_refresh_grant: bool,
 }
 
 impl Client {

@@ -5,6 +5,7 @@ use std::time::Duration;
 use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
+use super::current_scopes::add_offline_access;
 use super::error::DocumentError;
 use super::parse::parse;
 use super::sources::find_source;
@@ -44,9 +45,19 @@ impl FetchedDocument {
     /// When the document is invalid.
     pub fn parse(id: &ClientId, body: &[u8], now: Timestamp, max_age: Duration) -> Result<Self, DocumentError> {
         let lifetime_ms = max_age.as_secs().clamp(MIN_LIFETIME_SECONDS, MAX_LIFETIME_SECONDS) * 1000;
-        let status =
-            DocumentStatus { fetched_ms: now.0, refresh_at_ms: now.0 + lifetime_ms, ..DocumentStatus::default() };
-        Ok(Self { id: id.clone(), metadata: parse(id, body)?, status })
+        let metadata = parse(id, body)?;
+        let status = DocumentStatus {
+            fetched_ms: now.0,
+            refresh_at_ms: now.0 + lifetime_ms,
+            requested_scope: metadata.scope.clone().unwrap_or_default(),
+            requests_refresh_grant: metadata
+                .grant_types
+                .iter()
+                .flatten()
+                .any(|name| name == GrantType::RefreshToken.name()),
+            ..DocumentStatus::default()
+        };
+        Ok(Self { id: id.clone(), metadata, status })
     }
 
     /// Returns the client ID.
@@ -127,12 +138,8 @@ fn apply(
         Some(names) => names.iter().any(|name| name == GrantType::RefreshToken.name()),
         None => old.allows_grant(GrantType::RefreshToken),
     };
-    // MCP clients with this grant type request the scope, although their documents do not list it.
-    if let Some(scope) = patch.scope.as_mut().filter(|_| can_refresh)
-        && !scope.split_whitespace().any(|name| name == "offline_access")
-        && scopes::select(&realm.row, &known_scopes, &blank, Some("offline_access"))?.is_ok()
-    {
-        scope.push_str(" offline_access");
+    if let Some(scope) = patch.scope.as_mut().filter(|_| can_refresh) {
+        add_offline_access(&realm.row, &known_scopes, scope)?;
     }
     // These fields have no locks, so any update by an administrator freezes them.
     let is_customised = old.document.as_ref().is_some_and(|status| status.is_customised);
@@ -185,7 +192,7 @@ pub fn build_draft(
         created_ms: read.now().0,
         active: true,
         has_role_audiences: true,
-        document: Some(Box::new(document.status)),
+        document: Some(Box::new(document.status.clone())),
         ..Client::default()
     };
     let key = (realm.key.clone(), document.id.clone());
@@ -260,7 +267,7 @@ pub fn refresh(
         let changes = json!({"tokens_ended": true, "refresh": true});
         write_access.record_event(tx, "client.end_tokens", id.as_str(), changes)?;
     }
-    row.document = Some(Box::new(DocumentStatus { is_customised: previous.is_customised, ..document.status }));
+    row.document = Some(Box::new(DocumentStatus { is_customised: previous.is_customised, ..document.status.clone() }));
     client::put(tx, &realm.key, id, &row)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -4,6 +4,7 @@
 //! is a dynamically registered client whose record follows the document.
 
 mod administration;
+mod current_scopes;
 mod error;
 mod lifecycle;
 mod parse;
@@ -15,6 +16,7 @@ mod restore_test;
 #[cfg(test)]
 mod tests;
 
+pub use current_scopes::{has_outdated_scopes, recompute_scopes, update_scopes};
 pub use error::DocumentError;
 pub use lifecycle::{FetchNeed, FetchedDocument, build_draft, find_fetch_need, record_rejection, refresh};
 pub use parse::MAX_DOCUMENT_BYTES;

@@ -18,6 +18,7 @@ use crate::realms::realm::{self, RealmPatch};
 use crate::testing::{id, root, vo};
 use crate::tokens::audience::Audience;
 use crate::tokens::consent::ConsentDuration;
+use crate::tokens::realm_scope::{RealmScope, RealmScopeId, RealmScopes};
 use crate::tokens::scope::ScopeList;
 
 pub(super) const ID: &str = "https://app.example/client.json";
@@ -346,4 +347,42 @@ fn harmless_flaws_in_a_document_are_tolerated() {
     let metadata = parse::parse(&id(ID), format!("\u{feff}{text}").as_bytes()).unwrap();
     assert_eq!(metadata.client_name.as_deref(), Some("A"));
     assert_eq!(metadata.token_endpoint_auth_method.as_deref(), Some("none"));
+}
+
+/// Opens or closes a system scope, and returns the client as its next request finds it.
+fn set_restricted(flow: &FlowFixture, scope: &str, restricted: bool) -> Client {
+    let row = RealmScope { value: scope.to_owned(), restricted, ..RealmScope::default() };
+    flow.fixture.commit(|tx| assert!(tx.put::<RealmScopes>((vo(), RealmScopeId(1000)), row.clone()).unwrap().is_ok()));
+    flow.fixture.store.run(|tx| update_scopes(tx, &vo(), &id(ID), &root())).unwrap();
+    stored(flow).unwrap()
+}
+
+#[test]
+fn recomputed_scopes_and_grants_equal_those_of_a_fetch() {
+    let grants = ["authorization_code", "refresh_token"];
+    for members in
+        [json!({}), json!({"scope": "offline_access openid"}), json!({"scope": "openid", "grant_types": grants})]
+    {
+        let flow = setup();
+        sign_in(&flow, &members, CALLBACK);
+        assert!(!flow.fixture.store.with_view(|view| has_outdated_scopes(view, &vo(), &id(ID))).unwrap());
+        for restricted in [true, false] {
+            let client = set_restricted(&flow, "offline_access", restricted);
+            assert_eq!(client.scope.contains("offline_access"), !restricted, "{members}");
+            assert_eq!(flow.last_event(), "client.update");
+            let fetched = draft(&flow, &members).unwrap();
+            assert_eq!((client.scope, client.grant_types), (fetched.scope, fetched.grant_types), "{members}");
+        }
+    }
+}
+
+#[test]
+fn client_loses_even_its_last_scope_unless_that_is_locked() {
+    let flow = setup();
+    sign_in(&flow, &json!({}), CALLBACK);
+    publish(&flow, &json!({"scope": "email"}));
+    assert_eq!(set_restricted(&flow, "email", true).scope, "");
+    assert_eq!(flow.outcome(&public_client_query(ID, CALLBACK)), "invalid_scope");
+    flow.patch_client(ID, &serde_json::from_value(json!({"scope": "email"})).unwrap());
+    assert_eq!(set_restricted(&flow, "email", true).scope, "email");
 }
