@@ -1,7 +1,7 @@
 //! Limits on OAuth grants and client registration.
 
 use woad_identity::clients::client::registration::{
-    IDLE_LIFETIME_MS, MAX_CLIENTS_PER_USER, MAX_OWNERS, REGISTRATIONS_PER_HOUR, UNUSED_LIFETIME_MS,
+    IDLE_LIFETIME_MS, MAX_CLIENTS_PER_USER, MAX_OWNERS, REGISTRATIONS_PER_HOUR, UNUSED_LIFETIME_MS, document,
 };
 use woad_identity::protocols::oauth::{code, device, refresh};
 
@@ -50,6 +50,16 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "Clients registered per user",
             MAX_CLIENTS_PER_USER.to_string(),
             "a larger number indicates a misbehaving client",
+        ),
+        (
+            "Clients with metadata documents per realm",
+            document::MAX_CLIENTS.to_string(),
+            "removing a source revokes their tokens in one transaction",
+        ),
+        (
+            "Clients with metadata documents added per user",
+            document::MAX_CLIENTS_PER_USER.to_string(),
+            "one user must not fill the realm",
         ),
         ("Owners per client", MAX_OWNERS.to_string(), "all are removed with the client, in one transaction"),
         (

@@ -124,6 +124,10 @@ impl DocumentResolver<'_> {
         });
         let Ok((mut last, fetched)) = task.await else { return Ok(Err(DocumentError::Unreachable)) };
         let result = self.apply(fetched, need).await?;
+        if matches!(result, Err(DocumentError::TooManyClients)) {
+            let realm = self.realm.key.as_str();
+            tracing::warn!(realm, "too many clients with metadata documents: delete some, or list fewer sources");
+        }
         self.services.metrics.record_client_document_fetch(match &result {
             Ok(_) => "fetched",
             Err(error) if error.is_transient() => "failed",

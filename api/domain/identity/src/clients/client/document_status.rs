@@ -28,6 +28,9 @@ pub struct DocumentStatus {
     /// Whether the document lists the `refresh_token` grant.
     #[prost(bool, tag = "6")]
     pub requests_refresh_grant: bool,
+    /// The user whose consent stored the client. It counts towards their limit, and gives them no rights.
+    #[prost(bytes = "vec", tag = "7")]
+    pub first_user: Vec<u8>,
 }
 
 impl Client {

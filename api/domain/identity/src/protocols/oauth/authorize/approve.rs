@@ -80,7 +80,10 @@ pub fn approve(
         if granted.prompt.scopes != approval.shown_scopes {
             return fail(Box::new(AuthorizeDecision::Consent(Box::new(granted.prompt))));
         }
-        registration::document::store_if_new(tx, &granted.prompt.client, &write_access, caller)?;
+        let (client, user) = (&granted.prompt.client, granted.grant.user()?);
+        if let Err(error) = registration::document::store_if_new(tx, realm, client, user, &write_access, caller)? {
+            return fail(Box::new(AuthorizeDecision::ErrorPage(AuthorizePageError::Document(error))));
+        }
         store_consent(tx, realm, &granted, approval, &write_access)?;
     } else if granted.prompt.client.row.approved_for_everybody {
         let user = granted.grant.user()?;

@@ -27,6 +27,11 @@ pub enum DocumentError {
     /// The realm cannot store another such client.
     #[error("the realm has its maximum number of clients with metadata documents: an administrator must delete some")]
     TooManyClients,
+    /// The user's consents have stored too many such clients.
+    #[error(
+        "you have added the maximum number of clients with metadata documents: ask an administrator to add this one"
+    )]
+    TooManyClientsOfUser,
     /// The kind of request needs a stored client.
     #[error("pushed, signed and device requests need a stored client: ask an administrator to store the document")]
     NotStored,

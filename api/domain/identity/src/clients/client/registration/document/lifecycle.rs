@@ -17,13 +17,15 @@ use crate::clients::client::registration::{
 };
 use crate::clients::client::update::diff_fields;
 use crate::clients::client::{self, Client, ClientNotBefore, Clients, GrantType, InvalidClientError, locked_fields};
-use crate::ids::{ClientId, RealmId};
+use crate::ids::{ClientId, RealmId, UserId};
 use crate::realms::realm::{self, Realms};
 use crate::tokens::realm_scope;
 use crate::{TxResult, fail};
 
 /// Maximum number of such clients in a realm. One transaction must be able to revoke the tokens of all of them.
-pub(super) const MAX_CLIENTS: usize = 500;
+pub const MAX_CLIENTS: usize = 500;
+/// Maximum number of clients from listed sources to which one user was the first to consent.
+pub const MAX_CLIENTS_PER_USER: usize = 25;
 /// The bounds of the time for which a document is used before it is fetched again.
 const MIN_LIFETIME_SECONDS: u64 = 60;
 const MAX_LIFETIME_SECONDS: u64 = 3600;
@@ -199,31 +201,50 @@ pub fn build_draft(
     Ok(apply(read, realm, document, &initial)?.map(|row| StoredRecord::uncommitted(key, row)).map_err(Into::into))
 }
 
-/// Stores the client to which a user has consented, if it is a draft.
+/// Counts the clients that [`MAX_CLIENTS_PER_USER`] limits.
+fn count_added_by(read: &impl Read, realm: &StoredRecord<Realms>, user: UserId) -> Result<usize, AbortError> {
+    let clients = read.all::<DocumentClients>(&realm.key)?;
+    let added = clients.iter().filter(|client| {
+        client.row.document.as_ref().is_some_and(|status| status.first_user == user.0)
+            && find_source(&realm.row, client.key.1.as_str()).is_ok()
+    });
+    Ok(added.count())
+}
+
+/// Stores the client to which a user has consented, if it is a draft. Fails if the user has reached their limit.
 pub(crate) fn store_if_new(
     tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
     StoredRecord { key, row, .. }: &StoredRecord<Clients>,
+    user: UserId,
     write_access: &WriteAccess<'_>,
     caller: &Caller,
-) -> Result<(), AbortError> {
+) -> Result<Result<(), DocumentError>, AbortError> {
     if row.document.is_none() || tx.get::<Clients>(key)?.is_some() {
-        return Ok(());
+        return Ok(Ok(()));
+    }
+    if count_added_by(tx, realm, user)? >= MAX_CLIENTS_PER_USER {
+        return Ok(Err(DocumentError::TooManyClientsOfUser));
     }
     if tx.count_bound::<DocumentClients>(&key.0)? >= MAX_CLIENTS
-        && let Some(realm) = realm::get(tx, &key.0)?
-        && let Some(replaced) = find_replaceable(tx, &realm)?
+        && let Some(replaced) = find_replaceable(tx, realm)?
     {
         client::delete_unchecked(tx, &key.0, &replaced, caller)?;
         write_access.record_event(tx, "client.expire", key.0.as_str(), json!({"clients": [replaced.as_str()]}))?;
     }
-    client::put(tx, &key.0, &key.1, row)?;
+    let mut row = row.clone();
+    if let Some(status) = &mut row.document {
+        status.first_user = user.0.to_vec();
+    }
+    client::put(tx, &key.0, &key.1, &row)?;
+    // The user is not the registrant, because a client with one never expires once it has been used.
     let unused =
         ClientRegistration { registered_by: Vec::new(), expires_at_ms: tx.now().plus_ms(UNUSED_LIFETIME_MS).0 };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Registrations>(key.clone(), unused)?;
     let changes =
         json!({"name": row.client_name, "redirect_uri": row.redirect_uris.first(), "metadata_document": true});
-    write_access.record_event(tx, "client.register", key.1.as_str(), changes)
+    write_access.record_event(tx, "client.register", key.1.as_str(), changes).map(Ok)
 }
 
 /// Applies a document to its stored client. Does nothing if there is none, if it is an ordinary client, or if it already
@@ -267,7 +288,11 @@ pub fn refresh(
         let changes = json!({"tokens_ended": true, "refresh": true});
         write_access.record_event(tx, "client.end_tokens", id.as_str(), changes)?;
     }
-    row.document = Some(Box::new(DocumentStatus { is_customised: previous.is_customised, ..document.status.clone() }));
+    row.document = Some(Box::new(DocumentStatus {
+        is_customised: previous.is_customised,
+        first_user: previous.first_user.clone(),
+        ..document.status.clone()
+    }));
     client::put(tx, &realm.key, id, &row)?;
     Ok(TxDecision::Commit(Ok(())))
 }

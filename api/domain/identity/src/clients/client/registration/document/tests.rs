@@ -8,9 +8,11 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::clients::client::{self, AuthMethod, Client, Clients, GrantType, registration};
-use crate::protocols::oauth::authorize::testing::{FlowFixture, VERIFIER, public_client_query, query_parameter};
+use crate::protocols::oauth::authorize::testing::{
+    ANNA, BEN, FlowFixture, VERIFIER, public_client_query, query_parameter,
+};
 use crate::protocols::oauth::authorize::{
-    self, AuthorizeContext, AuthorizeDecision, CodeSeed, ConsentApproval, ConsentSource,
+    self, AuthorizeContext, AuthorizeDecision, AuthorizePageError, CodeSeed, ConsentApproval, ConsentSource,
 };
 use crate::protocols::oauth::code::{self, PresentedCode};
 use crate::protocols::oauth::refresh::validate;
@@ -241,7 +243,7 @@ fn removing_a_source_stops_its_clients_and_revokes_their_tokens() {
 fn full_realm_accepts_no_new_client_until_a_source_is_removed() {
     let flow = setup();
     let row = draft(&flow, &json!({})).unwrap();
-    for number in 0..lifecycle::MAX_CLIENTS {
+    for number in 0..MAX_CLIENTS {
         let key = (vo(), id(&format!("{ID}/{number}")));
         flow.fixture.commit(|tx| assert!(tx.put::<Clients>(key.clone(), row.clone()).unwrap().is_ok()));
     }
@@ -253,7 +255,7 @@ fn full_realm_accepts_no_new_client_until_a_source_is_removed() {
         flow.fixture.store.with_view(|view| client::get(view, &vo(), &id(&format!("{ID}/{number}")))).unwrap().is_some()
     };
     assert!(exists(0));
-    assert_eq!((0..lifecycle::MAX_CLIENTS).filter(|number| !exists(*number)).count(), 1);
+    assert_eq!((0..MAX_CLIENTS).filter(|number| !exists(*number)).count(), 1);
 }
 
 #[test]
@@ -385,4 +387,38 @@ fn client_loses_even_its_last_scope_unless_that_is_locked() {
     assert_eq!(flow.outcome(&public_client_query(ID, CALLBACK)), "invalid_scope");
     flow.patch_client(ID, &serde_json::from_value(json!({"scope": "email"})).unwrap());
     assert_eq!(set_restricted(&flow, "email", true).scope, "email");
+}
+
+#[test]
+fn one_user_adds_a_limited_number_of_clients() {
+    let flow = setup();
+    let consent = |number: usize| {
+        let (url, realm) = (format!("{ID}/{number}"), flow.fixture.realm());
+        let now = flow.fixture.store.with_view(|view| Ok(view.now())).unwrap();
+        let text = body(&json!({"client_id": url}));
+        let document = Arc::new(FetchedDocument::parse(&id(&url), text.as_bytes(), now, Duration::MAX).unwrap());
+        let request = flow.parse_request(&public_client_query(&url, CALLBACK)).with_document(Some(document));
+        let shown_scopes = ScopeList::parse("openid offline_access").unwrap();
+        let approval = ConsentApproval { shown_scopes, remember: ConsentDuration::Once };
+        let seed = CodeSeed { code: flow.unique_bytes(), grant: flow.unique_bytes() };
+        flow.fixture.transact(|tx| {
+            let session = flow.load_session(tx);
+            let context = AuthorizeContext { request: &request, session: session.as_ref(), login_after_ms: None };
+            authorize::approve(tx, &realm, &context, ConsentSource::JustGiven(&approval), &seed, &root())
+        })
+    };
+    // A client still counts after its document is fetched again.
+    sign_in(&flow, &json!({}), CALLBACK);
+    publish(&flow, &json!({}));
+    assert!((1..MAX_CLIENTS_PER_USER).all(|number| consent(number).is_ok()));
+    let AuthorizeDecision::ErrorPage(AuthorizePageError::Document(error)) = *consent(0).unwrap_err() else {
+        panic!("expected an error page");
+    };
+    assert_eq!(error, DocumentError::TooManyClientsOfUser);
+    for user in [BEN, ANNA] {
+        flow.sign_in(user);
+        assert!(consent(0).is_ok());
+    }
+    set_sources(&flow, &format!("{ID}/{MAX_CLIENTS_PER_USER}"));
+    assert!(consent(MAX_CLIENTS_PER_USER).is_ok());
 }
