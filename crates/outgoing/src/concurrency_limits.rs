@@ -36,9 +36,9 @@ impl ConcurrencyLimits {
 /// delay any other kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RequestPurpose {
-    /// Fetching the keys that clients publish, and the metadata documents of stored clients.
+    /// Fetching the keys that clients publish, and the metadata documents and trust chains of stored clients.
     ClientKeys,
-    /// Fetching the metadata documents of unknown clients, which anyone can trigger.
+    /// Fetching the metadata documents and trust chains of unknown clients, which anyone can trigger.
     NewClients,
     /// Sending events to other systems.
     Webhooks,

@@ -4,8 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::json;
+use tokio::net::TcpListener;
 use woad_identity::authentication::session;
 use woad_identity::clients::client::registration::document::{DocumentError, FetchedDocument};
+use woad_identity::clients::client::{Client, Clients};
 use woad_identity::protocols::oauth::authorize::{
     AuthorizationRequest, AuthorizeContext, CodeSeed, ConsentApproval, ConsentSource, approve,
 };
@@ -13,9 +15,11 @@ use woad_identity::realms::realm::{self, RealmPatch};
 use woad_identity::tokens::consent::ConsentDuration;
 use woad_identity::tokens::scope::ScopeList;
 use woad_identity::{Caller, ClientId};
+use woad_outgoing::RequestPurpose;
 use woad_test_realm::vo;
 
 use super::{DocumentResolver, DocumentResult, IfUnknown};
+use crate::federation::register_automatically;
 use crate::testing::Fixture;
 
 const CALLBACK: &str = "https://app.example/cb";
@@ -119,4 +123,49 @@ async fn registration_scopes_apply_to_the_next_request_even_in_an_outage() {
         let client = fixture.realm.read_as_system(|reader| reader.client(&id)).unwrap();
         assert_eq!(client.row.scope.contains("mcp:tools"), !scopes.is_empty(), "after {seconds} s");
     }
+}
+
+/// Runs `action` while all of a pool's connections to this host hang, and checks that it did not wait for them.
+async fn with_busy_pool<T>(fixture: &Fixture, purpose: RequestPurpose, action: impl Future<Output = T>) -> T {
+    let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let outgoing = fixture.services.outgoing.as_ref().unwrap();
+    let mut hanging = Vec::new();
+    for _ in 0..outgoing.limits(purpose).per_server {
+        let (outgoing, url) = (Arc::clone(outgoing), format!("https://{}/", silent.local_addr().unwrap()));
+        let task = tokio::spawn(async move { outgoing.get(purpose, &url, 100).await.is_ok() });
+        hanging.push((task, silent.accept().await.unwrap()));
+    }
+    let result = action.await;
+    for (task, _connection) in hanging {
+        assert!(!task.is_finished(), "waited for the pool {purpose:?}");
+        task.abort();
+    }
+    result
+}
+
+#[tokio::test]
+async fn documents_of_unknown_and_stored_clients_use_separate_pools() {
+    let fixture = Fixture::start().await;
+    let id = publish_document(&fixture);
+    let fetch = async || resolve(&fixture, id.as_str()).await.unwrap().unwrap();
+    give_consent(&fixture, with_busy_pool(&fixture, RequestPurpose::ClientKeys, fetch()).await);
+    fixture.realm.advance_time(Duration::from_secs(3601));
+    with_busy_pool(&fixture, RequestPurpose::NewClients, fetch()).await;
+    assert_eq!(fixture.server.connections(), 2);
+}
+
+#[tokio::test]
+async fn trust_chains_of_unknown_and_stored_clients_use_separate_pools() {
+    let fixture = Fixture::start().await;
+    fixture.server.set_response("404 Not Found", "", "");
+    let url = fixture.server.url("localhost");
+    let mut realm = fixture.load_realm();
+    realm.row.federation_anchors = format!("{url}/anchor");
+    let register = || register_automatically(&fixture.services, (&fixture.context, &realm), &url);
+    with_busy_pool(&fixture, RequestPurpose::ClientKeys, register()).await;
+    let key = (vo(), ClientId::parse(&url).unwrap());
+    let expired = Client { active: true, trust: Some(Box::default()), ..Client::default() };
+    fixture.realm.commit(|tx| assert!(tx.put::<Clients>(key.clone(), expired.clone()).unwrap().is_ok()));
+    with_busy_pool(&fixture, RequestPurpose::NewClients, register()).await;
+    assert_eq!(fixture.server.connections(), 2);
 }

@@ -8,10 +8,10 @@ use raft_store_core::{Freshness, Read as _, StoreError, StoredRecord};
 use serde_json::{Value, json};
 use woad_http::services::RandomError;
 use woad_http::{RequestContext, Services};
-use woad_identity::clients::client::ClientSecret;
 use woad_identity::clients::client::registration::{
     FederationMember, RegisteredClient, RegistrationError, is_chain_due, register_member,
 };
+use woad_identity::clients::client::{ClientSecret, load_name};
 use woad_identity::protocols::openid_federation::{TrustAnchor, is_entity_id};
 use woad_identity::realms::realm::Realms;
 use woad_identity::{Caller, ClientId};
@@ -48,6 +48,7 @@ async fn resolve_and_register(
     services: &Services,
     (context, realm): RealmContext<'_>,
     id: &ClientId,
+    purpose: RequestPurpose,
     now_secs: u64,
     request: Option<(EntityStatement, String)>,
 ) -> Result<(ResolvedEntity, RegisteredClient, ClientSecret), FederationRegistrationError> {
@@ -61,7 +62,7 @@ async fn resolve_and_register(
         entity_type: RELYING_PARTY_ENTITY_TYPE,
         trust_marks: &realm.row.federation_required_marks,
     };
-    let resolved = TrustChainResolver::new(outgoing, RequestPurpose::ClientKeys, "", now_secs)
+    let resolved = TrustChainResolver::new(outgoing, purpose, "", now_secs)
         .resolve(id.as_str(), configuration, requirements)
         .await
         .map_err(FederationRegistrationError::InvalidTrustChain)?;
@@ -103,13 +104,15 @@ async fn register_if_due(
     id: &ClientId,
 ) -> Result<bool, FederationRegistrationError> {
     let request = context.store_request();
-    let lookup =
-        services.store.view(&request, Freshness::Local, |view| Ok((is_chain_due(view, &realm.key, id)?, view.now())));
-    let (is_due, now) = lookup.await?.value;
+    let lookup = services.store.view(&request, Freshness::Local, |view| {
+        Ok((is_chain_due(view, &realm.key, id)?, load_name(view, &realm.key, id)?.is_some(), view.now()))
+    });
+    let (is_due, is_stored, now) = lookup.await?.value;
     if !is_due || services.device_flow.admit(context, "trust chains").is_err() {
         return Ok(false);
     }
-    resolve_and_register(services, (context, realm), id, now.seconds(), None).await.map(|_| true)
+    let purpose = if is_stored { RequestPurpose::ClientKeys } else { RequestPurpose::NewClients };
+    resolve_and_register(services, (context, realm), id, purpose, now.seconds(), None).await.map(|_| true)
 }
 
 /// Runs before a request on behalf of a client is processed. If the client ID is that of a federation entity that is
@@ -149,8 +152,10 @@ pub async fn register_explicitly(
     // Exclude the signature, because each ECDSA signature has two valid forms.
     let name = BASE64_URL_SAFE_NO_PAD
         .encode(digest(&SHA256, statement.rsplit_once('.').unwrap_or_default().0.trim().as_bytes()));
+    // The request is self-signed, so anyone can send one in the name of a stored client.
+    let purpose = RequestPurpose::NewClients;
     let (resolved, registered, secret) =
-        resolve_and_register(services, (context, realm), &id, now_secs, Some((configuration, name))).await?;
+        resolve_and_register(services, (context, realm), &id, purpose, now_secs, Some((configuration, name))).await?;
     let client = &registered.client;
     let mut metadata = resolved.metadata;
     let expires_at = client.trust_chain_expires_ms.unwrap_or_default() / 1000;
