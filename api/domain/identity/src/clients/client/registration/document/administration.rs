@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 
-use super::parse::parse;
+use super::parse::{NAME_MISSING, parse};
 use super::sources::find_source;
 use crate::clients::client::document_status::DocumentClients;
 use crate::clients::client::locked_fields::{is_locked, with_lockable_fields};
@@ -21,6 +21,9 @@ pub(crate) fn expand_patch(
     let mut patch = patch.clone();
     let Some(text) = &patch.metadata_document else { return Ok(patch) };
     let mut metadata = parse(id, text.as_bytes())?;
+    if patch.client_name.is_none() && metadata.client_name.is_none() {
+        return Err(NAME_MISSING);
+    }
     // As for a fetched document, the scope implies the grant type.
     if patch.scope.as_deref().unwrap_or(default_scope).split_whitespace().any(|scope| scope == "offline_access") {
         let (grants, refresh) = (metadata.grant_types.get_or_insert_default(), GrantType::RefreshToken.name());

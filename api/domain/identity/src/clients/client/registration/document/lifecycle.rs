@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::current_scopes::add_offline_access;
 use super::error::DocumentError;
-use super::parse::parse;
+use super::parse::{NAME_MISSING, parse};
 use super::sources::find_source;
 use crate::access::{self, Caller, WriteAccess};
 use crate::clients::client::document_status::{DocumentClients, DocumentStatus};
@@ -122,6 +122,11 @@ fn apply(
     // Starting from an empty client makes the scopes follow those that the realm currently offers.
     let blank = Client { pairwise_sector: old.pairwise_sector.clone(), ..Client::default() };
     let mut metadata = document.metadata.clone();
+    if locked_fields::is_locked(old, "client_name") {
+        metadata.client_name = None;
+    } else if metadata.client_name.is_none() {
+        return Ok(Err(NAME_MISSING));
+    }
     let is_scope_locked = locked_fields::is_locked(old, locked_fields::SCOPE);
     metadata.scope.take_if(|_| is_scope_locked);
     let mut patch = match metadata.to_patch(&realm.row, &known_scopes, &blank, by_user, read.level())? {

@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 use super::error::TOO_LARGE;
 use super::sources::{INVALID_URL, parse_url};
 use crate::clients::client::registration::ClientMetadata;
-use crate::clients::client::{AuthMethod, GrantType, InvalidClientError};
+use crate::clients::client::{AuthMethod, GrantType, InvalidClientError, uris};
 use crate::ids::ClientId;
 use crate::text;
 
@@ -16,13 +16,16 @@ const DOCUMENT: &str = "metadata_document";
 const METHOD: &str = "token_endpoint_auth_method";
 const METHODS: &str = "token_endpoint_auth_methods_supported";
 const IGNORED: [&str; 4] = ["jwk", "logo_uri", "reuse_refresh_token", "software_statement"];
+/// The error for a document without a name, unless an administrator has set one.
+pub(super) const NAME_MISSING: InvalidClientError =
+    invalid("client_name", "is required in a metadata document, as a string");
 
 const fn invalid(field: &'static str, reason: &'static str) -> InvalidClientError {
     InvalidClientError { field, reason }
 }
 
 /// Returns the metadata in the document of the client `id`. One document serves all authorization servers, so
-/// unsupported grant types and members are left out instead of rejected.
+/// unsupported grant types, redirect URIs and members are left out instead of rejected.
 pub(super) fn parse(id: &ClientId, body: &[u8]) -> Result<ClientMetadata, InvalidClientError> {
     parse_url(id.as_str()).ok_or(INVALID_URL)?;
     if body.len() > MAX_DOCUMENT_BYTES {
@@ -32,19 +35,24 @@ pub(super) fn parse(id: &ClientId, body: &[u8]) -> Result<ClientMetadata, Invali
     let body = body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body);
     let mut object: Map<String, Value> =
         serde_json::from_slice(body).map_err(|_| invalid(DOCUMENT, "must be a JSON object"))?;
-    object.retain(|name, _| !IGNORED.contains(&name.as_str()));
+    object.retain(|name, value| !IGNORED.contains(&name.as_str()) && (name != "client_name" || value.is_string()));
     let document = Value::Object(object);
-    let metadata =
+    let mut metadata =
         ClientMetadata::deserialize(&document).map_err(|_| invalid(DOCUMENT, "a member has the wrong JSON type"))?;
     if metadata.client_id.as_deref() != Some(id.as_str()) {
         return Err(invalid("client_id", "must be exactly the URL of the metadata document"));
     }
-    let client_name = metadata.client_name.as_deref().map(|name| text::trim(name).to_owned());
-    if client_name.as_ref().is_none_or(String::is_empty) {
-        return Err(invalid("client_name", "is required in a metadata document"));
-    }
+    let client_name =
+        metadata.client_name.as_deref().map(|name| text::trim(name).to_owned()).filter(|name| !name.is_empty());
     if metadata.redirect_uris.as_ref().is_none_or(Vec::is_empty) {
         return Err(invalid("redirect_uris", "is required in a metadata document"));
+    }
+    // If no URI is supported, all stay, so that the client's validation explains what is wrong with them.
+    if let Some(list) = metadata.redirect_uris.as_mut().filter(|list| list.iter().any(|uri| uris::is_redirect(uri))) {
+        list.retain(|uri| uris::is_redirect(uri));
+    }
+    if let Some(list) = &mut metadata.post_logout_redirect_uris {
+        list.retain(|uri| uris::is_redirect(uri));
     }
     let member = |name: &str| document.get(name).filter(|value| !value.is_null());
     if let Some(field) = ["client_secret", "client_secret_expires_at"].into_iter().find(|name| member(name).is_some()) {

@@ -422,3 +422,25 @@ fn one_user_adds_a_limited_number_of_clients() {
     set_sources(&flow, &format!("{ID}/{MAX_CLIENTS_PER_USER}"));
     assert!(consent(MAX_CLIENTS_PER_USER).is_ok());
 }
+
+#[test]
+fn unsupported_redirect_uri_is_left_out() {
+    let (flow, unsupported) = (setup(), "urn:ietf:wg:oauth:2.0:oob");
+    let members = json!({"redirect_uris": [unsupported, CALLBACK], "post_logout_redirect_uris": [unsupported]});
+    sign_in(&flow, &members, CALLBACK);
+    let expected = format!("page: {}", AuthorizePageError::RedirectUriNotRegistered);
+    assert_eq!(flow.outcome(&public_client_query(ID, unsupported)), expected);
+}
+
+#[test]
+fn invalid_name_is_ignored_if_an_administrator_has_set_one() {
+    let flow = setup();
+    sign_in(&flow, &json!({}), CALLBACK);
+    flow.patch_client(ID, &serde_json::from_value(json!({"client_name": "Reviewed"})).unwrap());
+    for name in [json!("<Assistant>"), json!(" "), json!(null), json!(1)] {
+        let members = json!({"client_name": name});
+        assert!(draft(&flow, &members).is_err(), "{name}");
+        publish(&flow, &members);
+        assert_eq!(stored(&flow).unwrap().client_name, "Reviewed");
+    }
+}
