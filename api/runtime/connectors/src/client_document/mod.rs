@@ -13,6 +13,7 @@ use woad_http::{RequestContext, Services};
 use woad_identity::clients::client::registration::document::{
     self, DocumentError, FetchNeed, FetchedDocument, MAX_DOCUMENT_BYTES,
 };
+use woad_identity::ids::MAX_CLIENT_ID;
 use woad_identity::realms::realm::Realms;
 use woad_identity::{Caller, ClientId};
 use woad_outgoing::{FetchError, RequestPurpose};
@@ -51,9 +52,15 @@ impl DocumentResolver<'_> {
     /// # Errors
     /// Inner error: the document is rejected, which is logged. Outer error: when the store fails.
     pub async fn resolve(&self, client_id: &str, if_unknown: IfUnknown) -> Result<DocumentResult, StoreError> {
-        let id = document::is_candidate(&self.realm.row, client_id).then(|| ClientId::parse(client_id));
-        let Some(Ok(id)) = id else { return Ok(Ok(None)) };
-        let result = Box::pin(self.resolve_url(&id, if_unknown)).await?;
+        if !document::is_candidate(&self.realm.row, client_id) {
+            return Ok(Ok(None));
+        }
+        let result = match document::parse_client_id(client_id) {
+            Ok(id) => Box::pin(self.resolve_url(&id, if_unknown)).await?,
+            Err(_) if if_unknown == IfUnknown::Ignore => Ok(None),
+            Err(error) => Err(error),
+        };
+        let client_id = client_id.get(..client_id.len().min(MAX_CLIENT_ID)).unwrap_or_default();
         Ok(result.inspect_err(|error| tracing::info!(client_id, reason = %error, "client metadata document rejected")))
     }
 

@@ -169,3 +169,11 @@ async fn trust_chains_of_unknown_and_stored_clients_use_separate_pools() {
     with_busy_pool(&fixture, RequestPurpose::NewClients, register()).await;
     assert_eq!(fixture.server.connections(), 2);
 }
+
+#[tokio::test]
+async fn overlong_url_is_rejected_with_a_reason() {
+    let fixture = Fixture::start().await;
+    let url = format!("{}/{}", publish_document(&fixture), "x".repeat(256));
+    let error = resolve(&fixture, &url).await.unwrap_err();
+    assert!(error.to_string().contains("at most 256 characters"), "{error}");
+}

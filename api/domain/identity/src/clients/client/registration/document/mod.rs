@@ -23,7 +23,7 @@ pub use lifecycle::{
     refresh,
 };
 pub use parse::MAX_DOCUMENT_BYTES;
-pub use sources::{find_source, is_candidate};
+pub use sources::{find_source, is_candidate, parse_client_id};
 
 pub(crate) use administration::{adopt, expand_patch, lock_named_fields, revoke_unlisted};
 pub(crate) use lifecycle::store_if_new;

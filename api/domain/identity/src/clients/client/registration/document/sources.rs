@@ -4,7 +4,7 @@ use url::Url;
 
 use super::error::DocumentError;
 use crate::clients::client::InvalidClientError;
-use crate::ids::ClientId;
+use crate::ids::{ClientId, MAX_CLIENT_ID};
 use crate::realms::realm::Realm;
 
 const HTTPS: &str = "https://";
@@ -35,6 +35,17 @@ pub(crate) fn is_source(entry: &str) -> bool {
 #[must_use]
 pub fn is_candidate(realm: &Realm, client_id: &str) -> bool {
     !realm.client_document_sources.is_empty() && client_id.starts_with(HTTPS)
+}
+
+/// Converts a document's URL to a client ID.
+///
+/// # Errors
+/// When the URL is too long, or has characters that are not allowed in a client ID.
+pub fn parse_client_id(url: &str) -> Result<ClientId, DocumentError> {
+    if url.len() > MAX_CLIENT_ID {
+        return Err(InvalidClientError { field: "client_id", reason: "must be a URL of at most 256 characters" }.into());
+    }
+    ClientId::parse(url).map_err(|_| INVALID_URL.into())
 }
 
 /// Returns the entry of the realm's list that allows a client ID. A host does not allow URLs with a query, through
