@@ -89,8 +89,10 @@ impl DocumentResolver<'_> {
         Ok(match self.load(id, &need, now).await? {
             Err(error) if is_within_grace && error.is_transient() => Ok(None),
             Err(error) if matches!(need, FetchNeed::Refresh { .. }) && !error.is_transient() => {
-                let (store, request) = (&self.services.store, self.context.store_request());
-                store.transact(&request, |tx| document::record_rejection(tx, &self.realm.key, id, now)).await?;
+                let (store, request, caller) = (&self.services.store, self.context.store_request(), self.caller());
+                store
+                    .transact(&request, |tx| document::record_rejection(tx, &self.realm.key, id, now, error, &caller))
+                    .await?;
                 Err(error)
             }
             result => result,

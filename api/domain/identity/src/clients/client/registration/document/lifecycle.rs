@@ -312,11 +312,16 @@ pub fn record_rejection(
     realm: &RealmId,
     id: &ClientId,
     requested_at: Timestamp,
+    error: DocumentError,
+    caller: &Caller,
 ) -> Result<TxDecision<()>, AbortError> {
     let Some(StoredRecord { mut row, .. }) = client::get(tx, realm, id)? else { return Ok(TxDecision::NoWrite(())) };
     let status = row.document.as_mut().filter(|status| !status.is_rejected && status.refresh_at_ms <= requested_at.0);
     let Some(status) = status else { return Ok(TxDecision::NoWrite(())) };
     status.is_rejected = true;
     client::put(tx, realm, id, &row)?;
+    let actor = caller.as_client(id);
+    let changes = json!({"document_error": error.to_string()});
+    WriteAccess::from_verified_secret(realm, &actor).record_event(tx, "client.update", id.as_str(), changes)?;
     Ok(TxDecision::Commit(()))
 }

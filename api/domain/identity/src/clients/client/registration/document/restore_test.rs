@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::FetchNeed;
-use super::tests::{CALLBACK, ID, need, publish, set_sources, setup, sign_in, stored};
+use super::tests::{CALLBACK, ID, need, publish, reject, set_sources, setup, sign_in, stored};
 use crate::clients::client;
 use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, public_client_query};
 use crate::protocols::oauth::refresh::validate;
@@ -137,4 +137,16 @@ fn updated_placeholder_gains_the_requirements_of_its_document() {
     let client = stored(&flow).unwrap();
     assert!(client.dpop_bound_access_tokens && client.require_pushed_authorization_requests);
     assert_eq!(client.pairwise_sector, "app.example");
+}
+
+#[test]
+fn rejected_document_is_not_listed_as_a_lost_restriction() {
+    let flow = setup();
+    sign_in(&flow, &json!({}), CALLBACK);
+    let point = fork_restore_point(&flow.fixture);
+    flow.fixture.advance_seconds(3601);
+    reject(&flow);
+    delete(&flow);
+    let listed = plan_restore(&point, &flow.fixture, find_revocations(&point, &flow.fixture)).reverted_restrictions;
+    assert!(listed.iter().all(|entry| !entry.change.contains("before the deletion")), "{listed:?}");
 }

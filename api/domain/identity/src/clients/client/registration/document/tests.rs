@@ -70,6 +70,15 @@ pub(super) fn publish(flow: &FlowFixture, overrides: &Value) {
     flow.fixture.transact(|tx| refresh(tx, &vo(), &document, &root())).unwrap();
 }
 
+/// Records that the document is gone.
+pub(super) fn reject(flow: &FlowFixture) {
+    let now = flow.fixture.store.with_view(|view| Ok(view.now())).unwrap();
+    flow.fixture
+        .store
+        .run(|tx| record_rejection(tx, &vo(), &id(ID), now, DocumentError::Status(404), &root()))
+        .unwrap();
+}
+
 /// Checks that Anna is asked and that nothing is written before she consents. Returns the access and refresh tokens.
 pub(super) fn sign_in(flow: &FlowFixture, overrides: &Value, redirect_uri: &str) -> (String, String) {
     let document = Arc::new(fetch(flow, overrides).unwrap());
@@ -310,10 +319,11 @@ fn rejection_is_written_once_and_ends_the_grace_period_until_a_repair() {
     for (seconds, is_written) in [(1, false), (3600, true), (60, false)] {
         flow.fixture.advance_seconds(seconds);
         let before = flow.fixture.revision();
-        let now = flow.fixture.store.with_view(|view| Ok(view.now())).unwrap();
-        flow.fixture.store.run(|tx| record_rejection(tx, &vo(), &id(ID), now)).unwrap();
+        reject(&flow);
         assert_eq!(flow.fixture.revision() != before, is_written);
     }
+    assert_eq!(flow.last_event(), "client.update");
+    assert!(flow.fixture.events().last().unwrap().to_string().contains("status 404"));
     assert_eq!(need(&flow), Ok(Some(FetchNeed::Refresh { is_within_grace: false })));
     publish(&flow, &json!({}));
     flow.fixture.advance_seconds(3600);
