@@ -3,7 +3,7 @@
 use std::io;
 use std::net::IpAddr;
 
-use http::StatusCode;
+use http::{HeaderValue, StatusCode};
 
 use crate::address::SpecialAddressKind;
 
@@ -54,9 +54,9 @@ pub enum FetchError {
     /// The status code indicates a failure. Redirects are not followed.
     #[error("the response status is {0}")]
     Status(StatusCode),
-    /// The response exceeds the size limit.
+    /// The response exceeds the size limit. The second field is its `Content-Type`.
     #[error("the response is larger than {0} KiB")]
-    TooLarge(usize),
+    TooLarge(usize, Option<HeaderValue>),
     /// The caller cancelled the request before any of it was sent.
     #[error("the request was cancelled before it was sent")]
     Cancelled,

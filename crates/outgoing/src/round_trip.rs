@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::header::{HOST, USER_AGENT};
+use http::header::{CONTENT_TYPE, HOST, USER_AGENT};
 use http::{HeaderMap, HeaderValue, Method, Request, StatusCode};
 use http_body_util::{BodyExt as _, Full, LengthLimitError, Limited};
 use hyper_util::rt::TokioIo;
@@ -105,7 +105,7 @@ pub(crate) async fn send_request(
         };
         let body = Limited::new(body, max_bytes).collect().await.map_err(|error| {
             if error.is::<LengthLimitError>() {
-                return FetchError::TooLarge(max_bytes / 1024);
+                return FetchError::TooLarge(max_bytes / 1024, parts.headers.get(CONTENT_TYPE).cloned());
             }
             error
                 .downcast::<hyper::Error>()

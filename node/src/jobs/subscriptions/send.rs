@@ -104,7 +104,7 @@ pub(super) async fn send(
     let requester = Requester { purpose: RequestPurpose::Subscriptions, realm: Some(target.realm_id()) };
     ctx.call_if_current(requester, call, |view| target.is_current(view)).await.map_err(|error| match error {
         FetchError::Cancelled => SendError::Fenced,
-        FetchError::TimedOut(_) | FetchError::Http(_) | FetchError::TooLarge(_) => {
+        FetchError::TimedOut(_) | FetchError::Http(_) | FetchError::TooLarge(..) => {
             SendError::Ambiguous(error.to_string())
         }
         error => SendError::Unavailable(error.to_string(), Duration::ZERO),

@@ -7,7 +7,10 @@ mod tests;
 
 use std::sync::Arc;
 
+use http::HeaderValue;
+use http::header::CONTENT_TYPE;
 use raft_store_core::{Freshness, Read as _, StoreError, StoredRecord, Timestamp};
+use serde::de::IgnoredAny;
 use woad_http::client_keys::cache_ttl;
 use woad_http::{RequestContext, Services};
 use woad_identity::clients::client::registration::document::{
@@ -176,9 +179,25 @@ async fn fetch(
         tracing::warn!(client_id = id.as_str(), %error, "cannot fetch a client metadata document");
         match error {
             FetchError::Status(status) => DocumentError::Status(status.as_u16()),
-            FetchError::TooLarge(_) => DocumentError::too_large(),
+            FetchError::TooLarge(_, Some(content_type)) if is_html(&content_type) => DocumentError::HtmlPage,
+            FetchError::TooLarge(..) => DocumentError::too_large(),
             _ => DocumentError::Unreachable,
         }
     })?;
+    if response.headers.get(CONTENT_TYPE).is_some_and(is_html) && !is_json(&response.body) {
+        let error = DocumentError::HtmlPage;
+        tracing::warn!(client_id = id.as_str(), %error, "cannot fetch a client metadata document");
+        return Err(error);
+    }
     FetchedDocument::parse(id, &response.body, now, cache_ttl(&response.headers))
+}
+
+fn is_html(content_type: &HeaderValue) -> bool {
+    let media_type = content_type.to_str().unwrap_or_default().split(';').next().unwrap_or_default().trim();
+    ["text/html", "application/xhtml+xml"].iter().any(|html| media_type.eq_ignore_ascii_case(html))
+}
+
+/// Whether a body is JSON, with or without a byte order mark.
+fn is_json(body: &[u8]) -> bool {
+    serde_json::from_slice::<IgnoredAny>(body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body)).is_ok()
 }

@@ -177,3 +177,19 @@ async fn overlong_url_is_rejected_with_a_reason() {
     let error = resolve(&fixture, &url).await.unwrap_err();
     assert!(error.to_string().contains("at most 256 characters"), "{error}");
 }
+
+#[tokio::test]
+async fn html_page_counts_as_an_outage() {
+    let (html, page) = ("content-type: text/HTML; charset=utf-8\r\n", "<p>Back soon</p>");
+    let long_page = page.repeat(400);
+    for (headers, body, is_outage) in
+        [(html, page, true), (html, long_page.as_str(), true), (html, "{}", false), ("", page, false)]
+    {
+        let fixture = Fixture::start().await;
+        let id = publish_document(&fixture);
+        give_consent(&fixture, resolve(&fixture, id.as_str()).await.unwrap().unwrap());
+        fixture.server.set_response("200 OK", headers, body);
+        fixture.realm.advance_time(Duration::from_secs(3601));
+        assert_eq!(resolve(&fixture, id.as_str()).await.is_ok(), is_outage, "{headers}{body}");
+    }
+}

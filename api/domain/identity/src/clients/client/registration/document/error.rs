@@ -21,6 +21,9 @@ pub enum DocumentError {
     /// The server responded with a status other than 200.
     #[error("the server of the metadata document responded with status {0} instead of 200")]
     Status(u16),
+    /// The server responded with status 200 and a web page, as many do during maintenance.
+    #[error("the server of the metadata document responded with an HTML page instead of JSON")]
+    HtmlPage,
     /// A rate limit prevented the fetch.
     #[error("too many metadata documents were requested: try again in a minute")]
     RateLimited,
@@ -41,7 +44,7 @@ impl DocumentError {
     /// Whether the failure says nothing about the document. Status 403 counts, because bot protection causes it.
     #[must_use]
     pub const fn is_transient(self) -> bool {
-        matches!(self, Self::Unreachable | Self::RateLimited | Self::Status(403 | 408 | 429 | 500..))
+        matches!(self, Self::Unreachable | Self::HtmlPage | Self::RateLimited | Self::Status(403 | 408 | 429 | 500..))
     }
 
     /// Returns the error for a document that exceeds the size limit.
