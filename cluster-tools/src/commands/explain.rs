@@ -69,9 +69,10 @@ fn render_error(response: &Value) -> String {
     format!("{reasons}\n\n{}", render_key_values(response, &ERROR_FIELDS))
 }
 
-const TOKEN_FIELDS: [(&str, &str); 7] = [
+const TOKEN_FIELDS: [(&str, &str); 8] = [
     ("verdict", "verdict"),
     ("reason", "why"),
+    ("metadata document", "document_note"),
     ("profile", "profile"),
     ("scope", "scope"),
     ("audience", "audience"),

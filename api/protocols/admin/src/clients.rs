@@ -2,17 +2,18 @@
 
 use axum::Json;
 use http::StatusCode;
-use raft_store_core::{AbortError, Freshness, Read, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, Freshness, Read, StoredRecord, Timestamp, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 use uuid::Builder;
 use woad_admin_api::EmptyBody;
 use woad_admin_api::client::{CreateClientRequest, SHOW};
+use woad_authorization::time::format_timestamp;
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::{self, ReadAccess};
-use woad_identity::clients::client::registration::{ClientRegistration, find_document_error};
+use woad_identity::clients::client::registration::{ClientRegistration, document, find_document_error};
 use woad_identity::clients::client::{
     self, Client, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, to_object,
 };
@@ -39,6 +40,19 @@ pub(crate) fn to_client_object(
         object.document_error = error.as_ref().map(ToString::to_string);
     }
     Ok(object)
+}
+
+/// Describes a metadata document whose grace period is over. That is no error, because the client may just be idle.
+pub(crate) fn describe_stale_document(client: &Client, now: Timestamp) -> Option<String> {
+    let status = client
+        .document
+        .as_ref()
+        .filter(|status| !status.is_rejected && status.fetched_ms + document::GRACE_MS <= now.0)?;
+    let fetched = match format_timestamp(status.fetched_ms) {
+        Value::String(time) => format!("last fetched at {time}"),
+        _ => "not fetched since the restore".to_owned(),
+    };
+    Some(format!("{fetched}: the next request works only if the document's server is available"))
 }
 
 /// Checks that the access groups and roles exist, and names the missing one in the error.
@@ -87,6 +101,9 @@ pub(crate) struct ClientView {
     /// The time at which the client is deleted unless it is used before then, in milliseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     unused_until_ms: Option<u64>,
+    /// Says when the client's metadata document was last fetched, if it is too old to be used in an outage.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    document_note: Option<String>,
     #[serde(flatten)]
     secrets: SecretTimesView,
 }
@@ -108,6 +125,7 @@ impl ClientView {
             client: to_client_object(view, client.realm_id(), id, &client.row)?,
             owners: access.owners(id)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
             blocked_owners: access.blocked_owners(client)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
+            document_note: describe_stale_document(&client.row, view.now()),
             secrets: SecretTimesView::new(&client.row, view.now()),
             registered_by: user_id.map(get_user_name).transpose()?,
             unused_until_ms: registration.map(|registration| registration.expires_at_ms).filter(|ends| *ends != 0),

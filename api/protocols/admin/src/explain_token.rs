@@ -23,6 +23,7 @@ use woad_identity::tokens::token::{
 use woad_identity::{ClientId, RecordKey as _};
 
 use crate::call::{AdminCall, bad_request, client_not_found};
+use crate::clients::describe_stale_document;
 use crate::users::UserRef;
 
 /// The decision on one scope.
@@ -77,6 +78,9 @@ pub(crate) struct TokenExplanationView {
     /// The attributes of a SAML client's assertion.
     #[serde(skip_serializing_if = "Map::is_empty")]
     saml_attributes: Map<String, Value>,
+    /// Says when the client's metadata document was last fetched, if it is too old to be used in an outage.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    document_note: Option<String>,
 }
 
 fn to_policy_decision_view(
@@ -274,6 +278,7 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
             _ => None,
         };
         let mut response = to_explanation_view(explained, &audience);
+        response.document_note = describe_stale_document(&client.row, view.now());
         response.reason = denial.or(response.reason);
         if let Some(from) = &from {
             let from = access.client(from)?.ok_or_else(client_not_found)?;

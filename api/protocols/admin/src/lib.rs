@@ -23,6 +23,8 @@ mod backups;
 mod batch_test;
 mod call;
 mod claims;
+#[cfg(test)]
+mod client_documents_test;
 mod client_secrets;
 mod clients;
 mod cluster;

@@ -170,7 +170,7 @@ const LEADING_FIELDS: [(&str, &str); 18] = [
     ("contacts", "contacts"),
 ];
 /// The fields shown after those that `woad_settings` declares.
-const TRAILING_FIELDS: [(&str, &str); 22] = [
+const TRAILING_FIELDS: [(&str, &str); 23] = [
     ("SAML entity ID", "saml_entity_id"),
     ("SAML name ID", "saml_name_id"),
     ("SAML attributes", "saml_attributes"),
@@ -181,6 +181,7 @@ const TRAILING_FIELDS: [(&str, &str); 22] = [
     ("trust chain expires", "trust_chain_ends_ms"),
     ("metadata document fetched", "document_fetched_ms"),
     ("metadata document error", "document_error"),
+    ("metadata document note", "document_note"),
     ("dynamically registered", "dynamically_registered"),
     ("registered by", "registered_by"),
     ("owners", "owners"),

@@ -30,7 +30,7 @@ pub const MAX_CLIENTS_PER_USER: usize = 25;
 const MIN_LIFETIME_SECONDS: u64 = 60;
 const MAX_LIFETIME_SECONDS: u64 = 3600;
 /// The time after the last successful fetch for which a stored client works while its server is unavailable.
-const GRACE_MS: u64 = DAY_MS;
+pub const GRACE_MS: u64 = DAY_MS;
 
 /// A well-formed document that was fetched from its client ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
