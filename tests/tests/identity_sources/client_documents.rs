@@ -66,8 +66,12 @@ async fn any_node_serves_any_step_for_a_client_with_a_metadata_document() -> Res
         };
         eventually("the node knows the sources", TIMEOUT, push).await?;
     }
-    for (client_id, reason) in [(copy, "exactly the URL"), (missing, "status 404"), (format!("{id}/b"), "do not allow")]
-    {
+    for (client_id, reason) in [
+        (copy, "exactly the URL"),
+        (missing, "status 404"),
+        (format!("{id}/b"), "do not allow"),
+        (format!("{id}/{}", "x".repeat(256)), "at most 256 characters"),
+    ] {
         let page = fixture.browser().open(&authorize_url(&client_id)?).await?;
         ensure!(page.response()?.status == 400 && page_contains(&page, reason), "{page:?}");
     }

@@ -13,7 +13,8 @@ use woad_identity::clients::client::FetchedKeys;
 use woad_identity::clients::client::registration::document::FetchedDocument;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::protocols::oauth::authorize::{
-    self, AuthorizationRequest, AuthorizeRequestError, IncomingRequest, ParsedRequest, REQUEST_LIFETIME, SignedRequest,
+    self, AuthorizationRequest, AuthorizePageError, AuthorizeRequestError, IncomingRequest, ParsedRequest,
+    REQUEST_LIFETIME, SignedRequest,
 };
 
 use super::{CONTINUE, EndpointError};
@@ -66,7 +67,15 @@ impl RequestSource {
                     .value
                     .map_or_else(|error| Self::Invalid(error.into()), |pushed| Self::Pushed(Box::new(pushed)))
             }
-            Err(error) => Self::Invalid(error),
+            Err(error) => {
+                // A malformed client ID may be meant as the URL of a document, which has a more specific error.
+                if matches!(error, AuthorizeRequestError::Page(AuthorizePageError::ClientUnknown))
+                    && let Some((_, client_id)) = call.parameters.iter().find(|(name, _)| name == "client_id")
+                {
+                    resolve_document(services, call, client_id, IfUnknown::Reject).await?;
+                }
+                Self::Invalid(error)
+            }
         })
     }
 
