@@ -10,7 +10,7 @@ use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::authentication::password::{HashParams, PasswordHash, hash};
 use woad_identity::authentication::session::{Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof};
-use woad_identity::clients::client::{self, ClientPatch, NewClient};
+use woad_identity::clients::client::{self, Client, ClientPatch, Clients, NewClient};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
 use woad_identity::restore::{HeldEndTime, HeldEndTimes};
@@ -101,6 +101,12 @@ impl TestRealm {
             let realm = realm::get(tx, &vo())?.unwrap();
             client::update(tx, &realm, &id, fields, &Caller::system())
         });
+    }
+
+    /// Writes the record of a client of `vo` without validating it.
+    pub fn put_client(&self, id: &str, row: &Client) {
+        let key = (vo(), ClientId::parse(id).unwrap());
+        self.commit(|tx| assert!(tx.put::<Clients>(key.clone(), row.clone()).unwrap().is_ok()));
     }
 
     /// Suspends or resumes a client of `vo`.

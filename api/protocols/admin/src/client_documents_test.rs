@@ -1,9 +1,12 @@
 //! Tests of the admin API for a stored client that follows its metadata document.
 
-use raft_store_core::{DAY_MS, Read as _, TxDecision};
+use std::sync::Arc;
+
+use raft_store_core::DAY_MS;
 use serde_json::{Value, json};
-use woad_identity::clients::client::{Clients, DocumentStatus};
-use woad_identity::{ClientId, RealmId};
+use woad_identity::ClientId;
+use woad_identity::clients::client::DocumentStatus;
+use woad_test_realm::TestRealm;
 
 use crate::testing::TestNode;
 
@@ -19,16 +22,12 @@ POST /clients {"client_id":"https://app.example/client","client":{"client_name":
 async fn setup(age_ms: u64) -> TestNode {
     let node = TestNode::with_realm().await;
     node.run(SETUP).await;
-    let key = (RealmId::parse("vo").unwrap(), ClientId::parse(ID).unwrap());
-    let written = node.store.run(|tx| {
-        let mut row = tx.get::<Clients>(&key)?.unwrap().row;
-        let (fetched_ms, requested_scope) = (tx.now().0 - age_ms, row.scope.clone());
-        row.document = Some(Box::new(DocumentStatus { fetched_ms, requested_scope, ..DocumentStatus::default() }));
-        row.dynamically_registered = true;
-        assert!(tx.put::<Clients>(key.clone(), row)?.is_ok());
-        Ok(TxDecision::Commit(()))
-    });
-    written.unwrap();
+    let realm = TestRealm { memory_store: Arc::clone(&node.store) };
+    let mut row = realm.read_as_system(|reader| reader.client(&ClientId::parse(ID).unwrap())).unwrap().row;
+    let (fetched_ms, requested_scope) = (row.created_ms - age_ms, row.scope.clone());
+    row.document = Some(Box::new(DocumentStatus { fetched_ms, requested_scope, ..DocumentStatus::default() }));
+    row.dynamically_registered = true;
+    realm.put_client(ID, &row);
     node
 }
 

@@ -6,8 +6,8 @@ use std::time::Duration;
 use serde_json::json;
 use tokio::net::TcpListener;
 use woad_identity::authentication::session;
+use woad_identity::clients::client::Client;
 use woad_identity::clients::client::registration::document::{DocumentError, FetchedDocument};
-use woad_identity::clients::client::{Client, Clients};
 use woad_identity::protocols::oauth::authorize::{
     AuthorizationRequest, AuthorizeContext, CodeSeed, ConsentApproval, ConsentSource, approve,
 };
@@ -163,9 +163,8 @@ async fn trust_chains_of_unknown_and_stored_clients_use_separate_pools() {
     realm.row.federation_anchors = format!("{url}/anchor");
     let register = || register_automatically(&fixture.services, (&fixture.context, &realm), &url);
     with_busy_pool(&fixture, RequestPurpose::ClientKeys, register()).await;
-    let key = (vo(), ClientId::parse(&url).unwrap());
     let expired = Client { active: true, trust: Some(Box::default()), ..Client::default() };
-    fixture.realm.commit(|tx| assert!(tx.put::<Clients>(key.clone(), expired.clone()).unwrap().is_ok()));
+    fixture.realm.put_client(&url, &expired);
     with_busy_pool(&fixture, RequestPurpose::NewClients, register()).await;
     assert_eq!(fixture.server.connections(), 2);
 }
