@@ -46,6 +46,7 @@ impl RestorePlan {
         reverted_restrictions.extend(restriction::list_distrusted_credentials(&comparison, &revocations)?);
         reverted_restrictions.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
         reverted_restrictions.extend(restriction::list_removed_credentials(&comparison, &revocations)?);
+        reverted_restrictions.extend(restriction::clients::list_credential_conflicts(&comparison, &revocations)?);
         let mut held_deadlines = Vec::new();
         let mut kept_latest_tables = Vec::new();
         let mut invalidated_tables = Vec::new();

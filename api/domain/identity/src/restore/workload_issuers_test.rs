@@ -1,4 +1,4 @@
-//! Tests that a restore does not trust the keys that a workload issuer has lost.
+//! Tests that a restore does not trust the keys that a workload issuer has lost, or a binding that no longer fits.
 
 use serde_json::json;
 
@@ -6,7 +6,7 @@ use super::testing::{
     find_revocations, find_revocations_without_events, fork_restore_point, plan_restore, restore, sync_operator,
 };
 use crate::Caller;
-use crate::clients::client::{self, ClientPatch, KeySet};
+use crate::clients::client::{self, AuthMethod, Client, ClientPatch, KeySet};
 use crate::clients::workload::{self, WorkloadIssuer};
 use crate::testing::{TestRealm, id, root, vo};
 
@@ -144,4 +144,54 @@ fn issuer_without_keys_can_be_saved() {
     let fixture = TestRealm::new();
     save(&fixture, r#"{ "keys": [] }"#.to_owned(), 0, &root());
     assert_trusts_no_key(&fixture);
+}
+
+/// Updates the client `robot` and restores. Asserts that it is listed with this reason, and returns its record.
+fn restore_after_update(point: &TestRealm, last: &TestRealm, patch: &ClientPatch, reason: &str) -> Client {
+    let realm = last.realm();
+    last.transact(|tx| client::update(tx, &realm, &id("robot"), patch, &root())).unwrap();
+    let listed = plan_restore(point, last, find_revocations(point, last)).reverted_restrictions;
+    assert!(listed.iter().any(|entry| entry.change.starts_with(&format!("client robot: {reason}"))), "{listed:?}");
+    let restored = restore(point, last, find_revocations(point, last));
+    restored.store.with_view(|view| client::get(view, &vo(), &id("robot"))).unwrap().unwrap().row
+}
+
+#[test]
+fn client_of_a_newer_issuer_is_listed_and_has_no_credentials() {
+    for method in ["client_secret_basic", "none"] {
+        let last = TestRealm::new();
+        let fields = json!({
+            "token_endpoint_auth_method": method,
+            "grant_types": ["authorization_code"],
+            "redirect_uris": ["https://robot.example/cb"],
+        });
+        last.add_client("robot", "openid", serde_json::from_value(fields).unwrap());
+        let point = fork_restore_point(&last);
+        set_key(&last, NEW_KEY, &root());
+        let restored = restore_after_update(&point, &last, &binding("sub=job"), "its workload issuer ci was created");
+        assert!(restored.secrets.is_empty() && restored.workload_issuer.is_empty());
+        assert_ne!(restored.auth_method().unwrap(), AuthMethod::None);
+    }
+}
+
+#[test]
+fn restored_fapi_client_does_not_take_a_forbidden_method() {
+    let basic =
+        ClientPatch { token_endpoint_auth_method: Some("client_secret_basic".into()), ..ClientPatch::default() };
+    for patch in [basic, binding("sub=job")] {
+        let last = TestRealm::new();
+        set_key(&last, NEW_KEY, &root());
+        let fields = json!({
+            "fapi2": true,
+            "token_endpoint_auth_method": "private_key_jwt",
+            "jwks_uri": "https://robot.example/jwks",
+            "id_token_signed_response_alg": "ES256",
+        });
+        last.add_client("robot", "openid", serde_json::from_value(fields).unwrap());
+        let point = fork_restore_point(&last);
+        let restored =
+            restore_after_update(&point, &last, &ClientPatch { fapi2: Some(false), ..patch }, "FAPI 2.0 forbids");
+        assert_eq!(restored.auth_method().unwrap(), AuthMethod::PrivateKeyJwt);
+        assert!(restored.fapi2 && restored.jwks_uri.is_empty());
+    }
 }

@@ -15,6 +15,11 @@ impl Client {
         !self.fapi2
             || matches!(alg, AssertionAlg::Ps256 | AssertionAlg::Es256 | AssertionAlg::EdDsa | AssertionAlg::Ed25519)
     }
+
+    /// Whether the client has the FAPI switch on, but misses a requirement.
+    pub(crate) fn violates_fapi(&self) -> Result<bool, AbortError> {
+        Ok(self.fapi2 && validate(self)?.is_err())
+    }
 }
 
 fn is_allowed_response_alg(stored: i32) -> bool {

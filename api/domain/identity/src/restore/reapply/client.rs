@@ -9,14 +9,14 @@ use crate::ids::{ClientId, RealmId};
 use crate::restore::revocation::Revocation;
 use crate::restore::revocation_kind::RevocationKind;
 
-/// Reapplies a revocation for a client. `last` is `None` if the credentials of the last state must not be copied.
-/// Returns whether anything changed.
+/// Reapplies a revocation for a client. Returns whether anything changed.
 pub(super) fn reapply(
     tx: &mut Tx<'_>,
-    last: Option<&impl Read>,
+    last: &impl Read,
     realm: &RealmId,
     id: &ClientId,
     revocation: &Revocation,
+    copies_credentials: bool,
 ) -> Result<bool, AbortError> {
     let Some(stored) = client::get(tx, realm, id)? else {
         let is_suspension = revocation.kind == RevocationKind::ClientSuspension;
@@ -24,7 +24,8 @@ pub(super) fn reapply(
     };
     let mut row = stored.row.clone();
     let revokes_tokens = matches!(revocation.kind, RevocationKind::ClientTokens | RevocationKind::ClientDeletion);
-    match (revocation.kind, last.map(|last| client::get(last, realm, id)).transpose()?.flatten()) {
+    let last = client::get(last, realm, id)?.map(|client| client.row);
+    match (revocation.kind, last.as_ref().filter(|_| copies_credentials)) {
         (RevocationKind::ClientSuspension, _) | (RevocationKind::ClientDeletion, None) if row.active => {
             row.active = false;
             row.status_changed_ms = tx.now().0;
@@ -33,17 +34,14 @@ pub(super) fn reapply(
         }
         // A deleted client may have a successor of the same ID.
         (RevocationKind::ClientSecret | RevocationKind::ClientDeletion, Some(last)) => {
-            copy_credentials(&mut row, last.row)?;
+            if find_credential_conflict(tx, realm, &row, last)?.is_some() {
+                remove_credentials(&mut row, Some(last))?;
+            } else {
+                copy_credentials(&mut row, last.clone())?;
+            }
         }
-        (RevocationKind::ClientSecret, None) => {
-            let token_endpoint_auth_method = row.token_endpoint_auth_method;
-            copy_credentials(&mut row, Client { token_endpoint_auth_method, ..Client::default() })?;
-        }
+        (RevocationKind::ClientSecret, None) => remove_credentials(&mut row, last.as_ref())?,
         _ => {}
-    }
-    // An issuer from after the restore point is lost, and a later one of its name must not inherit the client.
-    if !row.workload_issuer.is_empty() && workload::get(tx, realm, &row.workload_issuer)?.is_none() {
-        row.workload_issuer.clear();
     }
     let changed = row != stored.row;
     if changed {
@@ -54,6 +52,32 @@ pub(super) fn reapply(
         tx.touch::<ClientNotBefore>(&stored.key);
     }
     Ok(changed || revokes_tokens)
+}
+
+/// Finds the reason why a restored client cannot take its credentials from the last state.
+pub(in crate::restore) fn find_credential_conflict(
+    restore_point: &impl Read,
+    realm: &RealmId,
+    restored: &Client,
+    last: &Client,
+) -> Result<Option<String>, AbortError> {
+    let issuer = &last.workload_issuer;
+    // The issuer is lost, and a later one of its name must not inherit the client.
+    if !issuer.is_empty() && workload::get(restore_point, realm, issuer)?.is_none() {
+        return Ok(Some(format!("its workload issuer {issuer} was created after the restore point")));
+    }
+    let mut merged = restored.clone();
+    copy_credentials(&mut merged, last.clone())?;
+    Ok(merged.violates_fapi()?.then(|| "FAPI 2.0 forbids its latest authentication settings".to_owned()))
+}
+
+/// Leaves the client without credentials. A client that has since become confidential does not become public again.
+fn remove_credentials(row: &mut Client, last: Option<&Client>) -> Result<(), AbortError> {
+    let token_endpoint_auth_method = match last {
+        Some(last) if row.auth_method()? == AuthMethod::None => last.token_endpoint_auth_method,
+        _ => row.token_endpoint_auth_method,
+    };
+    copy_credentials(row, Client { token_endpoint_auth_method, ..Client::default() })
 }
 
 /// Copies the client's credentials, and nothing else, from the last state. A client that was public in the last state

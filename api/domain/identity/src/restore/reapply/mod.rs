@@ -30,6 +30,7 @@ use crate::users::user::UserNotBefore;
 
 pub(super) use account::has_lost_identity;
 pub(super) use app_role::{is_deleted as is_role_deleted, lost_includes};
+pub(super) use client::find_credential_conflict;
 pub(super) use group::removals_to_reapply;
 
 /// Reapplies one revocation and returns whether it changed anything. It changes nothing if the user, client or realm
@@ -118,7 +119,7 @@ fn reapply_in_realm(
             Ok(true)
         }
         RevocationTarget::User(id) => account::reapply(tx, trusted, realm, *id, revocation),
-        RevocationTarget::Client(id) => client::reapply(tx, trusted, realm, id, revocation),
+        RevocationTarget::Client(id) => client::reapply(tx, last, realm, id, revocation, copies_credentials),
         RevocationTarget::Grant(id) => {
             grant::revoke(tx, realm, *id)?;
             Ok(true)

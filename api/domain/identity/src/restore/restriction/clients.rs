@@ -1,11 +1,17 @@
 //! Changes of clients that restrict access.
 
-use super::{AccessReduction, ComparisonResult, StateComparison, join_applicable};
+use std::collections::BTreeSet;
+
+use raft_store_core::{AbortError, Table as _};
+
+use super::{AccessReduction, ComparisonResult, Restriction, StateComparison, join_applicable};
 use crate::clients::client::registration::{ClientOwner, ClientOwners};
 use crate::clients::client::{self, Client, Clients};
 use crate::clients::workload::WorkloadIssuers;
+use crate::ids::RealmId;
 use crate::restore::diff::RowChange;
-use crate::restore::revocation::RevocationTarget;
+use crate::restore::reapply::find_credential_conflict;
+use crate::restore::revocation::{RevocationTarget, Revocations};
 use crate::restore::revocation_kind::RevocationKind;
 use crate::tokens::custom_claim::{ClaimOwner, ClaimSets};
 
@@ -146,4 +152,28 @@ pub(crate) fn compare_workload_issuer(
         ]),
     };
     Ok(description.map(|description| AccessReduction::new(format!("workload issuer {name}: {description}"))))
+}
+
+/// Lists the clients that are left without credentials, because their latest ones do not fit the restored state.
+pub(in crate::restore) fn list_credential_conflicts(
+    states: &StateComparison<'_>,
+    revocations: &Revocations,
+) -> Result<Vec<Restriction>, AbortError> {
+    let copying = revocations.iter().filter(|revocation| {
+        matches!(revocation.kind, RevocationKind::ClientSecret | RevocationKind::ClientDeletion)
+            && !revocations.distrusted_credentials.contains(revocation)
+    });
+    let mut restrictions = Vec::new();
+    for (realm, target) in copying.map(|revocation| (&*revocation.realm, &revocation.target)).collect::<BTreeSet<_>>() {
+        if let (Ok(realm), RevocationTarget::Client(id)) = (RealmId::parse(realm), target)
+            && let Some(restored) = client::get(states.restore_point, &realm, id)?
+            && let Some(last) = client::get(states.last_state, &realm, id)?
+            && let Some(reason) = find_credential_conflict(states.restore_point, &realm, &restored.row, &last.row)?
+        {
+            let reduction =
+                AccessReduction::new(format!("client {id}: {reason}, so it has no credentials until you set them"));
+            restrictions.extend(states.build_restriction(Some(&realm), Clients::NAME, reduction)?);
+        }
+    }
+    Ok(restrictions)
 }
