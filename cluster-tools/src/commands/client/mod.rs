@@ -307,7 +307,9 @@ async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), C
 
 async fn delete(operator: &OperatorContext, args: &ConfirmedClientArgs) -> Result<(), CliError> {
     let client = &args.client;
-    let format_prompt = |name: &str| format!("Delete client {name} of realm {} and all its tokens?", client.realm);
+    let format_prompt = |name: &str| {
+        format!("Delete client {name} of realm {} with all its tokens, roles and custom claims?", client.realm)
+    };
     client.confirm(operator, &args.confirmation, format_prompt).await?;
     client.call(operator, |parts| ApiCall::new(&DELETE, parts)).await?;
     operator.report_deleted("client", client.client.as_str())
