@@ -69,7 +69,7 @@ pub(super) fn write_newer_clusters(
 fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) -> io::Result<()> {
     writeln!(
         out,
-        "\nThese later changes may have restricted access and are NOT reapplied, so that access returns. After the restore, \
+        "\nThese later changes may have restricted access and are NOT reapplied, so access may return. After the restore, \
          woadctl cluster reverted-restriction list shows them:"
     )?;
     for table_changes in reverted.chunk_by(|one, other| one.table == other.table) {

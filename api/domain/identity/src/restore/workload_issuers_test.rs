@@ -119,6 +119,24 @@ fn new_binding_does_not_trust_the_keys_that_an_excluded_author_replaced() {
 }
 
 #[test]
+fn client_that_returns_to_an_issuer_with_other_keys_is_listed() {
+    let (point, last) = setup();
+    let is_listed = || {
+        let mut revocations = find_revocations(&point, &last);
+        revocations.without_author("Sync").unwrap();
+        let listed = plan_restore(&point, &last, revocations).reverted_restrictions;
+        listed.iter().any(|entry| entry.change.contains("job; it returns to the workload issuer ci"))
+    };
+    let realm = last.realm();
+    let patch =
+        ClientPatch { token_endpoint_auth_method: Some("client_secret_basic".into()), ..ClientPatch::default() };
+    last.transact(|tx| client::update(tx, &realm, &id("job"), &patch, &sync_operator())).unwrap();
+    assert!(!is_listed());
+    set_key(&last, NEW_KEY, &root());
+    assert!(is_listed());
+}
+
+#[test]
 fn restored_client_does_not_trust_a_later_issuer_of_the_same_name() {
     let (point, last) = setup();
     last.transact(|tx| client::delete(tx, &vo(), &id("job"), &root())).unwrap();

@@ -8,7 +8,7 @@ use super::{AccessReduction, ComparisonResult, Restriction, StateComparison, joi
 use crate::clients::client::registration::{ClientOwner, ClientOwners};
 use crate::clients::client::{self, Client, Clients};
 use crate::clients::workload::WorkloadIssuers;
-use crate::ids::RealmId;
+use crate::ids::{ClientId, RealmId};
 use crate::restore::diff::RowChange;
 use crate::restore::reapply::find_credential_conflict;
 use crate::restore::revocation::{RevocationTarget, Revocations};
@@ -176,4 +176,18 @@ pub(in crate::restore) fn list_credential_conflicts(
         }
     }
     Ok(restrictions)
+}
+
+/// Returns a warning if a client returns to a workload issuer that it had left, and that keeps a later URL or keys.
+pub(super) fn describe_new_issuer_keys(
+    states: &StateComparison<'_>,
+    realm: &RealmId,
+    id: &ClientId,
+) -> Result<Option<String>, AbortError> {
+    let Some(restored) = client::get(states.restore_point, realm, id)? else { return Ok(None) };
+    let name = restored.row.workload_issuer;
+    let has_left = client::get(states.last_state, realm, id)?.is_none_or(|last| last.row.workload_issuer != name);
+    let issuer = RevocationTarget::WorkloadIssuer(name.as_str().into());
+    Ok((has_left && states.is_revoked(RevocationKind::WorkloadIssuer, realm, &issuer))
+        .then(|| format!("; it returns to the workload issuer {name}, whose URL or keys have changed: check them")))
 }

@@ -136,6 +136,11 @@ pub(super) fn list_excluded(
                 let name = realm.as_ref().map(|realm| states.group_name(realm, target.0)).transpose()?;
                 AccessReduction::for_user(target.1, format!("{kind} of {}", name.unwrap_or_default()))
             }
+            RevocationTarget::Client(id) => {
+                let note =
+                    realm.as_ref().map(|realm| clients::describe_new_issuer_keys(states, realm, id)).transpose()?;
+                AccessReduction::new(format!("{kind} {id}{}", note.flatten().unwrap_or_default()))
+            }
             object => AccessReduction::new(format!("{kind} {object}")),
         };
         let reduction = AccessReduction { change: format!("not repeated: {}", reduction.change), ..reduction };
