@@ -103,6 +103,17 @@ pub(super) fn reverts_manual_change(step: &PlanStep, stored: Option<&StoredItem>
         || (!step.secrets.is_empty() && stored.secrets_set_at_ms != applied.secrets_set_at_ms)
 }
 
+/// Rejects a step after which a signed-in administrator could not apply the remaining ones.
+fn check_caller_keeps_access(tx: &Tx<'_>, context: &ConfigContext) -> ConfigResult<()> {
+    match context.authorize(tx, Permission::Administer) {
+        Err(HandlerError::Abort(abort)) if abort.denial().is_some() => Err(bad_request(
+            "This change would end your own login or role: keep the item as config export shows it, or ask an operator",
+        )
+        .into()),
+        result => result,
+    }
+}
+
 /// Computes the plan step for an item. Returns `None` if nothing differs.
 ///
 /// This writes to `tx`, so the caller must discard the transaction unless it runs in a `Sandbox`.
@@ -117,7 +128,9 @@ pub(super) fn simulate_step(
     let mut old = None;
     let mut try_write = || {
         old = section::read_existing(tx, context, desired)?;
-        let written = section::write(tx, context, desired, old.as_ref(), prepared.map_err(Problem::clone)?)?;
+        let written = section::write(tx, context, desired, old.as_ref(), prepared.map_err(Problem::clone)?);
+        check_caller_keeps_access(tx, context)?;
+        let written = written?;
         Ok((section::read(tx, context, *section, name)?.map(|new| new.fields), written))
     };
     let (new, written, rejection) = match try_write() {

@@ -212,6 +212,18 @@ async fn changing_ones_own_credentials_needs_a_recent_sign_in() {
     fixture.assert_outcome(&fixture.login("ada"), "POST /users/name:ada/set-password-link {}", "201").await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn plan_names_the_step_that_would_end_the_login() {
+    let fixture = Fixture::new().await;
+    let body = json!({"items": [{"section": "clients", "name": "robot", "fields": null}]}).to_string();
+    for operation in ["plan", "simulate"] {
+        let path = format!("/v1/realms/vo/configuration/{operation}");
+        let response = fixture.send(&fixture.login("ada"), "POST", &path, &body).await;
+        assert_eq!(response.status, 200, "{}", response.text);
+        assert!(response.text.contains("would end your own login"), "{}", response.text);
+    }
+}
+
 #[tokio::test]
 async fn only_an_administrator_chooses_a_uuid_as_a_client_id() {
     let fixture = Fixture::new().await;
