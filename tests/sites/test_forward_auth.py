@@ -112,6 +112,8 @@ def test_error_page_links_only_to_a_registered_origin(woad: Deployment, origin: 
     page = session.get(f"{woad.issuer}/forward-auth/error?origin=https://other.invalid", timeout=30)
     assert page.status_code == 400
     assert "Back to the application" not in page.text
+    page = session.get(f"{origin}/.woad/callback?error=access_denied", timeout=30)
+    assert "Go to your account" in page.text
 
 
 def test_only_suspended_user_loses_access(woad: Deployment, origin: str, member: str) -> None:

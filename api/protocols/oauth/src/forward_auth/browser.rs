@@ -42,7 +42,13 @@ async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn,
     let Some(code) = call.query.get("code") else {
         let error = truncate_parameter(call, "error");
         let reason = truncate_parameter(call, "error_description");
-        tracing::info!(error = error.as_str(), reason = reason.as_str(), "forward authentication received no code");
+        let origin = read_origin(call);
+        tracing::info!(
+            origin,
+            error = error.as_str(),
+            reason = reason.as_str(),
+            "forward authentication received no code"
+        );
         return Err(match error.as_str() {
             "access_denied" => PageErrorKind::Forbidden,
             "server_error" | "temporarily_unavailable" => PageErrorKind::Unavailable,
@@ -77,11 +83,17 @@ fn truncate_parameter(call: &PageCall, name: &'static str) -> String {
     text.chars().filter(|character| !character.is_control()).take(MAX_LOGGED_CHARS).collect()
 }
 
+/// Returns the application's origin as the proxy reports it. It is not verified.
+fn read_origin(call: &PageCall) -> Option<String> {
+    let host = call.parts.headers.get("x-forwarded-host").filter(|host| host.len() <= MAX_LOGGED_CHARS)?;
+    Some(to_origin(host.as_bytes()))
+}
+
 fn redirect_to_error_page(call: &PageCall, kind: PageErrorKind) -> Response {
     let mut query = form_urlencoded::Serializer::new(String::new());
     query.append_pair("reason", kind.name()).append_pair("request", call.context.id.as_ref());
-    if let Some(host) = call.parts.headers.get("x-forwarded-host") {
-        query.append_pair("origin", &to_origin(host.as_bytes()));
+    if let Some(origin) = read_origin(call) {
+        query.append_pair("origin", &origin);
     }
     redirect_to_realm(call, &format!("{ERROR_PATH}?{}", query.finish()))
 }
@@ -104,7 +116,10 @@ pub(crate) async fn handle_error(services: Services, SessionlessCall(call): Sess
     let callback = truncate_parameter(&call, "request");
     tracing::info!(reason = page.kind.name(), callback_request_id = callback.as_str(), "sign-in at a proxy failed");
     page.retry_url = None;
-    page.application_url = find_application_url(&services, &call).await;
+    // The application would send a denied user straight back here. They get the link to their account instead.
+    if page.kind != PageErrorKind::Forbidden {
+        page.application_url = find_application_url(&services, &call).await;
+    }
     render_error_page(services.page_renderer.as_ref(), &page)
 }
 

@@ -20,7 +20,7 @@ use woad_identity::tokens::credential_holder::PresentedCredential;
 use woad_identity::users::access_blocker::AccessBlocker;
 
 use super::browser::record_activity;
-use super::original_request::{OriginalRequest, ProxyRequestError};
+use super::original_request::{OriginalRequest, ProxyRequestError, check_header_names};
 
 /// The path parameters of a check. They are not in the query, because Caddy can pass on the visitor's.
 #[derive(Deserialize)]
@@ -85,6 +85,7 @@ async fn log_denial(services: &Services, call: &PublicCall, path: &CheckPath, er
 }
 
 async fn respond(services: &Services, call: &PublicCall, path: &CheckPath) -> Result<Response, CheckError> {
+    check_header_names(&call.parts.headers)?;
     let original = OriginalRequest::parse(&path.proxy, &call.parts.headers)?;
     let client = ClientId::parse(&path.client).map_err(|_| ForwardAuthDenial::UnknownOrigin)?;
     let target = ProtectedOrigin { client, origin: original.origin.clone() };

@@ -28,9 +28,6 @@ pub(super) struct OriginalRequest<'a> {
 impl<'a> OriginalRequest<'a> {
     /// Reads only the headers that this proxy sets. The visitor controls those of the other proxies.
     pub(super) fn parse(proxy: &str, headers: &'a HeaderMap) -> Result<Self, ProxyRequestError> {
-        if headers.keys().any(|name| is_identity_header_alias(name.as_str())) {
-            return Err(ProxyRequestError::IdentityHeaderAlias);
-        }
         let (host, path, method, status) = match proxy {
             "nginx" => {
                 let url = get_single(headers, "x-original-url")?;
@@ -50,6 +47,14 @@ impl<'a> OriginalRequest<'a> {
         let redirect_status = (method == b"GET" && is_navigation(headers)).then_some(status);
         Ok(Self { origin: to_origin(host), path, redirect_status })
     }
+}
+
+/// Rejects a request with a header that the application could mistake for an identity header.
+pub(super) fn check_header_names(headers: &HeaderMap) -> Result<(), ProxyRequestError> {
+    if headers.keys().any(|name| is_identity_header_alias(name.as_str())) {
+        return Err(ProxyRequestError::IdentityHeaderAlias);
+    }
+    Ok(())
 }
 
 /// Converts a host with an optional port to an origin in its registered spelling.
