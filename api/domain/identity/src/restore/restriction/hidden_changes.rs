@@ -87,7 +87,7 @@ impl AuditedChange {
         let client_target = |id: &str| ClientId::parse(id).ok().map(RevocationTarget::Client);
         let object = &*event.object;
         let (subject, topic, description) = match &*event.event_name {
-            // A rejected metadata document changes no field, and the next fetch finds it again.
+            // The rejection or repair of a metadata document changes no field, and the next fetch finds it again.
             "client.update" if event.changes.get("document_error").is_some() => return Ok(None),
             "client.update" => (client_target(object), "record", describe_changed_fields(event)),
             "policy_set.save" => (client_target(object), "policies", "Cedar policies changed".to_owned()),

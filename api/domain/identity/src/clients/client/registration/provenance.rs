@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
-use super::{owner, scopes};
+use super::{document, owner, scopes};
 use crate::access;
 use crate::clients::client::{Client, ClientPatch, Clients, InvalidClientError, locked_fields};
 use crate::mutant::Mutant;
@@ -66,12 +66,17 @@ pub(in crate::clients::client) fn record_administrator_update(
     }
     if let Some(status) = &mut new.document {
         status.is_customised = true;
+        let requests_refresh_grant = status.requests_refresh_grant;
         // The next fetch of the document would otherwise remove an added scope.
         if patch.locked_fields.is_none()
             && new.scope != old.scope
             && !locked_fields::is_locked(new, locked_fields::SCOPE)
         {
             new.locked_fields.push(locked_fields::SCOPE.to_owned());
+        }
+        // This comes after the locking, because a derived grant is not the administrator's choice.
+        if locked_fields::is_locked(new, locked_fields::SCOPE) {
+            document::derive_refresh_grant(new, requests_refresh_grant);
         }
     }
     if patch.owner_scope.is_none() {

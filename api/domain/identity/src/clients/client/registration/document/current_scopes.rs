@@ -31,6 +31,20 @@ pub(super) fn add_offline_access(
     Ok(())
 }
 
+/// Gives the client the refresh grant exactly if its document requests it or it holds `offline_access`. Locked grant
+/// types are left unchanged.
+pub(crate) fn derive_refresh_grant(row: &mut Client, is_requested: bool) {
+    if locked_fields::is_locked(row, locked_fields::GRANT_TYPES) {
+        return;
+    }
+    let can_refresh = is_requested || row.scope.split_whitespace().any(|name| name == OFFLINE_ACCESS);
+    if !can_refresh {
+        row.grant_types.retain(|grant| *grant != GrantType::RefreshToken.stored());
+    } else if !row.allows_grant(GrantType::RefreshToken) {
+        row.grant_types.push(GrantType::RefreshToken.stored());
+    }
+}
+
 /// Returns the record with the scopes that the client's last document would get now, which may be none. Returns `None`
 /// if they are unchanged or locked, and for a suspended or ordinary client.
 ///
@@ -65,11 +79,7 @@ pub fn recompute_scopes(
         return Ok(None);
     }
     let mut row = Client { scope, ..old.clone() };
-    if !can_refresh {
-        row.grant_types.retain(|grant| *grant != GrantType::RefreshToken.stored());
-    } else if !row.allows_grant(GrantType::RefreshToken) {
-        row.grant_types.push(GrantType::RefreshToken.stored());
-    }
+    derive_refresh_grant(&mut row, status.requests_refresh_grant);
     Ok(Some(row))
 }
 

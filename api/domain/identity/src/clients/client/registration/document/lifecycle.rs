@@ -5,7 +5,7 @@ use std::time::Duration;
 use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
-use super::current_scopes::add_offline_access;
+use super::current_scopes::{add_offline_access, derive_refresh_grant};
 use super::error::DocumentError;
 use super::parse::{NAME_MISSING, parse};
 use super::sources::find_source;
@@ -110,7 +110,8 @@ pub fn find_fetch_need(
     Ok(source.map(|_| (status.refresh_at_ms <= now).then_some(need)))
 }
 
-/// Returns `old` with the document applied to the fields that no administrator has locked.
+/// Returns `old` with the document applied to the fields that no administrator has locked. The result has no scopes if
+/// the realm offers none that the document requests.
 fn apply(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
@@ -129,12 +130,11 @@ fn apply(
     }
     let is_scope_locked = locked_fields::is_locked(old, locked_fields::SCOPE);
     metadata.scope.take_if(|_| is_scope_locked);
+    let has_no_scopes = scopes::select(&realm.row, &known_scopes, &blank, metadata.scope.as_deref())?
+        .is_err_and(|invalid| invalid.reason == scopes::NONE_OFFERED);
+    metadata.scope.take_if(|_| has_no_scopes);
     let mut patch = match metadata.to_patch(&realm.row, &known_scopes, &blank, by_user, read.level())? {
         Ok((patch, _)) => patch,
-        Err(RegistrationError::Invalid(invalid)) if invalid.reason == scopes::NONE_OFFERED => {
-            let reason = "the realm offers none of these scopes: an operator must add one to its --registration-scopes";
-            return Ok(Err(InvalidClientError { reason, ..invalid }));
-        }
         Err(RegistrationError::Invalid(invalid)) => return Ok(Err(invalid)),
         Err(_) => return Ok(Err(InvalidClientError { field: "grant_types", reason: "is not open to registration" })),
     };
@@ -145,7 +145,9 @@ fn apply(
         Some(names) => names.iter().any(|name| name == GrantType::RefreshToken.name()),
         None => old.allows_grant(GrantType::RefreshToken),
     };
-    if let Some(scope) = patch.scope.as_mut().filter(|_| can_refresh) {
+    if has_no_scopes {
+        patch.scope = Some(String::new());
+    } else if let Some(scope) = patch.scope.as_mut().filter(|_| can_refresh) {
         add_offline_access(&realm.row, &known_scopes, scope)?;
     }
     // These fields have no locks, so any update by an administrator freezes them.
@@ -165,6 +167,7 @@ fn apply(
     }
     let mut row = old.clone();
     let applied = patch.apply(&mut row, &realm.row, read.level())?;
+    derive_refresh_grant(&mut row, document.status.requests_refresh_grant);
     Ok(applied.and_then(|()| access::check_sector(Some(old), &row)).map(|()| row))
 }
 
@@ -203,7 +206,14 @@ pub fn build_draft(
         ..Client::default()
     };
     let key = (realm.key.clone(), document.id.clone());
-    Ok(apply(read, realm, document, &initial)?.map(|row| StoredRecord::uncommitted(key, row)).map_err(Into::into))
+    Ok(match apply(read, realm, document, &initial)? {
+        Ok(row) if row.scope.is_empty() => {
+            let reason = "the realm offers none of these scopes: an operator must add one to its --registration-scopes";
+            Err(InvalidClientError { field: "scope", reason }.into())
+        }
+        Ok(row) => Ok(StoredRecord::uncommitted(key, row)),
+        Err(invalid) => Err(invalid.into()),
+    })
 }
 
 /// Counts the clients that [`MAX_CLIENTS_PER_USER`] limits.
@@ -284,6 +294,10 @@ pub fn refresh(
     }
     let actor = caller.as_client(id);
     let write_access = WriteAccess::from_verified_secret(&realm.key, &actor);
+    // A separate event, because a restore ignores those with this key and must not miss changed fields.
+    if previous.is_rejected {
+        write_access.record_event(tx, "client.update", id.as_str(), json!({"document_error": null}))?;
+    }
     if row != old {
         write_access.record_event(tx, "client.update", id.as_str(), diff_fields(id, &old, &row)?)?;
     }

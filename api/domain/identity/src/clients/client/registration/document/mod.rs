@@ -12,6 +12,8 @@ mod restore;
 mod sources;
 
 #[cfg(test)]
+mod current_scopes_test;
+#[cfg(test)]
 mod restore_test;
 #[cfg(test)]
 mod tests;
@@ -26,6 +28,7 @@ pub use parse::MAX_DOCUMENT_BYTES;
 pub use sources::{find_source, is_candidate, parse_client_id};
 
 pub(crate) use administration::{adopt, expand_patch, lock_named_fields, revoke_unlisted};
+pub(crate) use current_scopes::derive_refresh_grant;
 pub(crate) use lifecycle::store_if_new;
 pub(crate) use restore::{can_register_again, list_revoked_since, store_suspended};
 pub(crate) use sources::is_source;

@@ -146,6 +146,7 @@ fn rejected_document_is_not_listed_as_a_lost_restriction() {
     let point = fork_restore_point(&flow.fixture);
     flow.fixture.advance_seconds(3601);
     reject(&flow);
+    publish(&flow, &json!({}));
     delete(&flow);
     let listed = plan_restore(&point, &flow.fixture, find_revocations(&point, &flow.fixture)).reverted_restrictions;
     assert!(listed.iter().all(|entry| !entry.change.contains("before the deletion")), "{listed:?}");

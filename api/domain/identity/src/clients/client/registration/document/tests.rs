@@ -325,7 +325,11 @@ fn rejection_is_written_once_and_ends_the_grace_period_until_a_repair() {
     assert_eq!(flow.last_event(), "client.update");
     assert!(flow.fixture.events().last().unwrap().to_string().contains("status 404"));
     assert_eq!(need(&flow), Ok(Some(FetchNeed::Refresh { is_within_grace: false })));
+    let event_count = flow.fixture.events().len();
     publish(&flow, &json!({}));
+    publish(&flow, &json!({}));
+    assert_eq!(flow.fixture.events().len(), event_count + 1);
+    assert!(flow.fixture.events().last().unwrap().to_string().contains(r#""document_error":null"#));
     flow.fixture.advance_seconds(3600);
     assert_eq!(need(&flow), Ok(Some(FetchNeed::Refresh { is_within_grace: true })));
 }
@@ -362,7 +366,7 @@ fn harmless_flaws_in_a_document_are_tolerated() {
 }
 
 /// Opens or closes a system scope, and returns the client as its next request finds it.
-fn set_restricted(flow: &FlowFixture, scope: &str, restricted: bool) -> Client {
+pub(super) fn set_restricted(flow: &FlowFixture, scope: &str, restricted: bool) -> Client {
     let row = RealmScope { value: scope.to_owned(), restricted, ..RealmScope::default() };
     flow.fixture.commit(|tx| assert!(tx.put::<RealmScopes>((vo(), RealmScopeId(1000)), row.clone()).unwrap().is_ok()));
     flow.fixture.store.run(|tx| update_scopes(tx, &vo(), &id(ID), &root())).unwrap();
