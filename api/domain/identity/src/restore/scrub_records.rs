@@ -25,6 +25,19 @@ pub const SCRUBBED_USER_NAME_PREFIX: &str = "person-";
 const EMAIL_DOMAIN: &str = "example.invalid";
 /// The replacement for a text that must not be empty.
 const PLACEHOLDER: &str = "scrubbed";
+/// The lockable fields that scrubbing empties in a client with a metadata document.
+const EMPTIED_CLIENT_FIELDS: [&str; 10] = [
+    "client_description",
+    "contacts",
+    "client_uri",
+    "tos_uri",
+    "policy_uri",
+    "redirect_uris",
+    "post_logout_redirect_uris",
+    "backchannel_logout_uri",
+    "jwk",
+    "jwks_uri",
+];
 
 /// Replaces the paths in scopes that belong to one user, because they often name a home directory.
 fn scrub_scope_paths<'a>(scopes: impl Iterator<Item = &'a str>) -> Vec<String> {
@@ -89,6 +102,11 @@ pub(crate) fn scrub_client(
     let scrub_uris = |uris: Vec<String>| if is_self_registered { Vec::new() } else { uris };
     let scrub_scopes =
         |scope: String| if is_self_registered { scrub_scope_paths(scope.split_whitespace()).join(" ") } else { scope };
+    let mut locked_fields = old.locked_fields;
+    if old.document.is_some() {
+        // The client's next request fetches the document, which fills these fields again.
+        locked_fields.retain(|name| !EMPTIED_CLIENT_FIELDS.contains(&name.as_str()));
+    }
     Ok(Client {
         client_name: format!("Client {number}"),
         redirect_uris: scrub_uris(old.redirect_uris),
@@ -103,7 +121,7 @@ pub(crate) fn scrub_client(
         },
         scope: scrub_scopes(old.scope),
         owner_scope: scrub_scopes(old.owner_scope),
-        locked_fields: old.locked_fields,
+        locked_fields,
         role_audiences: old.role_audiences,
         has_role_audiences: old.has_role_audiences,
         access_token_validity_seconds: old.access_token_validity_seconds,
@@ -118,7 +136,11 @@ pub(crate) fn scrub_client(
         code_challenge_method: old.code_challenge_method,
         dynamically_registered: old.dynamically_registered,
         document: old.document.map(|status| {
-            Box::new(DocumentStatus { requested_scope: scrub_scopes(status.requested_scope), ..*status })
+            Box::new(DocumentStatus {
+                requested_scope: scrub_scopes(status.requested_scope),
+                refresh_at_ms: 0,
+                ..*status
+            })
         }),
         created_ms: old.created_ms,
         active: old.active,

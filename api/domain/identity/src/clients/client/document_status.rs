@@ -3,6 +3,7 @@
 use raft_store_core::{Index, IndexId, RecordSet, SetAccessPath, SetId};
 
 use super::field_enums::GrantType;
+use super::locked_fields;
 use super::record::{Client, Clients};
 use crate::ids::{ClientId, RealmId};
 use crate::tables;
@@ -43,6 +44,11 @@ impl Client {
             return Some("grant_types");
         }
         self.allow_introspection.then_some("allow_introspection")
+    }
+
+    /// Whether the client has a document, and no administrator has locked this field.
+    pub(crate) fn follows_document(&self, field: &str) -> bool {
+        self.document.is_some() && !locked_fields::is_locked(self, field)
     }
 
     /// Whether recreating the client from its document would undo an administrator's decision.

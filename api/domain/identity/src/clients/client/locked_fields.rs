@@ -6,7 +6,7 @@ use super::field_enums::{AuthMethod, IdTokenAlg};
 use super::record::Client;
 
 /// While this list is locked, owners can only narrow it.
-pub(super) const SCOPE: &str = "scope";
+pub(crate) const SCOPE: &str = "scope";
 /// As [`SCOPE`].
 pub(crate) const GRANT_TYPES: &str = "grant_types";
 

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Table as _};
 
 use super::{AccessReduction, ComparisonResult, Restriction, StateComparison, join_applicable};
 use crate::clients::client::registration::{ClientOwner, ClientOwners};
-use crate::clients::client::{self, Client, Clients};
+use crate::clients::client::{self, Client, Clients, locked_fields};
 use crate::clients::workload::WorkloadIssuers;
 use crate::ids::{ClientId, RealmId};
 use crate::restore::diff::RowChange;
@@ -54,9 +54,15 @@ fn redirect_uris(client: &Client) -> Vec<&str> {
 fn describe_changes(before: &Client, after: &Client) -> Option<String> {
     let has_lost = |before: &[i32], after: &[i32]| before.iter().any(|entry| !after.contains(entry));
     let trust_anchor = |client: &Client| client.trust.as_ref().map(|trust| trust.anchor.clone());
+    let follows_document = |field: &str| before.follows_document(field) && after.follows_document(field);
+    // The restored client's next request derives these again from the scopes that are open to registration.
+    let has_derived_scopes = follows_document(locked_fields::SCOPE);
+    let has_derived_grants = has_derived_scopes
+        && follows_document(locked_fields::GRANT_TYPES)
+        && before.document.as_ref().is_some_and(|status| !status.requests_refresh_grant);
     let mut fields = changed_fields(before, after);
     fields.extend([
-        (has_lost(&before.grant_types, &after.grant_types), "grant_types"),
+        (!has_derived_grants && has_lost(&before.grant_types, &after.grant_types), "grant_types"),
         (has_lost(&before.response_types, &after.response_types), "response_types"),
         (before.code_challenge_method != after.code_challenge_method, "code_challenge_method"),
         (
@@ -75,7 +81,7 @@ fn describe_changes(before: &Client, after: &Client) -> Option<String> {
     join_applicable([
         describe_removed(
             "scopes",
-            before.scope.split_whitespace(),
+            before.scope.split_whitespace().filter(|_| !has_derived_scopes),
             &after.scope.split_whitespace().collect::<Vec<_>>(),
         ),
         describe_removed("redirect URIs", redirect_uris(before), &redirect_uris(after)),

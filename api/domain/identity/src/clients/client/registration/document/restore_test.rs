@@ -1,13 +1,15 @@
 //! Tests that a restore revives neither a suspended client with a metadata document, nor its revoked tokens.
 
+use raft_store_core::StoredRecord;
 use serde_json::json;
 
 use super::FetchNeed;
-use super::tests::{CALLBACK, ID, need, publish, reject, set_sources, setup, sign_in, stored};
-use crate::clients::client;
+use super::tests::{CALLBACK, ID, need, publish, reject, set_restricted, set_sources, setup, sign_in, stored};
+use crate::clients::client::{self, Clients};
 use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, public_client_query};
 use crate::protocols::oauth::refresh::validate;
 use crate::restore::Revocations;
+use crate::restore::scrub_records::scrub_client;
 use crate::restore::testing::{
     find_revocations, find_revocations_without_events, fork_restore_point, plan_restore, restore, sync_operator,
 };
@@ -150,4 +152,33 @@ fn rejected_document_is_not_listed_as_a_lost_restriction() {
     delete(&flow);
     let listed = plan_restore(&point, &flow.fixture, find_revocations(&point, &flow.fixture)).reverted_restrictions;
     assert!(listed.iter().all(|entry| !entry.change.contains("before the deletion")), "{listed:?}");
+}
+
+#[test]
+fn lost_scope_of_a_document_client_is_listed_only_if_an_administrator_removed_it() {
+    let flow = setup();
+    sign_in(&flow, &json!({}), CALLBACK);
+    let point = fork_restore_point(&flow.fixture);
+    let is_listed = |text: &str| {
+        let plan = plan_restore(&point, &flow.fixture, find_revocations(&point, &flow.fixture));
+        plan.reverted_restrictions.iter().any(|entry| entry.change.contains(ID) && entry.change.contains(text))
+    };
+    set_restricted(&flow, "offline_access", true);
+    assert!(!is_listed("scopes removed") && !is_listed("grant_types"));
+    flow.patch_client(ID, &serde_json::from_value(json!({"scope": "openid"})).unwrap());
+    assert!(is_listed("scopes removed"));
+}
+
+#[test]
+fn scrubbed_document_client_regains_its_emptied_fields_at_the_next_request() {
+    let flow = setup();
+    sign_in(&flow, &json!({"scope": "openid offline_access storage.read:/home/anna"}), CALLBACK);
+    flow.patch_client(ID, &serde_json::from_value(json!({"locked_fields": ["redirect_uris", "scope"]})).unwrap());
+    let row = scrub_client(StoredRecord::uncommitted((vo(), id(ID)), stored(&flow).unwrap()), 1).unwrap();
+    assert_eq!(row.locked_fields, ["scope"]);
+    assert_eq!(row.document.as_ref().unwrap().requested_scope, "offline_access openid storage.read:/scrubbed");
+    flow.fixture.commit(|tx| assert!(tx.put::<Clients>((vo(), id(ID)), row.clone()).unwrap().is_ok()));
+    assert_eq!(need(&flow), Ok(Some(FetchNeed::Refresh { is_within_grace: true })));
+    publish(&flow, &json!({}));
+    assert_eq!(stored(&flow).unwrap().redirect_uris, [CALLBACK]);
 }
