@@ -10,6 +10,7 @@ use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::authentication::password::{HashParams, PasswordHash, hash};
 use woad_identity::authentication::session::{Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof};
+use woad_identity::clients::client::registration::{ClientRegistration, Registrations};
 use woad_identity::clients::client::{self, Client, ClientPatch, Clients, NewClient};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
@@ -107,6 +108,13 @@ impl TestRealm {
     pub fn put_client(&self, id: &str, row: &Client) {
         let key = (vo(), ClientId::parse(id).unwrap());
         self.commit(|tx| assert!(tx.put::<Clients>(key.clone(), row.clone()).unwrap().is_ok()));
+    }
+
+    /// Makes a client of `vo` an anonymously registered one that expires at this time unless it is used.
+    pub fn set_client_expiry(&self, id: &str, expires_at_ms: u64) {
+        let key = (vo(), ClientId::parse(id).unwrap());
+        let row = ClientRegistration { registered_by: Vec::new(), expires_at_ms };
+        self.commit(|tx| assert!(tx.put::<Registrations>(key.clone(), row.clone()).unwrap().is_ok()));
     }
 
     /// Suspends or resumes a client of `vo`.

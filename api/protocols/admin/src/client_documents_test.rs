@@ -63,3 +63,31 @@ async fn explanation_omits_a_scope_that_was_closed_since_the_last_request() {
     node.run(r#"PATCH . {"settings":{"registration_scopes":""}}"#).await;
     assert_eq!(explain(&node).await["scope"], "openid");
 }
+
+#[tokio::test]
+async fn client_without_an_open_scope_is_denied_with_the_setting_to_change() {
+    let node = setup(0).await;
+    let realm = TestRealm { memory_store: Arc::clone(&node.store) };
+    let mut row = realm.read_as_system(|reader| reader.client(&ClientId::parse(ID).unwrap())).unwrap().row;
+    row.document.as_mut().unwrap().requested_scope = "mcp:closed".into();
+    realm.put_client(ID, &row);
+    let explained = explain(&node).await;
+    assert_eq!(explained["verdict"], "refused", "{explained}");
+    let shown = node.get(PATH).await.json();
+    for reason in [&explained["why"], &shown["document_error"]] {
+        assert!(reason.as_str().unwrap().contains("--registration-scopes"), "{reason}");
+    }
+    node.run(r#"PATCH . {"settings":{"registration_scopes":"mcp:closed"}}"#).await;
+    assert!(node.get(PATH).await.json()["document_error"].is_null());
+}
+
+#[tokio::test]
+async fn expiry_is_not_shown_after_an_administrator_updated_the_client() {
+    let node = setup(0).await;
+    let realm = TestRealm { memory_store: Arc::clone(&node.store) };
+    realm.set_client_expiry(ID, DAY_MS);
+    assert_eq!(node.get(PATH).await.json()["unused_until_ms"], DAY_MS);
+    let updated = node.call("PATCH", PATH, &[], r#"{"client_name":"Reviewed"}"#).await;
+    assert_eq!(updated.status, 200, "{}", updated.text);
+    assert!(node.get(PATH).await.json()["unused_until_ms"].is_null());
+}

@@ -13,7 +13,9 @@ use woad_authorization::time::format_timestamp;
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::{self, ReadAccess};
-use woad_identity::clients::client::registration::{ClientRegistration, document, find_document_error};
+use woad_identity::clients::client::registration::{
+    ClientRegistration, document, find_document_error, has_administrator_decision,
+};
 use woad_identity::clients::client::{
     self, Client, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, to_object,
 };
@@ -36,7 +38,9 @@ pub(crate) fn to_client_object(
     let mut object = to_object(id, row)?;
     object.access_groups = client::access_group_names(read, realm, row)?;
     if row.document.is_some() {
-        let error = realm::get(read, realm)?.and_then(|realm| find_document_error(&realm.row, id, row));
+        let stored = StoredRecord::<Clients>::uncommitted((realm.clone(), id.clone()), row.clone());
+        let current = document::recompute_scopes(read, &stored)?.unwrap_or(stored.row);
+        let error = realm::get(read, realm)?.and_then(|realm| find_document_error(&realm.row, id, &current));
         object.document_error = error.as_ref().map(ToString::to_string);
     }
     Ok(object)
@@ -121,6 +125,8 @@ impl ClientView {
         let id = client.client_id();
         let registration = access.registration(id)?;
         let user_id = registration.as_ref().map(ClientRegistration::registrant).transpose()?.flatten();
+        let expires_at_ms = registration.map_or(0, |registration| registration.expires_at_ms);
+        let can_expire = expires_at_ms != 0 && !has_administrator_decision(view, client.realm_id(), id)?;
         Ok(Self {
             client: to_client_object(view, client.realm_id(), id, &client.row)?,
             owners: access.owners(id)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
@@ -128,7 +134,7 @@ impl ClientView {
             document_note: describe_stale_document(&client.row, view.now()),
             secrets: SecretTimesView::new(&client.row, view.now()),
             registered_by: user_id.map(get_user_name).transpose()?,
-            unused_until_ms: registration.map(|registration| registration.expires_at_ms).filter(|ends| *ends != 0),
+            unused_until_ms: can_expire.then_some(expires_at_ms),
         })
     }
 }

@@ -70,8 +70,12 @@ pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortEr
     Ok(next.into_iter().take_while(|stored| stored.row.expires_at_ms <= now).map(|stored| stored.key).collect())
 }
 
-/// Whether an administrator has configured something that the client would lose by registering again.
-pub(super) fn has_administrator_decision(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+/// Whether an administrator has configured something that the client would lose by registering again. Such a client
+/// does not expire.
+///
+/// # Errors
+/// When storage fails.
+pub fn has_administrator_decision(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let Some(StoredRecord { row, .. }) = client::get(read, realm, id)? else { return Ok(false) };
     if row.document.is_none() {
         return Ok(row.restrict_access || row.has_custom_claims);

@@ -41,7 +41,7 @@ mod tests;
 
 pub use assign_owner::{OwnerError, add_owner, remove_owner};
 pub use claim::redeem;
-pub use expiry::{expire, list_expired, record_use, should_record_use};
+pub use expiry::{expire, has_administrator_decision, list_expired, record_use, should_record_use};
 pub use federated::{FederationMember, is_chain_due, register_member};
 pub use manage::{ManagementRequest, is_registration_token, load_authorized, remove, replace};
 pub use metadata::ClientMetadata;

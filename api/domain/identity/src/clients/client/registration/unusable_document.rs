@@ -1,7 +1,7 @@
 //! Tells administrators why a stored client's metadata document prevents it from getting tokens.
 
 use super::document::find_source;
-use crate::clients::client::Client;
+use crate::clients::client::{Client, locked_fields};
 use crate::ids::ClientId;
 use crate::realms::realm::Realm;
 
@@ -14,6 +14,9 @@ pub enum UnusableDocumentError {
     /// The document was rejected, and has not been applied since.
     #[error("the client's metadata document was found invalid or gone: its publisher must repair it")]
     Rejected,
+    /// All scopes that the document requests are closed to registration.
+    #[error("the realm offers none of the metadata document's scopes: add one to the realm's --registration-scopes")]
+    NoScopeOffered,
 }
 
 /// Checks the stored state of a client's document, without fetching it. Returns `None` for an ordinary client.
@@ -23,7 +26,12 @@ pub fn find_document_error(realm: &Realm, id: &ClientId, client: &Client) -> Opt
     if find_source(realm, id.as_str()).is_err() {
         return Some(UnusableDocumentError::SourceRemoved);
     }
-    status.is_rejected.then_some(UnusableDocumentError::Rejected)
+    if status.is_rejected {
+        return Some(UnusableDocumentError::Rejected);
+    }
+    // The scopes of a suspended client, or of the placeholder from a restore, do not follow the realm's.
+    let has_derived_scopes = client.active && status.fetched_ms != 0 && client.follows_document(locked_fields::SCOPE);
+    (has_derived_scopes && client.scope.is_empty()).then_some(UnusableDocumentError::NoScopeOffered)
 }
 
 #[cfg(test)]
