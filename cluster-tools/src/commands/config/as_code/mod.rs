@@ -98,6 +98,8 @@ fn ensure_confirmed(steps: &[PlanStep], id: &str, args: &ApplyConfigArgs) -> Res
     } else if manual_changes != 0 && !args.overwrite {
         format!("manual changes would be undone ({manual_changes}): copy them into the files, or add --overwrite")
     } else if deletions != 0 && !args.delete {
+        // The option would not help with a rejected step.
+        ensure_applicable(steps)?;
         format!("the plan deletes items ({deletions}): add --delete if that is intended")
     } else {
         return ensure_applicable(steps);
