@@ -11,6 +11,8 @@ use woad_admin_api::configuration::{ConfigItemsRequest, ConfigSection, DesiredIt
 use woad_http::{Metrics, Services};
 use woad_identity::clients::client::Clients;
 use woad_identity::clients::client::registration::ClientOwners;
+use woad_identity::references::{ReferenceTarget, ReferrerKind};
+use woad_identity::unchecked::references::list_unresolved;
 use woad_identity::users::admin_role::{AnyRole, Role, RoleGrant, RoleGrants, RoleHolder};
 use woad_identity::users::app_role::{CatalogueCache, RoleAssignment, RoleAssignments};
 use woad_identity::users::group::{Group, Groups, Memberships};
@@ -34,7 +36,8 @@ pub(crate) fn check_copy(world: &World, facts: &Facts) -> CheckResult {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
     let result = runtime.block_on(copy.run());
     // An identity source can delete a group that is in use. The manual says to remove such references first.
-    if result.as_ref().is_err_and(|error| names_deleted_group(facts, error)) {
+    if result.as_ref().is_err_and(|error| names_deleted_group(facts, error) || names_deleted_claim_group(world, error))
+    {
         return Ok(());
     }
     result.map_err(|error| Violation::new("export", format!("the export cannot be applied: {error}")))?;
@@ -56,6 +59,15 @@ fn names_deleted_group(facts: &Facts, error: &str) -> bool {
     deleted.any(|object| match object {
         Object::Group(id) => error.contains(&id.to_string()) || error.contains("/deleted/"),
         _ => false,
+    })
+}
+
+/// Returns whether an error names the deleted group of a custom claim. The model has no claims, so the group must be
+/// among the unresolved references that the manual tells the operator to remove.
+fn names_deleted_claim_group(world: &World, error: &str) -> bool {
+    world.read(|view| list_unresolved(view, &vo())).iter().any(|reference| {
+        reference.kind == ReferrerKind::CustomClaim
+            && matches!(&reference.target, ReferenceTarget::Group(id) if error.contains(&id.to_string()))
     })
 }
 
