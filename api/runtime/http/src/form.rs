@@ -57,9 +57,9 @@ impl Form {
             let name = name.strip_prefix("was-").unwrap_or(name);
             MULTILINE_FIELDS.contains(&name) || name.starts_with(MULTILINE_PREFIX)
         };
-        let is_line_end = |name: &str, c: char| matches!(c, '\r' | '\n') && is_multiline(name);
+        let is_spacing = |name: &str, c: char| matches!(c, '\r' | '\n' | '\t') && is_multiline(name);
         let has_control = |(name, value): &(String, String)| {
-            name.chars().any(char::is_control) || value.chars().any(|c| c.is_control() && !is_line_end(name, c))
+            name.chars().any(char::is_control) || value.chars().any(|c| c.is_control() && !is_spacing(name, c))
         };
         if pairs.iter().any(has_control) {
             return Err(FormError::ControlCharacter);
@@ -171,6 +171,7 @@ mod tests {
         assert_eq!(form.get_all("resource"), ["x", "y"]);
         assert_eq!(Form::parse(b"notes=a%0D%0Ab").unwrap().get("notes"), Some("a\r\nb"));
         assert!(Form::parse(b"was-address=a%0D%0Ab&was-lines-uris=a%0Ab").is_ok());
+        assert_eq!(Form::parse(b"lines-people=a%09b").unwrap().get("lines-people"), Some("a\tb"));
     }
 
     #[test]
