@@ -18,13 +18,68 @@ impl HtmlElement {
     }
 }
 
-const VOID_ELEMENTS: [&str; 6] = ["meta", "link", "img", "input", "br", "polyline"];
-/// All elements that the templates use.
-const ALLOWED_ELEMENTS: [&str; 49] = [
-    "html", "head", "meta", "title", "link", "body", "header", "img", "span", "main", "h1", "h2", "p", "a", "div",
-    "ul", "li", "form", "input", "label", "button", "select", "option", "dl", "dt", "dd", "code", "strong", "bdi",
-    "br", "script", "table", "thead", "tbody", "tr", "th", "td", "svg", "polyline", "time", "section", "nav", "footer",
-    "details", "summary", "textarea", "fieldset", "legend", "path",
+const VOID_ELEMENTS: [&str; 6] = ["meta", "link", "img", "input", "br", "hr"];
+/// The SVG elements, which may close themselves.
+const SVG_ELEMENTS: [&str; 10] = ["svg", "symbol", "use", "g", "path", "polyline", "rect", "line", "circle", "text"];
+/// All other elements that the templates use.
+const ALLOWED_ELEMENTS: &[&str] = &[
+    "html",
+    "head",
+    "meta",
+    "title",
+    "link",
+    "body",
+    "header",
+    "img",
+    "span",
+    "main",
+    "h1",
+    "h2",
+    "p",
+    "a",
+    "div",
+    "ul",
+    "li",
+    "form",
+    "input",
+    "label",
+    "button",
+    "select",
+    "option",
+    "dl",
+    "dt",
+    "dd",
+    "code",
+    "strong",
+    "bdi",
+    "br",
+    "script",
+    "table",
+    "thead",
+    "tbody",
+    "tr",
+    "th",
+    "td",
+    "time",
+    "section",
+    "nav",
+    "footer",
+    "details",
+    "summary",
+    "textarea",
+    "fieldset",
+    "legend",
+    "h3",
+    "h4",
+    "b",
+    "em",
+    "small",
+    "ol",
+    "pre",
+    "hr",
+    "progress",
+    "template",
+    "blockquote",
 ];
 
 /// Resolves the character references in a text.
@@ -54,8 +109,11 @@ pub fn parse(html: &str) -> Vec<HtmlElement> {
             continue;
         }
         let (element, after) = parse_start_tag(rest);
-        assert!(ALLOWED_ELEMENTS.contains(&element.name.as_str()), "<{}> is not an allowed element", element.name);
-        if !VOID_ELEMENTS.contains(&element.name.as_str()) {
+        let name = element.name.as_str();
+        let is_svg = SVG_ELEMENTS.contains(&name);
+        assert!(is_svg || ALLOWED_ELEMENTS.contains(&name), "<{name}> is not an allowed element");
+        let closes_itself = is_svg && rest[..rest.len() - after.len()].ends_with("/>");
+        if !closes_itself && !VOID_ELEMENTS.contains(&name) {
             open.push(element.name.clone());
         }
         out.push(element);
@@ -73,14 +131,15 @@ fn parse_start_tag(text: &str) -> (HtmlElement, &str) {
     let mut rest = &text[end..];
     loop {
         rest = rest.trim_start();
-        if let Some(after) = rest.strip_prefix('>') {
+        if let Some(after) = rest.strip_prefix('>').or_else(|| rest.strip_prefix("/>")) {
             return (HtmlElement { name, attributes }, after);
         }
         let end = rest
             .find(|c: char| c.is_ascii_whitespace() || matches!(c, '=' | '>'))
             .expect("an attribute is not terminated");
         let attribute = rest[..end].to_owned();
-        let is_name = attribute == "viewBox" || attribute.chars().all(|c| c.is_ascii_lowercase() || c == '-');
+        let is_name = ["viewBox", "preserveAspectRatio", "x1", "x2", "y1", "y2"].contains(&attribute.as_str())
+            || attribute.chars().all(|c| c.is_ascii_lowercase() || c == '-');
         assert!(!attribute.is_empty() && is_name, "{attribute}");
         assert!(!attributes.iter().any(|(key, _)| *key == attribute), "{attribute} occurs twice");
         assert!(!attribute.starts_with("on") && attribute != "style", "{attribute} acts");

@@ -16,6 +16,7 @@ mod organisations;
 mod own_clients;
 mod panel;
 mod path;
+mod picker;
 mod references;
 mod reports;
 mod requests;
@@ -37,6 +38,7 @@ pub fn routes() -> Routes<Services> {
         own_clients::routes(),
         dashboard::routes(),
         search::routes(),
+        picker::routes(),
         requests::routes(),
         users::routes(),
         groups::routes(),

@@ -13,7 +13,7 @@ use woad_identity::authentication::csrf;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, SignAupError};
 use woad_identity::users::user::User;
-use woad_ui::menu::Menu;
+use woad_ui::menu::{Menu, MenuSection};
 
 use crate::error::PageError;
 use crate::html::{message_with_link, message_with_text};
@@ -249,7 +249,14 @@ fn layout_with_menu(
     session: &LiveSession,
 ) -> Result<PageLayout, AbortError> {
     let caller = page_request.call.caller(Some(session));
-    let menu = Menu::for_session(read, &page_request.call.realm.key, page_request.lang, session, &caller, None)?;
+    let menu = Menu::for_session(
+        read,
+        &page_request.call.realm.key,
+        page_request.lang,
+        session,
+        &caller,
+        Some(MenuSection::Aup),
+    )?;
     Ok(PageLayout { menu: Some(menu), ..page_request.layout(read)? })
 }
 

@@ -73,8 +73,11 @@ async fn forgot_password_hint_shows_support_contact() {
         let page = fixture.browser().get("/login").await;
         assert!(page.text.contains(&format!("Forgot your password? {expected}")), "{}", page.text);
         let elements = page.elements();
-        let away: Vec<_> =
-            elements.iter().filter_map(|element| element.get("href")).filter(|href| !href.starts_with('/')).collect();
+        let away: Vec<_> = elements
+            .iter()
+            .filter_map(|element| element.get("href"))
+            .filter(|href| !href.starts_with(['/', '#']))
+            .collect();
         assert_eq!(away.len(), away.iter().collect::<std::collections::BTreeSet<_>>().len(), "twice: {away:?}");
         let error = fixture.browser().get("/link/x").await;
         let links = error.elements().into_iter().filter(|element| element.name == "a");

@@ -33,11 +33,72 @@ for (const form of document.querySelectorAll('form[data-live]')) {
 
 // Copies an element's text. Without this script, the buttons are hidden and one click selects the whole text.
 for (const button of navigator.clipboard ? document.querySelectorAll('button[data-copy]') : []) {
+  const status = Object.assign(document.createElement('span'), { className: 'copy-status', role: 'status' });
+  button.before(status);
   button.hidden = false;
+  button.addEventListener('blur', () => status.replaceChildren());
   button.addEventListener('click', async () => {
     const copied = await navigator.clipboard.writeText(document.getElementById(button.dataset.copy).textContent).then(() => true, () => false);
-    const said = document.getElementById('copied');
-    if (copied && said) said.textContent = said.dataset.said;
+    if (copied) status.textContent = document.body.dataset.copied;
+  });
+}
+
+// Shows a picker's matches as the user types. Without this script, each of the picker's buttons reloads the form.
+for (const picker of document.querySelectorAll('[data-picker]')) {
+  const input = picker.querySelector('input[type=text]');
+  const matches = picker.nextElementSibling;
+  const chips = () => [...picker.querySelectorAll('.chip')];
+  let timer = 0;
+  let latest = 0;
+
+  const search = async () => {
+    const current = ++latest;
+    const response = await fetch(`/picker?${new URLSearchParams({ kind: picker.dataset.picker, search: input.value })}`).catch(() => null);
+    const html = response?.ok && !response.redirected ? await response.text() : '';
+    if (current === latest) matches.replaceChildren(...new DOMParser().parseFromString(html, 'text/html').querySelectorAll('li'));
+  };
+
+  const close = () => {
+    clearTimeout(timer);
+    latest += 1;
+    matches.replaceChildren();
+    input.focus();
+  };
+
+  const select = (match) => {
+    const { value } = match.dataset;
+    for (const chip of chips()) if (!('multiple' in picker.dataset) || chip.dataset.value === value) chip.remove();
+    const chip = picker.querySelector('template').content.firstElementChild.cloneNode(true);
+    chip.dataset.value = value;
+    for (const label of chip.querySelectorAll('bdi')) label.textContent = match.querySelector('bdi').textContent;
+    input.parentElement.before(chip);
+    input.value = '';
+  };
+
+  input.addEventListener('input', () => {
+    clearTimeout(timer);
+    timer = setTimeout(search, PAUSE);
+  });
+
+  picker.parentElement.addEventListener('click', (event) => {
+    const button = event.target.closest('button');
+    if (!button) return;
+    event.preventDefault();
+    if (button === input.nextElementSibling) return void search();
+    if (matches.contains(button)) select(button);
+    else button.closest('.chip').remove();
+    picker.querySelector('input[type=hidden]').value = chips().map((chip) => chip.dataset.value).join('\n');
+    close();
+  });
+
+  picker.parentElement.addEventListener('keydown', (event) => {
+    if (event.key === 'Escape') close();
+    const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    if (!step) return;
+    event.preventDefault();
+    const stops = [input, ...matches.querySelectorAll('button')];
+    if (stops.length === 1) search();
+    stops[stops.indexOf(document.activeElement) + step]?.focus();
   });
 }
 

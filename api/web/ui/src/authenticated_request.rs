@@ -2,6 +2,7 @@
 
 use axum::response::Response;
 use raft_store_core::{AbortError, Freshness, Read, Tx, TxDecision, View};
+use woad_enrolment::PendingCounts;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, PermissionCheck, Services, UnavailableError};
 use woad_identity::access::{self, Permission, ReadAccess};
@@ -16,7 +17,7 @@ use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::menu::{Menu, MenuSection};
 use crate::page_request::PageRequest;
-use crate::{language_switcher, login_redirect, page, preserved_form, urls};
+use crate::{language_switcher, login_redirect, page, picker, preserved_form, urls};
 
 /// The query parameter that carries an [`FlashMessage`].
 const OUTCOME_PARAM: &str = "told";
@@ -73,7 +74,9 @@ impl AuthenticatedRequest {
         }
     }
 
-    fn new(page_request: PageRequest, session: LiveSession) -> Self {
+    fn new(mut page_request: PageRequest, session: LiveSession) -> Self {
+        page_request.call.form = picker::merge_fields(&page_request.call.form);
+        page_request.call.query = picker::merge_fields(&page_request.call.query);
         Self { caller: page_request.call.caller(Some(&session)), page: page_request, session }
     }
 
@@ -191,8 +194,12 @@ impl AuthenticatedRequest {
     ///
     /// # Errors
     /// When the session is no longer valid, or storage fails.
-    pub fn layout(&self, read: &impl Read, current: MenuSection) -> Result<PageLayout, AbortError> {
-        let menu = Menu::for_session(read, self.realm(), self.lang(), &self.session, &self.caller, Some(current))?;
+    pub fn layout(&self, read: &View<'_>, current: MenuSection) -> Result<PageLayout, AbortError> {
+        let mut menu = Menu::for_session(read, self.realm(), self.lang(), &self.session, &self.caller, Some(current))?;
+        if let Some(entry) = menu.entry_mut(MenuSection::Requests) {
+            let counts = PendingCounts::count(read, &self.page.call.realm, &self.caller)?;
+            entry.pending = counts.registrations + counts.group_requests + counts.claims;
+        }
         let outcome = match self.page.call.query.get(OUTCOME_PARAM) {
             Some(text) => FlashMessage::decode(read, self.realm(), self.user_id(), text)?,
             None => None,

@@ -28,6 +28,8 @@ pub struct ConfirmationPrompt {
     pub errors: FormErrors,
     /// The button's label. It names the action and is never "OK".
     pub submit: String,
+    /// Whether the action deletes or revokes something, which makes the button red.
+    pub is_destructive: bool,
     /// The URL that the form is submitted to.
     pub action: String,
     /// The form's fields, except the CSRF token.

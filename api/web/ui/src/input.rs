@@ -2,6 +2,9 @@
 
 use woad_http::Form;
 
+use crate::expiry_date;
+use crate::picker::{PickerKind, PickerState};
+
 /// The kind of control that a field uses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InputKind {
@@ -16,6 +19,10 @@ pub enum InputKind {
     Select(Vec<InputChoice>),
     /// A checkbox. Its value is `true` or empty.
     Checkbox,
+    /// A date, such as `2027-01-31`.
+    Date,
+    /// A search field for users, groups, applications or roles: see [`crate::picker`].
+    Picker(PickerState),
 }
 
 /// One option of a radio group or drop-down list.
@@ -113,6 +120,41 @@ impl FormInput {
     pub const fn input_mode(&self) -> Option<&'static str> {
         match self.kind {
             InputKind::SingleLine(mode) => Some(mode),
+            InputKind::Date => Some("text"),
+            _ => None,
+        }
+    }
+
+    /// Returns the HTML type of a single-line field.
+    #[must_use]
+    pub fn input_type(&self) -> &'static str {
+        // A date control silently drops a value in another format, and the form would then submit "no date".
+        let is_iso_date =
+            || expiry_date::format_last_day(expiry_date::parse_end_of_day(&self.value).unwrap_or(0)) == self.value;
+        match self.kind {
+            InputKind::Date if is_iso_date() => "date",
+            _ if self.autocomplete == "new-password" => "password",
+            _ => "text",
+        }
+    }
+
+    /// Turns the field into a date field.
+    #[must_use]
+    pub fn into_date(self) -> Self {
+        Self { kind: InputKind::Date, ..self }
+    }
+
+    /// Turns the field into a picker, which takes several values if the field's name starts with `lines-`.
+    #[must_use]
+    pub fn into_picker(self, kind: PickerKind) -> Self {
+        Self { kind: InputKind::Picker(PickerState::new(kind)), max_length: 512, ..self }
+    }
+
+    /// Returns the state of a picker, or `None` for other kinds.
+    #[must_use]
+    pub const fn picker_state(&self) -> Option<&PickerState> {
+        match &self.kind {
+            InputKind::Picker(state) => Some(state),
             _ => None,
         }
     }

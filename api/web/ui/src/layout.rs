@@ -73,12 +73,6 @@ impl PageLayout {
         let logo_url = (!row.logo.is_empty()).then(|| format!("/woad/logo?organisation={}&v={}", key.1, revision.0));
         Self { organisation: row.name, logo_url, ..self }
     }
-
-    /// Returns whether there is a name or logo to show above the page.
-    #[must_use]
-    pub const fn has_header(&self) -> bool {
-        self.logo_url.is_some() || !self.organisation.is_empty()
-    }
 }
 
 /// Returns the realm's display name, or its ID if it has none.

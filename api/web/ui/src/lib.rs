@@ -1,8 +1,7 @@
 //! The shared parts of all user-facing pages: the page layout and navigation, localised messages, form fields, error
 //! pages, confirmation pages and flash messages.
 //!
-//! A page is a template that extends `layout.html`: one card, with the navigation beside it if the page has one. Its
-//! messages are in `messages/` and its styles in `assets/style.css`.
+//! A page is a template that extends `layout.html`. `docs/internals/pages.md` describes the design system.
 
 // Templates refer to this crate by name, including the crate's own templates.
 extern crate self as woad_ui;
@@ -10,6 +9,7 @@ extern crate self as woad_ui;
 pub mod access_summary;
 pub mod asset_call;
 pub mod authenticated_request;
+pub mod avatar;
 pub mod client_summary;
 pub mod confirmation;
 mod csp;
@@ -24,6 +24,7 @@ pub mod form_fields;
 mod form_post;
 pub mod html;
 pub mod i18n;
+pub mod icons;
 pub mod input;
 pub mod language_switcher;
 pub mod layout;
@@ -34,6 +35,7 @@ pub mod message;
 pub mod page;
 pub mod page_request;
 pub mod pagination;
+pub mod picker;
 mod preserved_form;
 pub mod profile_inputs;
 pub mod scopes;

@@ -7,7 +7,7 @@ use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_SECURITY_POLICY, CONTENT_TYPE, LOCATION, RETRY_AFTER};
 use http::{HeaderName, HeaderValue, StatusCode};
 
-use crate::csp;
+use crate::{csp, icons};
 
 const OPENER_POLICY: HeaderName = HeaderName::from_static("cross-origin-opener-policy");
 const RESOURCE_POLICY: HeaderName = HeaderName::from_static("cross-origin-resource-policy");
@@ -46,7 +46,7 @@ pub fn render_console(status: StatusCode, template: &impl Template) -> Response 
 
 fn render_with_policy(status: StatusCode, template: &impl Template, policy: &'static str) -> Response {
     let mut response = match template.render() {
-        Ok(html) => (status, html).into_response(),
+        Ok(html) => (status, icons::embed_shapes(html)).into_response(),
         Err(error) => {
             tracing::error!(%error, "failed to render page");
             StatusCode::INTERNAL_SERVER_ERROR.into_response()

@@ -25,6 +25,7 @@ const SCRIPT: &str = include_str!("../assets/console.js");
 const PASSKEY_SCRIPT: &str = include_str!("../assets/passkey.js");
 const FORM_POST_SCRIPT: &str = include_str!("../assets/form_post.js");
 const ICON: &str = include_str!("../assets/icon.svg");
+const PLANT: &str = include_str!("../assets/plant.svg");
 /// Number of digest bytes in an `ETag`: enough that two versions of a file never collide by chance.
 const TAG_BYTES: usize = 12;
 /// For URLs that include the content's `ETag`, whose content therefore never changes.
@@ -40,6 +41,7 @@ static PASSKEY_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/passkey.
 static FORM_POST_TAG: LazyLock<String> = LazyLock::new(|| compute_etag(FORM_POST_SCRIPT.as_bytes()));
 static FORM_POST_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/form-post.js?v={}", *FORM_POST_TAG));
 static ICON_TAG: LazyLock<String> = LazyLock::new(|| compute_etag(ICON.as_bytes()));
+static PLANT_TAG: LazyLock<String> = LazyLock::new(|| compute_etag(PLANT.as_bytes()));
 static STYLE_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/style.css?v={}", *STYLE_TAG));
 
 fn compute_etag(content: &[u8]) -> String {
@@ -98,6 +100,12 @@ pub async fn serve_style(_: Services, call: AssetCall) -> Response {
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn serve_icon(_: Services, call: AssetCall) -> Response {
     serve_file(&call.uri, &call.headers, "image/svg+xml", ICON.as_bytes(), &ICON_TAG)
+}
+
+/// `GET /woad/plant.svg`: the illustration beside the sign-in form.
+#[expect(clippy::unused_async, reason = "handlers are asynchronous")]
+pub async fn serve_plant(_: Services, call: AssetCall) -> Response {
+    serve_file(&call.uri, &call.headers, "image/svg+xml", PLANT.as_bytes(), &PLANT_TAG)
 }
 
 /// Serves the logo of the realm or an organisation. Reads this replica's local state, so it works without a quorum.

@@ -50,7 +50,21 @@ struct PanelPage {
 }
 
 impl Panel {
-    pub(crate) async fn render(self, request: &AuthenticatedRequest, nav: MenuSection) -> Result<Response, PageError> {
+    /// Splits the parts into cards: each heading starts one, and each form ends one.
+    fn cards(&self) -> impl Iterator<Item = &[PanelPart]> {
+        self.parts.chunk_by(|part, next| !matches!(part, PanelPart::Form(_)) && !matches!(next, PanelPart::Heading(_)))
+    }
+
+    pub(crate) async fn render(
+        mut self,
+        request: &AuthenticatedRequest,
+        nav: MenuSection,
+    ) -> Result<Response, PageError> {
+        for part in &mut self.parts {
+            if let PanelPart::Form(form) = part {
+                crate::picker::populate(request, &mut form.inputs).await?;
+            }
+        }
         let layout = request.read(|view| request.layout(view, nav)).await?;
         let failed = !self.errors.is_empty();
         let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
@@ -143,6 +157,7 @@ pub(crate) async fn confirm(
         title,
         text: texts,
         submit,
+        is_destructive: true,
         action: action.to_owned(),
         fields,
         confirmation_value: confirmation.to_owned(),

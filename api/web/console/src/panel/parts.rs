@@ -95,6 +95,8 @@ impl PanelForm {
 pub(crate) enum PanelPart {
     Heading(String),
     Text(String),
+    /// An empty state.
+    Empty(String),
     Warning(String),
     Code(String),
     /// A row of links, each a URL and a label.
@@ -112,7 +114,7 @@ pub(crate) fn build_table(
 ) -> Vec<PanelPart> {
     let total = rows.len();
     if total == 0 {
-        return vec![PanelPart::Text(lang.text("panel-none"))];
+        return vec![PanelPart::Empty(lang.text("panel-none"))];
     }
     let table = PanelPart::Table(headers.iter().map(|key| lang.text(key)).collect(), rows.take(MAX_ROWS).collect());
     let truncation_note =

@@ -51,11 +51,7 @@ async fn show(services: Services, call: PageCall) -> Result<Response, PageError>
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let lang = request.lang();
     let search = request.query_param("search");
-    let mut layout = request.read(|view| request.layout(view, MenuSection::Home)).await?;
-    // This page has no navigation entry.
-    for entry in layout.menu.iter_mut().flat_map(|menu| menu.personal.iter_mut()) {
-        entry.is_current = false;
-    }
+    let layout = request.read(|view| request.layout(view, MenuSection::Search)).await?;
     let results = if search.is_empty() { Vec::new() } else { query::search_all(&request, search).await? };
     let results: Vec<SectionResults> = results.into_iter().filter(|results| !results.links.is_empty()).collect();
     let counts: Vec<String> = results.iter().map(|results| results.count.clone()).collect();

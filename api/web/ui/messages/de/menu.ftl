@@ -1,20 +1,19 @@
 # Navigation and layout for signed-in users.
 menu = Menü
-menu-skip = Zur Seite
-menu-of-all = Organisation
+menu-skip = Zum Inhalt springen
 menu-home = Start
 menu-account = Ihr Konto
 menu-own-groups = Ihre Gruppen
 menu-own-applications = Ihre Anwendungen
 menu-overview = Übersicht
 menu-requests = Anfragen
-menu-users = Personen
+menu-users = Benutzer
 menu-groups = Gruppen
 menu-applications = Anwendungen
-menu-access = Zugriffsregeln
-menu-history = Verlauf
+menu-access = Richtlinien
+menu-history = Audit-Protokoll
 menu-settings = Einstellungen
-menu-search = Personen, Gruppen und Anwendungen finden
+menu-search = Benutzer, Gruppen und Anwendungen finden
 menu-search-submit = Suchen
 
 outcome-undo = Rückgängig machen
@@ -38,3 +37,20 @@ number-separator = .
 
 field-more = Weitere Einstellungen
 field-clash = Jemand anders hat hier inzwischen „{ $theirs }“ geschrieben. Speichern Sie noch einmal, um es zu ersetzen.
+menu-administration = Verwaltung
+menu-profile = Profil
+menu-security = Sicherheit
+menu-tokens = Tokens
+menu-certificates = Zertifikate
+menu-aup = Nutzungsrichtlinie
+menu-identity-sources = Identitätsquellen
+menu-voms = VOMS
+menu-webhooks = Webhooks
+menu-reports = Berichte
+menu-cluster = Cluster
+menu-heading-account = Konto
+menu-heading-directory = Verzeichnis
+menu-heading-access = Zugriff
+menu-heading-operations = Betrieb
+menu-pending = offen
+outcome-dismiss = Schließen

@@ -1,20 +1,19 @@
 # Navigation and layout for signed-in users.
 menu = Menu
-menu-skip = To the page
-menu-of-all = Organisation
+menu-skip = Skip to content
 menu-home = Home
 menu-account = Your account
 menu-own-groups = Your groups
 menu-own-applications = Your applications
 menu-overview = Overview
 menu-requests = Requests
-menu-users = People
+menu-users = Users
 menu-groups = Groups
 menu-applications = Applications
-menu-access = Access rules
-menu-history = History
+menu-access = Policies
+menu-history = Audit log
 menu-settings = Settings
-menu-search = Find people, groups and applications
+menu-search = Find users, groups and applications
 menu-search-submit = Search
 
 outcome-undo = Undo
@@ -38,3 +37,20 @@ number-separator = ,
 
 field-more = More settings
 field-clash = Somebody else wrote “{ $theirs }” here meanwhile. Save again to replace it.
+menu-administration = Administration
+menu-profile = Profile
+menu-security = Security
+menu-tokens = Tokens
+menu-certificates = Certificates
+menu-aup = Acceptable use policy
+menu-identity-sources = Identity sources
+menu-voms = VOMS
+menu-webhooks = Webhooks
+menu-reports = Reports
+menu-cluster = Cluster
+menu-heading-account = Account
+menu-heading-directory = Directory
+menu-heading-access = Access
+menu-heading-operations = Operations
+menu-pending = pending
+outcome-dismiss = Dismiss

@@ -1,20 +1,19 @@
 # Navigation and layout for signed-in users.
 menu = Menu
 menu-skip = Aller au contenu
-menu-of-all = Organisation
 menu-home = Accueil
 menu-account = Votre compte
 menu-own-groups = Vos groupes
 menu-own-applications = Vos applications
 menu-overview = Vue d’ensemble
 menu-requests = Demandes
-menu-users = Personnes
+menu-users = Utilisateurs
 menu-groups = Groupes
 menu-applications = Applications
-menu-access = Règles d’accès
-menu-history = Historique
+menu-access = Politiques
+menu-history = Journal d’audit
 menu-settings = Réglages
-menu-search = Chercher une personne, un groupe ou une application
+menu-search = Chercher un utilisateur, un groupe ou une application
 menu-search-submit = Chercher
 
 outcome-undo = Annuler
@@ -38,3 +37,20 @@ number-separator = { "\u202F" }
 
 field-more = Autres réglages
 field-clash = Entre-temps, quelqu’un d’autre a écrit « { $theirs } » ici. Enregistrez de nouveau pour le remplacer.
+menu-administration = Administration
+menu-profile = Profil
+menu-security = Sécurité
+menu-tokens = Jetons
+menu-certificates = Certificats
+menu-aup = Charte d’utilisation
+menu-identity-sources = Sources d’identité
+menu-voms = VOMS
+menu-webhooks = Webhooks
+menu-reports = Rapports
+menu-cluster = Cluster
+menu-heading-account = Compte
+menu-heading-directory = Annuaire
+menu-heading-access = Accès
+menu-heading-operations = Exploitation
+menu-pending = en attente
+outcome-dismiss = Fermer

@@ -1,20 +1,19 @@
 # Navigation and layout for signed-in users.
 menu = Menu
 menu-skip = Vai al contenuto
-menu-of-all = Organizzazione
 menu-home = Home
 menu-account = Il Suo account
 menu-own-groups = I Suoi gruppi
 menu-own-applications = Le Sue applicazioni
 menu-overview = Panoramica
 menu-requests = Richieste
-menu-users = Persone
+menu-users = Utenti
 menu-groups = Gruppi
 menu-applications = Applicazioni
-menu-access = Regole di accesso
-menu-history = Cronologia
+menu-access = Criteri
+menu-history = Registro di audit
 menu-settings = Impostazioni
-menu-search = Cerca persone, gruppi e applicazioni
+menu-search = Cerca utenti, gruppi e applicazioni
 menu-search-submit = Cerca
 
 outcome-undo = Annulla
@@ -38,3 +37,20 @@ number-separator = .
 
 field-more = Altre impostazioni
 field-clash = Nel frattempo qualcun altro ha scritto qui “{ $theirs }”. Salvi di nuovo per sostituirlo.
+menu-administration = Amministrazione
+menu-profile = Profilo
+menu-security = Sicurezza
+menu-tokens = Token
+menu-certificates = Certificati
+menu-aup = Condizioni d’uso
+menu-identity-sources = Fonti di identità
+menu-voms = VOMS
+menu-webhooks = Webhook
+menu-reports = Rapporti
+menu-cluster = Cluster
+menu-heading-account = Account
+menu-heading-directory = Directory
+menu-heading-access = Accesso
+menu-heading-operations = Gestione
+menu-pending = in attesa
+outcome-dismiss = Chiudi

@@ -1,0 +1,27 @@
+//! The initials and colour that represent a user or an application.
+
+/// The number of `hue-*` classes in the style sheet.
+const HUES: u32 = 6;
+
+/// Returns the first letters of a name's first and last words, in upper case.
+#[must_use]
+pub fn initials(name: impl AsRef<str>) -> String {
+    let mut letters = name.as_ref().split_whitespace().filter_map(|word| word.chars().find(|c| c.is_alphanumeric()));
+    [letters.next(), letters.next_back()].into_iter().flatten().flat_map(char::to_uppercase).collect()
+}
+
+/// Returns the number of a name's `hue-*` class, which is the same on every page.
+#[must_use]
+pub fn hue(name: impl AsRef<str>) -> u32 {
+    name.as_ref().chars().fold(0, |sum, c| (sum + u32::from(c)) % HUES) + 1
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn initials_skip_middle_names_and_punctuation() {
+        assert_eq!(["émile van Dijk", "wiki", "<b> & co", ""].map(initials), ["ÉD", "W", "BC", ""]);
+    }
+}
