@@ -34,6 +34,10 @@ pub(crate) fn find_user(
         return Ok(by_name);
     }
     let mut by_email = reader.users_by_email(text)?;
+    if reader.is_summary_only() {
+        // A match would reveal a secondary address, which this user may not see.
+        by_email.retain(|user| user.row.primary_email().is_some_and(|email| email.value.eq_ignore_ascii_case(text)));
+    }
     Ok(by_email.pop().filter(|_| by_email.is_empty()))
 }
 
