@@ -116,6 +116,8 @@ pub(super) const EXAMPLES: &[&str] = &[
     "woadctl user password-link create alice --ttl 30m",
     "woadctl user factor list alice",
     "woadctl user factor reset alice",
+    "woadctl user device list alice",
+    "woadctl user device remove alice --device DEVICE_ID",
     "woadctl user session list alice",
     "woadctl user session terminate alice --all",
     "woadctl user session terminate alice --session SESSION_ID",

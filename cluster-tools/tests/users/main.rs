@@ -88,6 +88,8 @@ fn every_command_is_one_request() {
         ("user grant vo alice reader", "PUT /v1/realms/vo/users/name%3Aalice/authorities/reader"),
         ("user revoke vo alice administrator", "DELETE /v1/realms/vo/users/name%3Aalice/authorities/administrator"),
         ("user session list vo alice", "GET /v1/realms/vo/users/name%3Aalice/sessions"),
+        ("user device list vo alice", "GET /v1/realms/vo/users/name%3Aalice/trusted-devices"),
+        ("user device remove vo alice --device 0f", "DELETE /v1/realms/vo/users/name%3Aalice/trusted-devices/0f"),
         ("user session terminate vo alice --all", "DELETE /v1/realms/vo/users/name%3Aalice/sessions"),
         ("user session terminate vo alice --session x/y", "DELETE /v1/realms/vo/users/name%3Aalice/sessions/x%2Fy"),
         ("group show vo a/b", "GET /v1/realms/vo/groups/name%3Aa%2Fb"),

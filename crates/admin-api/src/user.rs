@@ -349,6 +349,10 @@ endpoints! {
     FACTORS: Get "/v1/realms/{realm}/users/{user}/factors";
     /// Remove all second factors of a user, and terminate their sessions.
     RESET_FACTORS: Delete "/v1/realms/{realm}/users/{user}/factors";
+    /// List the browsers in which a user can skip their second factor.
+    TRUSTED_DEVICES: Get "/v1/realms/{realm}/users/{user}/trusted-devices";
+    /// Remove one of a user's trusted devices.
+    REMOVE_TRUSTED_DEVICE: Delete "/v1/realms/{realm}/users/{user}/trusted-devices/{device}";
     /// List a user's sessions.
     SESSIONS: Get "/v1/realms/{realm}/users/{user}/sessions";
     /// Terminate a user's sessions, and revoke every token that clients hold on their behalf.

@@ -221,6 +221,12 @@ macro_rules! realm_settings {
             #[stored(string, tag = "56", since = 3, limits = groups(20), permission = Administer)]
             second_factor_groups: String = String::new(),
 
+            /// Number of days, at most 30, for which users can skip their second factor in a browser that they trust; 0
+            /// means never. Lowering it removes all trusted devices.
+            #[shown(label = "trusted device days", option = "trusted-device-days", value = Number)]
+            #[stored(uint32, tag = "73", since = 4, limits = within(0, 30), permission = Administer)]
+            trusted_device_days: u32 = 0,
+
             /// Whether only administrators may sign in with a password stored in Woad. Passwords checked by a directory
             /// keep working.
             #[shown(label = "passwords for administrators only", option = "passwords-for-administrators-only", value = Switch)]

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use raft_store_core::{Key as _, Row as _, Table};
 
-use crate::authentication::{backchannel_logout, factor, session};
+use crate::authentication::{backchannel_logout, factor, required_action, session, trusted_device};
 use crate::clients::{cedar_policies, client, workload};
 use crate::events::schedule::{ScheduledEvents, Transition};
 use crate::events::{outbox, stats, subscription};
@@ -131,6 +131,23 @@ fn priorities_and_limits_of_the_outbox() {
     record!(lines, outbox::QueueLimits, (text("vo"), 2, text("https://a.example")), { rejected_priority: 3 });
     record!(lines, outbox::Outbox, (text("vo"), MessageId([3; 16])), { relay_failed: true, ..Default::default() });
     compare("tables-outbox.txt", &lines);
+}
+
+#[test]
+fn trusted_devices() {
+    let mut lines = String::new();
+    let hash = TokenHash::digest(b"token");
+    let device = trusted_device::TrustedDevice {
+        token_hash: vec![1],
+        created_ms: 2,
+        expires_ms: 3,
+        ip: text("i"),
+        user_agent: text("u"),
+    };
+    record!(lines, trusted_device::TrustedDevices, (vo(), USER), { devices: vec![device] });
+    record!(lines, session::Sessions, (vo(), hash), { trusted_device: vec![1], ..Default::default() });
+    record!(lines, required_action::PendingSignIns, (vo(), hash), { trusted_device: vec![1], ..Default::default() });
+    compare("tables-trusted-devices.txt", &lines);
 }
 
 #[test]

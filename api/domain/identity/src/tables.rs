@@ -4,7 +4,7 @@ use raft_store_core::backfill::IndexBackfill;
 use raft_store_core::{AbortError, IndexId, MarkerId, SetId, Table, TableDescriptor, TableId, Tx};
 
 use crate::authentication::{
-    backchannel_logout, factor, password, password_reset_link, required_action, session, signin,
+    backchannel_logout, factor, password, password_reset_link, required_action, session, signin, trusted_device,
 };
 use crate::clients::{cedar_policies, client, workload};
 use crate::events::{audit, delivery_log, outbox, rejection, schedule, stats, subscription};
@@ -178,6 +178,8 @@ tables! {
         [Reapply], Omit, OmittedForUsers;
     159 PENDING_AUTHENTICATOR_APPS: factor::PendingAuthenticatorApps => Expiring, [End], Omit, Unrelated;
     160 USED_CHALLENGES: factor::UsedChallenges => NoUsers, [KeepLatest], Omit, Unrelated;
+    310 TRUSTED_DEVICES: trusted_device::TrustedDevices => Purged(1, |tx, realm, user, _| trusted_device::purge(tx, realm, user)),
+        [End], Omit, OmittedForUsers;
     // Kept for two weeks, so that clients are also notified of a deletion.
     161 SESSION_CLIENTS: backchannel_logout::SessionClients => Expiring, [RollBack], Omit, Unrelated;
     // Holds the user whom the client expects to sign in, for at most an hour.
@@ -357,3 +359,4 @@ pub(crate) const USER_NOT_BEFORE: MarkerId = MarkerId(103);
 pub(crate) const CONSENT_NOT_BEFORE: MarkerId = MarkerId(104);
 pub(crate) const GROUP_NAMES_CHANGED: MarkerId = MarkerId(105);
 pub(crate) const POLICIES_SAVED: MarkerId = MarkerId(106);
+pub(crate) const TRUST_NOT_BEFORE: MarkerId = MarkerId(310);

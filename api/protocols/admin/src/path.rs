@@ -173,6 +173,13 @@ pub(crate) struct UserSessionPath {
     pub(crate) session: String,
 }
 
+/// The path parameters that specify a user's trusted device.
+#[derive(Deserialize)]
+pub(crate) struct UserDevicePath {
+    pub(crate) user: String,
+    pub(crate) device: String,
+}
+
 /// The path parameter that specifies a VO.
 #[derive(Deserialize)]
 pub(crate) struct VoPath {

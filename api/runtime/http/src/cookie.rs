@@ -23,6 +23,8 @@ pub const RETURN_TARGET: Cookie = Cookie("__Host-woad-return");
 pub const LAST_SAML_IDP: Cookie = Cookie("__Host-woad-institute");
 /// Identifies a browser that has signed in before.
 pub const DEVICE: Cookie = Cookie("__Host-woad-device");
+/// The token of a browser in which a user can skip their second factor.
+pub const TRUSTED_DEVICE: Cookie = Cookie("__Host-woad-trust");
 /// The language that the user chose on our pages, as a BCP 47 tag.
 pub const LANGUAGE: Cookie = Cookie("__Host-woad-language");
 /// Admits a browser to an application that uses forward authentication. It is set on the application's host.

@@ -13,6 +13,7 @@ mod list;
 mod move_issuer;
 mod password_setup;
 mod sessions;
+mod trusted_devices;
 mod view;
 
 use std::path::PathBuf;
@@ -121,6 +122,9 @@ pub(crate) enum UserCommand {
     /// Superseded by `user factor list` and `factor reset`.
     #[command(hide = true)]
     Factors(factors::UserFactorsArgs),
+    /// Manage a user's trusted devices.
+    #[command(subcommand)]
+    Device(trusted_devices::DeviceCommand),
     /// Manage a user's sessions.
     #[command(subcommand)]
     Session(SessionCommand),
@@ -277,6 +281,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::HeldEndTimes(args) => return held_end_times::run(operator, args.into_command()).await,
         UserCommand::Factor(command) => return factors::run(operator, command).await,
         UserCommand::Factors(args) => return factors::run(operator, args.into_command()).await,
+        UserCommand::Device(command) => return trusted_devices::run(operator, command).await,
         UserCommand::Session(command) => return sessions::run(operator, command).await,
         UserCommand::Sessions(args) => return sessions::run(operator, args.into_command()).await,
         UserCommand::Attribute(AttributeCommand::List(user)) => {

@@ -8,6 +8,7 @@ use woad_identity::authentication::password;
 use woad_identity::authentication::password_reset_link::{self, LinkKind};
 use woad_identity::authentication::required_action::SignInPurpose;
 use woad_identity::authentication::session::{self, SessionId};
+use woad_identity::authentication::trusted_device::{self, TrustedDevices};
 use woad_identity::users::user::{self, CertificateIdentity, DistinguishedName, NewCertificate, Provenance};
 
 use super::Operation;
@@ -116,6 +117,15 @@ pub(super) const OPERATIONS: &[Operation] = &[
             .wallet
             .revoke("a reset of the factors", |secret| secret.user == Some(id) && secret.kind == SecretKind::Session);
         Ok(())
+    }),
+    Operation::new("trust their browser", Browser, 1, |world, call| {
+        let pending = world.start_sign_in(call.actor()?, SignInMethod::Password)?;
+        world.trust_device(&pending)
+    }),
+    Operation::new("remove the newest trusted device", Administrator, 1, |world, call| {
+        let record = world.latest::<TrustedDevices>(|_| true)?;
+        let id = record.row.devices[0].id();
+        world.change(|tx, realm| trusted_device::remove(tx, &realm.key, record.key.1, &id, &call.caller))
     }),
     Operation::new("step up", Member, 1, |world, call| {
         world.step_up(&call.secret(world, SecretKind::Session)?, SignInPurpose::SecondFactor, FactorKind::App).map(drop)

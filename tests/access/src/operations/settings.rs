@@ -19,6 +19,9 @@ pub(super) const OPERATIONS: &[Operation] = &[
         7,
         |world, call| set(world, call, call.word(0), call.group_name(1)?),
     ),
+    Operation::new("allow trusted devices for <0|30> days", Administrator, 1, |world, call| {
+        set(world, call, "trusted_device_days", call.word(0).parse::<u32>().unwrap())
+    }),
     Operation::new("set default_groups to the name <new-group>", Administrator, 1, |world, call| {
         set(world, call, "default_groups", call.word(0))
     }),

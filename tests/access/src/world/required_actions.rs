@@ -6,6 +6,7 @@ use woad_identity::authentication::password::{self, HashParams, PasswordHash};
 use woad_identity::authentication::required_action::{
     self, ChosenPassword, LivePendingSignIn, NewFactor, PresentedFactor,
 };
+use woad_identity::authentication::trusted_device::NewTrustedDevice;
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::users::access_blocker::AccessBlocker;
 use woad_test_authenticator::AuthenticatorApp;
@@ -127,6 +128,16 @@ impl World {
             next.reveal().clone_into(&mut secret.text);
         }
         Err(Violation::new("self-service", "the required actions of a sign-in never end").into())
+    }
+
+    /// Presents the app's code in a pending sign-in, and asks to trust the browser.
+    pub(crate) fn trust_device(&mut self, pending: &Secret) -> StepResult {
+        let (code, next) = (self.next_app_code(), self.new_token().hash());
+        let device = NewTrustedDevice { token: self.new_token().hash(), ip: None, user_agent: String::new() };
+        self.change(|tx, realm| {
+            let presented = PresentedFactor::Code(&code);
+            required_action::verify_factor_and_trust(tx, realm, &pending.hash(), presented, next, &device, &visitor())
+        })
     }
 
     fn verify_factor(

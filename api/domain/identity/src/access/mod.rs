@@ -95,10 +95,10 @@ pub(crate) use references::{
     can_delete_referenced_group, can_rename_policy_group, can_resolve_references, is_own_source,
 };
 pub use role::CLI_SCOPE;
-pub(crate) use step_up::require_strength;
 pub use step_up::{
     FormStage, RECENT_SIGN_IN, authorize_new_credential, can_add_credential, has_recent_login, needs_step_up,
 };
+pub(crate) use step_up::{privileges_need_factor, require_strength};
 
 use crate::events::event;
 use crate::ids::RealmId;

@@ -8,6 +8,7 @@ use super::user_summary::summarise_user;
 use crate::RecordKey;
 use crate::authentication::factor::{self, UserFactors};
 use crate::authentication::session::{self, Sessions};
+use crate::authentication::trusted_device::{self, TrustedDevice};
 use crate::authentication::{password, signin};
 use crate::clients::client::registration::{self, ClientRegistration};
 use crate::clients::client::{self, Clients};
@@ -139,6 +140,11 @@ impl<R: Read> ReadAccess<'_, R> {
     /// Returns a user's second factors. Their secrets are sealed or hashed.
     pub fn factors(self, user: UserId) -> Result<UserFactors, AbortError> {
         factor::get(self.read, self.realm, user)
+    }
+
+    /// Returns a user's trusted devices, newest first.
+    pub fn trusted_devices(self, user: UserId) -> Result<Vec<TrustedDevice>, AbortError> {
+        trusted_device::list(self.read, &(self.realm.clone(), user))
     }
 
     /// Returns a user's valid sessions, most recently used first.

@@ -11,9 +11,10 @@ use crate::testing::{root, vo};
 use crate::tokens::token::testing::TokenFixture;
 
 /// The settings that administrators may change without an operator.
-const ADMINISTRATOR_SETTINGS: [&str; 22] = [
+const ADMINISTRATOR_SETTINGS: [&str; 23] = [
     "second_factor_for",
     "second_factor_groups",
+    "trusted_device_days",
     "passwords_for_administrators_only",
     "hide_password_form",
     "password_reset_by_email",

@@ -40,8 +40,12 @@ impl AccessContext {
 /// # Errors
 /// When storage fails.
 pub fn needs_step_up(read: &impl Read, session: &LiveSession) -> Result<bool, AbortError> {
-    let user = session.user();
-    Ok(!session.has_second_factor() && is_under_mfa_rule(read, user)? && is_privileged_user(read, user)?)
+    Ok(!session.has_second_factor() && privileges_need_factor(read, session.user())?)
+}
+
+/// Whether the user has privileges, and an MFA rule covers them.
+pub(crate) fn privileges_need_factor(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+    Ok(is_under_mfa_rule(read, user)? && is_privileged_user(read, user)?)
 }
 
 /// Whether the user behind the caller's session or token authenticated within [`RECENT_SIGN_IN_MS`].

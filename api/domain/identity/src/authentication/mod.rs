@@ -10,3 +10,4 @@ pub mod password_reset_link;
 pub mod required_action;
 pub mod session;
 pub mod signin;
+pub mod trusted_device;

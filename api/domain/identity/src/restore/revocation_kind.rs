@@ -306,6 +306,7 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("token.revoke", Revokes(&[RevocationKind::AccessToken])),
     // Adding a factor restricts access: the password is no longer sufficient.
     ("user.add_factor", Revokes(&[RevocationKind::Factors])),
+    ("user.add_trusted_device", Harmless),
     ("user.create", Harmless),
     ("user.delete", Revokes(&[RevocationKind::Deletion])),
     // Erased users are erased again: see `crate::lifecycle::erasure`.
@@ -326,6 +327,8 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("user.readmit", Harmless),
     ("user.remove_factor", Revokes(&[RevocationKind::Factors])),
     ("user.remove_password", Revokes(&[RevocationKind::Password])),
+    // No trusted device survives a restore.
+    ("user.remove_trusted_device", Harmless),
     ("user.restore", Reinstates(&[RevocationKind::Suspension])),
     ("user.set_end_time", Revokes(&[RevocationKind::EndTime])),
     ("user.set_manager", Listed),

@@ -24,6 +24,7 @@ pub(crate) mod password;
 pub(crate) mod sessions;
 pub(crate) mod ssh_keys;
 pub(crate) mod suspend_resume;
+pub(crate) mod trusted_devices;
 
 use axum::Json;
 use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Tx, View};

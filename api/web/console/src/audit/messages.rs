@@ -31,6 +31,8 @@ pub(super) const EVENT_MESSAGES: &[(&str, &str, &[MessageArg])] = &[
     ("user.remove_factor passkey", "audit-user-remove-passkey", &[User("")]),
     ("user.remove_factor all", "audit-user-remove-factors", &[User("")]),
     ("user.use_recovery_code", "audit-user-use-recovery-code", &[User("")]),
+    ("user.add_trusted_device", "audit-user-add-trusted-device", &[User("")]),
+    ("user.remove_trusted_device", "audit-user-remove-trusted-device", &[User("")]),
     ("user.passkey_changed counter", "audit-user-passkey-counter", &[User("")]),
     ("user.passkey_changed backup", "audit-user-passkey-backup", &[User("")]),
     ("user.link_identity certificate", "audit-user-link-identity-certificate", &[User("")]),

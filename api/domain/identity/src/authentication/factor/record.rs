@@ -5,6 +5,7 @@ use std::fmt;
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
 
 use super::credential_index::FactorsByCredential;
+use crate::authentication::trusted_device;
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
@@ -133,8 +134,13 @@ pub(crate) fn get(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Use
     Ok(read.get::<SecondFactors>(&(realm.clone(), user))?.map(|stored| stored.row).unwrap_or_default())
 }
 
-/// Writes a user's factors. Removing the last factor deletes the record, including its recovery codes.
+/// Writes a user's factors. Removing the last factor deletes the record, including its recovery codes. Any change of
+/// the credentials, even the use of a recovery code, removes the user's trusted devices.
 pub(super) fn put(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, factors: UserFactors) -> Result<(), AbortError> {
+    let previous = get(tx, realm, user)?;
+    if !previous.is_empty() && !previous.has_same_credentials(&factors) {
+        trusted_device::purge(tx, realm, user)?;
+    }
     let key = (realm.clone(), user);
     if factors.is_empty() {
         tx.delete::<SecondFactors>(&key)?;

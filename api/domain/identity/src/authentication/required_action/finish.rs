@@ -33,7 +33,11 @@ pub fn finish(
         return Ok(TxDecision::NoWrite(Ok(SignInProgress::ActionRequired(required_action))));
     }
     tx.delete::<PendingSignIns>(&(realm.key.clone(), *token))?;
-    let completed = signin::complete_pending(tx, realm, pending.user, new, &pending.record.evidence, device, caller)?;
+    let mut completed =
+        signin::complete_pending(tx, realm, pending.user, new, &pending.record.evidence, device, caller)?;
+    if !pending.record.trusted_device.is_empty() {
+        completed.session = session::set_trusted_device(tx, &completed.session, pending.record.trusted_device)?;
+    }
     if let Some(idp_session) = &pending.record.idp_session {
         session::set_idp_session(tx, &realm.key, &new.params.hash, idp_session)?;
     }

@@ -14,6 +14,7 @@ mod finish;
 mod record;
 mod sign_aup;
 mod step_up;
+mod trust_device;
 mod validation;
 mod verify_factor;
 
@@ -30,6 +31,7 @@ pub use finish::finish;
 pub use record::{PendingSignIn, PendingSignIns, SignInPurpose};
 pub use sign_aup::{SignAupStepError, sign_aup};
 pub use step_up::{StepUpError, step_up};
+pub use trust_device::{use_trusted_device, verify_factor_and_trust};
 pub use validation::{InvalidPendingSignInError, LivePendingSignIn, validate};
 pub use verify_factor::{PresentedFactor, VerifyFactorStepError, verify_factor};
 

@@ -37,6 +37,9 @@ pub struct PendingSignIn {
     /// The session at the SAML identity provider where the user signed in, if any.
     #[prost(message, optional, boxed, tag = "8")]
     pub idp_session: Option<Box<SamlIdpSession>>,
+    /// The token hash of the trusted device on which the second factor was skipped; empty if it was not skipped.
+    #[prost(bytes = "vec", tag = "9")]
+    pub trusted_device: Vec<u8>,
 }
 
 /// The result that a pending sign-in must achieve.

@@ -6,6 +6,7 @@ use super::record::{PendingSignIn, PendingSignIns, SignInPurpose};
 use crate::RecordKey as _;
 use crate::authentication::factor::{self, UserFactors};
 use crate::authentication::session::{self, Amr};
+use crate::authentication::trusted_device;
 use crate::ids::RealmId;
 use crate::mutant::Mutant;
 use crate::opaque_token::TokenHash;
@@ -87,7 +88,8 @@ pub fn validate(
     };
     // An existing factor that has not been verified is an access blocker, so it is requested before another one can be
     // added.
-    let required_action = access_blocker::find_after_proof(read, &user, &methods)?
+    let is_trusted = trusted_device::can_skip_factor(read, &user, &record.trusted_device)?;
+    let required_action = access_blocker::find_on_device(read, &user, &methods, is_trusted)?
         .or(needs_factor.then_some(AccessBlocker::FactorMissing));
     Ok(Ok(LivePendingSignIn { user, required_action, record }))
 }

@@ -81,7 +81,19 @@ pub(crate) fn create(
     LiveSession::new(params.hash, row, user)
 }
 
+/// Records in a new session on which trusted device its second factor was skipped.
+pub(crate) fn set_trusted_device(
+    tx: &mut Tx<'_>,
+    session: &LiveSession,
+    trusted_device: Vec<u8>,
+) -> Result<LiveSession, AbortError> {
+    let row = Session { trusted_device, ..session.record().clone() };
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+    let _ = tx.put::<Sessions>((session.user().realm_id().clone(), *session.hash()), row.clone())?;
+    LiveSession::new(*session.hash(), row, session.user().clone())
+}
+
 /// Truncates a user agent, and removes characters that could mislead a reader.
-fn sanitise_user_agent(user_agent: &str) -> String {
+pub(crate) fn sanitise_user_agent(user_agent: &str) -> String {
     user_agent.chars().filter(|c| c.is_ascii_graphic() || *c == ' ').take(MAX_USER_AGENT).collect()
 }

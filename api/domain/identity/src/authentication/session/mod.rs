@@ -29,7 +29,7 @@ pub(crate) use upstream_saml_logout::SamlNameIds;
 pub use upstream_saml_logout::{set_idp_session, terminate_for_idp};
 pub use validation::{InvalidSessionError, LiveSession, is_touch_due, touch, validate, validate_ignoring_blockers};
 
-pub(crate) use create::create;
+pub(crate) use create::{create, sanitise_user_agent, set_trusted_device};
 pub(crate) use terminate::{purge, terminate_others};
 #[cfg(test)]
 pub(crate) use testing::start_session;

@@ -175,6 +175,9 @@ pub struct Session {
     /// The session at the SAML identity provider where the user signed in, if any.
     #[prost(message, optional, boxed, tag = "13")]
     pub idp_session: Option<Box<SamlIdpSession>>,
+    /// The token hash of the trusted device on which the second factor was skipped; empty if it was not skipped.
+    #[prost(bytes = "vec", tag = "14")]
+    pub trusted_device: Vec<u8>,
 }
 
 impl Session {

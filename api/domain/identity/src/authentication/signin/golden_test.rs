@@ -25,6 +25,7 @@ fn record_encodings_are_stable() {
         separate_evidence: vec![AuthenticationEvidence { method: 1, authenticated_at_ms: 7, upstream: None }],
         inherited_sid: "before".into(),
         idp_session: None,
+        trusted_device: Vec::new(),
     };
     let attempt =
         AttemptCounter { count: 1, exempt_count: 2, blocked_until_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };

@@ -123,8 +123,11 @@ pub(super) fn admit(
         Err(error) => return Ok(Err(error.into())),
     };
     // The grant's methods count, so that a copied cookie gains nothing when the user later presents a second factor.
+    // For the same reason, a trusted device counts only in the session for which the cookie was issued.
+    let is_same_session = last_hash.is_none_or(|hash| hash == *session.hash());
+    let device: &[u8] = if is_same_session { &session.record().trusted_device } else { &[] };
     if !Amr::is_multi_factor(&grant.amr()?)
-        && authorize::needs_second_factor(read, &realm.row, &client, &user, &Audience::from_stored(&[], false))?
+        && authorize::needs_second_factor(read, &realm.row, &client, &user, &Audience::from_stored(&[], false), device)?
     {
         return Ok(Err(IssueTokenError::SecondFactorRequired.into()));
     }

@@ -10,6 +10,7 @@ use super::record::{Realm, Realms};
 use super::settings::{SettingError, SettingsPatch};
 use crate::access::{self, Caller, Permission};
 use crate::authentication::factor;
+use crate::authentication::trusted_device::TrustNotBefore;
 use crate::clients::client::registration::document;
 use crate::clients::client::{OriginConflictError, find_origin_conflict};
 use crate::domain_error::{ClassifiedError, ErrorClass};
@@ -157,6 +158,9 @@ pub fn update(
             return fail(error);
         }
         document::revoke_unlisted(tx, &stored, &row)?;
+        if row.trusted_device_days < stored.row.trusted_device_days {
+            tx.touch::<TrustNotBefore>(realm);
+        }
         last_use::record_enabled_settings(tx, realm, &old, &settings)?;
     }
     let logo = match &patch.logo {

@@ -103,6 +103,7 @@ fn every_setting_round_trips_through_the_record() {
         cluster_health: Some(true),
         second_factor_for: Some("everybody".into()),
         second_factor_groups: Some(group.id.to_string()),
+        trusted_device_days: Some(14),
         passwords_for_administrators_only: Some(true),
         hide_password_form: Some(true),
         password_reset_by_email: Some(true),

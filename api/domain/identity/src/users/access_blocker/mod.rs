@@ -195,13 +195,23 @@ pub fn find_after_proof(
     user: &StoredRecord<Users>,
     proofs: &[Amr],
 ) -> Result<Option<AccessBlocker>, AbortError> {
+    find_on_device(read, user, proofs, false)
+}
+
+/// Works like [`find_after_proof`]. On a trusted device, the user need not present their second factor.
+pub(crate) fn find_on_device(
+    read: &impl Read,
+    user: &StoredRecord<Users>,
+    proofs: &[Amr],
+    is_trusted: bool,
+) -> Result<Option<AccessBlocker>, AbortError> {
     let method = AccessMethod::from_amr(
         *proofs.first().ok_or_else(|| AbortError::corrupt("sign-in without an authentication method"))?,
     );
     // An identity provider may have verified a second factor for a user who has none here.
     let by_provider = method == AccessMethod::Provider && proofs.contains(&Amr::MultiFactor);
     let is_met = |blocker| match blocker {
-        AccessBlocker::FactorNotVerified => Amr::is_multi_factor(proofs),
+        AccessBlocker::FactorNotVerified => is_trusted || Amr::is_multi_factor(proofs),
         AccessBlocker::FactorMissing => by_provider,
         _ => false,
     };

@@ -9,6 +9,7 @@ use time::format_description::well_known::Rfc3339;
 use crate::authentication::factor::{AuthenticatorApp, Passkey, UserFactors};
 use crate::authentication::password::PasswordRecord;
 use crate::authentication::session::{Amr, AuthenticationEvidence, Session};
+use crate::authentication::trusted_device::TrustedDevice;
 use crate::clients::client::registration::ClientOwner;
 use crate::events::outbox::OutboxMessage;
 use crate::events::schedule::ScheduledEvent;
@@ -186,6 +187,7 @@ to_export_json! {
     UserFactors { app, passkeys, recovery_codes = json!(recovery_codes.len()), }
     AuthenticatorApp { created_ms, used_ms, failures, - sealed_secret last_step }
     Passkey { label, rp_id, created_ms, used_ms, counter, backup_eligible, signs_in_alone, - id key }
+    TrustedDevice { created_ms, expires_ms, ip as "address", user_agent, - token_hash }
     Membership { created_ms, starts_ms, expires_ms as "ends_ms", provenance = provenance_name(*provenance), }
     GroupManager { created_ms, }
     Session {
@@ -193,7 +195,7 @@ to_export_json! {
         absolute_expires_ms as "absolute_end_ms", amr = amr_names(amr), ip as "address", user_agent,
         separate_evidence as "separate",
         idp_session as "institute" = json!(idp_session.as_deref().map(|idp| [&idp.idp_entity_id, &idp.name_id])),
-        - inherited_sid user created_revision
+        - inherited_sid user created_revision trusted_device
     }
     AuthenticationEvidence {
         method = amr_names(&[*method]), authenticated_at_ms as "at_ms",

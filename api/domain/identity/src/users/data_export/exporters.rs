@@ -9,6 +9,7 @@ use crate::authentication::factor;
 use crate::authentication::password::Passwords;
 use crate::authentication::session::SessionsOfUser;
 use crate::authentication::signin::last_login;
+use crate::authentication::trusted_device;
 use crate::clients::client::registration::ClientsOfOwner;
 use crate::events::outbox::{MessageState, Outbox};
 use crate::events::schedule::ScheduledEvents;
@@ -39,6 +40,9 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     }),
     (tables::SECOND_FACTORS, "second_factors", |view, user| {
         Ok(factor::get(view, user.realm_id(), user.id())?.to_export_json())
+    }),
+    (tables::TRUSTED_DEVICES, "trusted_devices", |view, user| {
+        Ok(trusted_device::list_stored(view, &user.key)?.to_export_json())
     }),
     (tables::MEMBERSHIPS, "groups", |view, user| {
         export_set::<GroupsOfUser>(view, &user.key, |membership| {

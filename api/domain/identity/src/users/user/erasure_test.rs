@@ -15,6 +15,7 @@ use crate::authentication::factor::{SecondFactors, UserFactors};
 use crate::authentication::password::{self, HashParams};
 use crate::authentication::session::{Session, Sessions};
 use crate::authentication::signin::{LastLogin, LastLogins};
+use crate::authentication::trusted_device::{TrustedDevice, TrustedDeviceList, TrustedDevices};
 use crate::clients::client::registration::{ClientOwner, ClientOwners, ClientRegistration, Registrations};
 use crate::clients::client::{Client, Clients};
 use crate::events::schedule::{ScheduledEvent, ScheduledEvents, Transition};
@@ -87,6 +88,8 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     // Only recovery codes, so that the user can still sign in with a password.
     let factors = UserFactors { recovery_codes: vec![vec![1; 32]], ..UserFactors::default() };
     let _ = tx.put::<SecondFactors>((realm(), user_id), factors).unwrap();
+    let devices = vec![TrustedDevice { expires_ms: u64::MAX, ..TrustedDevice::default() }];
+    let _ = tx.put::<TrustedDevices>((realm(), user_id), TrustedDeviceList { devices }).unwrap();
     let role = RoleGrant { since_ms: 1, expires_ms: 0 };
     let _ = tx.put::<RoleGrants>((realm(), RoleHolder::User(user_id), Role::Auditor), role).unwrap();
     for owner in [user_id, other] {

@@ -134,6 +134,8 @@ types! {
     "user.remove_factor passkey" "PasskeyRemovedEvent" ACCOUNT Account "Passkey removed from user {account}",
     "user.remove_factor all" "SecondFactorsResetEvent" ACCOUNT Account "All second factors of user {account} removed",
     "user.use_recovery_code" "RecoveryCodeVerifiedEvent" ACCOUNT Account "User {account} used a recovery code",
+    "user.add_trusted_device" "TrustedDeviceAddedEvent" ACCOUNT Account "Trusted device added to user {account}",
+    "user.remove_trusted_device" "TrustedDeviceRemovedEvent" ACCOUNT Account "Trusted device removed from user {account}",
     "user.passkey_changed counter" "PasskeyCounterFellBackEvent" ACCOUNT Account
         "Signature counter of a passkey of user {account} decreased",
     "user.passkey_changed backup" "PasskeyBackupChangedEvent" ACCOUNT Account

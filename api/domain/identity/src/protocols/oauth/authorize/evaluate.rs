@@ -11,6 +11,7 @@ use super::request::AuthorizationRequest;
 use super::response_target::{ResponseTarget, find_client_and_target};
 use crate::access::{AccessSubject, ClientAccessDenial};
 use crate::authentication::session::LiveSession;
+use crate::authentication::trusted_device;
 use crate::authentication::{backchannel_logout, factor};
 use crate::clients::client::registration::document::FetchedDocument;
 use crate::clients::client::{AuthMethod, Client, Clients, CodeChallengeMethod, GrantType, ResponseType};
@@ -323,25 +324,32 @@ pub(crate) fn check_admission(
     }
     if !session.has_second_factor()
         && ((request.prefers_second_factor() && factor::is_available(read))
-            || needs_second_factor(read, realm, client, user, &request.audience())?)
+            || needs_second_factor(read, realm, client, user, &request.audience(), &session.record().trusted_device)?)
     {
         return Ok(Err(AuthorizeError::SecondFactorRequired));
     }
     Ok(if request.accepts_acr(session.acr()) { Ok(()) } else { Err(AuthorizeError::UnmetAcr) })
 }
 
-/// Whether a user needs a second factor for the client and the audiences, whatever the request asks for.
+/// Whether a user needs a second factor for the client and the audiences, whatever the request asks for. The
+/// trusted device with the token hash `device` satisfies the user's and the realm's demand for it, but not a client's.
 pub(crate) fn needs_second_factor(
     read: &impl Read,
     realm: &Realm,
     client: &StoredRecord<Clients>,
     user: &StoredRecord<Users>,
     audience: &Audience,
+    device: &[u8],
 ) -> Result<bool, AbortError> {
-    Ok(factor::is_available(read)
-        && (access::requires_second_factor(read, client, audience)?
-            || !factor::get(read, user.realm_id(), user.id())?.is_empty()
-            || factor::is_required(read, realm, user)?))
+    if !factor::is_available(read) {
+        return Ok(false);
+    }
+    if access::requires_second_factor(read, client, audience)? {
+        return Ok(true);
+    }
+    let uses_mfa =
+        !factor::get(read, user.realm_id(), user.id())?.is_empty() || factor::is_required(read, realm, user)?;
+    Ok(uses_mfa && !trusted_device::can_skip_factor(read, user, device)?)
 }
 
 /// Rejects scopes that no user could be granted, before a user signs in for them.
