@@ -10,6 +10,7 @@ use raft_store_core::{StoreError, StoreRequest};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
+use woad_identity::RealmId;
 use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionKind};
 
 use crate::foreign_peers::ForeignPeers;
@@ -147,6 +148,9 @@ impl RejectionRecorder {
             match result {
                 Ok(_) => {
                     rejections.confirm_written(&chain, batch.number);
+                    if let Ok(realm) = RealmId::parse(chain.name()) {
+                        self.services.stats.record_rejections(&realm, &batch);
+                    }
                     self.metrics.events.with_label_values(&["recorded"]).inc_by(batch.total());
                     self.metrics.batches.inc();
                 }
@@ -171,7 +175,6 @@ impl RejectionRecorder {
 #[cfg(test)]
 mod tests {
     use raft_store_core::Freshness;
-    use woad_identity::RealmId;
 
     use super::*;
     use crate::store::DataDirState;
@@ -215,6 +218,7 @@ mod tests {
         }
         recording.finish().await;
         assert_eq!(metrics.events.with_label_values(&["recorded"]).get(), noted, "every rejection is recorded");
+        assert_eq!(services.stats.pending(&realm).failed_sign_ins, noted, "and counted for the overview");
         let request = StoreRequest::new("test");
         let events = services.store.view(&request, Freshness::Local, |view| view.audit_events("vo", 1, 100));
         let events = events.await.unwrap().value;

@@ -303,7 +303,7 @@ macro_rules! realm_settings {
             #[stored(string, tag = "44", since = 3, limits = editable_fields, permission = Administer)]
             editable_fields: String = String::new(),
 
-            /// Whether the admin dashboard shows how many cluster nodes are responding and the age of the last backup.
+            /// Whether the console shows the cluster: each node's role, health and version, and the last backup.
             #[shown(label = "cluster health on dashboard", option = "cluster-health", value = Switch)]
             #[stored(bool, tag = "54", since = 2, limits = any, permission = Operate)]
             cluster_health: bool = false,

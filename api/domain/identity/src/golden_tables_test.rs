@@ -52,7 +52,9 @@ fn tables_of_login_and_lifecycle() {
         created_revision: 7, message_id: vec![8], created_ms: 9, link_expires_ms: 10, expires_ms: 11, claimant: vec![12],
         claimed_ms: 13
     });
-    record!(lines, stats::DailyStats, (vo(), 1, 2), { sign_ins: 1, users: vec![2], tokens: 3, retain_until_ms: 4 });
+    record!(lines, stats::DailyStats, (vo(), 1, 2), {
+        sign_ins: 1, users: vec![2], tokens: 3, retain_until_ms: 4, failed_sign_ins: 5
+    });
     record!(lines, factor::PendingAuthenticatorApps, (vo(), USER, hash), { sealed_secret: vec![1], expires_ms: 2 });
     record!(lines, factor::UsedChallenges, (vo(), hash), { expires_ms: 1 });
     let name_id = woad_saml::NameId {

@@ -251,6 +251,7 @@ pub fn late_indexes() -> Vec<IndexBackfill> {
         IndexBackfill::for_index::<client::ClientsWithHomePage>(),
         IndexBackfill::for_index::<outbox::MessagesByQueue>(),
         IndexBackfill::for_index::<factor::FactorsByCredential>(),
+        IndexBackfill::for_index::<app_role::AssignmentsByRole>(),
     ]
 }
 
@@ -283,6 +284,7 @@ pub(crate) const MESSAGES_BY_QUEUE: IndexId = IndexId(180);
 pub(crate) const CLIENTS_BY_ROLE_AUDIENCE: IndexId = IndexId(181);
 pub(crate) const SCHEDULED_EVENTS_BY_TIME: IndexId = IndexId(182);
 pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);
+pub(crate) const ASSIGNMENTS_BY_ROLE: IndexId = IndexId(350);
 pub(crate) const BINDINGS_BY_EXTERNAL_ID: IndexId = IndexId(184);
 pub(crate) const CLIENTS_BY_ACCESS_GROUP: IndexId = IndexId(185);
 pub(crate) const CLIENTS_BY_WORKLOAD_ISSUER: IndexId = IndexId(186);

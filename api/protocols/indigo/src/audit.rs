@@ -85,6 +85,7 @@ async fn search(call: IamCall) -> Result<Json<SearchAuditEventsResponse>, IamErr
             user: non_empty_param(&call, "person").map(|text| resolve_user_id(access, text)).transpose()?,
             actor: non_empty_param(&call, "actor").map(str::to_owned),
             event: event.map_err(|unknown| IamError::bad_request(unknown.to_string()))?,
+            body_filter: None,
             since: parse_time_param(&call, "since")?,
             until: parse_time_param(&call, "until")?,
             ip_filter: network.is_some().then_some(&is_in_network),

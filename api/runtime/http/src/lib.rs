@@ -71,7 +71,7 @@ pub use certificates::{
 };
 pub use client_authentication::{ClientCall, QueryCall, TokenCall};
 pub use client_keys::ClientKeyCache;
-pub use cluster_health::{ClusterHealthProvider, ClusterHealthSummary};
+pub use cluster_health::{ClusterHealthProvider, ClusterHealthSummary, NodeRole, NodeSummary};
 pub use context::{Peer, RequestContext};
 pub use credentials::Credentials;
 pub use device_flow_limiter::DeviceFlowLimiter;

@@ -10,6 +10,7 @@ pub mod access_summary;
 pub mod asset_call;
 pub mod authenticated_request;
 pub mod avatar;
+pub mod chart;
 pub mod client_summary;
 pub mod confirmation;
 mod csp;

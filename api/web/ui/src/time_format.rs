@@ -24,6 +24,12 @@ pub fn format_date(lang: Lang, ms: u64) -> FormattedTime {
     format_timestamp(lang, "time-day", ms)
 }
 
+/// Formats a cluster time in ms as a day and an abbreviated month: "15 Feb".
+#[must_use]
+pub fn format_short_date(lang: Lang, ms: u64) -> FormattedTime {
+    format_timestamp(lang, "time-short-day", ms)
+}
+
 /// Formats an expiry (cluster time in ms) as the last day of validity. The expiry is the first instant that is no
 /// longer valid, so an expiry at midnight is shown as the day before.
 #[must_use]
@@ -44,6 +50,7 @@ fn format_timestamp(lang: Lang, key: &str, ms: u64) -> FormattedTime {
     let mut args = FluentArgs::new();
     args.set("year", timestamp.year().to_string());
     args.set("month", lang.with("time-month", "month", u8::from(timestamp.month())));
+    args.set("number", u8::from(timestamp.month()));
     args.set("day", timestamp.day());
     args.set("time", format!("{:02}:{:02}", timestamp.hour(), timestamp.minute()));
     FormattedTime { datetime: timestamp.format(&Rfc3339).unwrap_or_default(), text: lang.format(key, &args) }

@@ -12,6 +12,7 @@ use woad_identity::{GroupId, RealmId, RecordKey as _, unchecked};
 use super::access_filter::{AccessEntry, AccessFilter, COLUMNS};
 use super::parameters::ReportParameters;
 use super::past_access;
+use super::role_holders::HolderCandidates;
 use super::table::{ReportColumns, ReportRow, ReportStep, scan_listed_users, scan_users};
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
@@ -94,6 +95,7 @@ pub(super) fn start(
         AccessFilter::Application(id) => find::client(view, realm, id)?.row.access_group_ids().collect(),
         _ => Vec::new(),
     };
+    let candidates = HolderCandidates::find(view, realm, &filter, &access_groups)?;
     let step_filter = filter.clone();
     let to_rows = move |view: &View<'_>, realm: &StoredRecord<Realms>, user| {
         build_rows(view, realm, user, &step_filter, &access_groups)
@@ -113,7 +115,12 @@ pub(super) fn start(
             },
             to_rows,
         ),
-        AccessFilter::Application(_) | AccessFilter::Role(_) | AccessFilter::Scope(_) => scan_users(to_rows),
+        AccessFilter::Application(_) | AccessFilter::Role(_) | AccessFilter::Scope(_) => match candidates {
+            Some(mut holders) => {
+                scan_listed_users(move |view, realm, after, limit| holders.list(view, realm, after, limit), to_rows)
+            }
+            None => scan_users(to_rows),
+        },
     };
     Ok((COLUMNS, step))
 }

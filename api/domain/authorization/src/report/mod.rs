@@ -10,6 +10,7 @@ mod parameters;
 mod past_access;
 mod review_items;
 mod role_assignments;
+mod role_holders;
 mod scim_rejected_users;
 mod security_findings;
 mod source_only_users;

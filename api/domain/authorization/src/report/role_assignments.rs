@@ -1,11 +1,12 @@
 //! The report on the assignments of application roles.
 
-use raft_store_core::View;
+use raft_store_core::{Key as _, View};
 use woad_identity::RealmId;
-use woad_identity::users::app_role::{CatalogueCache, RoleAssignments};
+use woad_identity::users::app_role::{AssignmentKey, AssignmentsByRole, CatalogueCache, RoleAssignments};
 
 use super::parameters::ReportParameters;
-use super::table::{ReportColumns, ReportStep, scan_records};
+use super::role_holders::is_index_ready;
+use super::table::{ReportColumns, ReportStep, scan_listed_records};
 use crate::error::AuthorizationResult;
 use crate::time::format_timestamp;
 use crate::{find, role};
@@ -19,7 +20,20 @@ pub(super) fn start(
     let role_filter = parameters.get("role").map(role::parse_name).transpose()?;
     let client_filter =
         parameters.get("application").map(|id| find::client(view, realm, id)).transpose()?.map(|client| client.key.1);
-    let step = scan_records::<RoleAssignments>(realm.clone(), move |view, realm, assignment| {
+    let is_indexed = is_index_ready(view)?;
+    let role_prefix = role_filter.clone().map(|role| (realm.clone(), role));
+    let client_prefix = client_filter.as_ref().map(|id| (realm.clone(), id.to_string()));
+    let realm_prefix = realm.clone();
+    let list = move |view: &View<'_>, after: Option<&AssignmentKey>, limit: usize| {
+        let index_key = after.map(|(realm, _, role)| (realm.clone(), role.clone()));
+        let cursor = index_key.as_ref().zip(after);
+        match (&role_prefix, &client_prefix) {
+            (Some(role), _) if is_indexed => view.page_index::<AssignmentsByRole>(role, cursor, limit),
+            (_, Some(client)) if is_indexed => view.page_index::<AssignmentsByRole>(client, cursor, limit),
+            _ => view.scan::<RoleAssignments>(&realm_prefix, after, limit),
+        }
+    };
+    let step = scan_listed_records::<RoleAssignments>(realm.to_bytes(), list, move |view, realm, assignment| {
         let (_, holder, role) = assignment.key;
         let is_selected = role_filter.as_ref().is_none_or(|only| *only == role)
             && client_filter.as_ref().is_none_or(|id| id.as_str() == role.application());

@@ -106,7 +106,7 @@ pub(super) fn scan_users(
 
 /// Returns a step that iterates over the users that `list` returns after an ID.
 pub(super) fn scan_listed_users(
-    list: impl Fn(&View<'_>, &RealmId, Option<UserId>, usize) -> Result<Vec<StoredRecord<Users>>, AbortError>
+    mut list: impl FnMut(&View<'_>, &RealmId, Option<UserId>, usize) -> Result<Vec<StoredRecord<Users>>, AbortError>
     + Send
     + 'static,
     to_rows: impl Fn(&View<'_>, &StoredRecord<Realms>, StoredRecord<Users>) -> Result<Vec<ReportRow>, AbortError>
@@ -132,13 +132,27 @@ pub(super) fn scan_records<T: Records + 'static>(
     + Send
     + 'static,
 ) -> ReportStep {
+    scan_listed_records::<T>(
+        prefix.to_bytes(),
+        move |view, after, limit| view.scan::<T>(&prefix, after, limit),
+        to_rows,
+    )
+}
+
+/// Returns a step that iterates over the records that `list` returns after a key. All keys begin with `prefix`.
+pub(super) fn scan_listed_records<T: Records + 'static>(
+    prefix: Vec<u8>,
+    list: impl Fn(&View<'_>, Option<&T::Key>, usize) -> Result<Vec<StoredRecord<T>>, AbortError> + Send + 'static,
+    to_rows: impl Fn(&View<'_>, &StoredRecord<Realms>, StoredRecord<T>) -> Result<Vec<ReportRow>, AbortError>
+    + Send
+    + 'static,
+) -> ReportStep {
     Box::new(move |view, realm, table| {
         let parse_cursor = |text: &str| {
-            let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).ok().filter(|bytes| bytes.starts_with(&prefix.to_bytes()));
+            let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).ok().filter(|bytes| bytes.starts_with(&prefix));
             bytes.and_then(|bytes| T::Key::from_bytes(&bytes).ok()).ok_or_else(invalid_cursor)
         };
-        let records =
-            view.scan::<T>(&prefix, table.next.as_deref().map(parse_cursor).transpose()?.as_ref(), RECORDS_PER_STEP)?;
+        let records = list(view, table.next.as_deref().map(parse_cursor).transpose()?.as_ref(), RECORDS_PER_STEP)?;
         let has_more = records.len() == RECORDS_PER_STEP;
         table.next = records.last().map(|last| BASE64_URL_SAFE_NO_PAD.encode(last.key.to_bytes()));
         for record in records {

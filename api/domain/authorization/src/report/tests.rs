@@ -49,6 +49,33 @@ fn report_is_complete_or_has_a_cursor() {
 }
 
 #[test]
+fn few_holders_among_many_users_are_found_in_one_step() {
+    let fixture = Fixture::new();
+    fixture.define_role("wiki/reader", &[]);
+    fixture.define_role("staff", &["wiki/reader"]);
+    fixture.define_role("batch/user", &[]);
+    for user in fixture.create_users(60) {
+        fixture.grant_role("batch/user", User(user));
+    }
+    fixture.join(MIRA, fixture.create_group(1, "cms", None));
+    fixture.grant_role("staff", Group(gid(1)));
+    for user in [MIRA, BEN] {
+        fixture.grant_role("wiki/reader", User(user));
+    }
+    for parameter in [("role", "wiki/reader"), ("application", "wiki")] {
+        for (name, row_count) in [("access", 3), ("assignments", 2)] {
+            let mut report = fixture.begin_report(name, &[parameter], &root()).unwrap();
+            fixture.read(|view| report.step(view, 50)).unwrap();
+            let table = report.into_table();
+            assert_eq!((table.complete, table.rows.len()), (true, row_count), "{name} {parameter:?}");
+        }
+    }
+    for name in ["access", "assignments"] {
+        assert_eq!(fixture.report(name, &[("role", "batch/user")]).rows.len(), 60);
+    }
+}
+
+#[test]
 fn access_report_gives_reasons_and_requires_permission() {
     let fixture = Fixture::new();
     fixture.join(MIRA, fixture.create_group(1, "cms", None));

@@ -19,7 +19,7 @@ const LATEST_MS: u64 = (1 << 48) - 1;
 pub enum ListField {
     /// The user name, folded. Every user has one, and it is unique.
     UserName,
-    /// A user's display name or a group's leaf name, folded.
+    /// A user's display name, a group's leaf name or a client's name and ID, folded.
     DisplayName,
     /// The formatted full name, folded.
     FormattedName,
@@ -47,10 +47,18 @@ pub enum ListField {
     LeafName,
     /// The ID of a group's parent.
     Parent,
+    /// A client's ID, exactly as it was given.
+    ClientId,
+    /// A redirect URI or forward authentication origin of a client, folded.
+    Url,
+    /// A [`ClientFilter`](super::clients::ClientFilter) that a client matches at any time, as its discriminant.
+    ClientFlag,
+    /// The time of a client's last use or else its creation, encoded by [`encode_timestamp`].
+    IdleSince,
 }
 
 impl ListField {
-    const ALL: [Self; 15] = [
+    const ALL: [Self; 19] = [
         Self::UserName,
         Self::DisplayName,
         Self::FormattedName,
@@ -66,6 +74,10 @@ impl ListField {
         Self::Label,
         Self::LeafName,
         Self::Parent,
+        Self::ClientId,
+        Self::Url,
+        Self::ClientFlag,
+        Self::IdleSince,
     ];
 }
 
@@ -90,10 +102,10 @@ pub(super) fn encode_label(prefix: &str, name: &str, value: &str) -> Vec<u8> {
 
 /// An encoder for a row: a sequence of fields, each as its number, its length in groups of seven bits, and its value.
 #[derive(Default)]
-pub(super) struct RowEncoder(Vec<u8>);
+pub(super) struct RowEncoder(pub(super) Vec<u8>);
 
 impl RowEncoder {
-    fn push_bytes(&mut self, field: ListField, value: &[u8]) {
+    pub(super) fn push_bytes(&mut self, field: ListField, value: &[u8]) {
         self.0.push(field as u8);
         let mut length = value.len();
         while length >= 0x80 {

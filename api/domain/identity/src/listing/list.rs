@@ -4,7 +4,7 @@ use std::iter;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-use super::fields::{ACTIVE, ListField, RowFields};
+use super::fields::{ACTIVE, ListField, RowFields, encode_timestamp};
 use super::full_names::GroupNameIndex;
 use super::ngram_filter::SearchHints;
 use super::rows::{ChunkView, RowStore};
@@ -111,6 +111,13 @@ impl ResourceList {
     #[must_use]
     pub fn count_suspended(&self) -> Option<usize> {
         Some(self.sorted_by(ListField::Active)?.count_before(Some(ACTIVE), [0; 16], KeyInclusion::Exclusive))
+    }
+
+    /// Counts the rows whose time in this field is before `ms`. Returns zero if the list is not sorted by the field.
+    #[must_use]
+    pub fn count_earlier(&self, field: ListField, ms: u64) -> usize {
+        self.sorted_by(field)
+            .map_or(0, |order| order.count_before(Some(&encode_timestamp(ms)), [0; 16], KeyInclusion::Exclusive))
     }
 
     /// Returns the row of a user or group.

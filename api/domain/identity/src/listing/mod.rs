@@ -1,10 +1,11 @@
-//! In-memory lists of users and groups. Every replica keeps a short row for each, so that the cost of a page, a total
-//! or a search does not depend on how many there are.
+//! In-memory lists of users, groups and clients. Every replica keeps a short row for each, so that the cost of a page,
+//! a total or a search does not depend on how many there are.
 //!
 //! The rows are not replicated. Each replica loads them from the tables in steps and then keeps them in sync: before it
 //! responds, it applies the writes since the last sync, using the same view from which the response is built. The rows
 //! are therefore never older or newer than the rest of the response.
 
+pub mod clients;
 mod fields;
 mod full_names;
 mod list;
@@ -36,7 +37,7 @@ pub use sort_index::KeyInclusion;
 pub use sorted_view::SortedView;
 pub use sync::ListCache;
 
-/// The UUID of a user or group, as bytes.
+/// The UUID of a user or group, or a digest of a client's ID, as bytes.
 pub type ResourceId = [u8; 16];
 /// New rows by ID; `None` means that the row was removed.
 type RowChanges = BTreeMap<ResourceId, Option<Vec<u8>>>;
@@ -58,4 +59,8 @@ pub struct RealmLists {
     pub users: ResourceList,
     /// The realm's groups.
     pub groups: ResourceList,
+    /// The realm's clients; see [`clients::ClientListQuery`].
+    pub clients: ResourceList,
+    /// The number of users who have a second factor.
+    pub users_with_factor: usize,
 }

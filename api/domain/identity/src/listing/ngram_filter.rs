@@ -99,8 +99,9 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
             | ListField::DisplayName
             | ListField::FormattedName
             | ListField::Email
+            | ListField::Url
             | ListField::CertificateSubject => {}
-            ListField::Label | ListField::Authority => {
+            ListField::Label | ListField::Authority | ListField::ClientFlag => {
                 value_buckets(field, value).for_each(&mut f);
                 if let Some(end) = memchr::memrchr(0, value) {
                     value_buckets(field, value.get(..=end).unwrap_or_default()).for_each(&mut f);
@@ -111,6 +112,8 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
             | ListField::Created
             | ListField::Modified
             | ListField::EndTime
+            | ListField::ClientId
+            | ListField::IdleSince
             | ListField::LeafName
             | ListField::Parent => {
                 continue;

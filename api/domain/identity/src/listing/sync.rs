@@ -7,8 +7,10 @@ use raft_store_core::{AbortError, Key, Read, Revision, StoredRecord, Table, View
 use super::fields::{ListField, RowEncoder};
 use super::list::ResourceList;
 use super::sort_index::SortFields;
-use super::{RealmLists, ResourceId, RowChanges};
+use super::{RealmLists, ResourceId, RowChanges, clients};
 use crate::access::ReadAccess;
+use crate::authentication::factor::SecondFactors;
+use crate::clients::client::Clients;
 use crate::ids::RealmId;
 use crate::users::group::Groups;
 use crate::users::user::Users;
@@ -56,6 +58,29 @@ impl ListedTable for Groups {
     }
     fn encode_row(stored: &StoredRecord<Self>) -> Option<Vec<u8>> {
         Some(RowEncoder::encode_group(stored))
+    }
+}
+
+impl ListedTable for Clients {
+    const SORT_ORDERS: &'static [SortFields] = &[&[ListField::DisplayName], &[ListField::IdleSince]];
+    fn split_key((realm, id): &Self::Key) -> (&RealmId, ResourceId) {
+        (realm, clients::resource_id(id))
+    }
+    fn encode_row(stored: &StoredRecord<Self>) -> Option<Vec<u8>> {
+        Some(clients::encode_row(stored))
+    }
+}
+
+/// These rows are only counted. Each has one empty field, because a row cannot be empty.
+impl ListedTable for SecondFactors {
+    const SORT_ORDERS: &'static [SortFields] = &[];
+    fn split_key((realm, id): &Self::Key) -> (&RealmId, ResourceId) {
+        (realm, id.0)
+    }
+    fn encode_row(stored: &StoredRecord<Self>) -> Option<Vec<u8>> {
+        let mut out = RowEncoder::default();
+        out.push_bytes(ListField::Active, &[]);
+        (!stored.row.is_empty()).then_some(out.0)
     }
 }
 
@@ -150,6 +175,8 @@ impl<T: ListedTable> TableSync<T> {
 pub struct ListCache {
     users: TableSync<Users>,
     groups: TableSync<Groups>,
+    clients: TableSync<Clients>,
+    factors: TableSync<SecondFactors>,
 }
 
 impl ListCache {
@@ -161,8 +188,12 @@ impl ListCache {
     pub fn sync(&mut self, view: &View<'_>, count: usize) -> Result<bool, AbortError> {
         self.users.sync(view)?;
         self.groups.sync(view)?;
+        self.clients.sync(view)?;
+        self.factors.sync(view)?;
         let users = self.users.load_step(view, count)?;
-        Ok(self.groups.load_step(view, count)? && users)
+        let clients = self.clients.load_step(view, count)?;
+        let factors = self.factors.load_step(view, count)?;
+        Ok(self.groups.load_step(view, count)? && users && clients && factors)
     }
 
     /// Returns the lists of one realm.
@@ -171,6 +202,8 @@ impl ListCache {
         let realm = access.realm();
         let users = self.users.realms.get(realm).cloned().unwrap_or_default();
         let groups = self.groups.realms.get(realm).cloned().unwrap_or_default();
-        RealmLists { users, groups }
+        let clients = self.clients.realms.get(realm).cloned().unwrap_or_default();
+        let users_with_factor = self.factors.realms.get(realm).map_or(0, ResourceList::len);
+        RealmLists { users, groups, clients, users_with_factor }
     }
 }

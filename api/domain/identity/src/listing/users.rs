@@ -234,7 +234,7 @@ impl UserListQuery {
 }
 
 impl ResourceList {
-    fn select_ids<'a>(&self, ids: impl Iterator<Item = &'a ResourceId>) -> RowSelection {
+    pub(super) fn select_ids<'a>(&self, ids: impl Iterator<Item = &'a ResourceId>) -> RowSelection {
         let mut matched = RowSelection::default();
         for slot in ids.filter_map(|id| self.slot(id)) {
             matched.insert(slot);

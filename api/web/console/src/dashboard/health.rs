@@ -9,7 +9,8 @@ use woad_ui::time_format;
 /// Returns a summary such as "All three nodes are up. The last backup is 40 minutes old."
 pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now_ms: u64) -> Option<String> {
     let health = services.cluster.as_ref().filter(|_| realm.cluster_health)?.health_summary()?;
-    let ClusterHealthSummary { nodes, reachable: answering, last_backup_ms: saved_ms } = health;
+    let ClusterHealthSummary { nodes, last_backup_ms: saved_ms, .. } = health;
+    let (nodes, answering) = (nodes.len(), nodes.iter().filter(|node| node.is_reachable).count());
     let mut args = FluentArgs::new();
     args.set("count", nodes);
     args.set("answering", answering);

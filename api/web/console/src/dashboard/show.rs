@@ -78,7 +78,7 @@ fn load_dashboard(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Das
         layout: request.layout(view, MenuSection::Overview)?,
         now_ms,
         tasks,
-        usage: load_usage(view, &realm.key, &request.caller)?,
+        usage: load_usage(view, &realm.key, &request.page.services.stats.pending(&realm.key), &request.caller)?,
         changes: changes.collect(),
         health: health::summarise(lang, &realm.row, &request.page.services, now_ms),
         user_permissions: (

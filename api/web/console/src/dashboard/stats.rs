@@ -26,7 +26,7 @@ pub(super) struct StatView {
 /// Builds the statistics that the caller may see; empty if nothing has been counted yet. `user_count` is the total
 /// number of users.
 pub(super) fn build(lang: Lang, usage: &UsageStats, user_count: Option<usize>) -> Vec<StatView> {
-    let UsageStats { sign_ins, users: signed_in, tokens } = usage;
+    let UsageStats { sign_ins, users: signed_in, tokens, .. } = usage;
     let all_series = [("overview-sign-ins", sign_ins), ("overview-signed-in", signed_in), ("overview-tokens", tokens)];
     let available_series: Vec<(&str, &DailySeries)> =
         all_series.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();

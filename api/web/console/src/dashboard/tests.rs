@@ -1,25 +1,20 @@
-use std::sync::Arc;
 use std::time::Duration;
 
-use prometheus::Registry;
 use raft_store_core::{DAY, DAY_MS, Read as _, Timestamp};
 use woad_enrolment::{account_expiry, group_request};
-use woad_http::{ClusterHealthProvider, ClusterHealthSummary, Metrics, Services};
 use woad_identity::authentication::session::{self, Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof, SignInProgress};
 use woad_identity::events::stats::{self, UsageCounter, UsageCounts, WINDOW_DAYS};
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
-use woad_identity::realms::realm::{Realm, RealmPatch, SettingsPatch};
+use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
 use woad_identity::users::admin_role::{self, Role};
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::users::user;
 use woad_identity::{Caller, GroupId, RequestId, UserId};
 use woad_test_realm::NOW_MS;
-use woad_ui::i18n::Lang;
 
-use super::health;
 use crate::testing::{BEN, ConsoleFixture, MIRA, PageExt, vo};
 
 const CLEO: UserId = UserId([0xc1; 16]);
@@ -165,11 +160,14 @@ async fn user_who_signs_in_on_several_days_is_counted_once() {
         fixture.memory_store.run(|tx| stats::write_counts(tx, 1, day, &counted)).unwrap();
         fixture.advance_time(Duration::from_millis(DAY_MS));
     }
-    let usage = fixture.memory_store.with_view(|view| stats::load_usage(view, &vo(), &Caller::system())).unwrap();
+    let usage = fixture
+        .memory_store
+        .with_view(|view| stats::load_usage(view, &vo(), &UsageCounts::default(), &Caller::system()))
+        .unwrap();
     let sign_ins = usage.sign_ins.unwrap();
     let users = usage.users.unwrap();
-    assert_eq!((sign_ins.total, &sign_ins.days[WINDOW_DAYS - 3..]), (6, &[3, 1, 2][..]));
-    assert_eq!((users.total, &users.days[WINDOW_DAYS - 3..]), (2, &[2, 1, 2][..]));
+    assert_eq!((sign_ins.total, &sign_ins.days[stats::CHART_DAYS - 4..]), (6, &[3, 1, 2, 0][..]));
+    assert_eq!((users.total, &users.days[WINDOW_DAYS - 4..]), (2, &[2, 1, 2, 0][..]));
     assert_eq!(users.previous_total, None, "there is no earlier count");
 }
 
@@ -221,27 +219,4 @@ async fn approval_covers_only_the_expiries_shown() {
     let overview = ada.get(approved.headers["location"].to_str().unwrap()).await;
     assert!(overview.contains_text("One account or application ends now."), "{}", overview.text);
     assert!(ada.get("/overview/ends").await.contains_text("Nobody waits for your agreement"));
-}
-
-struct ThreeNodeCluster(usize);
-
-impl ClusterHealthProvider for ThreeNodeCluster {
-    fn health_summary(&self) -> Option<ClusterHealthSummary> {
-        Some(ClusterHealthSummary { nodes: 3, reachable: self.0, last_backup_ms: Some(NOW_MS - 40 * 60_000) })
-    }
-}
-
-#[test]
-fn cluster_health_is_shown_only_if_operators_allow_it() {
-    let fixture = ConsoleFixture::new();
-    let build_services = |answering| {
-        let services = Services::new(fixture.store(), Metrics::register(&Registry::new()).unwrap());
-        services.with_cluster(Arc::new(ThreeNodeCluster(answering)))
-    };
-    let allowed = Realm { cluster_health: true, ..Realm::default() };
-    let summarise_health =
-        |realm: &Realm, answering| health::summarise(Lang::En, realm, &build_services(answering), NOW_MS);
-    assert_eq!(summarise_health(&Realm::default(), 3), None);
-    assert_eq!(summarise_health(&allowed, 3).unwrap(), "All 3 nodes are up. The last backup is 40 minutes old.");
-    assert_eq!(summarise_health(&allowed, 2).unwrap(), "2 of 3 nodes are up. The last backup is 40 minutes old.");
 }

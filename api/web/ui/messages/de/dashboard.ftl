@@ -128,3 +128,7 @@ overview-agreed =
 overview-kept = { $name } bleibt.
 overview-not-kept = { $name } ließ sich nicht behalten. Bitte sehen Sie noch einmal nach.
 overview-not-kept-ended = Das Enddatum von { $name } ist vorbei. Setzen Sie ein späteres.
+
+# Charts.
+chart-today = Heute
+chart-description = { $title }, pro Tag. Der Höchstwert ist { $number }, am { $date }.

@@ -1,6 +1,21 @@
 # Dates, times and durations.
 time-day = { $day }. { $month } { $year }
 time-minute = { $day }. { $month } { $year }, { $time } Uhr (UTC)
+time-short-day =
+    { $day }. { $number ->
+        [1] Jan.
+        [2] Feb.
+        [3] März
+        [4] Apr.
+        [5] Mai
+        [6] Juni
+        [7] Juli
+        [8] Aug.
+        [9] Sept.
+        [10] Okt.
+        [11] Nov.
+       *[12] Dez.
+    }
 time-month =
     { $month ->
         [1] Januar

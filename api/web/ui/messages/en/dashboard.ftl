@@ -128,3 +128,7 @@ overview-agreed =
 overview-kept = { $name } stays.
 overview-not-kept = { $name } could not be kept. Please look again.
 overview-not-kept-ended = The end date of { $name } has passed. Set a later one.
+
+# Charts.
+chart-today = Today
+chart-description = { $title }, per day. The highest value is { $number }, on { $date }.

@@ -1,6 +1,21 @@
 # Dates, times and durations.
 time-day = { $day } { $month } { $year }
 time-minute = { $day } { $month } { $year }, { $time } UTC
+time-short-day =
+    { $day } { $number ->
+        [1] Jan
+        [2] Feb
+        [3] Mar
+        [4] Apr
+        [5] May
+        [6] Jun
+        [7] Jul
+        [8] Aug
+        [9] Sep
+        [10] Oct
+        [11] Nov
+       *[12] Dec
+    }
 time-month =
     { $month ->
         [1] January

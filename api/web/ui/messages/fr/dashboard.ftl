@@ -128,3 +128,7 @@ overview-agreed =
 overview-kept = { $name } reste.
 overview-not-kept = Impossible de garder { $name }. Merci de vérifier de nouveau.
 overview-not-kept-ended = { $name } : la date de fin est passée. Fixez-en une plus tardive.
+
+# Charts.
+chart-today = Auj.
+chart-description = { $title }, par jour. Le maximum est de { $number }, le { $date }.

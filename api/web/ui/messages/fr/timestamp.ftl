@@ -9,6 +9,21 @@ time-minute =
         [1] 1er { $month } { $year } à { $time } UTC
        *[other] { $day } { $month } { $year } à { $time } UTC
     }
+time-short-day =
+    { $day } { $number ->
+        [1] janv.
+        [2] févr.
+        [3] mars
+        [4] avr.
+        [5] mai
+        [6] juin
+        [7] juil.
+        [8] août
+        [9] sept.
+        [10] oct.
+        [11] nov.
+       *[12] déc.
+    }
 time-month =
     { $month ->
         [1] janvier

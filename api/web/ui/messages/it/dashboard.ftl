@@ -128,3 +128,7 @@ overview-agreed =
 overview-kept = { $name } resta.
 overview-not-kept = Non è stato possibile mantenere { $name }. Ricontrolli.
 overview-not-kept-ended = La scadenza di { $name } è passata. Ne imposti una successiva.
+
+# Charts.
+chart-today = Oggi
+chart-description = { $title }, al giorno. Il valore massimo è { $number }, in data { $date }.

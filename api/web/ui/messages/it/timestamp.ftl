@@ -9,6 +9,21 @@ time-minute =
         [1] 1º { $month } { $year }, ore { $time } UTC
        *[other] { $day } { $month } { $year }, ore { $time } UTC
     }
+time-short-day =
+    { $day } { $number ->
+        [1] gen
+        [2] feb
+        [3] mar
+        [4] apr
+        [5] mag
+        [6] giu
+        [7] lug
+        [8] ago
+        [9] set
+        [10] ott
+        [11] nov
+       *[12] dic
+    }
 time-month =
     { $month ->
         [1] gennaio

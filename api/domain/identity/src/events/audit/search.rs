@@ -55,6 +55,8 @@ pub struct AuditFilter<'a> {
     pub actor: Option<String>,
     /// The event name or prefix.
     pub event: Option<EventName>,
+    /// A predicate on the event, for criteria that a name cannot express.
+    pub body_filter: Option<fn(&AuditEventBody<'_>) -> bool>,
     /// The start of the time range, inclusive.
     pub since: Option<Timestamp>,
     /// The end of the time range, exclusive.
@@ -172,13 +174,14 @@ impl AuditFilter<'_> {
         if user.is_some_and(|id| memmem::find(&event.body, id.as_bytes()).is_none()) {
             return false;
         }
-        if actors.is_empty() && self.event.is_none() && self.ip_filter.is_none() {
+        if actors.is_empty() && self.event.is_none() && self.ip_filter.is_none() && self.body_filter.is_none() {
             return true;
         }
         let Ok(body) = serde_json::from_slice::<AuditEventBody<'_>>(&event.body) else { return false };
         let actor = if body.actor.id.is_empty() { &body.actor.kind } else { &body.actor.id };
         (actors.is_empty() || actors.iter().any(|expected| expected == actor || *expected == body.actor.job))
             && self.event.as_ref().is_none_or(|expected| expected.matches(&body.event_name))
+            && self.body_filter.is_none_or(|accepts| accepts(&body))
             && self.ip_filter.is_none_or(|accepts| source_ips(&body).any(accepts))
     }
 }

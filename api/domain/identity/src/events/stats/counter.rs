@@ -7,6 +7,7 @@ use raft_store_core::Timestamp;
 
 use super::{WINDOW_DAYS, day_number};
 use crate::authentication::signin::CompletedSignIn;
+use crate::events::rejection::{RejectionBatch, RejectionKind};
 use crate::ids::RealmId;
 
 /// The usage counts of one realm.
@@ -22,11 +23,14 @@ pub struct UsageCounts {
     pub users: [u64; WINDOW_DAYS],
     /// The number of access tokens issued.
     pub tokens: u64,
+    /// The number of rejected sign-in attempts.
+    pub failed_sign_ins: u64,
 }
 
 impl UsageCounts {
     pub(super) fn merge(&mut self, other: &Self) {
         self.sign_ins += other.sign_ins;
+        self.failed_sign_ins += other.failed_sign_ins;
         self.tokens += other.tokens;
         for (total, increment) in self.users.iter_mut().zip(&other.users) {
             *total += increment;
@@ -64,6 +68,22 @@ impl UsageCounter {
                 *total += 1;
             }
         });
+    }
+
+    /// Counts the sign-ins in a batch of rejected attempts.
+    pub fn record_rejections(&self, realm: &RealmId, batch: &RejectionBatch) {
+        let by_kind = batch.by_origin.iter().map(|(origin, count)| (&origin.kind, count)).chain(&batch.overflow);
+        let sign_ins = by_kind.filter(|(kind, _)| matches!(kind, RejectionKind::SignIn | RejectionKind::SignInDelayed));
+        let failed: u64 = sign_ins.map(|(_, count)| *count).sum();
+        if failed != 0 {
+            self.update(realm, |counts| counts.failed_sign_ins += failed);
+        }
+    }
+
+    /// Returns the counts of a realm that are not stored yet.
+    #[must_use]
+    pub fn pending(&self, realm: &RealmId) -> UsageCounts {
+        self.0.lock().get(realm).cloned().unwrap_or_default()
     }
 
     /// Returns and resets the counts.

@@ -12,11 +12,11 @@ mod usage;
 pub use by_client::{ClientStats, ClientStatsRecord, ClientTokenCount, ClientTokenCounter, write_client_counts};
 pub use counter::{UsageCounter, UsageCounts};
 pub use record::{DailyStats, DailyStatsRecord, flush_delay, write_counts};
-pub use usage::{DailySeries, UsageStats, load_usage};
+pub use usage::{CHART_DAYS, DailySeries, UsageStats, load_usage};
 
 use raft_store_core::{DAY_MS, Timestamp};
 
-/// Number of days in a reporting window.
+/// The number of days over which distinct users can be counted.
 pub const WINDOW_DAYS: usize = 14;
 
 /// Returns the number of the UTC day, counted from the Unix epoch.

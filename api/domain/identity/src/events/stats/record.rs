@@ -29,6 +29,9 @@ pub struct DailyStatsRecord {
     /// The expiry of the record, in milliseconds of cluster time.
     #[prost(uint64, tag = "4")]
     pub retain_until_ms: u64,
+    /// The number of rejected sign-in attempts. Written from [`ClusterLevel::RELEASE_0_4`].
+    #[prost(uint64, tag = "5")]
+    pub failed_sign_ins: u64,
 }
 
 /// Statistics by realm, [day](super::day_number) and node.
@@ -54,7 +57,7 @@ impl DailyStatsRecord {
     pub fn to_counts(&self) -> UsageCounts {
         let mut users = [0; WINDOW_DAYS];
         users.iter_mut().zip(&self.users).for_each(|(slot, stored)| *slot = *stored);
-        UsageCounts { sign_ins: self.sign_ins, users, tokens: self.tokens }
+        UsageCounts { sign_ins: self.sign_ins, users, tokens: self.tokens, failed_sign_ins: self.failed_sign_ins }
     }
 }
 
@@ -84,11 +87,18 @@ pub fn write_counts(
         let key = (realm.clone(), day, node);
         let mut total = tx.get::<DailyStats>(&key)?.map(|stored| stored.row.to_counts()).unwrap_or_default();
         total.merge(new_counts);
-        let UsageCounts { sign_ins, users, tokens } = total;
+        let UsageCounts { sign_ins, users, tokens, failed_sign_ins } = total;
+        let failed_sign_ins = if tx.level() >= ClusterLevel::RELEASE_0_4 { failed_sign_ins } else { 0 };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<DailyStats>(
             key,
-            DailyStatsRecord { sign_ins, users: users.to_vec(), tokens, retain_until_ms: kept_until_ms },
+            DailyStatsRecord {
+                sign_ins,
+                users: users.to_vec(),
+                tokens,
+                retain_until_ms: kept_until_ms,
+                failed_sign_ins,
+            },
         )?;
     }
     Ok(TxDecision::Commit(()))

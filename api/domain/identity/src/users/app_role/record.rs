@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{ClusterLevel, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp};
+use raft_store_core::{ClusterLevel, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp};
 
 use super::name::RoleName;
 use crate::ids::RealmId;
@@ -76,7 +76,7 @@ pub struct RoleAssignments;
 impl Table for RoleAssignments {
     type Key = AssignmentKey;
     type Row = RoleAssignment;
-    type Indexes = ();
+    type Indexes = (AssignmentsByRole,);
     type Sets = (AssignmentsOfHolder, AssignmentsOfGroups);
     const ID: TableId = tables::ROLE_ASSIGNMENTS;
     const NAME: &'static str = "assignments of roles";
@@ -84,6 +84,23 @@ impl Table for RoleAssignments {
 
     fn expires(row: &RoleAssignment) -> Option<Timestamp> {
         (row.expires_ms != 0).then_some(Timestamp(row.expires_ms))
+    }
+}
+
+/// Index of assignments by role. Within a role, users come before groups, each in the order of their IDs.
+#[derive(Clone, Copy, Debug)]
+pub struct AssignmentsByRole;
+
+impl Index for AssignmentsByRole {
+    type Table = RoleAssignments;
+    type Key = (RealmId, RoleName);
+    const ID: IndexId = tables::ASSIGNMENTS_BY_ROLE;
+    const NAME: &'static str = "assignments by role";
+    const UNIQUE: bool = false;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
+
+    fn keys((realm, _, role): &AssignmentKey, _: &RoleAssignment) -> Vec<(RealmId, RoleName)> {
+        vec![(realm.clone(), role.clone())]
     }
 }
 
