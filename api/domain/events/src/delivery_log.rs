@@ -5,7 +5,7 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read as _, StoredRecord, Table as _, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_authorization::{AuthorizationError, AuthorizationResult, find};
+use woad_authorization::{AuthorizationResult, find};
 use woad_identity::access::Permission;
 use woad_identity::events::delivery_log::{Delivery, RecentDeliveries, RejectedEvents};
 use woad_identity::events::subscription::{Subscriptions, provisioning_key};
@@ -109,9 +109,7 @@ pub fn list_deliveries(
     caller: &Caller,
 ) -> AuthorizationResult<Vec<DeliveryView>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
-    let subscription = view
-        .get::<Subscriptions>(&(realm.clone(), id.to_owned()))?
-        .ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?;
+    let subscription = super::subscription::load(view, realm, id)?;
     if view.level() < RecentDeliveries::SINCE {
         return Ok(Vec::new());
     }

@@ -8,6 +8,7 @@
 
 #![expect(clippy::missing_errors_doc, reason = "functions fail as those of woad-authorization do")]
 
+mod backlog;
 mod delivery;
 mod delivery_log;
 mod message;
@@ -25,12 +26,14 @@ mod testing;
 #[cfg(test)]
 mod tests;
 
+pub use backlog::{Backlog, QueuedEvent, find_webhook_body, read_backlog};
 pub use delivery::{DeliveryAttempt, DeliveryTarget, SubscriptionKey, list_due, record_attempt};
 pub use delivery_log::{DeliveryResult, DeliveryView, list_deliveries};
 pub use message::EVENT_BATCH_SIZE;
 pub use published_event::{DeliveryMessage, PublishedEvent};
 pub use scim_settings::ScimSettings;
 pub use subscription::{
-    EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionKind, delete, disable, enable, request_test, set,
+    EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionKind, delete, disable, enable, replay, request_test,
+    set,
 };
-pub use subscription_view::{SubscriptionView, list};
+pub use subscription_view::{SubscriptionView, find_revision, list};

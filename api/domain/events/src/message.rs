@@ -8,10 +8,9 @@ use woad_identity::lifecycle::erasure;
 use woad_identity::tokens::keys::KeyCache;
 
 use super::delivery::DeliveryTarget;
-use super::published_event::{DeliveryMessage, LOST_EVENT, PublishedEvent, RESTORE_EVENT, TEST_EVENT};
+use super::published_event::{DeliveryMessage, LOST_EVENT, PublishedEvent};
 use super::shared_signals;
 use super::subscription::SubscriptionKind;
-use woad_authorization::time::format_timestamp;
 
 /// The number of events to read at a time.
 pub const EVENT_BATCH_SIZE: usize = 100;
@@ -81,26 +80,10 @@ impl DeliveryTarget {
         if self.kind == SubscriptionKind::Ssf {
             return shared_signals::build_message(view, keys, self, event);
         }
-        let filters = &self.subscription.row.events;
-        let matches_filter =
-            |name: &String| if name.ends_with('.') { event.name.starts_with(name) } else { event.name == *name };
-        let is_subscribed = match event.name.as_str() {
-            "" => false,
-            LOST_EVENT | RESTORE_EVENT => true,
-            TEST_EVENT => event.object == self.subscription.key.1,
-            _ => filters.is_empty() || filters.iter().any(matches_filter),
-        };
-        if !is_subscribed {
+        if !event.is_sent_to(&self.subscription) {
             return Ok(Ok(None));
         }
-        let mut data = Map::new();
-        data.insert("realm".to_owned(), self.realm.key.as_str().into());
-        data.insert("position".to_owned(), event.position.into());
-        data.insert("object".to_owned(), event.object.as_str().into());
-        data.insert("actor".to_owned(), event.actor.clone());
-        data.extend(event.details.clone());
-        let body =
-            json!({ "type": event.name, "timestamp": format_timestamp(event.timestamp.0), "data": data }).to_string();
+        let body = event.to_webhook_body(&self.realm.key).to_string();
         // The endpoint must apply this event again after the earlier ones, and not drop it as a duplicate.
         let suffix = if event.position == self.cursor.reordered_position { "_again" } else { "" };
         Ok(Ok(Some(DeliveryMessage { id: format!("{}{suffix}", event.id), media_type: "application/json", body })))

@@ -1,9 +1,12 @@
 //! The published form of an audit event. It contains IDs and role names, but never users' names or secrets.
 
-use raft_store_core::Timestamp;
 use raft_store_core::audit::StoredEvent;
+use raft_store_core::{StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
+use woad_authorization::time::format_timestamp;
+use woad_identity::RealmId;
 use woad_identity::events::audit::AuditEventBody;
+use woad_identity::events::subscription::Subscriptions;
 
 /// The event details that are published.
 const PUBLISHED_DETAILS: [&str; 12] = [
@@ -88,6 +91,29 @@ impl PublishedEvent {
     #[must_use]
     pub fn is_test(&self) -> bool {
         self.name == TEST_EVENT
+    }
+
+    /// Returns whether a webhook receives this event.
+    pub(super) fn is_sent_to(&self, webhook: &StoredRecord<Subscriptions>) -> bool {
+        let filters = &webhook.row.events;
+        let matches_filter =
+            |name: &String| if name.ends_with('.') { self.name.starts_with(name) } else { self.name == *name };
+        match self.name.as_str() {
+            "" => false,
+            LOST_EVENT | RESTORE_EVENT => true,
+            TEST_EVENT => self.object == webhook.key.1,
+            _ => filters.is_empty() || filters.iter().any(matches_filter),
+        }
+    }
+
+    pub(super) fn to_webhook_body(&self, realm: &RealmId) -> Value {
+        let mut data = Map::new();
+        data.insert("realm".to_owned(), realm.as_str().into());
+        data.insert("position".to_owned(), self.position.into());
+        data.insert("object".to_owned(), self.object.as_str().into());
+        data.insert("actor".to_owned(), self.actor.clone());
+        data.extend(self.details.clone());
+        json!({ "type": self.name, "timestamp": format_timestamp(self.timestamp.0), "data": data })
     }
 
     pub(super) fn detail(&self, name: &str) -> &str {

@@ -307,8 +307,18 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Au
     Ok(unchecked::record_event(tx, &write_access, "receiver.delete", id, Value::Null)?)
 }
 
-fn load_cursor(tx: &Tx<'_>, realm: &RealmId, id: &str) -> AuthorizationResult<StoredRecord<DeliveryCursors>> {
-    Ok(tx
+pub(super) fn load(read: &impl Read, realm: &RealmId, id: &str) -> AuthorizationResult<StoredRecord<Subscriptions>> {
+    Ok(read
+        .get::<Subscriptions>(&(realm.clone(), id.to_owned()))?
+        .ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?)
+}
+
+pub(super) fn load_cursor(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &str,
+) -> AuthorizationResult<StoredRecord<DeliveryCursors>> {
+    Ok(read
         .get::<DeliveryCursors>(&(realm.clone(), id.to_owned()))?
         .ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?)
 }
@@ -371,6 +381,14 @@ pub fn enable(
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DeliveryCursors>(key, row)?;
     Ok(unchecked::record_event(tx, &write_access, "receiver.switch_on", id, json!({ "position": position }))?)
+}
+
+/// Resumes delivery with the event at this position, or with an earlier one that is not delivered yet.
+pub fn replay(tx: &mut Tx<'_>, realm: &RealmId, id: &str, position: u64, caller: &Caller) -> AuthorizationResult<()> {
+    find::authorize(tx, realm, caller, Permission::Administer)?;
+    let cursor = load_cursor(tx, realm, id)?.row;
+    let after = cursor.rejection_streak.map_or(cursor.position, |streak| streak.after).min(position.saturating_sub(1));
+    enable(tx, realm, id, EnableSubscriptionRequest { after: Some(after), reconcile: false }, caller)
 }
 
 /// Queues a test event for a webhook, and retries a failing delivery immediately.

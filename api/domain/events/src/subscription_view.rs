@@ -1,6 +1,6 @@
 //! The administrator's view of event subscriptions.
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_authorization::{AuthorizationResult, find};
@@ -95,4 +95,16 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
         });
     }
     Ok(subscriptions)
+}
+
+/// Returns the revision of a subscription's settings, or `None` if it does not exist. A transaction that reads it
+/// conflicts with a concurrent change.
+pub fn find_revision(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &str,
+    caller: &Caller,
+) -> AuthorizationResult<Option<Revision>> {
+    find::authorize(read, realm, caller, Permission::ReadRealm)?;
+    Ok(read.all::<SubscriptionsOfRealm>(realm)?.iter().find(|stored| stored.key.1 == id).map(|stored| stored.revision))
 }

@@ -8,13 +8,15 @@ use woad_identity::clients::cedar_policies::PolicySets;
 use woad_identity::clients::client::Clients;
 use woad_identity::tokens::token::VerifiedToken;
 use woad_identity::users::app_role::{CatalogueCache, RoleName};
-use woad_identity::{RecordKey as _, UserId, access, unchecked};
+use woad_identity::{Caller, RealmId, RecordKey as _, UserId, access, unchecked};
 
 use super::engine::{PolicyEngine, PreparedRequest};
 use super::files::PolicySetFiles;
 use super::referenced_users::{ReferencedUsers, UserMatch, find_user};
 use super::request_and_denial::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::subject::PolicySubject;
+use crate::error::AuthorizationResult;
+use crate::find;
 
 /// Maximum number of group managers that a denial lists.
 const MAX_LISTED_MANAGERS: usize = 5;
@@ -84,7 +86,7 @@ impl DecisionClient {
 
     /// Returns the client's realm and ID.
     #[must_use]
-    pub const fn key(&self) -> &(woad_identity::RealmId, woad_identity::ClientId) {
+    pub const fn key(&self) -> &(RealmId, woad_identity::ClientId) {
         &self.0.key
     }
 
@@ -239,4 +241,18 @@ impl DecisionClient {
         }
         Ok((found, None))
     }
+}
+
+/// Returns the decision that a client with these policies would get for a user.
+pub fn preview_decision(
+    read: &impl Read,
+    client: &StoredRecord<Clients>,
+    engine: &PolicyEngine,
+    user: UserId,
+    request: &EvaluationRequest,
+    caller: &Caller,
+) -> AuthorizationResult<Result<(), AccessDenial>> {
+    find::authorize(read, client.realm_id(), caller, access::Permission::ReadRealm)?;
+    let subject = unchecked::client::pairwise_subject(read, client, user)?.to_string();
+    Ok(DecisionClient(client.clone()).decide(read, engine, &subject, request)?)
 }

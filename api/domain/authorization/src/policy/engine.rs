@@ -139,6 +139,12 @@ impl PolicyEngine {
         self.policies.len()
     }
 
+    /// Lists each action of the schema with each resource type to which it applies.
+    pub fn list_actions(&self) -> impl Iterator<Item = (&str, &str)> {
+        let actions = self.schema.actions.iter();
+        actions.flat_map(|(name, action)| action.resource_types.iter().map(move |kind| (name.as_str(), kind.as_str())))
+    }
+
     /// Returns the actions that apply to resources of a type.
     pub(super) fn actions_for<'a>(&'a self, kind: &'a str) -> impl Iterator<Item = &'a str> {
         let matching = self

@@ -24,7 +24,7 @@ mod references_test;
 #[cfg(test)]
 mod tests;
 
-pub use decide::{AccessDenial, DecisionClient, SuggestedGrant};
+pub use decide::{AccessDenial, DecisionClient, SuggestedGrant, preview_decision};
 pub(crate) use defects::list_ineffective_policies;
 pub use defects::list_stored_defects;
 pub use denying_groups::MembershipPolicies;

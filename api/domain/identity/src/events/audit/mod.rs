@@ -15,7 +15,7 @@ pub use checkpoint::{
     CHECKPOINT_AFTER_EVENTS, CHECKPOINT_AFTER_MS, ChainVerificationInfo, CheckpointAction, CheckpointTask, apply_task,
     generate_key, load_verification_info, next_task, sign_head, store_key,
 };
-pub use log_line::{AuditLogLine, build_log_lines};
+pub use log_line::{AuditLogLine, build_log_lines, list_realm_event_names};
 pub use record::{AuditKeys, Checkpoints, Retentions};
 pub use redaction::{RedactedEvent, RedactedEvents, fill_redacted_bodies};
 pub(crate) use redaction::{erase_completely, redact};

@@ -18,6 +18,7 @@ use name_resolver::NameResolver;
 use types::{EventFields, EventType};
 
 pub(super) use types::is_known;
+pub use types::list_realm_event_names;
 
 /// The principal that INDIGO IAM logs when no user is authenticated.
 const UNKNOWN_PRINCIPAL: &str = "<unknown>";

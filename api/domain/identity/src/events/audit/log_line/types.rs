@@ -95,6 +95,12 @@ pub(in crate::events::audit) fn is_known(name: &str) -> bool {
     }
 }
 
+/// Lists the names of the events that concern a realm and not the cluster, in alphabetical order.
+#[must_use]
+pub fn list_realm_event_names() -> std::collections::BTreeSet<&'static str> {
+    TYPES.iter().filter(|row| row.category != "CLUSTER").filter_map(|row| row.event.split(' ').next()).collect()
+}
+
 macro_rules! types {
     ($($event:literal $name:literal $category:ident $fields:ident$(($updater:literal))? $message:literal,)+) => {
         /// All event types.
