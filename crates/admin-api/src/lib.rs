@@ -15,6 +15,7 @@ pub mod client;
 pub mod cluster;
 pub mod configuration;
 pub mod csv;
+pub mod deletion_request;
 pub mod duration;
 pub mod email_template;
 mod endpoint;

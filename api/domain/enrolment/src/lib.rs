@@ -10,6 +10,7 @@ pub mod account_expiry;
 pub mod approver_digest;
 pub mod aup;
 mod dates;
+pub mod deletion_request;
 pub mod email;
 pub mod email_change;
 pub mod forgotten_password;

@@ -158,7 +158,7 @@ pub fn send_notices(
         }
         let member = user::get(tx, &realm.key, *user)?.filter(|user| user::is_active(&user.row, tx.now()));
         let Some(recipient) = member.and_then(|user| EmailRecipient::from_user(&user.row)) else { continue };
-        let link = email::absolute_url(&realm.row, "/account");
+        let link = email::absolute_url(&realm.row, "/account/groups");
         let values = json!({ "group": name, "until": format_last_day(*expires_ms), "link": link });
         let email_request = EmailRequest {
             kind: EmailKind::MembershipExpiring,

@@ -5,7 +5,7 @@ use woad_identity::access::Caller;
 use woad_identity::lifecycle::registration::RequestStatus;
 use woad_identity::realms::realm::Realms;
 
-use crate::{group_request, invitation, registration};
+use crate::{deletion_request, group_request, invitation, registration};
 
 /// The numbers of requests that await one caller's decision.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -16,6 +16,8 @@ pub struct PendingCounts {
     pub group_requests: usize,
     /// Members who want to use an invitation that was sent to another address.
     pub claims: usize,
+    /// Requests of users to delete their account.
+    pub deletions: usize,
     /// The time since which the oldest registration request has been pending, in cluster time in ms.
     pub oldest_registration_at_ms: Option<u64>,
     /// The time since which the oldest group membership request has been pending, in cluster time in ms.
@@ -35,6 +37,7 @@ impl PendingCounts {
         Ok(Self {
             registrations: registrations.len(),
             group_requests: group_requests.len(),
+            deletions: deletion_request::count_pending(view, &realm.key, caller)?,
             oldest_registration_at_ms: registrations.iter().map(|request| request.row.changed_ms).min(),
             oldest_group_request_at_ms: group_requests.iter().map(|request| request.row.created_ms).min(),
             claims: invitation::list(view, realm, caller)?.iter().filter(|open| open.claimant.is_some()).count(),

@@ -10,7 +10,7 @@ use crate::events::schedule::{ScheduledEvents, Transition};
 use crate::events::{outbox, stats, subscription};
 use crate::golden::{compare, hex};
 use crate::ids::{GroupId, InvitationId, MessageId, UserId};
-use crate::lifecycle::{import_ledger, invitation};
+use crate::lifecycle::{client_use, deletion_request, import_ledger, invitation};
 use crate::opaque_token::TokenHash;
 use crate::protocols::{openid_federation, saml_idp};
 use crate::realms::applied_config;
@@ -150,6 +150,14 @@ fn trusted_devices() {
     record!(lines, session::Sessions, (vo(), hash), { trusted_device: vec![1], ..Default::default() });
     record!(lines, required_action::PendingSignIns, (vo(), hash), { trusted_device: vec![1], ..Default::default() });
     compare("tables-trusted-devices.txt", &lines);
+}
+
+#[test]
+fn client_uses_and_deletion_requests() {
+    let mut lines = String::new();
+    record!(lines, client_use::ClientUses, (vo(), USER, id("wiki")), { used_ms: 1 });
+    record!(lines, deletion_request::DeletionRequests, (vo(), USER), { created_ms: 1, rejected_ms: 2, reason: text("r") });
+    compare("tables-self-service.txt", &lines);
 }
 
 #[test]

@@ -11,8 +11,8 @@ use crate::events::{audit, delivery_log, outbox, rejection, schedule, stats, sub
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure::TraceScanner;
 use crate::lifecycle::{
-    aup, email_rate_limit, email_template, erasure, expiry, group_request, import_ledger, invitation, last_use,
-    membership_expiry_cursor, registration,
+    aup, client_use, deletion_request, email_rate_limit, email_template, erasure, expiry, group_request, import_ledger,
+    invitation, last_use, membership_expiry_cursor, registration,
 };
 use crate::protocols::oauth::{authorize, code, device, exchange, refresh};
 use crate::protocols::{openid_federation, saml_idp, voms};
@@ -239,6 +239,9 @@ tables! {
     202 REJECTED_EVENTS: delivery_log::RejectedEvents => Retained, [RollBack], Omit, Unrelated;
     203 CLAIM_SETS: custom_claim::ClaimSets => NoUsers, [List(clients::compare_claim_set)], Omit, Unrelated;
     204 WORKLOAD_ISSUERS: workload::WorkloadIssuers => NoUsers, [List(clients::compare_workload_issuer)], Omit, Unrelated;
+    320 CLIENT_USES: client_use::ClientUses => Purged(1, client_use::purge), [RollBack], Omit, OmittedForUsers;
+    321 DELETION_REQUESTS: deletion_request::DeletionRequests => Purged(1, deletion_request::purge),
+        [KeepLatestBy(keep_latest::copy_deletion_requests)], Omit, OmittedForUsers;
 }
 
 /// Returns the indexes that were added to tables which already had records.
@@ -297,6 +300,7 @@ pub(crate) const REQUESTS_BY_ACCOUNT: IndexId = IndexId(147);
 pub(crate) const USERS_BY_FULL_NAME: IndexId = IndexId(148);
 pub(crate) const GROUP_REQUESTS_BY_USER: IndexId = IndexId(155);
 pub(crate) const PENDING_GROUP_REQUESTS: IndexId = IndexId(156);
+pub(crate) const PENDING_DELETION_REQUESTS: IndexId = IndexId(320);
 pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);
 pub(crate) const CONSENTS_BY_CLIENT: IndexId = IndexId(170);
 pub(crate) const CLIENTS_WITH_HOME_PAGE: IndexId = IndexId(171);

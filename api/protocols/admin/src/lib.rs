@@ -32,6 +32,9 @@ mod cluster_settings;
 #[cfg(test)]
 mod cluster_settings_test;
 pub mod configuration;
+mod deletion_requests;
+#[cfg(test)]
+mod deletion_requests_test;
 mod denial;
 mod email_templates;
 mod exchange_policies;
@@ -92,8 +95,8 @@ mod workload_issuers;
 
 use axum::Router;
 use woad_admin_api::{
-    audit as audit_api, aup as aup_api, backup, claim, client, cluster as cluster_api, email_template,
-    erasure as erasure_api, exchange, explain, group, group_request, identity_source, invitation,
+    audit as audit_api, aup as aup_api, backup, claim, client, cluster as cluster_api, deletion_request,
+    email_template, erasure as erasure_api, exchange, explain, group, group_request, identity_source, invitation,
     lifecycle as lifecycle_api, outbox as outbox_api, realm, registration, role, scope, scope_policy,
     settings as settings_api, signing_key, user, voms as voms_api, workload_issuer,
 };
@@ -329,6 +332,9 @@ fn add_group_operations(operations: OperationRegistry) -> OperationRegistry {
         .with_permission(ReadRegistrations, group_request::LIST, group_requests::list)
         .with_permission(Provision, group_request::APPROVE, group_requests::approve)
         .with_permission(Provision, group_request::REJECT, group_requests::reject)
+        .with_permission(ReadUsers, deletion_request::LIST, deletion_requests::list)
+        .with_permission(Provision, deletion_request::APPROVE, deletion_requests::approve)
+        .with_permission(Provision, deletion_request::REJECT, deletion_requests::reject)
         .with_permission(ReadUsers, group::MEMBERS, groups::members::list_members)
         .with_permission(Provision, group::ADD_MEMBER, groups::members::add_member)
         .with_permission(Provision, group::REMOVE_MEMBER, groups::members::remove_member)

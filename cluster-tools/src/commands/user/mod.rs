@@ -3,6 +3,7 @@
 mod administrator;
 mod conflict;
 mod data_export;
+mod deletion_request;
 mod erasure;
 mod factors;
 mod field_lists;
@@ -60,6 +61,9 @@ pub(crate) enum UserCommand {
     /// Delete a user. The user name is released and all tokens are revoked immediately; related data is removed in the
     /// background.
     Delete(DeleteUserArgs),
+    /// Decide users' requests to delete their own account.
+    #[command(subcommand)]
+    DeletionRequest(deletion_request::DeletionRequestCommand),
     /// Erase a user. All data about the user is removed, including from the audit log, and the user name cannot be
     /// reused.
     Erase(erasure::EraseUserArgs),
@@ -267,6 +271,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::List(args) => return list::run(operator, &args).await,
         UserCommand::Update(args) => return update(operator, &args).await,
         UserCommand::Delete(args) => return delete(operator, &args).await,
+        UserCommand::DeletionRequest(command) => return deletion_request::run(operator, command).await,
         UserCommand::Erase(args) => return erasure::erase(operator, &args).await,
         UserCommand::Erasure(ErasureCommand::List(args)) | UserCommand::Erased(args) => {
             return erasure::list(operator, &args).await;

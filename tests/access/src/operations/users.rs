@@ -1,13 +1,15 @@
 //! Accounts, their status and their administrative roles.
 
+use woad_enrolment::deletion_request::{self, DeletionDecision};
 use woad_identity::UserId;
 use woad_identity::access::{self, Permission};
+use woad_identity::lifecycle::deletion_request::{DeletionRequest, DeletionRequests};
 use woad_identity::lifecycle::erasure;
 use woad_identity::lifecycle::import::{self, ImportedFactors, ImportedUser};
 use woad_identity::users::admin_role::{self, Role};
 use woad_identity::users::user::{self, Attribute, Email, NewUser, Provenance, UserPatch};
 
-use super::Performer::{Administrator, GroupManager, Operator, UserAdministrator};
+use super::Performer::{Administrator, GroupManager, Member, Operator, UserAdministrator};
 use super::{Call, Effect, Operation};
 use crate::checks::check_blocked;
 use crate::model::Condition;
@@ -73,6 +75,24 @@ pub(super) const OPERATIONS: &[Operation] = &[
         let id = call.user(0)?;
         world.change(|tx, realm| user::delete(tx, &realm.key, id, &call.caller))?;
         Ok(check_blocked(world, id)?)
+    }),
+    Operation::new("request the deletion of the account", Member, 2, |world, call| {
+        let (id, random) = (call.actor()?, world.random());
+        world.change(|tx, realm| deletion_request::create(tx, realm, id, random, &call.caller))
+    }),
+    Operation::new("cancel the deletion request", Member, 1, |world, call| {
+        let id = call.actor()?;
+        world.change(|tx, realm| deletion_request::cancel(tx, &realm.key, id, &call.caller))
+    }),
+    Operation::new("<approve|reject> the deletion request", UserAdministrator, 1, |world, call| {
+        let (id, random) = (world.latest::<DeletionRequests>(DeletionRequest::is_pending)?.key.1, world.random());
+        let decision =
+            if call.word(0) == "approve" { DeletionDecision::Approve } else { DeletionDecision::Reject("No") };
+        world.change(|tx, realm| deletion_request::decide(tx, realm, id, decision, random, &call.caller))?;
+        if decision == DeletionDecision::Approve {
+            check_blocked(world, id)?;
+        }
+        Ok(())
     }),
     Operation::new("erase <user>", Administrator, 1, |world, call| {
         let (id, pseudonym) = (call.user(0)?, UserId::from_random(world.random()));

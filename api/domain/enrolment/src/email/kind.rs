@@ -108,11 +108,11 @@ email_kinds! {
         "renewed": false,
         "recovered": false,
         "copied": false,
-        "link": "https://iam.example.org/account",
+        "link": "https://iam.example.org/account/security",
         "help?": "help@example.org",
     },
     /// An account was signed in to from a browser that had not been used for it before.
-    NewBrowser "new-browser" { "user": "mira", "link": "https://iam.example.org/account" },
+    NewBrowser "new-browser" { "user": "mira", "link": "https://iam.example.org/account/security" },
     /// A user wants to use this email address for their account, and must confirm it.
     EmailConfirm "address-confirm" {
         "link": "https://iam.example.org/account/email/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
@@ -168,7 +168,7 @@ email_kinds! {
     GroupApproved "group-approved" {
         "group": "array/pulsars",
         "until?": "2027-01-31",
-        "link": "https://iam.example.org/account",
+        "link": "https://iam.example.org/account/groups",
     },
     /// A member's request to join a group was rejected.
     GroupRejected "group-refused" {
@@ -187,7 +187,7 @@ email_kinds! {
     MembershipExpiring "membership-ends" {
         "group": "array/pulsars",
         "until": "2027-01-31",
-        "link": "https://iam.example.org/account",
+        "link": "https://iam.example.org/account/groups",
     },
     /// Memberships in a group expire soon; sent to its managers at most once a week.
     GroupMembershipsExpiring "memberships-end" {
@@ -215,7 +215,7 @@ email_kinds! {
         "link": "https://iam.example.org/requests/invitations",
     },
     /// A member was approved to use an invitation that was sent to another address.
-    InvitationApproved "invitation-allowed" { "groups": ["array/pulsars"], "link": "https://iam.example.org/account" },
+    InvitationApproved "invitation-allowed" { "groups": ["array/pulsars"], "link": "https://iam.example.org/account/groups" },
     /// A user must sign the acceptable use policy because it is new, has changed, or an administrator requires it.
     AupSignatureRequired "rules-to-sign" { "by?": "2027-01-31", "link": "https://iam.example.org/rules" },
     /// A user's signature of the acceptable use policy expires soon or has expired.
@@ -236,6 +236,12 @@ email_kinds! {
     AccountExpired "account-ended" { "user": "mira", "unused": false, "kept?": "2028-02-06", "help?": "help@example.org" },
     /// An expired account was removed.
     AccountRemoved "account-removed" { "user": "mira" },
+    /// A user requested the deletion of their account; sent to administrators.
+    DeletionRequested "deletion-requested" { "user": "mira", "link": "https://iam.example.org/requests/deletions" },
+    /// An account was deleted at its user's request.
+    DeletionApproved "deletion-approved" { "user": "mira" },
+    /// A request to delete an account was rejected.
+    DeletionRejected "deletion-rejected" { "user": "mira", "reason": "Please hand over your datasets first." },
     /// A client has not been used for a long time and will be suspended; sent to its owners and contacts.
     ClientUnused "client-unused" { "client": "Data portal", "id": "data-portal", "days": 200, "until": "2028-01-14" },
     /// An unused client was suspended; sent to its owners and contacts.

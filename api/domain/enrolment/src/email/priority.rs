@@ -24,6 +24,8 @@ impl EmailKind {
             | Self::RegistrationPossibleDuplicate
             | Self::GroupApproved
             | Self::GroupRejected
+            | Self::DeletionApproved
+            | Self::DeletionRejected
             | Self::Invitation
             | Self::InvitationClaimed
             | Self::InvitationApproved
@@ -36,6 +38,7 @@ impl EmailKind {
             | Self::AccountResumed
             | Self::AccountTypeChanged
             | Self::ClientStatusChanged
+            | Self::DeletionRequested
             | Self::RequestsWaiting => Priority::Notice,
             Self::AccountInGrace
             | Self::AccountUnused

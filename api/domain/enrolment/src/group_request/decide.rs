@@ -186,7 +186,7 @@ fn notify_requester(
     let link_to = |path| email::absolute_url(&realm.row, path);
     let (email_kind, values) = if reason.is_empty() {
         let until = (expires_ms != 0).then(|| format_last_day(expires_ms));
-        (EmailKind::GroupApproved, json!({ "group": name, "until": until, "link": link_to("/account") }))
+        (EmailKind::GroupApproved, json!({ "group": name, "until": until, "link": link_to("/account/groups") }))
     } else {
         (EmailKind::GroupRejected, json!({ "group": name, "reason": reason, "link": link_to("/account/groups") }))
     };

@@ -132,7 +132,7 @@ pub(super) fn notify_claimant(
         recipient: &recipient,
         values: json!({
             "groups": load_group_names(tx, &realm.key, &invitation.row.groups()?)?,
-            "link": email::absolute_url(&realm.row, "/account"),
+            "link": email::absolute_url(&realm.row, "/account/groups"),
         }),
         topic: "",
         valid_until: None,

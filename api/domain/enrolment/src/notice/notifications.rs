@@ -76,7 +76,7 @@ fn build_user_notice(
             (EmailKind::PasswordChanged, json!({ "user": user, "link": link_to("/forgotten") }), "password")
         }
         NoticeEvent::FactorsChanged(_, change) => {
-            let rest = [("user", json!(user)), ("link", json!(link_to("/account"))), ("help", json!(help))];
+            let rest = [("user", json!(user)), ("link", json!(link_to("/account/security"))), ("help", json!(help))];
             let values = FactorChange::ALL
                 .map(|candidate| (candidate.name(), json!(candidate == *change)))
                 .into_iter()
@@ -84,7 +84,7 @@ fn build_user_notice(
             (EmailKind::FactorsChanged, values.collect(), change.name())
         }
         NoticeEvent::NewBrowser(_) => {
-            (EmailKind::NewBrowser, json!({ "user": user, "link": link_to("/account") }), "browser")
+            (EmailKind::NewBrowser, json!({ "user": user, "link": link_to("/account/security") }), "browser")
         }
         NoticeEvent::ServiceAccount(_) => {
             let is_service_account = account.row.service_account;

@@ -1,9 +1,10 @@
-//! Permissions for registration requests and invitations.
+//! Permissions for registration requests, invitations and deletion requests.
 
-use raft_store_core::{AbortError, Read};
+use raft_store_core::{AbortError, PermissionDenial, Read};
 
 use super::caller::Caller;
 use super::permission::Permission;
+use super::step_up::authorize_new_credential;
 use super::{WriteAccess, authorize};
 use crate::RecordKey as _;
 use crate::ids::{GroupId, RealmId, UserId};
@@ -18,6 +19,51 @@ fn is_allowed<T>(check: Result<T, AbortError>) -> Result<bool, AbortError> {
         Err(abort) if abort.denial().is_some() => Ok(false),
         Err(abort) => Err(abort),
     }
+}
+
+/// Checks that the caller may request the deletion of this account: they are its user, in a browser, and have signed in
+/// as recently as adding a credential requires.
+///
+/// # Errors
+/// As [`authorize`].
+pub fn authorize_deletion_request<'a>(
+    read: &impl Read,
+    realm: &'a RealmId,
+    user: UserId,
+    caller: &'a Caller,
+) -> Result<WriteAccess<'a>, AbortError> {
+    let write_access = authorize_own_session(read, realm, user, caller)?;
+    authorize_new_credential(read, realm, caller, user)?;
+    Ok(write_access)
+}
+
+/// Checks that the caller is this user, in a browser.
+///
+/// # Errors
+/// As [`authorize`].
+pub fn authorize_own_session<'a>(
+    read: &impl Read,
+    realm: &'a RealmId,
+    user: UserId,
+    caller: &'a Caller,
+) -> Result<WriteAccess<'a>, AbortError> {
+    if caller.session_hash().is_none() || caller.user_id() != Some(user) {
+        return Err(AbortError::denied(PermissionDenial::MissingPermission("the user's own session")));
+    }
+    authorize(read, realm, caller, Permission::ManageSessions(user))
+}
+
+/// Whether the caller may approve or reject this user's deletion request.
+///
+/// # Errors
+/// When storage fails.
+pub fn can_decide_deletion(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+    caller: &Caller,
+) -> Result<bool, AbortError> {
+    is_allowed(authorize(read, realm, caller, Permission::UpdateUser(user)))
 }
 
 /// Whether joining these groups, and with them their parents, grants a role.

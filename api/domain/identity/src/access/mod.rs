@@ -78,8 +78,9 @@ pub(crate) use client_owners::{
 pub use clients::{authorize_chosen_client_id, can_request_decisions};
 pub(crate) use clients::{authorize_client_extension, authorize_dependant_deletion};
 pub use enrolment::{
-    authorize_admission, can_add_invitee, can_admit, can_invite, can_label_new_user, identify_inviter,
-    is_invitation_authorized, joining_grants_roles,
+    authorize_admission, authorize_deletion_request, authorize_own_session, can_add_invitee, can_admit,
+    can_decide_deletion, can_invite, can_label_new_user, identify_inviter, is_invitation_authorized,
+    joining_grants_roles,
 };
 pub use governance::{can_approve, can_confirm_access, can_skip_approval};
 pub use mandatory_groups::first_mandatory_group;

@@ -14,6 +14,7 @@ use crate::clients::client::registration::{self, ClientRegistration};
 use crate::clients::client::{self, Clients};
 use crate::events::audit::{self, AuditFilter, AuditSearchPage};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
+use crate::lifecycle::client_use;
 use crate::protocols::oauth::exchange;
 use crate::protocols::oauth::exchange::policy::ExchangePolicies;
 use crate::protocols::oauth::refresh::{self, ActiveRefreshToken, RefreshFamilies};
@@ -467,6 +468,11 @@ impl ReadAccess<'_, View<'_>> {
         } else {
             Ok(Err(MemberListError::NotPublished))
         }
+    }
+
+    /// Lists the clients that a user has signed in to, with the day of the last sign-in, most recent first.
+    pub fn used_clients(self, user: UserId) -> Result<Vec<(StoredRecord<Clients>, Timestamp)>, AbortError> {
+        client_use::list(self.read, self.realm, user)
     }
 
     /// Counts the users who have granted a client access to their data.

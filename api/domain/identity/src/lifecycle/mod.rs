@@ -3,6 +3,8 @@
 
 pub mod activity;
 pub mod aup;
+pub mod client_use;
+pub mod deletion_request;
 pub mod email_cursor;
 pub mod email_rate_limit;
 pub mod email_template;

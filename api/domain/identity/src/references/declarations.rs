@@ -53,7 +53,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Client, Cascade, &[t::CLIENT_OWNERS, t::REGISTRATIONS, t::SAML_ENTITIES, t::EXPIRIES, t::CLAIM_SETS]),
     (Client, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::POLICY_FILES]),
     (Client, Invalidate, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
-    (Client, Invalidate, &[t::SESSION_CLIENTS, t::LAST_USES, t::CLIENT_STATS]),
+    (Client, Invalidate, &[t::SESSION_CLIENTS, t::LAST_USES, t::CLIENT_USES, t::CLIENT_STATS]),
     (Client, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
     (Role, Restrict, &[t::POLICY_VERSIONS, t::POLICY_FILES, t::CLAIM_SETS]),
     (Role, Cascade, &[t::CLIENTS]),

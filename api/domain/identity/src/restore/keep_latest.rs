@@ -11,6 +11,7 @@ use super::signing_keys::{copy_signing_keys, copy_vo_signers};
 use super::table_lifecycle::RestoreStep;
 use crate::events::subscription::{self, ProvisionedGroups, ProvisionedUsers, Subscriptions};
 use crate::ids::RealmId;
+use crate::lifecycle::deletion_request::DeletionRequests;
 use crate::lifecycle::erasure;
 use crate::realms::realm;
 use crate::users::user;
@@ -50,6 +51,30 @@ pub(super) fn copy_records<'a, T: Table>(restore_point: &View<'_>, last: &'a Vie
         Ok(())
     })?;
     Ok(put_steps::<T>(&records))
+}
+
+/// Copies the latest deletion requests. A cancelled request must not return, because an administrator would approve it.
+pub(crate) fn copy_deletion_requests<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let mut steps: Vec<RestoreStep<'a>> = Vec::new();
+    if restore_point.level() < DeletionRequests::SINCE {
+        return Ok(steps);
+    }
+    let mut records = Vec::new();
+    for_each_change::<DeletionRequests>(restore_point, last, |change| {
+        let key = change.key;
+        match change.after {
+            Some(row) if user::get(restore_point, &key.0, key.1)?.is_some() => records.push((key, row)),
+            None if change.before.is_some() => {
+                steps.push(Box::new(move |tx| tx.delete::<DeletionRequests>(&key).map(drop)));
+            }
+            _ => {}
+        }
+        Ok(())
+    })?;
+    for step in put_steps::<DeletionRequests>(&records) {
+        steps.push(step);
+    }
+    Ok(steps)
 }
 
 /// Copies the list of accounts at each SCIM target, and marks the accounts of users who were created after the restore

@@ -90,7 +90,7 @@ fn user_not_found() -> Problem {
 }
 
 /// Changes the user in the request path, in one transaction.
-async fn change_user<T: Send>(
+pub(crate) async fn change_user<T: Send>(
     call: &ClusterCall,
     name_or_id: &str,
     mut steps: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>, UserId) -> Result<T, HandlerError<Problem>> + Send,

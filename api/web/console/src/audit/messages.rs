@@ -71,6 +71,10 @@ pub(super) const EVENT_MESSAGES: &[(&str, &str, &[MessageArg])] = &[
     ("group_request.approve", "audit-group-request-approve", &[User("user"), Group("")]),
     ("group_request.refuse", "audit-group-request-reject", &[User("user"), Group("")]),
     ("group_request.withdraw", "audit-group-request-revoke", &[User("user"), Group("")]),
+    ("deletion_request.create", "audit-deletion-create", &[User("")]),
+    ("deletion_request.cancel", "audit-deletion-cancel", &[User("")]),
+    ("deletion_request.approve", "audit-deletion-approve", &[User("")]),
+    ("deletion_request.reject", "audit-deletion-reject", &[User("")]),
     // Groups.
     ("group.add_member", "audit-group-add-member", &[User("user"), Group("")]),
     ("group.remove_member", "audit-group-remove-member", &[User("user"), Group("")]),

@@ -60,6 +60,10 @@ audit-group-request-create = { $user } möchte in die Gruppe { $group }
 audit-group-request-approve = { $user } wurde auf Anfrage in die Gruppe { $group } aufgenommen
 audit-group-request-reject = { $user } wurde nicht in die Gruppe { $group } aufgenommen
 audit-group-request-revoke = { $user } möchte nicht mehr in die Gruppe { $group }
+audit-deletion-create = { $user } hat die Löschung des eigenen Kontos beantragt
+audit-deletion-cancel = { $user } hat den Löschantrag zurückgezogen
+audit-deletion-approve = Der Löschantrag von { $user } wurde genehmigt
+audit-deletion-reject = Der Löschantrag von { $user } wurde abgelehnt
 
 # Group events.
 audit-group-add-member = { $user } ist jetzt in der Gruppe { $group }

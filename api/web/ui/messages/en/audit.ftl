@@ -60,6 +60,10 @@ audit-group-request-create = { $user } asked to join { $group }
 audit-group-request-approve = { $user } asked to join { $group } and was accepted
 audit-group-request-reject = { $user } asked to join { $group } and was refused
 audit-group-request-revoke = { $user } no longer asks to join { $group }
+audit-deletion-create = { $user } requested the deletion of their account
+audit-deletion-cancel = { $user } cancelled their deletion request
+audit-deletion-approve = The deletion request of { $user } was approved
+audit-deletion-reject = The deletion request of { $user } was rejected
 
 # Group events.
 audit-group-add-member = { $user } joined { $group }

@@ -60,6 +60,10 @@ audit-group-request-create = { $user } a demandé à rejoindre { $group }
 audit-group-request-approve = { $user } : demande acceptée pour le groupe { $group }
 audit-group-request-reject = { $user } : demande refusée pour le groupe { $group }
 audit-group-request-revoke = { $user } ne demande plus à rejoindre { $group }
+audit-deletion-create = { $user } a demandé la suppression de son compte
+audit-deletion-cancel = { $user } a annulé sa demande de suppression
+audit-deletion-approve = { $user } : demande de suppression approuvée
+audit-deletion-reject = { $user } : demande de suppression refusée
 
 # Group events.
 audit-group-add-member = { $user } a rejoint { $group }

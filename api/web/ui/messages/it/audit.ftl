@@ -60,6 +60,10 @@ audit-group-request-create = { $user } ha chiesto di entrare in { $group }
 audit-group-request-approve = La richiesta di { $user } di entrare in { $group } è stata approvata
 audit-group-request-reject = La richiesta di { $user } di entrare in { $group } è stata rifiutata
 audit-group-request-revoke = { $user } non chiede più di entrare in { $group }
+audit-deletion-create = { $user } ha chiesto l’eliminazione del proprio account
+audit-deletion-cancel = { $user } ha annullato la richiesta di eliminazione
+audit-deletion-approve = La richiesta di eliminazione di { $user } è stata approvata
+audit-deletion-reject = La richiesta di eliminazione di { $user } è stata respinta
 
 # Group events.
 audit-group-add-member = { $user } fa ora parte di { $group }

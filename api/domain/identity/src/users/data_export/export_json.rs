@@ -13,6 +13,8 @@ use crate::authentication::trusted_device::TrustedDevice;
 use crate::clients::client::registration::ClientOwner;
 use crate::events::outbox::OutboxMessage;
 use crate::events::schedule::ScheduledEvent;
+use crate::lifecycle::client_use::ClientUse;
+use crate::lifecycle::deletion_request::DeletionRequest;
 use crate::lifecycle::group_request::GroupRequest;
 use crate::lifecycle::registration::{ProfileFieldValue, RegistrationRequest};
 use crate::protocols::oauth::refresh::RefreshFamily;
@@ -225,6 +227,8 @@ to_export_json! {
         - invitation account status link_hash message_id matching_user decided_by
     }
     GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - user state }
+    DeletionRequest { created_ms, rejected_ms, reason, }
+    ClientUse { used_ms, }
     OutboxMessage {
         to, purpose as "about", created_ms, next_ms, deadline_ms as "ends_ms", valid_until_ms, attempts,
         last_response as "answer", since_ms, retain_until_ms as "kept_until_ms", topic,

@@ -14,6 +14,8 @@ use crate::clients::client::registration::ClientsOfOwner;
 use crate::events::outbox::{MessageState, Outbox};
 use crate::events::schedule::ScheduledEvents;
 use crate::ids::{GroupId, RealmId};
+use crate::lifecycle::client_use::ClientUses;
+use crate::lifecycle::deletion_request::DeletionRequests;
 use crate::lifecycle::expiry::{ExpiryCause, ExpiryStage, ExpiryStates, LifecycleSubject};
 use crate::lifecycle::group_request::{GroupRequestState, GroupRequestsOfUser};
 use crate::lifecycle::last_use::{LastUses, TimestampKey};
@@ -71,6 +73,16 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     (tables::LAST_USES, "last_use", |view, user| {
         let used = view.get::<LastUses>(&(user.realm_id().clone(), TimestampKey::Used(user.id())))?;
         Ok(used.map_or(Value::Null, |used| object([("at_ms", json!(used.row.at_ms))])))
+    }),
+    (tables::CLIENT_USES, "client_uses", |view, user| {
+        let records = view.scan::<ClientUses>(&user.key, None, usize::MAX)?;
+        Ok(records
+            .iter()
+            .map(|last| KeyFields(vec![("client_id", json!(last.key.2.as_str()))]).merge_with(&last.row))
+            .collect())
+    }),
+    (tables::DELETION_REQUESTS, "deletion_request", |view, user| {
+        Ok(view.get::<DeletionRequests>(&user.key)?.map_or(Value::Null, |request| request.row.to_export_json()))
     }),
     (tables::SESSIONS, "sessions", |view, user| {
         export_set::<SessionsOfUser>(view, &user.key, |session| Ok(session.row.to_export_json()))

@@ -20,6 +20,8 @@ use crate::clients::client::registration::{ClientOwner, ClientOwners, ClientRegi
 use crate::clients::client::{Client, Clients};
 use crate::events::schedule::{ScheduledEvent, ScheduledEvents, Transition};
 use crate::ids::{GroupId, RequestId, UserId};
+use crate::lifecycle::client_use;
+use crate::lifecycle::deletion_request::{DeletionRequest, DeletionRequests};
 use crate::lifecycle::expiry::{ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
 use crate::lifecycle::group_request::{GroupRequest, GroupRequests};
 use crate::lifecycle::last_use::{self, TimestampKey};
@@ -85,6 +87,9 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     let expiry = ExpiryState::new(ExpiryStage::Announced, ExpiryCause::EndTime, 1);
     let _ = tx.put::<ExpiryStates>((realm(), LifecycleSubject::User(user_id)), expiry).unwrap();
     last_use::record(tx, &vo(), TimestampKey::Used(user_id)).unwrap();
+    client_use::record(tx, &(realm(), user_id, id("fts"))).unwrap();
+    let deletion = DeletionRequest { created_ms: 1, ..DeletionRequest::default() };
+    let _ = tx.put::<DeletionRequests>((realm(), user_id), deletion).unwrap();
     // Only recovery codes, so that the user can still sign in with a password.
     let factors = UserFactors { recovery_codes: vec![vec![1; 32]], ..UserFactors::default() };
     let _ = tx.put::<SecondFactors>((realm(), user_id), factors).unwrap();

@@ -194,6 +194,10 @@ types! {
     "group_request.approve" "GroupRequestApprovedEvent" MEMBERSHIP Manager "The request of user {account} to join group {group} was approved",
     "group_request.refuse" "GroupRequestRejectedEvent" MEMBERSHIP Manager "The request of user {account} to join group {group} was rejected",
     "group_request.withdraw" "GroupRequestDeletedEvent" MEMBERSHIP Manager "The request of user {account} to join group {group} was removed",
+    "deletion_request.create" "AccountDeletionRequestedEvent" ACCOUNT Account "User {account} requested the deletion of their account",
+    "deletion_request.cancel" "AccountDeletionCancelledEvent" ACCOUNT Account "User {account} cancelled their deletion request",
+    "deletion_request.approve" "AccountDeletionApprovedEvent" ACCOUNT Account "The deletion request of user {account} was approved",
+    "deletion_request.reject" "AccountDeletionRejectedEvent" ACCOUNT Account "The deletion request of user {account} was rejected",
 
     "group.add_member" "GroupMembershipAddedEvent" ACCOUNT Membership("ACCOUNT_ADD_GROUP_MEMBERSHIP")
         "User {account} was added to group {group}",

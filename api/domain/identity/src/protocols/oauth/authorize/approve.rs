@@ -11,6 +11,7 @@ use super::request::AuthorizationRequest;
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::authentication::backchannel_logout;
 use crate::clients::client::registration;
+use crate::lifecycle::client_use;
 use crate::opaque_token::OpaqueToken;
 use crate::protocols::oauth::code::{AuthorizationCode, CODE_LIFETIME_MS, Codes};
 use crate::realms::realm::Realms;
@@ -102,6 +103,7 @@ pub fn approve(
             None,
         )?;
     }
+    client_use::record(tx, &(realm.key.clone(), granted.grant.user()?, granted.grant.client()?))?;
     let request = context.request;
     let now = tx.now();
     let code = OpaqueToken::from_random(&seed.code);

@@ -14,6 +14,7 @@ use super::approve_deny::replace_record;
 use super::record::{DeviceCode, DeviceCodeState, DeviceCodes};
 use crate::access::{Caller, WriteAccess};
 use crate::clients::client::{AuthenticatedClient, GrantType};
+use crate::lifecycle::client_use;
 use crate::opaque_token::TokenHash;
 use crate::protocols::oauth::authorize::{AuthorizationRequest, pkce};
 use crate::protocols::oauth::code::{RedeemedGrant, USED_CODE_RETENTION_MS};
@@ -191,6 +192,7 @@ fn issue_tokens(
         Some(refresh::create_family(tx, realm, client, id, grant.clone(), &presented.derive_secret(presented.seed))?)
     };
     if !is_retry {
+        client_use::record(tx, &(realm.key.clone(), user.key.1, grant.client()?))?;
         let now = tx.now();
         let row = DeviceCode {
             state: DeviceCodeState::Redeemed.stored(),
