@@ -26,6 +26,8 @@ const CLOCK_SKEW: Duration = Duration::hours(1);
 
 /// The host name of [`Ipv4Addr::LOCALHOST`].
 pub(super) const LOCALHOST: &str = "localhost";
+/// The name of the CA certificate in the demo's directory.
+pub(super) const CA_FILE: &str = "ca.pem";
 
 /// The CA that signs all certificates of the demo. Its key exists only in memory.
 pub(super) struct DemoCa {

@@ -13,7 +13,7 @@ use uuid::Uuid;
 use woad_admin_api::cluster::STATUS;
 
 use super::DemoArgs;
-use super::certificates::DemoCa;
+use super::certificates::{CA_FILE, DemoCa};
 use super::cpu_usage::{CpuSnapshot, CpuUsage};
 use super::env_file;
 use super::error::DemoError;
@@ -83,7 +83,7 @@ impl DemoCluster {
             Ok::<_, DemoError>(path)
         };
         let ca = DemoCa::new()?;
-        write("ca.pem", &ca.pem)?;
+        write(CA_FILE, &ca.pem)?;
         let operator_token = format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple());
         let token_file = write("operator-token", &operator_token)?;
         let (ports, reservation) = NodePorts::reserve()?;
@@ -112,7 +112,7 @@ impl DemoCluster {
 
     /// Returns the path of the CA certificate.
     pub(super) fn ca_path(&self) -> PathBuf {
-        self.dir.path().join("ca.pem")
+        self.dir.path().join(CA_FILE)
     }
 
     /// Returns the path of the cluster's recovery bundle.

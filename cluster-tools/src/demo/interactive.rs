@@ -23,7 +23,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Returns the sign-in URL. The browser has to trust the demo's certificate authority, or the user has to ignore its
 /// warning.
 pub(super) fn sign_in_url(cluster: &DemoCluster) -> String {
-    cluster.nodes.first().map(|node| format!("{}/account", node.url)).unwrap_or_default()
+    cluster.nodes.first().map(|node| format!("{}/home", node.url)).unwrap_or_default()
 }
 
 /// Returns the URL of the admin console.

@@ -23,6 +23,7 @@ mod user_flows;
 mod users;
 mod verify;
 mod watchdog;
+mod webhook_receiver;
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};

@@ -11,10 +11,11 @@ use serde::Serialize;
 use serde_json::Value;
 use woad_admin_api::cluster::STATUS;
 
-use super::certificates::DemoCa;
+use super::certificates::{CA_FILE, DemoCa, LOCALHOST};
 use super::error::DemoError;
 use super::grid::GridFiles;
 use super::ports::NodePorts;
+use super::webhook_receiver;
 use crate::admin::{AdminClient, ApiCall};
 use crate::error::CliError;
 use crate::private_file;
@@ -52,6 +53,13 @@ struct NodeConfigFile<'a> {
     peer: PeerSection,
     operations: OperationsSection<'a>,
     cluster: ClusterSection,
+    outgoing: OutgoingSection,
+}
+
+#[derive(Serialize)]
+struct OutgoingSection {
+    allow: [Ipv4Addr; 1],
+    authorities: PathBuf,
 }
 
 #[derive(Serialize)]
@@ -128,6 +136,7 @@ impl DemoNode {
             voms: VomsSection { address },
             peer: PeerSection { listen: SocketAddr::from((address, ports.peer)) },
             operations: OperationsSection { socket: socket.clone(), listen: operations, token_file },
+            outgoing: OutgoingSection { allow: [webhook_receiver::ADDRESS], authorities: parent.join(CA_FILE) },
             // The first node creates the cluster; the others join it.
             cluster: ClusterSection { join_token_file: (number > 1).then(|| dir.join("join-token")) },
         };
@@ -136,7 +145,12 @@ impl DemoNode {
         private_file::write(&path, &text).map_err(file_error(&path))?;
 
         let client = build_https_client(&ca.pem)?;
-        let url = format!("https://{https}");
+        // Browsers create passkeys for a host name, but not for an IP address.
+        let url = if address == Ipv4Addr::LOCALHOST {
+            format!("https://{LOCALHOST}:{}", ports.https)
+        } else {
+            format!("https://{https}")
+        };
         let admin = AdminClient::unix(socket);
         let id = AtomicU64::new(u64::from(number));
         Ok(Self { number, dir, https_address: https, url, client, admin, id })
@@ -211,6 +225,7 @@ fn build_https_client(ca: &str) -> Result<Client, DemoError> {
     let build = || {
         Client::builder()
             .tls_certs_only([Certificate::from_pem(ca.as_bytes())?])
+            .resolve(LOCALHOST, SocketAddr::from((Ipv4Addr::LOCALHOST, 0)))
             .http1_only()
             .timeout(RESPONSE_TIMEOUT)
             .pool_idle_timeout(IDLE_TIMEOUT)

@@ -1,6 +1,7 @@
 //! A thousand generated users in a tree of groups.
 
 use serde_json::{Map, Value, json};
+use unicode_normalization::UnicodeNormalization as _;
 use uuid::Uuid;
 
 use crate::import::records::{RecordKind, RecordLine};
@@ -8,13 +9,72 @@ use crate::import::records::{RecordKind, RecordLine};
 /// The number of users, including the three who can sign in.
 pub(super) const USER_COUNT: usize = 1_000;
 const TOP_LEVEL_GROUPS: [&str; 5] = ["atlas", "belle", "cms", "dune", "lhcb"];
-/// The subgroups of each top-level group.
-const SUBGROUPS: [&str; 9] =
-    ["analysis", "calibration", "computing", "production", "pilot", "simulation", "software", "trigger", "upgrade"];
+/// The names and descriptions of each top-level group's subgroups.
+const SUBGROUPS: [(&str, &str); 9] = [
+    ("analysis", "Physics analysis"),
+    ("calibration", "Detector calibration and alignment"),
+    ("computing", "Site and service operators"),
+    ("production", "Central data processing"),
+    ("pilot", "Pilot job submission"),
+    ("simulation", "Monte Carlo simulation"),
+    ("software", "Software developers"),
+    ("trigger", "Trigger and data acquisition"),
+    ("upgrade", "Detector upgrade"),
+];
 /// The total number of groups.
 pub(super) const GROUP_COUNT: usize = TOP_LEVEL_GROUPS.len() * (1 + SUBGROUPS.len());
-const GIVEN_NAMES: [&str; 8] = ["Ada", "Emmy", "Enrico", "Hedwig", "Lise", "Maria", "Niels", "Wolfgang"];
-const FAMILY_NAMES: [&str; 7] = ["Bohr", "Fermi", "Kohn", "Lovelace", "Meitner", "Noether", "Pauli"];
+/// The lengths of the two lists of names are coprime, so that no full name repeats.
+const GIVEN_NAMES: [&str; 31] = [
+    "Amara", "Andrés", "Anouk", "Arjun", "Chiara", "Daniel", "Elif", "Émile", "Farah", "Giulia", "Hana", "Henrik",
+    "Inês", "Ivan", "Jonas", "Kenji", "Laila", "Lucía", "Marco", "Mateus", "Mei", "Nadia", "Olga", "Omar", "Priya",
+    "Rafael", "Sofia", "Tomás", "Wei", "Yuki", "Zoë",
+];
+const FAMILY_NAMES: [&str; 37] = [
+    "Abara",
+    "Åberg",
+    "Almeida",
+    "Bauer",
+    "Bellini",
+    "Chen",
+    "Costa",
+    "Diallo",
+    "Dubois",
+    "Dvořák",
+    "Eriksen",
+    "Ferreira",
+    "García",
+    "Gupta",
+    "Horváth",
+    "Ito",
+    "Jansen",
+    "Kim",
+    "Kowalczyk",
+    "Laurent",
+    "Mensah",
+    "Moreau",
+    "Müller",
+    "Nakamura",
+    "Novak",
+    "Okafor",
+    "Öztürk",
+    "Popescu",
+    "Quinn",
+    "Raman",
+    "Rossi",
+    "Santos",
+    "Schmid",
+    "Tanabe",
+    "Varga",
+    "Weber",
+    "Zhang",
+];
+/// The names and email domains of the users' fictional institutions.
+const INSTITUTIONS: [(&str, &str); 4] = [
+    ("University of Nordhavn", "nordhavn.example"),
+    ("Istituto Valdoro", "valdoro.example"),
+    ("Institut Belmont", "belmont.example"),
+    ("Kestrel Laboratory", "kestrel.example"),
+];
 
 /// A user who can sign in. Does not implement `Debug`, because it holds a password.
 #[derive(Clone)]
@@ -61,31 +121,41 @@ impl DemoUsers {
         for top in TOP_LEVEL_GROUPS {
             records.push((
                 RecordKind::Group,
-                into_object(json!({ "full_name": top, "description": format!("Experiment {top}") })),
+                into_object(json!({ "full_name": top, "description": format!("All members of {top}") })),
             ));
-            for subgroup in SUBGROUPS {
+            for (subgroup, description) in SUBGROUPS {
                 let name = format!("{top}/{subgroup}");
                 // Tokens include an optional group only on request.
                 let labels = if subgroup == "pilot" { json!([{ "name": "wlcg.optional-group" }]) } else { json!([]) };
-                records.push((RecordKind::Group, into_object(json!({ "full_name": name, "labels": labels }))));
+                records.push((
+                    RecordKind::Group,
+                    into_object(json!({ "full_name": name, "description": description, "labels": labels })),
+                ));
                 leaves.push(name);
             }
         }
         let given_names = GIVEN_NAMES.iter().cycle();
         let family = FAMILY_NAMES.iter().cycle();
-        let groups = leaves.iter().cycle();
-        for (number, ((given_name, family), group)) in (0..USER_COUNT).zip(given_names.zip(family).zip(groups)) {
-            let login_user = match number {
-                0 => Some(&alice),
-                1 => Some(&bob),
-                2 => Some(&administrator),
-                _ => None,
+        let groups = leaves.iter().cycle().zip(INSTITUTIONS.iter().cycle());
+        for (number, ((given_name, family), (group, (institution, domain)))) in
+            (0..USER_COUNT).zip(given_names.zip(family).zip(groups))
+        {
+            let (login_user, given_name, family) = match number {
+                0 => (Some(&alice), "Alice", "Moreau"),
+                1 => (Some(&bob), "Bob", "Jansen"),
+                2 => (Some(&administrator), "Astrid", "Lindqvist"),
+                _ => (None, *given_name, *family),
             };
-            let name = login_user.map_or_else(|| format!("user{number:04}"), |demo_user| demo_user.name.clone());
+            let (name, domain) = match login_user {
+                Some(demo_user) => (demo_user.name.clone(), "example.org"),
+                None => {
+                    (format!("{given_name}.{family}").to_lowercase().nfd().filter(char::is_ascii).collect(), *domain)
+                }
+            };
             let mut user = into_object(json!({
                 "user_name": name, "name": { "given": given_name, "family": family },
-                "emails": [{ "value": format!("{name}@example.org"), "primary": true, "verified": true }],
-                "affiliation": "Demo",
+                "emails": [{ "value": format!("{name}@{domain}"), "primary": true, "verified": true }],
+                "affiliation": institution,
             }));
             if let Some(demo_user) = login_user {
                 user.insert("password".to_owned(), demo_user.password.as_str().into());

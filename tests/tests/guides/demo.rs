@@ -102,6 +102,9 @@ fn demo_suggests_commands_supports_the_guides_and_cleans_up() -> Result<()> {
     };
 
     let banner = read_until("Ctrl-C")?;
+    let console = find_line_after(banner.split("\n3. ").next().unwrap_or_default(), "Admin console: ")?;
+    ensure!(console.starts_with("https://localhost:"), "passkeys do not work at {console}");
+    ensure!(banner.contains("Three requests await approval."), "the realm has no sample data:\n{banner}");
     let env_file = find_line_after(&banner, ". ")?;
     let secret = run_shell(&format!(
         ". {env_file}\nwoadctl realm show \"$WOAD_REALM\" >/dev/null\necho \"$WOAD_CLIENT_SECRET\""

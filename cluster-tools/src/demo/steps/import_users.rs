@@ -38,10 +38,11 @@ pub(in crate::demo) struct SeededRealm {
 pub(super) async fn run(
     cluster: &DemoCluster,
     credentials: &DemoCredentials,
+    users: DemoUsers,
     reporter: &Reporter,
 ) -> Result<SeededRealm, DemoError> {
     let roles = cluster.fetch_roles().await?;
-    let DemoUsers { administrator, alice, bob, records } = DemoUsers::new();
+    let DemoUsers { administrator, alice, bob, records } = users;
     let started = Instant::now();
     import_records(&roles.second_follower, credentials, records, reporter).await?;
     verify_export(&roles.first_follower, credentials, reporter).await?;
@@ -53,12 +54,12 @@ pub(super) async fn run(
     ));
 
     let public_client = json!({
-        "client_name": "demo application", "grant_types": ["authorization_code", "refresh_token"],
+        "client_name": "Grid Tools", "grant_types": ["authorization_code", "refresh_token"],
         "token_endpoint_auth_method": "none", "redirect_uris": [REDIRECT_URI], "scope": format!("{SCOPE} wlcg"),
     });
     let (public_client, _) = create_client(&roles.second_follower, credentials, public_client, reporter).await?;
     let admin_client = json!({
-        "client_name": "demo administration", "grant_types": ["client_credentials"], "scope": ADMIN_SCOPE,
+        "client_name": "User Provisioning", "grant_types": ["client_credentials"], "scope": ADMIN_SCOPE,
         "access_token_validity_seconds": ADMIN_TOKEN_SECONDS,
     });
     let (client, secret) = create_client(&roles.second_follower, credentials, admin_client, reporter).await?;
@@ -166,10 +167,10 @@ async fn create_client(
     let started = Instant::now();
     let path = format!("/v1/realms/{}/clients", credentials.realm);
     let name = client.get("client_name").and_then(Value::as_str).unwrap_or_default().to_owned();
-    let created = node.call_admin(super::build_create_client_request(&credentials.realm, client)).await?;
+    let id = name.to_lowercase().replace(' ', "-");
+    let created = node.call_admin(super::build_create_client_request(&credentials.realm, &id, client)).await?;
     let text_at = |pointer: &str| created.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
-    let id =
-        text_at("/client/client_id").ok_or_else(|| DemoError::CheckFailed("the new client has no id".to_owned()))?;
+
     reporter.print_request(node, &format!("POST {path}"), &format!("client {id}, {name}"), started.elapsed());
     Ok((id, text_at("/client_secret")))
 }

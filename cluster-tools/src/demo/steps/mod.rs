@@ -9,6 +9,7 @@ mod read_back;
 mod registration;
 mod restore;
 mod revoke;
+mod sample_data;
 mod suspend;
 mod token;
 mod voms;
@@ -20,6 +21,8 @@ use woad_admin_api::client::{CREATE, CreateClientRequest};
 use super::cluster::DemoCluster;
 use super::error::{DemoError, DemoStepError};
 use super::reporter::Reporter;
+use super::user_flows::console_url;
+use super::users::DemoUsers;
 use crate::admin::ApiCall;
 
 pub(super) use import_users::SeededRealm;
@@ -45,14 +48,15 @@ const CATCH_UP: &str = "The killed node rejoins the cluster";
 const READ_BACK: &str = "No acknowledged write is lost";
 const RESTORE: &str = "All three nodes lose their data, and it is restored from a backup";
 const REGISTRATION: &str = "A user requests an account and is approved";
+const SAMPLE_DATA: &str = "The realm gets applications, roles and pending requests";
 
 /// Builds a request that creates a client with these fields.
-fn build_create_client_request(realm: &str, fields: Value) -> ApiCall {
+fn build_create_client_request(realm: &str, id: &str, fields: Value) -> ApiCall {
     let fields = if let Value::Object(fields) = fields { fields } else { Map::default() };
     ApiCall::with_body(
         &CREATE,
         &[realm],
-        &CreateClientRequest { client_id: None, template: None, client: JsonObject(fields) },
+        &CreateClientRequest { client_id: Some(id.to_owned()), template: None, client: JsonObject(fields) },
     )
 }
 
@@ -75,7 +79,16 @@ macro_rules! step {
 pub(super) async fn run_all(cluster: &mut DemoCluster, reporter: &Reporter) -> Result<DemoOutcome, Box<DemoStepError>> {
     step!(cluster, reporter, FORM_CLUSTER, form_cluster::run(cluster, reporter));
     let credentials = step!(cluster, reporter, PROVISION, provision::run(cluster, reporter));
-    let seeded = step!(cluster, reporter, IMPORT_USERS, import_users::run(cluster, &credentials, reporter));
+    let users = DemoUsers::new();
+    if let Some(node) = cluster.nodes.first().filter(|_| !reporter.is_strict()) {
+        reporter.print_result(&format!("Admin console: {}", console_url(node)));
+        let administrator = &users.administrator;
+        reporter.print_result(&format!(
+            "After the next step, sign in as {} with the password {}",
+            administrator.name, administrator.password
+        ));
+    }
+    let seeded = step!(cluster, reporter, IMPORT_USERS, import_users::run(cluster, &credentials, users, reporter));
     let failed_step = match run_scenario_steps(cluster, &credentials, &seeded, reporter).await {
         Ok(()) => None,
         // After a failed restore there is no data left to try.
@@ -115,5 +128,6 @@ async fn run_scenario_steps(
     }
     step!(cluster, reporter, RESTORE, restore::run(cluster, credentials, seeded, &revoked, reporter));
     step!(cluster, reporter, REGISTRATION, registration::run(cluster, credentials, seeded, reporter));
+    step!(cluster, reporter, SAMPLE_DATA, sample_data::run(cluster, credentials, seeded, reporter));
     Ok(())
 }

@@ -31,16 +31,18 @@ pub(in crate::demo) struct DemoCredentials {
 
 pub(super) async fn run(cluster: &DemoCluster, reporter: &Reporter) -> Result<DemoCredentials, DemoError> {
     let follower = cluster.fetch_roles().await?.first_follower;
-    let hosts: Vec<String> = cluster.nodes.iter().map(|node| node.https_address.to_string()).collect();
     // The issuer is the first node's URL; the tokens of all nodes carry it.
-    let issuer = format!("https://{}/", hosts.first().map_or("", String::as_str));
+    let first_url = cluster.nodes.first().map_or("", |node| node.url.as_str());
+    let issuer = format!("{first_url}/");
+    let mut hosts = vec![first_url.trim_start_matches("https://").to_owned()];
+    hosts.extend(cluster.nodes.iter().map(|node| node.https_address.to_string()));
 
     let started = Instant::now();
     let body = CreateRealmRequest {
         id: REALM.to_owned(),
         issuer: issuer.clone(),
         hosts,
-        display_name: "Demo".to_owned(),
+        display_name: "Demo Collaboration".to_owned(),
         settings: JsonObject::default(),
     };
     let realm = follower.call_admin(ApiCall::with_body(&realm::CREATE, &[], &body)).await?;
@@ -54,9 +56,9 @@ pub(super) async fn run(cluster: &DemoCluster, reporter: &Reporter) -> Result<De
 
     let started = Instant::now();
     let client = json!({
-        "client_name": "demo", "grant_types": ["client_credentials"], "scope": SCOPES, "allow_introspection": true
+        "client_name": "Transfer Service", "grant_types": ["client_credentials"], "scope": SCOPES, "allow_introspection": true
     });
-    let created = follower.call_admin(super::build_create_client_request(REALM, client)).await?;
+    let created = follower.call_admin(super::build_create_client_request(REALM, "transfer-service", client)).await?;
     let text_at = |pointer: &str| created.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
     let (Some(client), Some(secret)) = (text_at("/client/client_id"), text_at("/client_secret")) else {
         return Err(DemoError::CheckFailed("the new client has no id or no secret".to_owned()));

@@ -42,17 +42,7 @@ pub(super) async fn run(
         "username": "cleo", "givenname": "Cleo", "familyname": "Park", "email": APPLICANT_EMAIL,
         "notes": "I join the shift crew.",
     });
-    let request = form_node.client.post(format!("{}/registration/create", form_node.url)).json(&cleo);
-    let registration = send_and_check(form_node, CREATE_REQUEST, request, StatusCode::OK, "NEW", reporter).await?;
-    let id = registration.get("uuid").and_then(Value::as_str).unwrap_or_default().to_owned();
-
-    let confirmation = fetch_latest_email(confirm_node, reporter).await?;
-    let secret = confirmation.text.lines().find_map(|line| Some(line.split_once("/register/confirm/")?.1));
-    let secret = secret.ok_or_else(|| DemoError::CheckFailed("the email has no confirmation link".to_owned()))?;
-    let request =
-        confirm_node.client.post(format!("{}/registration/verify", confirm_node.url)).form(&[("token", secret)]);
-    send_and_check(confirm_node, CONFIRM_REQUEST, request, StatusCode::SEE_OTHER, "", reporter).await?;
-
+    let (id, confirmation) = submit_and_confirm(form_node, confirm_node, &cleo, reporter).await?;
     let request = approve_node
         .client
         .post(format!("{}/registration/approve/{id}", approve_node.url))
@@ -62,15 +52,37 @@ pub(super) async fn run(
         "Cleo registered on node {}, confirmed her email address on node {}, and was approved on node {}.",
         form_node.number, confirm_node.number, approve_node.number
     ));
-    let welcome = fetch_latest_email(approve_node, reporter).await?;
+    let welcome = fetch_latest_email(approve_node, APPLICANT_EMAIL, reporter).await?;
     reporter.print_result(&format!(
         "The demo has no mail server: woadctl email list and email show display her emails, {confirmation} and {welcome}."
     ));
     Ok(())
 }
 
+/// Submits a registration request and confirms its email address. Returns the request's ID and the confirmation email.
+pub(super) async fn submit_and_confirm(
+    form_node: &DemoNode,
+    confirm_node: &DemoNode,
+    applicant: &Value,
+    reporter: &Reporter,
+) -> Result<(String, QueuedEmail), DemoError> {
+    let request = form_node.client.post(format!("{}/registration/create", form_node.url)).json(applicant);
+    let registration = send_and_check(form_node, CREATE_REQUEST, request, StatusCode::OK, "NEW", reporter).await?;
+    let id = registration.get("uuid").and_then(Value::as_str).unwrap_or_default().to_owned();
+
+    let address = applicant.get("email").and_then(Value::as_str).unwrap_or_default();
+    let confirmation = fetch_latest_email(confirm_node, address, reporter).await?;
+    let secret = confirmation.text.lines().find_map(|line| Some(line.split_once("/register/confirm/")?.1));
+    let secret = secret.ok_or_else(|| DemoError::CheckFailed("the email has no confirmation link".to_owned()))?;
+    let request =
+        confirm_node.client.post(format!("{}/registration/verify", confirm_node.url)).form(&[("token", secret)]);
+    send_and_check(confirm_node, CONFIRM_REQUEST, request, StatusCode::SEE_OTHER, "", reporter).await?;
+
+    Ok((id, confirmation))
+}
+
 /// Sends a request, and checks the response's HTTP status and registration status.
-async fn send_and_check(
+pub(super) async fn send_and_check(
     node: &DemoNode,
     request_label: &'static str,
     request: RequestBuilder,
@@ -97,7 +109,7 @@ async fn send_and_check(
 }
 
 /// The subject and text of an email in the outbox.
-struct QueuedEmail {
+pub(super) struct QueuedEmail {
     subject: String,
     text: String,
 }
@@ -108,14 +120,14 @@ impl fmt::Display for QueuedEmail {
     }
 }
 
-/// Fetches the latest email to Cleo from the outbox, where it stays because the demo has no mail server.
-async fn fetch_latest_email(node: &DemoNode, reporter: &Reporter) -> Result<QueuedEmail, DemoError> {
+/// Fetches the latest email to an address from the outbox, where it stays because the demo has no mail server.
+async fn fetch_latest_email(node: &DemoNode, address: &str, reporter: &Reporter) -> Result<QueuedEmail, DemoError> {
     let started = Instant::now();
     let messages = node.call_admin(ApiCall::new(&outbox::LIST, &[]).query("kind", "mail")).await?;
     let latest =
-        array_field(&messages, "messages").iter().find(|email| email.get("to").is_some_and(|to| to == APPLICANT_EMAIL));
+        array_field(&messages, "messages").iter().find(|email| email.get("to").is_some_and(|to| to == address));
     let id = latest.and_then(|email| email.get("id")?.as_str());
-    let id = id.ok_or_else(|| DemoError::CheckFailed(format!("there is no email to {APPLICANT_EMAIL}")))?;
+    let id = id.ok_or_else(|| DemoError::CheckFailed(format!("there is no email to {address}")))?;
     let email = node.call_admin(ApiCall::new(&outbox::SHOW, &[id])).await?;
     let text_at = |name: &str| email.pointer(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let email = QueuedEmail { subject: text_at("/mail/subject"), text: text_at("/mail/text") };

@@ -1,0 +1,79 @@
+//! Demo step: the realm gets the applications, roles, policies and pending requests of a working collaboration.
+
+use std::process::Stdio;
+
+use reqwest::StatusCode;
+use serde_json::json;
+use tokio::process::Command;
+use woad_admin_api::ShellVariable;
+
+use super::registration::{send_and_check, submit_and_confirm};
+use super::{DemoCredentials, SeededRealm};
+use crate::demo::cluster::DemoCluster;
+use crate::demo::error::DemoError;
+use crate::demo::node::DemoNode;
+use crate::demo::reporter::Reporter;
+use crate::demo::{user_flows, webhook_receiver};
+
+const COMMANDS: &str = include_str!("sample_data.txt");
+const CEDAR_SCHEMA: &str = "entity Entry;\n\naction read, write appliesTo { principal: User, resource: Entry };\n";
+const CEDAR_POLICIES: &str = r#"@id("readers read")
+permit (principal in Role::"reader", action == Action::"read", resource);
+
+@id("editors write")
+permit (principal in Role::"editor", action == Action::"write", resource);
+"#;
+/// The user name, given name, family name and notes of each pending registration request.
+const APPLICANTS: [[&str; 4]; 2] = [
+    ["rbianchi", "Renata", "Bianchi", "I start my doctorate in the calibration group next month."],
+    ["kosei", "Kwame", "Osei", "I maintain the storage at our site and need to test transfers."],
+];
+
+pub(super) async fn run(
+    cluster: &DemoCluster,
+    credentials: &DemoCredentials,
+    seeded: &SeededRealm,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    let node = cluster.fetch_roles().await?.leader;
+    std::fs::write(cluster.path().join("logbook.cedarschema"), CEDAR_SCHEMA)?;
+    std::fs::write(cluster.path().join("logbook.cedar"), CEDAR_POLICIES)?;
+    let webhook_url = webhook_receiver::start(&cluster.ca).await?;
+    let commands = COMMANDS.replace("\\\n    ", "").replace("WEBHOOK_URL", &webhook_url);
+    for line in commands.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        reporter.print_detail(&format!("woadctl {line}"));
+        run_command(cluster, &node, &credentials.realm, line).await?;
+    }
+    for [user_name, given, family, notes] in APPLICANTS {
+        let email = format!("{user_name}@example.org");
+        let applicant =
+            json!({ "username": user_name, "givenname": given, "familyname": family, "email": email, "notes": notes });
+        submit_and_confirm(&node, &node, &applicant, reporter).await?;
+    }
+    request_membership(&node, seeded, reporter).await?;
+    reporter.print_result(
+        "Five applications, their roles, policies and a webhook were added. Three requests await approval.",
+    );
+    Ok(())
+}
+
+async fn run_command(cluster: &DemoCluster, node: &DemoNode, realm: &str, line: &str) -> Result<(), DemoError> {
+    let mut command = Command::new(std::env::current_exe()?);
+    // The user's environment may select another cluster.
+    command.env_clear().env(ShellVariable::Realm.name(), realm).arg("--socket").arg(node.socket_path());
+    command.args(shlex::Shlex::new(line)).current_dir(cluster.path()).stdin(Stdio::null()).kill_on_drop(true);
+    let output = command.output().await?;
+    if output.status.success() {
+        return Ok(());
+    }
+    Err(DemoError::CheckFailed(format!("woadctl {line}: {}", String::from_utf8_lossy(&output.stderr).trim())))
+}
+
+/// Signs Alice in to a client, and has her request a group membership.
+async fn request_membership(node: &DemoNode, seeded: &SeededRealm, reporter: &Reporter) -> Result<(), DemoError> {
+    let (code, verifier, _) = user_flows::sign_in(node, &seeded.public_client_id, &seeded.alice).await?.value;
+    let tokens = user_flows::exchange_code(node, &seeded.public_client_id, &code, &verifier).await?.value;
+    let body = json!({ "groupName": "atlas/production", "notes": "I coordinate the next reprocessing campaign." });
+    let request = node.client.post(format!("{}/iam/group_requests", node.url)).bearer_auth(tokens.access).json(&body);
+    send_and_check(node, "POST /iam/group_requests", request, StatusCode::OK, "PENDING", reporter).await.map(drop)
+}
