@@ -108,7 +108,7 @@ impl DailyChart {
 #[derive(Debug, Template)]
 #[template(
     ext = "html",
-    source = r#"<svg class="spark" viewbox="0 -2 72 24" aria-hidden="true"><polyline class="curve" points="{{ points }}"></polyline></svg>"#
+    source = r#"<svg class="spark" viewBox="0 -2 72 24" aria-hidden="true"><polyline class="curve" points="{{ points }}"></polyline></svg>"#
 )]
 pub struct Sparkline {
     points: String,

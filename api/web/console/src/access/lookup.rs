@@ -17,7 +17,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::policy_text::user_label;
-use crate::clients::search::{ClientFilter, search_clients};
+use crate::clients::search::search_clients;
 
 /// The maximum number of candidates offered.
 const MAX_CANDIDATES: usize = 20;
@@ -87,8 +87,8 @@ pub(super) async fn resolve_client(
         let id = client.client_id().to_string();
         Ok(InputChoice::new(id.clone(), format!("{} ({id})", client_summary::display_name(client))))
     };
-    let found = search_clients(request, text, ClientFilter::All, to_choice).await?.unwrap_or_default();
-    Ok(NameMatch::Candidates(found.into_iter().take(MAX_CANDIDATES).map(|candidate| candidate.item).collect()))
+    let found = search_clients(request, text, MAX_CANDIDATES, to_choice).await?;
+    Ok(NameMatch::Candidates(found.items))
 }
 
 /// Returns the error message for a name that did not resolve. `not_found_key` is the message key to use when nothing

@@ -8,10 +8,10 @@ use raft_store_core::{AbortError, StoredRecord};
 use url::Url;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::ClientId;
 use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
-use woad_identity::clients::client::Clients;
+use woad_identity::clients::client::{Clients, MAX_PAGE};
+use woad_identity::listing::clients::{ClientFilter, ClientListQuery};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
@@ -23,7 +23,16 @@ use woad_ui::{client_summary, csv, page, urls};
 
 use super::href;
 use super::kind::ClientKind;
-use super::search::{ClientFilter, ClientMatch, search_clients};
+use super::search::fetch_page;
+
+/// Each filter with its name in the query string and the message key of its label.
+const FILTERS: [(ClientFilter, &str, &str); 5] = [
+    (ClientFilter::All, "", "clients-all"),
+    (ClientFilter::Suspended, "suspended", "clients-only-suspended"),
+    (ClientFilter::Unused, "unused", "clients-only-unused"),
+    (ClientFilter::Registered, "registered", "clients-only-registered"),
+    (ClientFilter::Preapproved, "approved", "clients-only-approved"),
+];
 
 #[derive(Template)]
 #[template(path = "clients.html")]
@@ -77,28 +86,24 @@ fn https_host(uri: Option<&String>) -> String {
     url.and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default()
 }
 
-/// Formats a row's sort key as a paging cursor. Client IDs contain no spaces.
-fn format_cursor((name, id): &(String, ClientId)) -> String {
-    format!("{id} {name}")
-}
-
-/// Returns the number of rows up to and including the cursor.
-fn offset_after<T>(matches: &[ClientMatch<T>], cursor: &str) -> usize {
-    let (id, name) = cursor.split_once(' ').unwrap_or((cursor, ""));
-    matches.partition_point(|found| (found.sort_key.0.as_str(), found.sort_key.1.as_str()) <= (name, id))
-}
-
 /// Renders the client list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let lang = request.lang();
     let call = &request.page.call;
     let text = request.query_param("search");
-    let client_filter = ClientFilter::from_name(request.query_param("only"));
+    let chosen = FILTERS.into_iter().find(|(_, name, _)| *name == request.query_param("only"));
+    let client_filter = chosen.map_or(ClientFilter::All, |(filter, ..)| filter);
     if request.query_param("as") == "csv" {
         return download_csv(&request, text, client_filter).await;
     }
-    let found = search_clients(&request, text, client_filter, |client| ClientRow::from_client(lang, client)).await?;
+    let query = ClientListQuery {
+        text,
+        filter: client_filter,
+        after: call.query.get("after"),
+        page_size: pagination::page_size(call),
+    };
+    let found = fetch_page(&request, query, |client| ClientRow::from_client(lang, client)).await?;
     let (layout, can_create) = request
         .read(|view| {
             Ok((
@@ -107,19 +112,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             ))
         })
         .await?;
-    let count = match &found {
-        Some(clients) if !text.is_empty() => lang.with("clients-count-found", "count", clients.len()),
-        Some(clients) => format_count(lang, client_filter, clients.len()),
-        None => lang.text("clients-too-many"),
-    };
-    let mut clients = found.unwrap_or_default();
-    let has_clients_or_filter = !clients.is_empty() || !text.is_empty() || client_filter != ClientFilter::All;
-    let from = call.query.get("after").map_or(0, |cursor| offset_after(&clients, cursor));
-    let mut page_rows = clients.split_off(from.min(clients.len()));
-    let has_more = page_rows.len() > pagination::page_size(call);
-    page_rows.truncate(pagination::page_size(call));
-    let next = page_rows.last().filter(|_| has_more).map(|last| format_cursor(&last.sort_key));
-    let paging = Pagination::from_cursor(call, next.as_deref()).with_sizes(call, page_rows.len());
+    let count =
+        found.format_total(lang, if text.is_empty() { count_key(client_filter) } else { "clients-count-found" });
+    let has_clients_or_filter =
+        !found.items.is_empty() || !text.is_empty() || client_filter != ClientFilter::All || query.after.is_some();
+    let paging = Pagination::from_cursor(call, found.next.as_deref()).with_sizes(call, found.items.len());
     let filter_tab = |(candidate, name, key): (ClientFilter, &str, &str)| {
         (urls::with_parameters(call, &[("only", name)]), lang.text(key), candidate == client_filter)
     };
@@ -127,25 +124,24 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         layout,
         count,
         search: text.to_owned(),
-        filters: ClientFilter::ALL.map(filter_tab).into(),
+        filters: FILTERS.map(filter_tab).into(),
         has_clients: has_clients_or_filter,
         can_create,
-        paging: if page_rows.is_empty() { paging } else { paging.with_csv(call) },
-        rows: page_rows.into_iter().map(|found| found.item).collect(),
+        paging: if found.items.is_empty() { paging } else { paging.with_csv(call) },
+        rows: found.items,
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }
 
-/// Formats the result count ("12 applications are suspended") for screen reader users.
-fn format_count(lang: Lang, client_filter: ClientFilter, count: usize) -> String {
-    let key = match client_filter {
+/// Returns the message key for the result count, such as "12 suspended applications".
+const fn count_key(client_filter: ClientFilter) -> &'static str {
+    match client_filter {
         ClientFilter::All => "clients-count",
         ClientFilter::Suspended => "clients-count-suspended",
         ClientFilter::Unused => "clients-count-unused",
         ClientFilter::Registered => "clients-count-registered",
         ClientFilter::Preapproved => "clients-count-approved",
-    };
-    lang.with(key, "count", count)
+    }
 }
 
 /// Returns the list as CSV, with the details of each client. The columns have INDIGO IAM's names.
@@ -169,8 +165,7 @@ async fn download_csv(
             &format_day(row.last_used_ms),
         ]))
     };
-    let rows = search_clients(request, text, client_filter, to_csv_row).await?.unwrap_or_default();
-    let head = csv::format_header([
+    let mut file = csv::format_header([
         "client_id",
         "client_name",
         "client_description",
@@ -181,6 +176,14 @@ async fn download_csv(
         "created_at",
         "last_used",
     ]);
-    let text: String = std::iter::once(head).chain(rows.into_iter().map(|found| found.item)).collect();
-    Ok(csv::download("applications", Body::from(text)))
+    let mut after: Option<String> = None;
+    loop {
+        let query = ClientListQuery { text, filter: client_filter, after: after.as_deref(), page_size: MAX_PAGE };
+        let found = fetch_page(request, query, to_csv_row).await?;
+        file.push_str(&found.items.concat());
+        after = found.next;
+        if after.is_none() {
+            return Ok(csv::download("applications", Body::from(file)));
+        }
+    }
 }

@@ -1,98 +1,55 @@
-//! Searches clients by text and filter, ordered by name. A realm has at most a few thousand.
+//! Searches the in-memory list of clients, and reads only the records that a page shows.
 
-use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, View};
-use woad_http::{PermissionCheck, scan_table};
-use woad_identity::ClientId;
-use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::clients::client::{Client, ClientSearch, Clients, MAX_PAGE, SearchField};
+use raft_store_core::{AbortError, Read as _, StoredRecord};
+use woad_identity::access::Permission;
+use woad_identity::clients::client::Clients;
+use woad_identity::listing::clients::ClientListQuery;
+use woad_identity::listing::users::MAX_COUNTED;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
 
-/// The maximum number of clients scanned. Every record is read.
-const MAX_SCANNED: usize = 50_000;
-/// The number of days after which a client counts as unused.
-pub(super) const UNUSED_DAYS: u64 = 90;
-
-/// A filter on the client list.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ClientFilter {
-    /// All clients.
-    All,
-    /// Suspended clients.
-    Suspended,
-    /// Clients that have not been issued a token for [`UNUSED_DAYS`].
-    Unused,
-    /// Clients registered by users or through dynamic registration.
-    Registered,
-    /// Clients for which users are not asked for consent.
-    Preapproved,
+/// One page of clients, ordered by name.
+pub(crate) struct ClientResults<T> {
+    /// The data to display for each client.
+    pub(crate) items: Vec<T>,
+    /// The cursor of the next page; `None` on the last page.
+    pub(crate) next: Option<String>,
+    /// The number of matches on all pages; `None` if there are too many to count.
+    total: Option<usize>,
 }
 
-impl ClientFilter {
-    pub(super) const ALL: [(Self, &'static str, &'static str); 5] = [
-        (Self::All, "", "clients-all"),
-        (Self::Suspended, "suspended", "clients-only-suspended"),
-        (Self::Unused, "unused", "clients-only-unused"),
-        (Self::Registered, "registered", "clients-only-registered"),
-        (Self::Preapproved, "approved", "clients-only-approved"),
-    ];
-
-    /// Parses the filter from its name in the query string.
-    pub(super) fn from_name(name: &str) -> Self {
-        Self::ALL.into_iter().find(|(_, known, _)| *known == name).map_or(Self::All, |(filter, ..)| filter)
-    }
-
-    fn matches(self, client: &Client, now_ms: u64) -> bool {
-        match self {
-            Self::All => true,
-            Self::Suspended => !client.active,
-            Self::Unused => client.last_used_ms.max(client.created_ms).saturating_add(UNUSED_DAYS * DAY_MS) < now_ms,
-            Self::Registered => client.dynamically_registered,
-            Self::Preapproved => client.approved_for_everybody,
-        }
+impl<T> ClientResults<T> {
+    /// Formats the number of matches with this message.
+    pub(crate) fn format_total(&self, lang: Lang, key: &str) -> String {
+        lang.format_count(self.total.map_or("clients-too-many", |_| key), self.total.unwrap_or(MAX_COUNTED))
     }
 }
 
-/// A client that matches a search.
-#[derive(Clone, Debug)]
-pub(crate) struct ClientMatch<T> {
-    /// The lower-case name and the ID.
-    pub(crate) sort_key: (String, ClientId),
-    /// The data to display for the client.
-    pub(crate) item: T,
-}
-
-/// Returns all clients whose name, ID or one of whose URLs contains `text`, each mapped by `to_item`. Returns `None` if
-/// there are too many clients to scan.
+/// Returns the first `limit` clients whose name, ID or one of whose URLs contains `text`, each mapped by `to_item`.
 pub(crate) async fn search_clients<T: Send>(
     request: &AuthenticatedRequest,
     text: &str,
-    filter: ClientFilter,
+    limit: usize,
     to_item: impl Fn(&StoredRecord<Clients>) -> Result<T, AbortError> + Send + Sync,
-) -> Result<Option<Vec<ClientMatch<T>>>, PageError> {
-    let search =
-        ClientSearch { text: text.to_owned(), field: SearchField::NameOrRedirectUri, ..ClientSearch::default() };
-    let now_ms = request.read(|view| Ok(view.now().0)).await?;
-    let load_page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
-        reader.clients(after.map(|(_, id)| id), MAX_PAGE)
-    };
-    let match_client =
-        |_: ReadAccess<'_, View<'_>>, client: StoredRecord<Clients>| -> Result<Option<ClientMatch<T>>, AbortError> {
-            if !filter.matches(&client.row, now_ms) || search.match_client(&client).is_none() {
-                return Ok(None);
-            }
-            let item = to_item(&client)?;
-            Ok(Some(ClientMatch { sort_key: (client.row.client_name.to_lowercase(), client.key.1), item }))
-        };
-    let services = &request.page.services;
-    let store_request = request.page.call.context.store_request();
-    let check =
-        PermissionCheck { realm: request.realm(), caller: &request.caller, permission: Permission::ReadClients };
-    let matches =
-        scan_table::<Clients, _>(&services.store, &store_request, check, MAX_SCANNED, load_page, match_client).await;
-    let mut matches = matches.map_err(|error| request.page.store_error(error))?;
-    if let Some(matches) = &mut matches {
-        matches.sort_by(|left, right| left.sort_key.cmp(&right.sort_key));
-    }
-    Ok(matches)
+) -> Result<ClientResults<T>, PageError> {
+    fetch_page(request, ClientListQuery { text, page_size: limit, ..ClientListQuery::default() }, to_item).await
+}
+
+/// Returns the page of clients that a query selects, each mapped by `to_item`.
+pub(super) async fn fetch_page<T: Send>(
+    request: &AuthenticatedRequest,
+    query: ClientListQuery<'_>,
+    to_item: impl Fn(&StoredRecord<Clients>) -> Result<T, AbortError> + Send + Sync,
+) -> Result<ClientResults<T>, PageError> {
+    let now = request.read(|view| Ok(view.now())).await?;
+    let results = request.read_listings(Permission::ReadClients, |reader, lists| {
+        let page = query.fetch_page(&lists.clients, now);
+        let mut items = Vec::new();
+        for id in &page.ids {
+            items.extend(reader.client(id)?.as_ref().map(&to_item).transpose()?);
+        }
+        Ok(ClientResults { items, next: page.next, total: page.total })
+    });
+    results.await
 }

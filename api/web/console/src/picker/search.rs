@@ -13,7 +13,7 @@ use woad_ui::input::InputChoice;
 use woad_ui::picker::{PickerKind, PickerMatches};
 
 use super::lookup::{required_permission, role_label};
-use crate::clients::search::{ClientFilter, search_clients};
+use crate::clients::search::search_clients;
 use crate::groups::visibility::GroupScope;
 use crate::panel;
 
@@ -88,12 +88,12 @@ async fn find_groups(
 }
 
 async fn find_clients(request: &AuthenticatedRequest, text: &str) -> Result<Vec<InputChoice>, PageError> {
-    let found = search_clients(request, text, ClientFilter::All, |client| {
+    let found = search_clients(request, text, MAX_LOADED, |client| {
         // Anyone may register a client under any name, so the ID is always shown.
         let id = client.key.1.to_string();
         Ok(InputChoice { value: id.clone(), text: client_summary::display_name(client).to_owned(), hint: id })
     });
-    Ok(found.await?.into_iter().flatten().take(MAX_LOADED).map(|found| found.item).collect())
+    Ok(found.await?.items)
 }
 
 async fn find_roles(request: &AuthenticatedRequest, text: &str) -> Result<Vec<InputChoice>, PageError> {

@@ -11,7 +11,7 @@ use woad_ui::error::PageError;
 use woad_ui::{client_summary, urls};
 
 use crate::clients::href;
-use crate::clients::search::{ClientFilter, search_clients};
+use crate::clients::search::search_clients;
 use crate::groups::visibility::GroupScope;
 use crate::users::filter::format_count;
 
@@ -62,7 +62,7 @@ pub(super) async fn search_all(request: &AuthenticatedRequest, search: &str) -> 
         sections.push(search_groups(request, &scope, search).await?);
     }
     if can_read_clients {
-        sections.extend(search_client_section(request, search).await?);
+        sections.push(search_client_section(request, search).await?);
     }
     Ok(sections)
 }
@@ -130,33 +130,21 @@ async fn search_groups(
     })
 }
 
-/// Searches clients. Returns `None` if there are too many to scan, which the client list page reports.
-async fn search_client_section(
-    request: &AuthenticatedRequest,
-    search: &str,
-) -> Result<Option<SectionResults>, PageError> {
-    let matches =
-        search_clients(
-            request,
-            search,
-            ClientFilter::All,
-            |client| Ok(client_summary::display_name(client).to_owned()),
-        )
-        .await?;
-    let keys = SectionKeys { heading: "menu-applications", full_list_label: "search-all-applications" };
-    Ok(matches.map(|matches| SectionResults {
-        text: keys,
-        count: request.lang().format_count("search-applications", matches.len()),
-        has_more: matches.len() > MAX_RESULTS,
-        links: matches
-            .into_iter()
-            .take(MAX_RESULTS)
-            .map(|found| ResultLink {
-                href: href(&found.sort_key.1, ""),
-                name: found.item,
-                text: found.sort_key.1.to_string(),
-            })
-            .collect(),
+async fn search_client_section(request: &AuthenticatedRequest, search: &str) -> Result<SectionResults, PageError> {
+    let matches = search_clients(request, search, MAX_RESULTS, |client| {
+        let id = &client.key.1;
+        Ok(ResultLink {
+            href: href(id, ""),
+            name: client_summary::display_name(client).to_owned(),
+            text: id.to_string(),
+        })
+    })
+    .await?;
+    Ok(SectionResults {
+        text: SectionKeys { heading: "menu-applications", full_list_label: "search-all-applications" },
+        count: matches.format_total(request.lang(), "search-applications"),
+        has_more: matches.next.is_some(),
+        links: matches.items,
         full_list_url: urls::build("/applications", &[("search", search)]),
-    }))
+    })
 }

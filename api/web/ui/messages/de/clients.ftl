@@ -1,6 +1,12 @@
 # Client administration.
 clients-add = Anwendung hinzufügen
 clients-search = Name, Kennung oder Adresse
+client-list-empty = Hier erscheinen Anwendungen
+client-list-empty-detail = Websites, Programme und Dienste, die Benutzer über diesen Realm anmelden.
+client-list-no-match = Keine passenden Anwendungen
+client-list-show-all = Alle Anwendungen anzeigen
+client-list-status = Status
+client-list-active = Aktiv
 clients-filter = Welche Anwendungen
 clients-all = Alle
 clients-only-suspended = Gesperrt
@@ -37,7 +43,7 @@ clients-count-found = { $count ->
     [one] 1 Anwendung gefunden
    *[other] { $count } Anwendungen gefunden
 }
-clients-too-many = Es gibt mehr Anwendungen, als diese Seite durchsehen kann. Die Schnittstelle der Administration zählt alle auf.
+clients-too-many = Mehr als { $number } Anwendungen
 clients-name = Anwendung
 clients-what = Was sie ist
 clients-where = Wo

@@ -1,6 +1,12 @@
 # Client administration.
 clients-add = Add an application
 clients-search = Name, id or address
+client-list-empty = Applications appear here
+client-list-empty-detail = Websites, programs and services that use this realm to sign users in.
+client-list-no-match = No matching applications
+client-list-show-all = Show all applications
+client-list-status = Status
+client-list-active = Active
 clients-filter = Which applications
 clients-all = All
 clients-only-suspended = Suspended
@@ -37,7 +43,7 @@ clients-count-found = { $count ->
     [one] 1 application found
    *[other] { $count } applications found
 }
-clients-too-many = There are more applications than this page can look through. The administration API lists them all.
+clients-too-many = More than { $number } applications
 clients-name = Application
 clients-what = What it is
 clients-where = Where

@@ -1,6 +1,12 @@
 # Client administration.
 clients-add = Ajouter une application
 clients-search = Nom, identifiant ou adresse
+client-list-empty = Les applications apparaissent ici
+client-list-empty-detail = Sites, programmes et services qui utilisent ce domaine pour la connexion.
+client-list-no-match = Aucune application correspondante
+client-list-show-all = Afficher toutes les applications
+client-list-status = État
+client-list-active = Active
 clients-filter = Quelles applications
 clients-all = Toutes
 clients-only-suspended = Suspendues
@@ -43,7 +49,7 @@ clients-count-found =
         [one] { $count } application trouvée
        *[other] { $count } applications trouvées
     }
-clients-too-many = Il y a plus d’applications que cette page ne peut en parcourir. L’API d’administration les donne toutes.
+clients-too-many = Plus de { $number } applications
 clients-name = Application
 clients-what = Type
 clients-where = Adresse

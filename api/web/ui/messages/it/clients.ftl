@@ -1,6 +1,12 @@
 # Client administration.
 clients-add = Aggiungi un’applicazione
 clients-search = Nome, ID o indirizzo
+client-list-empty = Le applicazioni compaiono qui
+client-list-empty-detail = Siti, programmi e servizi che usano questo realm per l’accesso.
+client-list-no-match = Nessuna applicazione corrispondente
+client-list-show-all = Mostra tutte le applicazioni
+client-list-status = Stato
+client-list-active = Attiva
 clients-filter = Quali applicazioni
 clients-all = Tutte
 clients-only-suspended = Sospese
@@ -43,7 +49,7 @@ clients-count-found =
         [one] 1 applicazione trovata
        *[other] { $count } applicazioni trovate
     }
-clients-too-many = Le applicazioni sono troppe per essere esaminate in questa pagina. L’API di amministrazione le elenca tutte.
+clients-too-many = Più di { $number } applicazioni
 clients-name = Applicazione
 clients-what = Tipo
 clients-where = Indirizzo

@@ -15,8 +15,6 @@ pub enum SearchField {
     /// The name and the ID.
     #[default]
     Name,
-    /// The name, the ID and each redirect URI or forward authentication origin.
-    NameOrRedirectUri,
     /// Each contact.
     Contacts,
     /// Each scope.
@@ -95,9 +93,6 @@ impl ClientSearch {
             || client.redirect_uris.iter().chain(&client.forward_auth_origins).any(|uri| contains_needle(uri));
         match self.field {
             SearchField::Name => contains_needle(id.as_str()) || contains_needle(&client.client_name),
-            SearchField::NameOrRedirectUri => {
-                contains_needle(id.as_str()) || contains_needle(&client.client_name) || matches_redirect_uri()
-            }
             SearchField::Contacts => client.contacts.iter().any(|contact| contains_needle(contact)),
             SearchField::Scope => client.scope.split_whitespace().any(contains_needle),
             SearchField::GrantType => {
@@ -150,18 +145,9 @@ mod tests {
             (default_search(), "agent fts rucio"),
             (ClientSearch { text: "DATA".into(), ..default_search() }, "fts rucio"),
             (ClientSearch { text: "rUcio".into(), ..default_search() }, "rucio"),
-            (
-                ClientSearch { text: "FTS.example".into(), field: SearchField::NameOrRedirectUri, ..default_search() },
-                "fts",
-            ),
-            (
-                ClientSearch { text: "laptop".into(), field: SearchField::NameOrRedirectUri, ..default_search() },
-                "agent",
-            ),
-            (
-                ClientSearch { text: "fts.proxy".into(), field: SearchField::NameOrRedirectUri, ..default_search() },
-                "fts",
-            ),
+            (ClientSearch { text: "FTS.example".into(), field: SearchField::RedirectUri, ..default_search() }, "fts"),
+            (ClientSearch { text: "laptop".into(), ..default_search() }, "agent"),
+            (ClientSearch { text: "fts.proxy".into(), field: SearchField::RedirectUri, ..default_search() }, "fts"),
             (ClientSearch { text: "storage".into(), field: SearchField::Scope, ..default_search() }, "agent fts rucio"),
             (ClientSearch { text: "a".into(), field: SearchField::Contacts, ..default_search() }, ""),
             (ClientSearch { registered_only: true, ..default_search() }, "agent"),
