@@ -69,25 +69,25 @@ macro_rules! realm_settings {
             #[shown(label = "session idle timeout", option = "session-idle" | "session-idle-seconds", value = Seconds)]
             #[stored(
                 uint32, tag = "21", since = 1, limits = up_to(|all| all.session_absolute_seconds),
-                permission = Operate
+                permission = Administer
             )]
             session_idle_seconds: u32 = 1_800,
 
             /// Maximum lifetime of a session.
             #[shown(label = "max session lifetime", option = "session-lifetime" | "session-absolute-seconds", value = Seconds)]
             // 30 days: the longest time between two sign-ins that NIST SP 800-63B allows.
-            #[stored(uint32, tag = "22", since = 1, limits = within(1, 2_592_000), permission = Operate)]
+            #[stored(uint32, tag = "22", since = 1, limits = within(1, 2_592_000), permission = Administer)]
             session_absolute_seconds: u32 = 43_200,
 
             /// Minimum password length, in characters.
             #[shown(label = "min password length", option = "password-min-length", value = Number)]
             // NIST SP 800-63B: the minimum is at least 8, and passwords of 64 characters must be allowed.
-            #[stored(uint32, tag = "19", since = 1, limits = within(8, 64), permission = Operate)]
+            #[stored(uint32, tag = "19", since = 1, limits = within(8, 64), permission = Administer)]
             password_min_length: u32 = 8,
 
             /// A regular expression that the whole password must match; an empty value unsets it.
             #[shown(label = "password pattern", option = "password-pattern", value = Text("REGEX"))]
-            #[stored(string, tag = "20", since = 1, limits = password_pattern, permission = Operate)]
+            #[stored(string, tag = "20", since = 1, limits = password_pattern, permission = Administer)]
             password_pattern: String = String::new(),
 
             /// Whether each user must have a unique email address.
@@ -138,6 +138,12 @@ macro_rules! realm_settings {
             #[shown(label = "privacy policy", option = "privacy-url", value = Text("URL"))]
             #[stored(string, tag = "39", since = 2, limits = web_url, permission = Administer)]
             privacy_url: String = String::new(),
+
+            /// Colour of buttons and links on pages and in emails, such as #1f4e86. It is darkened or lightened where
+            /// contrast requires it. An empty value unsets it.
+            #[shown(label = "accent colour", option = "accent-colour", value = Text("COLOUR"))]
+            #[stored(string, tag = "94", since = 2, limits = colour, permission = Administer)]
+            accent_colour: String = String::new(),
 
             /// The host name on which clients authenticate with a certificate; it must be one of the realm's host
             /// names. An empty value unsets it.

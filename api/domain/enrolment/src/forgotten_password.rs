@@ -35,7 +35,18 @@ pub const fn is_available(realm: &Realm, has_mail_server: bool) -> bool {
     is_email_enabled(realm) || (realm.password_reset_by_email && has_mail_server)
 }
 
-/// Emails a reset link to the users with this user name or email address. `client_ip` is the requester's IP address.
+/// An anonymous request for a reset link.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ResetRequest<'a> {
+    /// The user name or email address, as it was typed.
+    pub login: &'a str,
+    /// The requester's IP address.
+    pub client_ip: Option<IpAddr>,
+    /// The language of the requester's page, used unless the user has chosen one. May be empty.
+    pub language: &'a str,
+}
+
+/// Emails a reset link to the users with the requested user name or email address.
 /// `randomness` holds randomness for each account that may get an email, so it should have [`MAX_ACCOUNTS`] entries.
 ///
 /// # Errors
@@ -44,8 +55,7 @@ pub fn request_reset(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     has_mail_server: bool,
-    login: &str,
-    client_ip: Option<IpAddr>,
+    request: ResetRequest<'_>,
     randomness: &[LinkRandomness],
     caller: &Caller,
 ) -> TxResult<(), OutboxBusyError> {
@@ -55,16 +65,16 @@ pub fn request_reset(
     if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::ForgottenPassword.priority())? {
         return Ok(TxDecision::NoWrite(Err(OutboxBusyError)));
     }
-    let login = text::trim(login);
+    let login = text::trim(request.login);
     // Rate-limit by the typed text, not by the mailbox that it resolves to. Once an address has reached its limit the
     // response is faster, which would reveal whose address it is.
-    if !try_acquire_email_quota(tx, &realm.key, login, client_ip)? {
+    if !try_acquire_email_quota(tx, &realm.key, login, request.client_ip)? {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     let users = find_users(tx, &realm.key, login)?;
     let mut sent = false;
     for (user, randomness) in users.iter().zip(randomness) {
-        sent |= send_reset_link(tx, realm, user, randomness, caller)?;
+        sent |= send_reset_link(tx, realm, user, request.language, randomness, caller)?;
     }
     if let (false, Some(LinkRandomness { token, .. })) = (sent, randomness.first()) {
         password_reset_link::create_decoy(
@@ -92,10 +102,12 @@ fn send_reset_link(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     user: &StoredRecord<Users>,
+    language: &str,
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> Result<bool, AbortError> {
-    let Some(recipient) = EmailRecipient::from_user(&user.row) else { return Ok(false) };
+    let Some(mut recipient) = EmailRecipient::from_user(&user.row) else { return Ok(false) };
+    recipient.language = format!("{},{language}", recipient.language);
     if woad_identity::users::identity_source::password_source(tx, user)?.is_some() {
         return Ok(false);
     }
@@ -170,7 +182,7 @@ mod tests {
         let anonymous = Caller::anonymous(None, "r1");
         fixture.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            request_reset(tx, &realm, true, login, None, &randomness, &anonymous)
+            request_reset(tx, &realm, true, ResetRequest { login, ..ResetRequest::default() }, &randomness, &anonymous)
         });
     }
 

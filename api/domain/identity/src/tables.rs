@@ -253,6 +253,7 @@ pub fn late_indexes() -> Vec<IndexBackfill> {
         IndexBackfill::for_index::<consent::ConsentsByClient>(),
         IndexBackfill::for_index::<client::ClientsWithHomePage>(),
         IndexBackfill::for_index::<outbox::MessagesByQueue>(),
+        IndexBackfill::for_index::<outbox::EmailsByRecipient>(),
         IndexBackfill::for_index::<factor::FactorsByCredential>(),
         IndexBackfill::for_index::<app_role::AssignmentsByRole>(),
     ]
@@ -284,6 +285,7 @@ pub(crate) const MESSAGES_BY_DUE_TIME: IndexId = IndexId(135);
 pub(crate) const UNSETTLED_BY_STATE: IndexId = IndexId(136);
 pub(crate) const MESSAGE_BY_TOPIC: IndexId = IndexId(137);
 pub(crate) const MESSAGES_BY_QUEUE: IndexId = IndexId(180);
+pub(crate) const EMAILS_BY_RECIPIENT: IndexId = IndexId(380);
 pub(crate) const CLIENTS_BY_ROLE_AUDIENCE: IndexId = IndexId(181);
 pub(crate) const SCHEDULED_EVENTS_BY_TIME: IndexId = IndexId(182);
 pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);

@@ -79,8 +79,7 @@ async fn request_link(call: IamCall) -> Result<TextResponse, IamError> {
             tx,
             &realm,
             call.services.has_mail_server,
-            email,
-            call.client_ip(),
+            forgotten_password::ResetRequest { login: email, client_ip: call.client_ip(), language: "" },
             &fresh,
             &call.caller,
         )?

@@ -54,7 +54,6 @@ pub mod server;
 pub mod services;
 pub mod session_cookie;
 mod table_scan;
-pub mod user_agent;
 mod view_cache;
 
 #[cfg(test)]
@@ -99,6 +98,7 @@ pub use route::{RequirementKind, Route, RouteRequirement, Routes};
 pub use services::{RandomSource, Services, SessionCheck, SystemRandom};
 pub use table_scan::scan_table;
 pub use woad_admission::IpNetwork;
+pub use woad_identity::text::user_agent;
 
 /// The server's version. Packagers can override it by setting `WOAD_VERSION` at build time.
 pub const VERSION: &str = match option_env!("WOAD_VERSION") {

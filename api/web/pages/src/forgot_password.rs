@@ -122,8 +122,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             tx,
             &realm,
             page_request.services.has_mail_server,
-            username,
-            ip,
+            forgotten_password::ResetRequest { login: username, client_ip: ip, language: lang.tag() },
             &randomness,
             &caller,
         )

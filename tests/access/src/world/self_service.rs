@@ -71,7 +71,8 @@ impl World {
 
     pub(crate) fn request_password_reset(&mut self, user: UserId) -> StepResult<Secret> {
         let (name, links) = (self.known_users[&user].0.clone(), [self.new_emailed_link()]);
-        self.change(|tx, realm| forgotten_password::request_reset(tx, realm, true, &name, None, &links, &visitor()))?;
+        let request = forgotten_password::ResetRequest { login: &name, client_ip: None, language: "" };
+        self.change(|tx, realm| forgotten_password::request_reset(tx, realm, true, request, &links, &visitor()))?;
         self.keep_password_link(&links[0].token, Some(links[0].message_id_bytes))
     }
 

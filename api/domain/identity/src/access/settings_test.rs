@@ -11,7 +11,7 @@ use crate::testing::{root, vo};
 use crate::tokens::token::testing::TokenFixture;
 
 /// The settings that administrators may change without an operator.
-const ADMINISTRATOR_SETTINGS: [&str; 23] = [
+const ADMINISTRATOR_SETTINGS: [&str; 28] = [
     "second_factor_for",
     "second_factor_groups",
     "trusted_device_days",
@@ -20,6 +20,11 @@ const ADMINISTRATOR_SETTINGS: [&str; 23] = [
     "password_reset_by_email",
     "display_name",
     "logo",
+    "accent_colour",
+    "session_idle_seconds",
+    "session_absolute_seconds",
+    "password_min_length",
+    "password_pattern",
     "support_url",
     "support_mail",
     "privacy_url",
@@ -93,8 +98,7 @@ fn administrators_change_user_and_branding_settings_and_operators_change_all() {
 #[test]
 fn one_operator_setting_makes_the_whole_update_require_an_operator() {
     let fixture = setup();
-    let settings =
-        SettingsPatch { membership_days: Some(30), session_idle_seconds: Some(60), ..SettingsPatch::default() };
+    let settings = SettingsPatch { membership_days: Some(30), id_token_seconds: Some(60), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     let ada = session_caller(&fixture, ADA);
     let denied = fixture.store.run(|tx| realm::update(tx, &vo(), &patch, None, &ada));

@@ -3,6 +3,7 @@
 pub mod fold;
 pub mod mailbox;
 mod multiline;
+pub mod user_agent;
 
 pub use multiline::normalise_multiline;
 

@@ -23,6 +23,7 @@ mod enqueue;
 mod list;
 mod operator_actions;
 mod queue;
+mod recent_emails;
 mod record;
 mod shared_limit;
 
@@ -44,6 +45,7 @@ pub use enqueue::{MAX_CONTENT_BYTES, NewMessage, OutboxError, enqueue};
 pub use list::{OutboxEntryView, find_key, list, load_entry};
 pub use operator_actions::{MessageActionError, discard, enqueue_test_message, retry};
 pub use queue::{MessagesByQueue, Queue};
+pub use recent_emails::{EmailsByRecipient, RecentEmail, list_recent_emails};
 pub use record::{
     MessageByTopic, MessageContents, MessageKey, MessageKind, MessageState, MessagesByDueTime, Outbox, OutboxMessage,
     Priority, RETENTION, RETRY_PERIOD, UnsettledByState, UnsettledMessages, WaitingMessages,

@@ -8,6 +8,7 @@ use raft_store_core::{
 };
 
 use super::queue::MessagesByQueue;
+use super::recent_emails::EmailsByRecipient;
 use crate::ids::MessageId;
 use crate::tables;
 
@@ -223,7 +224,7 @@ pub struct Outbox;
 impl Table for Outbox {
     type Key = MessageKey;
     type Row = OutboxMessage;
-    type Indexes = (MessagesByDueTime, UnsettledByState, MessageByTopic, MessagesByQueue);
+    type Indexes = (MessagesByDueTime, UnsettledByState, MessageByTopic, MessagesByQueue, EmailsByRecipient);
     type Sets = (WaitingMessages, UnsettledMessages);
     const ID: TableId = tables::OUTBOX;
     const NAME: &'static str = "outbox";

@@ -1,6 +1,7 @@
 //! Realms. One cluster serves many organisations, each with its own issuer, host names, keys and settings.
 
 mod client_registration_policy;
+mod colour;
 mod create;
 mod denormalised;
 mod editable_fields;
@@ -26,6 +27,7 @@ mod update_test;
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 pub use client_registration_policy::ClientRegistrationPolicy;
+pub use colour::Colour;
 pub use create::{CreateRealmError, MAX_HOSTS, NewRealm, create};
 pub use editable_fields::{EditableField, EditableFields, InvalidEditableFieldError};
 pub use host::{HostName, InvalidHostError};

@@ -5,6 +5,7 @@ use std::fmt::Display;
 
 use regex::RegexBuilder;
 
+use super::colour::Colour;
 use super::editable_fields::EditableFields;
 use super::host::HostName;
 use super::profile_fields::ProfileFields;
@@ -76,6 +77,10 @@ pub(super) fn up_to(other: fn(&Settings) -> u32) -> impl Fn(&u32, &Settings) -> 
 
 pub(super) fn web_url(url: &str, _: &Settings) -> ValidationResult {
     require(validation::check_url("", url).is_ok(), "a URL that starts with https:// or http://")
+}
+
+pub(super) fn colour(text: &str, _: &Settings) -> ValidationResult {
+    require(text.is_empty() || Colour::parse(text).is_some(), "a hexadecimal colour, such as #1f4e86")
 }
 
 pub(super) fn email_address(address: &str, _: &Settings) -> ValidationResult {

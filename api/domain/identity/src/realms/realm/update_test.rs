@@ -78,6 +78,7 @@ fn every_setting_round_trips_through_the_record() {
         include_authn_info: Some(true),
         support_url: Some("https://help.example/".into()),
         support_mail: Some("help@help.example".into()),
+        accent_colour: Some("#aa3300".into()),
         privacy_url: Some("https://privacy.example/".into()),
         certificate_host: Some("vo.example.org".into()),
         client_registration: Some("anyone".into()),

@@ -27,14 +27,17 @@ const SYSTEMS: [(&str, &str); 7] = [
 /// an empty one, `None`.
 #[must_use]
 pub fn display_name(user_agent: &str) -> Option<String> {
+    let raw = user_agent.trim();
+    recognise(raw).or_else(|| (!raw.is_empty()).then(|| raw.chars().take(MAX_RAW_CHARS).collect()))
+}
+
+/// Like [`display_name`], but never returns text from the header, which its sender chooses freely.
+#[must_use]
+pub fn recognise(user_agent: &str) -> Option<String> {
     let find_in = |table: &[(&str, &'static str)]| {
         table.iter().find(|(marker, _)| user_agent.contains(marker)).map(|(_, name)| *name)
     };
-    match (find_in(&BROWSERS), find_in(&SYSTEMS)) {
-        (Some(browser), Some(system)) => Some(format!("{browser}, {system}")),
-        _ if user_agent.trim().is_empty() => None,
-        _ => Some(user_agent.trim().chars().take(MAX_RAW_CHARS).collect()),
-    }
+    Some(format!("{}, {}", find_in(&BROWSERS)?, find_in(&SYSTEMS)?))
 }
 
 #[cfg(test)]
