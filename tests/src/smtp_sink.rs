@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::Result;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -34,15 +35,34 @@ impl ReceivedEmail {
         header.lines().find_map(|line| line.strip_prefix("Subject: ")).unwrap_or_default().to_owned()
     }
 
-    /// Returns the decoded body.
+    /// Returns the decoded plain-text body.
     #[must_use]
     pub fn body(&self) -> String {
-        let (header, body) = self.text.split_once("\n\n").unwrap_or_default();
-        if header.to_ascii_lowercase().contains("content-transfer-encoding: quoted-printable") {
-            decode_quoted_printable(body)
-        } else {
-            body.to_owned()
-        }
+        String::from_utf8_lossy(&self.part("text/plain").unwrap_or_default()).replace("\r\n", "\n")
+    }
+
+    /// Returns the decoded content of the first MIME part with this media type.
+    #[must_use]
+    pub fn part(&self, media_type: &str) -> Option<Vec<u8>> {
+        find_part(&self.text, media_type)
+    }
+}
+
+fn find_part(entity: &str, media_type: &str) -> Option<Vec<u8>> {
+    let (header, body) = entity.split_once("\n\n")?;
+    if let Some((_, parameter)) = header.split_once("boundary=\"") {
+        let delimiter = format!("\n--{}", parameter.split('"').next()?);
+        return entity.split(&delimiter).skip(1).find_map(|part| find_part(part, media_type));
+    }
+    let header = header.to_ascii_lowercase();
+    if !header.contains(&format!("content-type: {media_type}")) {
+        None
+    } else if header.contains("content-transfer-encoding: base64") {
+        BASE64_STANDARD.decode(body.replace('\n', "")).ok()
+    } else if header.contains("content-transfer-encoding: quoted-printable") {
+        Some(decode_quoted_printable(body).into_bytes())
+    } else {
+        Some(body.into())
     }
 }
 

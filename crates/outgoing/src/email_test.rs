@@ -76,7 +76,14 @@ async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
 }
 
 fn test_email(html: &str) -> OutgoingEmail<'_> {
-    OutgoingEmail { id: "1-2", to: "ann@bücher.example", subject: "Grüße", text: "Hello\n.\nAnn", html }
+    OutgoingEmail {
+        id: "1-2",
+        to: "ann@bücher.example",
+        subject: "Grüße",
+        text: "Hello\n.\nAnn",
+        html,
+        inline_png: None,
+    }
 }
 
 async fn send_with_replies(replies: ScriptedReplies) -> Result<String, EmailDeliveryError> {
@@ -102,6 +109,17 @@ async fn email_arrives_unchanged() {
     ] {
         assert!(transcript.contains(part), "{part:?} is missing: {transcript}");
     }
+}
+
+#[tokio::test]
+async fn image_is_attached_to_the_html_alternative() {
+    let (server, transcript) = start_server(&[]).await;
+    let email = OutgoingEmail { inline_png: Some(("a@b", b"\x89PNG".as_slice())), ..test_email("<img src=cid:a@b>") };
+    server.prepare_delivery(&email, || ()).await.unwrap().deliver().await.unwrap();
+    let transcript = transcript.lock().unwrap().clone();
+    let parts =
+        ["multipart/alternative", "text/plain", "multipart/related", "text/html", "Content-ID: <a@b>", "iVBORw=="];
+    assert!(parts.map(|part| transcript.find(part).expect(part)).is_sorted(), "{transcript}");
 }
 
 #[tokio::test]

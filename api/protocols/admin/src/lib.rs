@@ -365,7 +365,7 @@ fn add_vo_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(voms_api::CREATE, voms::create)
         .with_permission(ReadRealm, voms_api::LIST, voms::list)
         .with_permission(ReadRealm, voms_api::SHOW, voms::show)
-        .with(voms_api::UPDATE, voms::update)
+        .with_permission(Administer, voms_api::UPDATE, voms::update)
         .with(voms_api::DELETE, voms::delete)
         .with(voms_api::CREATE_CSR, voms::signer::request_certificate)
         .with(voms_api::IMPORT, voms::signer::import)

@@ -1,8 +1,8 @@
 //! An outgoing email and its conversion to a MIME message.
 
 use lettre::Address;
-use lettre::message::header::{HeaderName, HeaderValue};
-use lettre::message::{Mailbox, Message, MultiPart, SinglePart};
+use lettre::message::header::{ContentType, HeaderName, HeaderValue};
+use lettre::message::{Attachment, Mailbox, Message, MultiPart, SinglePart};
 use url::Host;
 
 use super::EmailDeliveryError;
@@ -20,6 +20,8 @@ pub struct OutgoingEmail<'a> {
     pub text: &'a str,
     /// The HTML version of the body, or empty if there is none.
     pub html: &'a str,
+    /// A PNG image that the HTML body shows, preceded by its `Content-ID` (RFC 2392).
+    pub inline_png: Option<(&'a str, &'a [u8])>,
 }
 
 impl OutgoingEmail<'_> {
@@ -40,6 +42,12 @@ impl OutgoingEmail<'_> {
             ));
         let message = if self.html.is_empty() {
             builder.singlepart(SinglePart::plain(self.text.to_owned()))
+        } else if let Some((content_id, png)) = self.inline_png {
+            let png_type = ContentType::parse("image/png").map_err(|error| rejection(error.to_string()))?;
+            let image = Attachment::new_inline(content_id.to_owned()).body(png.to_vec(), png_type);
+            let html = MultiPart::related().singlepart(SinglePart::html(self.html.to_owned())).singlepart(image);
+            builder
+                .multipart(MultiPart::alternative().singlepart(SinglePart::plain(self.text.to_owned())).multipart(html))
         } else {
             builder.multipart(MultiPart::alternative_plain_html(self.text.to_owned(), self.html.to_owned()))
         };

@@ -5,13 +5,15 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use axum::http::header::CONTENT_TYPE;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use bytes::Bytes;
-use raft_store_core::StoreError;
 use raft_store_core::limits::DEFAULT_DEADLINE;
+use raft_store_core::{AbortError, Read, StoreError};
 use tokio::time::{sleep, timeout};
+use woad_identity::RealmId;
 use woad_identity::events::outbox::{
     self, ClaimStatus, DeliveryOutcome, EmailContent, MessageContent, MessageKey, MessageKind, MessageState,
     OutboxEntryView, WebhookContent,
 };
+use woad_identity::realms::realm;
 use woad_outgoing::{EmailDeliveryError, FetchError, OutgoingEmail, sign_webhook};
 
 use super::dispatcher::MessageDispatcher;
@@ -47,16 +49,20 @@ impl DeliveryAttempt<'_> {
         let caller = self.ctx.caller();
         let confirmed = self
             .dispatcher
-            .throttled(self.ctx.read_and_permit_send(|view| outbox::load_entry(view, self.key, &caller)))
+            .throttled(self.ctx.read_and_permit_send(|view| {
+                let entry = outbox::load_entry(view, self.key, &caller)?;
+                let logo = load_logo(view, self.key, entry.as_ref().and_then(|entry| entry.content.as_ref()))?;
+                Ok((entry, logo))
+            }))
             .await;
         // The message may have been completed since it was selected, in which case its content is gone.
         let is_waiting = |entry: &OutboxEntryView| matches!(entry.message.row.state(), Ok(MessageState::Waiting));
-        let Ok((entry, permit)) = confirmed else {
+        let Ok(((entry, logo), permit)) = confirmed else {
             self.back_off().await;
             return DeliveryOutcome::NotAttempted;
         };
         let progress = match entry.filter(is_waiting).map(|entry| entry.content) {
-            Some(Some(MessageContent::Email(email))) => self.send_email(&email, permit).await,
+            Some(Some(MessageContent::Email(email))) => self.send_email(&email, logo.as_deref(), permit).await,
             Some(Some(MessageContent::Webhook(webhook))) => self.send_webhook(&webhook).await,
             Some(Some(MessageContent::Logout(logout))) => self.send_logout(&logout).await,
             Some(None) => AttemptProgress::Finished {
@@ -78,7 +84,7 @@ impl DeliveryAttempt<'_> {
         outcome
     }
 
-    async fn send_email(&self, email: &EmailContent, permit: SendPermit<'_>) -> AttemptProgress {
+    async fn send_email(&self, email: &EmailContent, logo: Option<&[u8]>, permit: SendPermit<'_>) -> AttemptProgress {
         let Some(server) = permit.into_smtp_server() else {
             let reason = format!("node {} has no mail server: set mail.host on every node", self.ctx.node);
             return AttemptProgress::Finished {
@@ -87,8 +93,14 @@ impl DeliveryAttempt<'_> {
             };
         };
         let id = self.key.1.to_string();
-        let message =
-            OutgoingEmail { id: &id, to: &email.to, subject: &email.subject, text: &email.text, html: &email.html };
+        let message = OutgoingEmail {
+            id: &id,
+            to: &email.to,
+            subject: &email.subject,
+            text: &email.text,
+            html: &email.html,
+            inline_png: logo.map(|png| (EmailContent::LOGO_CONTENT_ID, png)),
+        };
         let offered = tokio::select! {
             offered = server.prepare_delivery(&message, || self.dispatcher.record_smtp_reached(self.key)) => offered,
             () = self.dispatcher.stop.cancelled() => return AttemptProgress::Skipped,
@@ -169,6 +181,20 @@ impl DeliveryAttempt<'_> {
             }
             sleep(RECORD_RETRY_DELAY).await;
         }
+    }
+}
+
+/// Loads the realm's logo if the message is an email that shows it.
+fn load_logo(
+    read: &impl Read,
+    key: &MessageKey,
+    content: Option<&MessageContent>,
+) -> Result<Option<Vec<u8>>, AbortError> {
+    match (content, RealmId::parse(&key.0)) {
+        (Some(MessageContent::Email(email)), Ok(id)) if email.html.contains(EmailContent::LOGO_CONTENT_ID) => {
+            Ok(realm::get_logo(read, &id)?.map(|logo| logo.row.png))
+        }
+        _ => Ok(None),
     }
 }
 

@@ -112,7 +112,13 @@ email_kinds! {
         "help?": "help@example.org",
     },
     /// An account was signed in to from a browser that had not been used for it before.
-    NewBrowser "new-browser" { "user": "mira", "link": "https://iam.example.org/account/security" },
+    NewBrowser "new-browser" {
+        "user": "mira",
+        "time": "2027-03-16 09:28 UTC",
+        "browser?": "Firefox, Linux",
+        "ip?": "198.51.100.24",
+        "link": "https://iam.example.org/account/security",
+    },
     /// A user wants to use this email address for their account, and must confirm it.
     EmailConfirm "address-confirm" {
         "link": "https://iam.example.org/account/email/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",

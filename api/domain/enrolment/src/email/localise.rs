@@ -13,6 +13,15 @@ const MAX_LANGUAGES: usize = 4;
 /// The language used when there is no template in any preferred language.
 const FALLBACK_LANGUAGE: &str = "en";
 
+/// A rendered email, with the template that was selected for it.
+pub(super) struct LocalisedEmail {
+    pub(super) rendered: RenderedEmail,
+    pub(super) language: String,
+    pub(super) source: String,
+    /// Whether the template is the realm's own.
+    pub(super) is_custom: bool,
+}
+
 impl EmailKind {
     /// Returns the built-in template in this language.
     pub(super) fn built_in_template(self, language: &str) -> Option<&'static str> {
@@ -35,7 +44,7 @@ pub(super) fn render_localised(
     kind: EmailKind,
     preference: &str,
     values: &Map<String, Value>,
-) -> Result<RenderedEmail, AbortError> {
+) -> Result<LocalisedEmail, AbortError> {
     let mut candidates = parse_languages(preference);
     candidates.extend(
         [realm.row.mail_language.clone(), FALLBACK_LANGUAGE.to_owned()].into_iter().filter(|tag| !tag.is_empty()),
@@ -44,13 +53,16 @@ pub(super) fn render_localised(
         let custom = email_template::get(read, &realm.key, kind.name(), &language)?;
         // The custom template rendered when it was saved, but a later release may have removed a variable. The built-in
         // template is then better than no email.
-        if let Some(rendered) = custom.and_then(|template| render(&template.row.source, values).ok()) {
-            return Ok(rendered);
+        if let Some(template) = custom
+            && let Ok(rendered) = render(&template.row.source, values)
+        {
+            return Ok(LocalisedEmail { rendered, language, source: template.row.source, is_custom: true });
         }
         if let Some(template) = kind.built_in_template(&language) {
             // The tests render every built-in template, so this can fail only if the sender omitted a variable.
-            return render(template, values)
-                .map_err(|error| AbortError::corrupt(&format!("email {}: {error}", kind.name())));
+            let rendered = render(template, values)
+                .map_err(|error| AbortError::corrupt(&format!("email {}: {error}", kind.name())))?;
+            return Ok(LocalisedEmail { rendered, language, source: template.to_owned(), is_custom: false });
         }
     }
     Err(AbortError::corrupt("an email without an English template"))

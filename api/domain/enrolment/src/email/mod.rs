@@ -4,10 +4,12 @@
 //! email is an [`EmailKind`]: a line in `kind.rs`, and a text for each language in `email-templates/`. A realm can
 //! [replace](overrides) each text.
 
+mod html;
 mod kind;
 mod link_randomness;
 mod localise;
 pub mod overrides;
+mod phrases;
 mod priority;
 mod send;
 mod template;

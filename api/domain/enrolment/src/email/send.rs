@@ -8,8 +8,10 @@ use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::text::{mailbox, to_single_line};
 use woad_identity::users::user::User;
 
+use super::html::render_html;
 use super::kind::EmailKind;
 use super::localise;
+use super::template::RenderedEmail;
 
 /// The maximum length of the name in a greeting, in characters.
 const MAX_NAME: usize = 100;
@@ -88,10 +90,13 @@ pub(crate) fn send_with_priority(
     }
     let EmailRequest { kind, recipient: to, values, topic, valid_until } = request;
     let values = complete_variables(*kind, realm, &to.name, values);
-    let rendered = localise::render_localised(tx, realm, *kind, &to.language, &values)?;
+    let email = localise::render_localised(tx, realm, *kind, &to.language, &values)?;
     let to = mailbox::normalise(&to.email);
-    let html = String::new();
-    let content = MessageContent::Email(EmailContent { to, subject: rendered.subject, text: rendered.text, html });
+    let html = render_html(tx, realm, *kind, &email, &values, &to)?;
+    let RenderedEmail { subject, text } = email.rendered;
+    // A realm's own template may already have a signature.
+    let text = if email.is_custom { text } else { format!("{text}\n-- \n{}\n", organisation_name(realm)) };
+    let content = MessageContent::Email(EmailContent { to, subject, text, html });
     let new = NewMessage { purpose: kind.name(), content: &content, priority, topic, valid_until: *valid_until };
     Ok(outbox::enqueue(tx, Some(&realm.key), &new, random)?.into_inner())
 }

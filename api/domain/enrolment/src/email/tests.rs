@@ -23,9 +23,12 @@ fn system_caller() -> Caller {
 
 /// Sends an example email to a recipient with these languages, and returns it.
 fn send_example(fixture: &TestRealm, language: &str, kind: EmailKind) -> EmailContent {
+    send_with_values(fixture, language, kind, kind.example_values().into())
+}
+
+fn send_with_values(fixture: &TestRealm, language: &str, kind: EmailKind, values: serde_json::Value) -> EmailContent {
     let recipient =
         EmailRecipient { email: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
-    let values = kind.example_values().into();
     let email_request = EmailRequest { kind, recipient: &recipient, values, topic: "", valid_until: None };
     let random = fixture.revision().0.to_be_bytes();
     let id = fixture.run_operation(|tx| {
@@ -151,4 +154,60 @@ fn links_lead_to_the_issuer() {
     let fixture = new_fixture();
     let realm = fixture.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap();
     assert_eq!(absolute_url(&realm.row, "/link/a"), "https://iam.example.org/link/a");
+}
+
+fn link_targets(html: &str) -> Vec<&str> {
+    html.split("href=\"").skip(1).map(|rest| rest.split('"').next().unwrap()).collect()
+}
+
+#[test]
+fn every_email_has_an_html_version_with_its_link() {
+    let fixture = new_fixture();
+    for kind in EmailKind::ALL {
+        for (language, _) in kind.built_in_templates() {
+            let EmailContent { text, html, .. } = send_example(&fixture, language, *kind);
+            assert!(html.contains(&format!("<html lang=\"{language}\">")) && !html.contains("src="), "{html}");
+            assert!(text.ends_with("\n\n-- \nvo\n"), "{text}");
+            let links: Vec<&str> = text.lines().filter(|line| line.starts_with("https://")).collect();
+            assert_eq!(link_targets(&html), links, "{kind:?}, {language}");
+        }
+        let text = send_example(&fixture, "en", *kind).text;
+        let first_word = text.split("\n\n").nth(1).unwrap().split(' ').next().unwrap();
+        assert!(!first_word.chars().all(char::is_lowercase), "{text}");
+    }
+}
+
+#[test]
+fn users_text_becomes_neither_markup_nor_a_link() {
+    let fixture = new_fixture();
+    let source = "Subject: {{ group }}\n\n{{ reason }}\n\nSee {{ link }} (https://help.example).";
+    set_template(&fixture, "group-refused", "pl", source).unwrap();
+    let link = "https://iam.example.org/account/groups";
+    let reason = "<i>No</i>\n\nhttps://other.example\n\nA: b\nC: d";
+    let values = json!({ "group": "<i>", "reason": reason, "link": link });
+    for (language, expected) in [("en", vec![link]), ("pl", vec![link, "https://help.example"])] {
+        let html = send_with_values(&fixture, language, EmailKind::GroupRejected, values.clone()).html;
+        assert_eq!(link_targets(&html), expected);
+        assert!(!html.contains("<i>") && html.contains("A: b<br>C: d"), "{html}");
+    }
+}
+
+#[test]
+fn html_has_the_realms_logo_and_colour() {
+    let fixture = new_fixture();
+    let settings = SettingsPatch { accent_colour: Some("800".into()), ..SettingsPatch::default() };
+    let logo = Some(b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x01\0\0\0\x01".to_vec());
+    let patch = RealmPatch { settings, logo, ..RealmPatch::default() };
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &system_caller()));
+    let html = send_example(&fixture, "fr", EmailKind::NewBrowser).html;
+    for part in ["src=\"cid:logo@woad.invalid\"", "background:#880000", ">Firefox, Linux</td>", "Sécuriser"] {
+        assert!(html.contains(part), "{part}: {html}");
+    }
+}
+
+#[test]
+fn very_long_email_is_sent_as_plain_text() {
+    let fixture = new_fixture();
+    set_template(&fixture, "account-suspended", "en", &format!("Subject: a\n\n{}", "<\n\n".repeat(5_000))).unwrap();
+    assert_eq!(send_example(&fixture, "en", EmailKind::AccountSuspended).html, "");
 }

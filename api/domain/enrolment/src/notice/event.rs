@@ -1,10 +1,12 @@
 //! The audit events that cause a notice.
 
 use std::borrow::Cow;
+use std::net::IpAddr;
 
 use raft_store_core::audit::StoredEvent;
 use serde::Deserialize;
 use serde_json::Value;
+use woad_identity::authentication::session::SessionId;
 use woad_identity::{ClientId, UserId};
 
 /// An event that causes a notice, with the affected user or client.
@@ -17,7 +19,7 @@ pub(super) enum NoticeEvent {
     /// A user's second factors changed.
     FactorsChanged(UserId, FactorChange),
     /// A user signed in with a browser that they had not used before.
-    NewBrowser(UserId),
+    NewBrowser { id: UserId, session: Option<SessionId>, time_ms: u64, ip: Option<IpAddr> },
     /// An account was converted to a service account, or back to a user account.
     ServiceAccount(UserId),
     /// A client was suspended or resumed.
@@ -59,6 +61,8 @@ struct AuditEventFields<'a> {
     #[serde(rename = "what", borrow)]
     event_name: Cow<'a, str>,
     actor: AuditActorFields<'a>,
+    #[serde(rename = "address")]
+    ip: Option<IpAddr>,
     #[serde(borrow)]
     object: Cow<'a, str>,
     #[serde(default)]
@@ -78,7 +82,7 @@ fn parse_fields(event: &StoredEvent) -> Option<AuditEventFields<'_>> {
 impl NoticeEvent {
     /// Classifies an audit event, or returns `None` if it causes no notice. `neighbours` holds the surrounding events.
     pub(super) fn from_audit_event(event: &StoredEvent, neighbours: &[StoredEvent]) -> Option<Self> {
-        let AuditEventFields { event_name, actor, object, changes } = parse_fields(event)?;
+        let AuditEventFields { event_name, actor, ip, object, changes } = parse_fields(event)?;
         // The cluster's jobs send their own notifications.
         if actor.kind == "system" {
             return None;
@@ -93,7 +97,10 @@ impl NoticeEvent {
             "user.remove_factor" => factors_changed(FactorChange::Removed),
             "user.use_recovery_code" => factors_changed(FactorChange::RecoveryCodeUsed),
             "user.passkey_changed" if has_kind("counter") => factors_changed(FactorChange::PasskeyCopied),
-            "session.start" if changes.get("new_browser").is_some() => user_id().map(Self::NewBrowser),
+            "session.start" if changes.get("new_browser").is_some() => {
+                let session = changes.get("session").and_then(Value::as_str).and_then(SessionId::parse);
+                Some(Self::NewBrowser { id: user_id()?, session, time_ms: event.timestamp.0, ip })
+            }
             "user.suspend" => Some(Self::UserStatusChanged { id: user_id()?, active: false }),
             "user.restore" => Some(Self::UserStatusChanged { id: user_id()?, active: true }),
             "client.disable" => Some(Self::ClientStatusChanged { id: client_id()?, active: false }),

@@ -1,14 +1,17 @@
 //! The emails that report audit events.
 
-use raft_store_core::{AbortError, StoredRecord, Tx};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::{Value, json};
 use woad_identity::access::{self, Permission};
+use woad_identity::authentication::session::{SessionId, SessionsOfUser};
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::realms::realm::Realms;
+use woad_identity::text::user_agent;
 use woad_identity::users::user::Users;
 use woad_identity::{Caller, ClientId, RecordKey as _, unchecked};
 
 use super::event::{FactorChange, NoticeEvent};
+use crate::dates::format_time;
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, absolute_url};
 use crate::message_id::derive_randomness;
 
@@ -35,10 +38,13 @@ pub(super) fn send(
         NoticeEvent::UserStatusChanged { id, .. }
         | NoticeEvent::PasswordChanged(id)
         | NoticeEvent::FactorsChanged(id, _)
-        | NoticeEvent::NewBrowser(id)
+        | NoticeEvent::NewBrowser { id, .. }
         | NoticeEvent::ServiceAccount(id) => {
             let Some(account) = unchecked::user::get(tx, &realm.key, *id)? else { return Ok(Ok(())) };
-            (build_user_notice(realm, &account, event), EmailRecipient::from_user(&account.row).into_iter().collect())
+            (
+                build_user_notice(tx, realm, &account, event)?,
+                EmailRecipient::from_user(&account.row).into_iter().collect(),
+            )
         }
     };
     for (number, recipient) in recipients.into_iter().enumerate() {
@@ -60,10 +66,11 @@ pub(super) fn send(
 }
 
 fn build_user_notice(
+    tx: &Tx<'_>,
     realm: &StoredRecord<Realms>,
     account: &StoredRecord<Users>,
     event: &NoticeEvent,
-) -> NoticeContent {
+) -> Result<NoticeContent, AbortError> {
     let user = &account.row.user_name;
     let id = account.id();
     let link_to = |path| absolute_url(&realm.row, path);
@@ -83,8 +90,15 @@ fn build_user_notice(
                 .chain(rest);
             (EmailKind::FactorsChanged, values.collect(), change.name())
         }
-        NoticeEvent::NewBrowser(_) => {
-            (EmailKind::NewBrowser, json!({ "user": user, "link": link_to("/account/security") }), "browser")
+        NoticeEvent::NewBrowser { session, time_ms, ip, .. } => {
+            let values = json!({
+                "user": user,
+                "time": format_time(*time_ms),
+                "browser": find_browser(tx, account, *session)?,
+                "ip": ip,
+                "link": link_to("/account/security"),
+            });
+            (EmailKind::NewBrowser, values, "browser")
         }
         NoticeEvent::ServiceAccount(_) => {
             let is_service_account = account.row.service_account;
@@ -94,7 +108,18 @@ fn build_user_notice(
             (EmailKind::AccountSuspended, json!({ "user": user, "help": help }), "status")
         }
     };
-    NoticeContent { kind, values, topic: format!("{topic_prefix}/{id}") }
+    Ok(NoticeContent { kind, values, topic: format!("{topic_prefix}/{id}") })
+}
+
+/// Returns the name of a session's browser, unless it is not recognised or the session has already been terminated.
+fn find_browser(
+    tx: &Tx<'_>,
+    account: &StoredRecord<Users>,
+    id: Option<SessionId>,
+) -> Result<Option<String>, AbortError> {
+    let sessions = tx.all::<SessionsOfUser>(&account.key)?;
+    let session = sessions.iter().find(|session| Some(SessionId::from_hash(&session.key.1)) == id);
+    Ok(session.and_then(|session| user_agent::recognise(&session.row.user_agent)))
 }
 
 /// Builds the notice about a client and lists its owners and contacts, without duplicate addresses.

@@ -1,15 +1,12 @@
 //! The admin API's view of a VO, including the configuration lines that clients and sites need.
 
-use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::voms::VoSettings;
-use woad_attribute_certificates::{SignerWarning, format_lsc, format_vomses_line};
+use woad_attribute_certificates::SignerWarning;
 use woad_identity::access::ReadAccess;
-use woad_identity::protocols::voms::{self, SignerSlot, Vos};
-
-/// How long before a certificate expires the operator is warned, in milliseconds.
-const EXPIRY_WARNING_MS: u64 = 30 * DAY_MS;
+use woad_identity::protocols::voms::{self, SignerSlot, VoProblem, Vos};
 
 /// A VO's signing certificate.
 #[derive(Serialize, JsonSchema)]
@@ -75,33 +72,14 @@ impl VoView {
     ) -> Result<Self, AbortError> {
         let name = vo.key.1.as_str();
         let settings = vo.row.settings();
-        let mut warnings = Vec::new();
-        let now = read.now().0;
-        let group = access.group_by_full_name(name)?.map(|group| group.row.name);
-        match group {
-            None => warnings
-                .push(format!("the realm has no top-level group {name}, so this VO has no members: create the group")),
-            Some(group_name) if group_name != name => {
-                warnings.push(format!(
-                    "this VO has no members, because its group is called {group_name}: rename it to {name}"
-                ));
-            }
-            Some(_) => {}
-        }
+        let problems = voms::list_problems(read, access, vo)?;
+        let mut warnings: Vec<String> = problems.iter().map(|problem| describe_problem(name, problem)).collect();
         let mut vomses = None;
         let mut describe_signer = |slot| {
             let Some(stored) = voms::get_signer(read, vo, slot)? else { return Ok(None) };
             let Some(names) = stored.row.certificate_info()? else { return Ok(None) };
             if slot == SignerSlot::Current {
-                vomses = Some(format_vomses_line(name, &settings.host, settings.port, &names.subject));
-                match names.not_after_ms.checked_sub(now) {
-                    None | Some(0) => warnings.push("the signer's certificate has expired: renew it".to_owned()),
-                    Some(remaining_ms) if remaining_ms < EXPIRY_WARNING_MS => {
-                        let days = remaining_ms / DAY_MS;
-                        warnings.push(format!("the signer's certificate expires in {days} days: renew it"));
-                    }
-                    Some(_) => {}
-                }
+                vomses = Some(names.to_vomses_line(vo));
             }
             for name in [&names.subject, &names.issuer] {
                 let openssl3 = name.to_openssl();
@@ -114,15 +92,12 @@ impl VoView {
                 subject: names.subject.to_openssl(),
                 issuer: names.issuer.to_openssl(),
                 expires_ms: names.not_after_ms,
-                lsc: format_lsc(&names.subject, &names.issuer),
+                lsc: names.to_lsc(),
                 replaced_ms: Some(stored.row.replaced_ms).filter(|replaced_ms| *replaced_ms > 0),
             }))
         };
         let current = describe_signer(SignerSlot::Current)?;
         let standby_signer = describe_signer(SignerSlot::Next)?;
-        if current.is_none() {
-            warnings.push("no certificate has been imported yet, so the VO issues nothing".to_owned());
-        }
         Ok(Self {
             name: name.to_owned(),
             lsc_path: format!("{name}/{}.lsc", settings.host),
@@ -146,5 +121,19 @@ impl VoView {
             certificate_request: None,
             warnings,
         })
+    }
+}
+
+fn describe_problem(name: &str, problem: &VoProblem) -> String {
+    match problem {
+        VoProblem::GroupMissing => {
+            format!("the realm has no top-level group {name}, so this VO has no members: create the group")
+        }
+        VoProblem::GroupMisnamed(group) => {
+            format!("this VO has no members, because its group is called {group}: rename it to {name}")
+        }
+        VoProblem::CertificateMissing => "no certificate has been imported yet, so the VO issues nothing".to_owned(),
+        VoProblem::CertificateExpired => "the signer's certificate has expired: renew it".to_owned(),
+        VoProblem::CertificateExpiring(days) => format!("the signer's certificate expires in {days} days: renew it"),
     }
 }

@@ -34,6 +34,12 @@ pub struct EmailContent {
     pub html: String,
 }
 
+impl EmailContent {
+    /// The `Content-ID` by which an HTML body refers to its realm's logo. The logo is attached at delivery, so that it
+    /// is not stored with every email.
+    pub const LOGO_CONTENT_ID: &str = "logo@woad.invalid";
+}
+
 /// A POST request with JSON, as the Standard Webhooks specification describes it.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]

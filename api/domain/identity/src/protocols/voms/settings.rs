@@ -88,6 +88,13 @@ impl VoSettings {
         Ok(Self { host: host.as_str().to_owned(), ..self.clone() })
     }
 
+    /// Returns whether `other` differs only in the settings that a realm's administrators may change. The others
+    /// require changes on nodes or at sites.
+    pub(super) fn differs_only_in_policy(&self, other: &Self) -> bool {
+        let Self { max_lifetime_seconds, public_member_list, extendable_proxies, .. } = *other;
+        *other == Self { max_lifetime_seconds, public_member_list, extendable_proxies, ..self.clone() }
+    }
+
     pub(super) fn write_to(&self, row: &mut Vo) {
         row.host.clone_from(&self.host);
         row.port = self.port.into();

@@ -1,10 +1,10 @@
 //! The subject, issuer and expiry of a signer's certificate.
 
-use raft_store_core::AbortError;
-use woad_attribute_certificates::X500Name;
+use raft_store_core::{AbortError, StoredRecord};
+use woad_attribute_certificates::{X500Name, format_lsc, format_vomses_line};
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
-use super::record::VoSigner;
+use super::record::{VoSigner, Vos};
 
 /// The details of a signer that sites and operators need.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,6 +15,20 @@ pub struct SignerInfo {
     pub issuer: X500Name,
     /// When the certificate expires, in ms since 1970.
     pub not_after_ms: u64,
+}
+
+impl SignerInfo {
+    /// Returns the content of the `.lsc` file with which sites trust this signer.
+    #[must_use]
+    pub fn to_lsc(&self) -> String {
+        format_lsc(&self.subject, &self.issuer)
+    }
+
+    /// Returns the VO's line for clients' `vomses` files.
+    #[must_use]
+    pub fn to_vomses_line(&self, vo: &StoredRecord<Vos>) -> String {
+        format_vomses_line(vo.key.1.as_str(), &vo.row.host, vo.row.settings().port, &self.subject)
+    }
 }
 
 impl VoSigner {

@@ -13,7 +13,8 @@ use crate::ids::{RealmId, VoName};
 use crate::{TxResult, fail};
 
 /// Updates a VO's settings. `edit` receives the settings as of this transaction, so that two operators who concurrently
-/// change different settings both succeed.
+/// change different settings both succeed. Administrators may change the lifetime, the publication of the member list
+/// and the extension of proxies; the other settings require an operator.
 ///
 /// # Errors
 /// Returns [`VoError`] as the inner error, in which case nothing is written.
@@ -25,7 +26,7 @@ pub fn update(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Vos>, VoError> {
-    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(vo) = super::get(tx, realm, name)? else { return fail(VoError::NotFound) };
     if if_revision.is_some_and(|expected| expected != vo.revision) {
         return fail(VoError::RevisionMismatch);
@@ -33,6 +34,9 @@ pub fn update(
     let old = vo.row.settings();
     let mut edited = old.clone();
     edit(&mut edited);
+    if !old.differs_only_in_policy(&edited) {
+        access::authorize(tx, realm, caller, Permission::Operate)?;
+    }
     let new = match edited.validate() {
         Ok(new) if new == old => return Ok(TxDecision::NoWrite(Ok(vo))),
         Ok(new) => new,
