@@ -2,6 +2,7 @@
 
 use raft_store_core::StoredRecord;
 
+use super::collation::{dictionary_key, remove_accents};
 use crate::text::fold;
 use crate::users::group::Groups;
 use crate::users::user::{Authority, Label, UserStatus, Users};
@@ -17,6 +18,10 @@ const LATEST_MS: u64 = (1 << 48) - 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum ListField {
+    /// The user name's key in dictionary order. Stored only if it differs from [`Self::UserName`].
+    UserNameKey,
+    /// The family name's key in dictionary order. Stored only if it differs from [`Self::FamilyName`].
+    FamilyNameKey,
     /// The user name, folded. Every user has one, and it is unique.
     UserName,
     /// A user's display name, a group's leaf name or a client's name and ID, folded.
@@ -55,10 +60,25 @@ pub enum ListField {
     ClientFlag,
     /// The time of a client's last use or else its creation, encoded by [`encode_timestamp`].
     IdleSince,
+    /// A copy without accents of each searchable value that has any, so that search hints find the row.
+    Unaccented,
 }
 
 impl ListField {
-    const ALL: [Self; 19] = [
+    /// The text fields of a user that a search can match.
+    pub(super) const SEARCHABLE: [Self; 7] = [
+        Self::UserName,
+        Self::DisplayName,
+        Self::FormattedName,
+        Self::FamilyName,
+        Self::GivenName,
+        Self::Email,
+        Self::CertificateSubject,
+    ];
+
+    const ALL: [Self; 22] = [
+        Self::UserNameKey,
+        Self::FamilyNameKey,
         Self::UserName,
         Self::DisplayName,
         Self::FormattedName,
@@ -78,6 +98,7 @@ impl ListField {
         Self::Url,
         Self::ClientFlag,
         Self::IdleSince,
+        Self::Unaccented,
     ];
 }
 
@@ -123,6 +144,33 @@ impl RowEncoder {
         }
     }
 
+    fn push_dictionary_key(&mut self, field: ListField, text: &str) {
+        if text.is_ascii() {
+            return;
+        }
+        let folded = fold_text(text);
+        let key = dictionary_key(&folded);
+        if key != folded {
+            self.push_bytes(field, key.as_bytes());
+        }
+    }
+
+    fn push_unaccented_copies(&mut self) {
+        let mut copies: Vec<String> = Vec::new();
+        for (field, value) in RowFields(&self.0).entries() {
+            if !value.is_ascii() && ListField::SEARCHABLE.contains(&field) {
+                let copy = remove_accents(&String::from_utf8_lossy(value));
+                // The display name usually contains the other names.
+                if copy.as_bytes() != value && !copies.iter().any(|earlier| earlier.contains(&copy)) {
+                    copies.push(copy);
+                }
+            }
+        }
+        for copy in copies {
+            self.push_bytes(ListField::Unaccented, copy.as_bytes());
+        }
+    }
+
     fn push_timestamps(&mut self, created_ms: u64, modified_ms: u64) {
         self.push_bytes(ListField::Created, &encode_timestamp(created_ms));
         self.push_bytes(ListField::Modified, &encode_timestamp(modified_ms));
@@ -141,6 +189,8 @@ impl RowEncoder {
             return None;
         }
         let mut out = Self::default();
+        out.push_dictionary_key(ListField::UserNameKey, &row.user_name);
+        out.push_dictionary_key(ListField::FamilyNameKey, row.name.as_ref().map_or("", |name| &name.family));
         out.push_text(ListField::UserName, &row.user_name);
         out.push_text(ListField::DisplayName, &row.display_name);
         if let Some(name) = &row.name {
@@ -171,6 +221,7 @@ impl RowEncoder {
             }
         }
         out.push_labels(&row.labels);
+        out.push_unaccented_copies();
         Some(out.0)
     }
 
@@ -208,7 +259,11 @@ impl<'a> RowFields<'a> {
     /// Returns a field's first value, which is the primary one.
     #[must_use]
     pub fn first(self, field: ListField) -> Option<&'a [u8]> {
-        self.values(field).next()
+        self.values(field).next().or_else(|| match field {
+            ListField::UserNameKey => self.values(ListField::UserName).next(),
+            ListField::FamilyNameKey => self.values(ListField::FamilyName).next(),
+            _ => None,
+        })
     }
 
     /// Returns whether the row is that of a user who is not suspended.

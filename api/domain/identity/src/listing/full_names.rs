@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use memchr::memmem::Finder;
 
 use super::ResourceId;
+use super::collation::{dictionary_key, remove_accents};
 use super::fields::{ListField, RowFields};
 use super::list::ResourceList;
 use super::slots::{RowSelection, Slot};
@@ -29,8 +30,28 @@ impl GroupNameIndex {
         let ids = by_id.rows(0..groups.len()).map(|(id, _)| id);
         let resolve_entry =
             |id: ResourceId| Some((resolve_full_name(groups, id, MAX_DEPTH, &mut cache)?, groups.slot(&id)?));
-        let mut entries: Vec<(String, Slot)> = ids.filter_map(resolve_entry).collect();
-        entries.sort_unstable();
+        Self::from_entries(ids.filter_map(resolve_entry).collect())
+    }
+
+    /// Builds an index of the same groups by their names without accents. These names are not unique.
+    pub(super) fn without_accents(&self) -> Self {
+        let to_entry = |(position, slot)| Some((remove_accents(&String::from_utf8_lossy(self.name(position)?)), slot));
+        Self::from_entries(self.slots().enumerate().filter_map(to_entry).collect())
+    }
+
+    /// Sorts ascending positions into the dictionary order of their names.
+    pub(super) fn in_dictionary_order(&self, positions: impl Iterator<Item = usize>) -> Vec<usize> {
+        let name = |position: usize| self.name(position).unwrap_or_default();
+        let mut positions: Vec<usize> = positions.collect();
+        if !positions.iter().all(|position| name(*position).is_ascii()) {
+            positions.sort_by_cached_key(|position| dictionary_key(&String::from_utf8_lossy(name(*position))));
+        }
+        positions
+    }
+
+    fn from_entries(mut entries: Vec<(String, Slot)>) -> Self {
+        // Slots differ between replicas, so they must not break ties.
+        entries.sort_by(|(left, _), (right, _)| left.cmp(right));
         let mut names = Self::default();
         for (name, slot) in entries {
             names.slots.push(slot);

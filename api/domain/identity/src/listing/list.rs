@@ -61,6 +61,7 @@ pub struct ResourceList {
     pub(super) orders: Vec<SortIndex>,
     search_cache: Arc<SearchCache>,
     full_names: Arc<OnceLock<GroupNameIndex>>,
+    unaccented_names: Arc<OnceLock<GroupNameIndex>>,
 }
 
 impl ResourceList {
@@ -129,6 +130,11 @@ impl ResourceList {
     /// Returns the index of the groups' full names, which is built on first use.
     pub(super) fn full_names(&self) -> &GroupNameIndex {
         self.full_names.get_or_init(|| GroupNameIndex::build(self))
+    }
+
+    /// Returns the index of the groups' full names without accents, which is built on first use.
+    pub(super) fn unaccented_names(&self) -> &GroupNameIndex {
+        self.unaccented_names.get_or_init(|| self.full_names().without_accents())
     }
 
     /// Iterates over the selected rows, or over all rows for `None`, in no particular order.
@@ -218,6 +224,7 @@ impl ResourceList {
     /// Applies changes to the rows and to the sort indexes built so far.
     pub(super) fn apply_changes(&mut self, changes: &RowChanges, orders: &'static [SortFields]) {
         self.full_names = Arc::default();
+        self.unaccented_names = Arc::default();
         // A realm that gets its first user late lacks the sort indexes that the other realms have by then.
         for sort_fields in orders.iter().skip(self.orders.len()) {
             self.orders.push(SortIndex::new(sort_fields));

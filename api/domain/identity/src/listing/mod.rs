@@ -6,6 +6,7 @@
 //! are therefore never older or newer than the rest of the response.
 
 pub mod clients;
+mod collation;
 mod fields;
 mod full_names;
 mod list;
@@ -29,6 +30,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+pub use collation::{Collation, fold_accents};
 pub use fields::{ListField, RowFields, encode_timestamp, fold_text};
 pub use list::{ResourceList, RowFilter};
 pub use search::{SearchOrder, SearchResults, UserSearch};

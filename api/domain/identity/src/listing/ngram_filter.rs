@@ -100,6 +100,7 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
             | ListField::FormattedName
             | ListField::Email
             | ListField::Url
+            | ListField::Unaccented
             | ListField::CertificateSubject => {}
             ListField::Label | ListField::Authority | ListField::ClientFlag => {
                 value_buckets(field, value).for_each(&mut f);
@@ -108,7 +109,9 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
                 }
                 continue;
             }
-            ListField::Active
+            ListField::UserNameKey
+            | ListField::FamilyNameKey
+            | ListField::Active
             | ListField::Created
             | ListField::Modified
             | ListField::EndTime

@@ -4,8 +4,9 @@ use std::ops::Range;
 
 use memchr::memmem::Finder;
 
+use super::collation::fold_accents;
 use super::fields::{ListField, RowFields, encode_label, fold_text};
-use super::full_names;
+use super::full_names::{self, GroupNameIndex};
 use super::list::{ResourceList, RowFilter};
 use super::slots::RowSelection;
 use super::sort_index::KeyInclusion;
@@ -223,14 +224,24 @@ impl RealmLists {
         self.page_by_user_name(&selection, positions)
     }
 
-    /// Finds groups whose full name (`a/b/c`) contains the text, ignoring case, width and Unicode normal form, or whose
-    /// ID begins with it. Returns them sorted by full name. Empty text matches all groups.
+    /// Finds groups whose full name (`a/b/c`) contains the text, ignoring accents, case, width and Unicode normal form,
+    /// or whose ID begins with it. Returns them in the dictionary order of full names. Empty text matches all groups.
     #[must_use]
     pub fn search_groups(&self, text: &str, positions: Range<usize>) -> SearchResults {
+        self.search_group_index(self.groups.unaccented_names(), &fold_accents(text), positions)
+    }
+
+    /// Searches like [`search_groups`](Self::search_groups), but accents are significant and names sort by code point.
+    #[must_use]
+    pub fn search_groups_by_code_point(&self, text: &str, positions: Range<usize>) -> SearchResults {
+        self.search_group_index(self.groups.full_names(), text, positions)
+    }
+
+    fn search_group_index(&self, names: &GroupNameIndex, text: &str, positions: Range<usize>) -> SearchResults {
         let text = TextMatcher::new(text);
-        let mut selection = self.groups.full_names().find_containing(text.folded.as_bytes());
+        let mut selection = names.find_containing(text.folded.as_bytes());
         text.add_id_prefix_matches(&self.groups, &mut selection);
-        self.page_by_full_name(&selection, positions)
+        self.page_by_full_name(names, &selection, positions)
     }
 
     /// Returns a group's full name, or `None` if the group does not exist.
@@ -249,7 +260,7 @@ impl RealmLists {
         value: Option<&str>,
         positions: Range<usize>,
     ) -> SearchResults {
-        self.page_by_full_name(&select_by_label(&self.groups, prefix, name, value), positions)
+        self.page_by_full_name(self.groups.full_names(), &select_by_label(&self.groups, prefix, name, value), positions)
     }
 
     fn page_by_user_name(&self, selection: &RowSelection, positions: Range<usize>) -> SearchResults {
@@ -260,8 +271,13 @@ impl RealmLists {
         })
     }
 
-    fn page_by_full_name(&self, selection: &RowSelection, positions: Range<usize>) -> SearchResults {
-        let slots = self.groups.full_names().slots().filter(|slot| selection.contains(*slot));
+    fn page_by_full_name(
+        &self,
+        names: &GroupNameIndex,
+        selection: &RowSelection,
+        positions: Range<usize>,
+    ) -> SearchResults {
+        let slots = names.slots().filter(|slot| selection.contains(*slot));
         let ids: Vec<ResourceId> = slots.filter_map(|slot| self.groups.id(slot)).collect();
         SearchResults { total: ids.len(), ids: ids.into_iter().take(positions.end).skip(positions.start).collect() }
     }

@@ -275,7 +275,7 @@ proptest! {
         }
         names.sort();
         let ids: Vec<ResourceId> = names.into_iter().map(|(_, id)| id).collect();
-        prop_assert_eq!(lists.search_groups("", ALL).ids, ids);
+        prop_assert_eq!(lists.search_groups_by_code_point("", ALL).ids, ids);
     }
 }
 
@@ -302,4 +302,53 @@ fn summary_search_matches_no_secondary_email_or_certificate() {
             );
         }
     }
+}
+
+/// Returns the matches of a query, read in pages of one user.
+fn page_through(lists: &RealmLists, mut query: users::UserListQuery) -> Vec<u8> {
+    query.page_size = 1;
+    let mut found = Vec::new();
+    loop {
+        let page = query.fetch_page(&lists.users);
+        found.extend(page.ids.iter().map(|id| id[0]));
+        let Some(next) = page.next else { return found };
+        query.after = users::PageCursor::parse(query.sort_by, query.is_reverse, &next);
+    }
+}
+
+#[test]
+fn only_the_dictionary_collation_ignores_the_accents_of_users() {
+    let names = ["Abel", "Ärni", "Łukasz", "Muller", "Müller", "Mumm", "Zeller"];
+    let mut rows: Vec<(u8, User)> = (1..).zip(names.map(|name| new_user("Kim", name, name))).collect();
+    rows[0].1.emails.push(Email { value: "privé@x.example".into(), ..Email::default() });
+    let (_, lists) = lists(&rows, &[]);
+    let query = |collation: Collation, text| users::UserListQuery {
+        collation,
+        terms: collation.parse_terms(text),
+        ..Default::default()
+    };
+    for sort_by in [ListField::UserName, ListField::FamilyName] {
+        let sorted = |collation| page_through(&lists, users::UserListQuery { sort_by, ..query(collation, "") });
+        assert_eq!(sorted(Collation::Dictionary), [1, 2, 3, 4, 5, 6, 7]);
+        assert_eq!(sorted(Collation::CodePoint), [1, 4, 6, 5, 7, 2, 3]);
+    }
+    for (text, expected) in [("muller", &[4, 5][..]), ("kim MÜLL", &[4, 5]), ("lu", &[3]), ("prive", &[1])] {
+        assert_eq!(page_through(&lists, query(Collation::Dictionary, text)), expected, "{text}");
+    }
+    assert_eq!(page_through(&lists, query(Collation::CodePoint, "muller")), [4]);
+    assert_eq!(id_bytes(&lists.search_users(&UserSearch { text: "muller", ..UserSearch::default() }, ALL)), [4]);
+    let as_manager = users::UserListQuery { summary_only: true, ..query(Collation::Dictionary, "prive") };
+    assert_eq!(page_through(&lists, as_manager), NO_MATCHES);
+}
+
+#[test]
+fn groups_are_found_and_sorted_without_accents() {
+    let groups: Vec<_> = (1..).zip(["data", "Équipe", "zoo"].map(|name| group(name, None, Vec::new()))).collect();
+    let (_, lists) = lists(&[], &groups);
+    assert_eq!(id_bytes(&lists.search_groups("equi", ALL)), [2]);
+    assert_eq!(id_bytes(&lists.search_groups("", ALL)), [1, 2, 3]);
+    assert_eq!(id_bytes(&lists.child_groups(None, ALL)), [1, 2, 3]);
+    assert_eq!(id_bytes(&lists.search_groups_among(&[[3; 16], [2; 16]], "", ALL)), [2, 3]);
+    assert_eq!(id_bytes(&lists.search_groups_by_code_point("equi", ALL)), NO_MATCHES);
+    assert_eq!(id_bytes(&lists.search_groups_by_code_point("", ALL)), [1, 3, 2]);
 }

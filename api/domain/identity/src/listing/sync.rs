@@ -28,6 +28,8 @@ pub(super) const USER_SORT_ORDERS: &[SortFields] = &[
     &[ListField::Created],
     &[ListField::Modified],
     &[ListField::EndTime],
+    &[ListField::UserNameKey],
+    &[ListField::FamilyNameKey],
 ];
 
 /// A table whose records are listed.

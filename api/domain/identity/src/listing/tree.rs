@@ -38,7 +38,7 @@ impl GroupNameIndex {
 }
 
 impl RealmLists {
-    /// Returns a group's direct children, or the top-level groups for `None`, sorted by name.
+    /// Returns a group's direct children, or the top-level groups for `None`, in dictionary order.
     #[must_use]
     pub fn child_groups(&self, parent: Option<&ResourceId>, positions: Range<usize>) -> SearchResults {
         let parent = match parent {
@@ -46,7 +46,8 @@ impl RealmLists {
             None => Some(String::new()),
         };
         let Some(parent) = parent else { return SearchResults::default() };
-        self.page_of_groups(self.groups.full_names().children(parent.as_bytes()), &positions)
+        let names = self.groups.full_names();
+        self.page_of_groups(names.in_dictionary_order(names.children(parent.as_bytes())).into_iter(), &positions)
     }
 
     /// Returns a group's descendants at all levels. Each group comes before its own descendants.
@@ -71,7 +72,8 @@ impl RealmLists {
             |text| self.search_groups(text, 0..usize::MAX).ids.into_iter().collect::<BTreeSet<ResourceId>>();
         let matching = (!text.is_empty()).then(|| find_matches(text));
         let id_at = |position| names.slot(position).and_then(|slot| self.groups.id(slot));
-        let group_ids = in_subtrees
+        let group_ids = names
+            .in_dictionary_order(in_subtrees.into_iter())
             .into_iter()
             .filter_map(id_at)
             .filter(|id| matching.as_ref().is_none_or(|matching| matching.contains(id)));

@@ -8,6 +8,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 
 use super::ResourceId;
+use super::collation::{Collation, dictionary_key, remove_accents};
 use super::fields::{ListField, RowFields, encode_timestamp, fold_text};
 use super::list::{ResourceList, RowFilter};
 use super::slots::RowSelection;
@@ -22,8 +23,10 @@ pub const MAX_COUNTED: usize = 1_000;
 /// A query for users. The default matches all users, sorts by user name, and returns no rows.
 #[derive(Clone, Debug)]
 pub struct UserListQuery {
-    /// Terms that must all occur in a user's names or email addresses, each in the form that [`fold_text`] returns.
+    /// Terms that must all occur in a user's names or email addresses, as [`Collation::parse_terms`] returns them.
     pub terms: Vec<String>,
+    /// The rules for matching the terms and for sorting names.
+    pub collation: Collation,
     /// Whether the terms may also match the subject of a certificate.
     pub search_certificates: bool,
     /// Whether secondary email addresses and certificates are hidden from the caller, and so are not searched.
@@ -50,6 +53,7 @@ impl Default for UserListQuery {
     fn default() -> Self {
         Self {
             terms: Vec::new(),
+            collation: Collation::default(),
             search_certificates: false,
             summary_only: false,
             active: None,
@@ -83,30 +87,44 @@ pub struct UserListPage {
 }
 
 impl UserListQuery {
-    /// Splits search text into folded terms.
+    /// Splits search text into terms for the default collation.
     #[must_use]
     pub fn parse_terms(text: &str) -> Vec<String> {
-        text.split_whitespace().map(fold_text).collect()
+        Collation::default().parse_terms(text)
+    }
+
+    /// Returns the field whose sort index has the requested order.
+    const fn index_field(&self) -> ListField {
+        match (self.collation, self.sort_by) {
+            (Collation::Dictionary, ListField::UserName) => ListField::UserNameKey,
+            (Collation::Dictionary, ListField::FamilyName) => ListField::FamilyNameKey,
+            (_, field) => field,
+        }
+    }
+
+    /// Converts a value of the sort field to its key in that index.
+    fn index_key(&self, value: &[u8]) -> Vec<u8> {
+        if self.index_field() == self.sort_by {
+            value.to_vec()
+        } else {
+            dictionary_key(&String::from_utf8_lossy(value)).into_bytes()
+        }
     }
 
     fn matches(&self, fields: RowFields<'_>) -> bool {
-        const SEARCHED_FIELDS: [ListField; 7] = [
-            ListField::UserName,
-            ListField::DisplayName,
-            ListField::FormattedName,
-            ListField::FamilyName,
-            ListField::GivenName,
-            ListField::Email,
-            ListField::CertificateSubject,
-        ];
         let value_limit = |field: &ListField| match field {
             ListField::CertificateSubject if self.summary_only || !self.search_certificates => 0,
             ListField::Email if self.summary_only => 1,
             _ => usize::MAX,
         };
+        let values = || ListField::SEARCHABLE.iter().flat_map(|field| fields.values(*field).take(value_limit(field)));
         let matches_term = |term: &String| {
-            let mut values = SEARCHED_FIELDS.iter().flat_map(|field| fields.values(*field).take(value_limit(field)));
-            values.any(|value| String::from_utf8_lossy(value).contains(term.as_str()))
+            let has_term = |value: &[u8]| String::from_utf8_lossy(value).contains(term.as_str());
+            // The copies include values that are hidden from the caller, so a match among them is only a hint.
+            values().any(has_term)
+                || (self.collation == Collation::Dictionary
+                    && fields.values(ListField::Unaccented).any(has_term)
+                    && values().any(|value| remove_accents(&String::from_utf8_lossy(value)).contains(term.as_str())))
         };
         let ends_within = |time_range: &Range<u64>| {
             let range = encode_timestamp(time_range.start)..encode_timestamp(time_range.end);
@@ -125,7 +143,7 @@ impl UserListQuery {
     pub fn fetch_page(&self, users: &ResourceList) -> UserListPage {
         let small_selection = self.select_if_small(users);
         let total = small_selection.as_ref().map(RowSelection::len).or_else(|| self.indexed_total(users));
-        let Some(order) = users.sorted_by(self.sort_by) else {
+        let Some(order) = users.sorted_by(self.index_field()) else {
             return UserListPage { total, ..UserListPage::default() };
         };
         let predicate = |fields: RowFields<'_>| self.matches(fields);
@@ -154,7 +172,10 @@ impl UserListQuery {
             _ => 0..order.len(),
         };
         let inclusion = KeyInclusion::inclusive_if(!self.is_reverse);
-        let cursor_position = |cursor: &PageCursor| order.count_before(cursor.value.as_deref(), cursor.id, inclusion);
+        let cursor_position = |cursor: &PageCursor| {
+            let key = cursor.value.as_deref().map(|value| self.index_key(value));
+            order.count_before(key.as_deref(), cursor.id, inclusion)
+        };
         match (&self.after, self.is_reverse) {
             (Some(after), false) => cursor_position(after).max(range.start)..range.end,
             (Some(after), true) => range.start..cursor_position(after).min(range.end),
@@ -208,8 +229,11 @@ impl UserListQuery {
         }
         let Self { search_certificates: certificates, summary_only, active, authority, end_time_range: ends, .. } =
             self;
-        let name =
-            format!("listed {certificates} {summary_only} {active:?} {authority:?} {ends:?} {}", self.terms.join("\0"));
+        let name = format!(
+            "listed {:?} {certificates} {summary_only} {active:?} {authority:?} {ends:?} {}",
+            self.collation,
+            self.terms.join("\0")
+        );
         users.select_at_most(name.as_bytes(), &self.build_filter(&predicate), limit)
     }
 

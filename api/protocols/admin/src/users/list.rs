@@ -9,8 +9,8 @@ use woad_http::{PermissionCheck, Problem, UnavailableError};
 use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::listing::ListField;
 use woad_identity::listing::users::{PageCursor, UserListPage, UserListQuery};
+use woad_identity::listing::{Collation, ListField};
 use woad_identity::users::user::Authority;
 
 use super::{MAX_PAGE, UserView};
@@ -106,7 +106,8 @@ fn parse_query(call: &ClusterCall) -> Result<UserListQuery, Problem> {
     };
     let after = call.query_param("after").map(parse_cursor);
     Ok(UserListQuery {
-        terms: UserListQuery::parse_terms(call.query_param("search").unwrap_or_default()),
+        collation: Collation::CodePoint,
+        terms: Collation::CodePoint.parse_terms(call.query_param("search").unwrap_or_default()),
         active: status.map(|status| status == UserStatus::Active),
         authority: authority.map(|authority| match authority {
             UserAuthority::Administrator => Authority::Administrator,

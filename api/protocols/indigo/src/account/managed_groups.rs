@@ -52,7 +52,7 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<ManagedGroups>, IamError
     let result = call.read_listings(permission, |access, lists| {
         let user = access.user(id)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{id}'")))?;
         let managed = access.managed_groups(id)?;
-        let summaries = lists.search_groups("", 0..usize::MAX).ids.into_iter().filter_map(|group| {
+        let summaries = lists.search_groups_by_code_point("", 0..usize::MAX).ids.into_iter().filter_map(|group| {
             let summarize =
                 |name| GroupSummary { name, id: GroupId(group).to_string(), description: None, parent: None };
             lists.group_name(&group).map(|name| (managed.contains(&GroupId(group)), summarize(name)))

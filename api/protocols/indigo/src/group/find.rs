@@ -66,8 +66,12 @@ async fn find_unsubscribed(call: IamCall<(), AccountPath>) -> GroupListResult {
     find_page(&call, page, |access, lists| {
         let joined = user.map(|user| access.user_memberships(user)).transpose()?.unwrap_or_default();
         let joined: Vec<[u8; 16]> = joined.into_iter().map(|membership| membership.group_id().0).collect();
-        let others =
-            lists.search_groups(text, 0..usize::MAX).ids.into_iter().filter(|id| !joined.contains(id)).collect();
+        let others = lists
+            .search_groups_by_code_point(text, 0..usize::MAX)
+            .ids
+            .into_iter()
+            .filter(|id| !joined.contains(id))
+            .collect();
         let (total, ids) = page.slice(others);
         Ok(SearchResults { total, ids })
     })

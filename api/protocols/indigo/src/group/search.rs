@@ -19,7 +19,7 @@ async fn search_groups(call: IamCall) -> Result<Json<ListResponse<GroupObject>>,
     let response = call.find_page(
         Permission::ReadGroups,
         page,
-        |_, lists| Ok(lists.search_groups(text, page.range())),
+        |_, lists| Ok(lists.search_groups_by_code_point(text, page.range())),
         |access, renderer, id| {
             let group = access.group(GroupId(id))?.map(|group| renderer.render_group(&group)).transpose()?;
             Ok(group.map(|group| GroupObject { schemas: None, ..group }))
