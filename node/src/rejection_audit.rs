@@ -11,6 +11,7 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::RealmId;
+use woad_identity::authentication::signin::FAILURE_DELAY_MS;
 use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionKind};
 
 use crate::foreign_peers::ForeignPeers;
@@ -21,7 +22,7 @@ const LOG_TARGET: &str = "woad::refusals";
 
 /// The interval between batches. It bounds what a crash can lose of this node's rejections, and the rate of log entries
 /// per realm.
-pub(crate) const BATCH_INTERVAL: Duration = Duration::from_secs(10);
+pub(crate) const BATCH_INTERVAL: Duration = Duration::from_millis(FAILURE_DELAY_MS);
 /// How long shutdown waits for the last batches, and for a write that precedes them. Without a quorum, they would take
 /// their whole deadline.
 const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_millis(300);

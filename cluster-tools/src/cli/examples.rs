@@ -121,6 +121,7 @@ pub(super) const EXAMPLES: &[&str] = &[
     "woadctl user factor reset alice",
     "woadctl user device list alice",
     "woadctl user device remove alice --device DEVICE_ID",
+    "woadctl user sign-in list alice",
     "woadctl user session list alice",
     "woadctl user session terminate alice --all",
     "woadctl user session terminate alice --session SESSION_ID",

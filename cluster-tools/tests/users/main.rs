@@ -87,6 +87,7 @@ fn every_command_is_one_request() {
         ("user set-end-time vo alice never", "DELETE /v1/realms/vo/users/name%3Aalice/end-time"),
         ("user grant vo alice reader", "PUT /v1/realms/vo/users/name%3Aalice/authorities/reader"),
         ("user revoke vo alice administrator", "DELETE /v1/realms/vo/users/name%3Aalice/authorities/administrator"),
+        ("user sign-in list vo alice", "GET /v1/realms/vo/users/name%3Aalice/sign-ins"),
         ("user session list vo alice", "GET /v1/realms/vo/users/name%3Aalice/sessions"),
         ("user device list vo alice", "GET /v1/realms/vo/users/name%3Aalice/trusted-devices"),
         ("user device remove vo alice --device 0f", "DELETE /v1/realms/vo/users/name%3Aalice/trusted-devices/0f"),

@@ -353,6 +353,8 @@ endpoints! {
     TRUSTED_DEVICES: Get "/v1/realms/{realm}/users/{user}/trusted-devices";
     /// Remove one of a user's trusted devices.
     REMOVE_TRUSTED_DEVICE: Delete "/v1/realms/{realm}/users/{user}/trusted-devices/{device}";
+    /// List a user's recent sign-ins, including failed ones, and the conditions that block the next one.
+    SIGN_INS: Get "/v1/realms/{realm}/users/{user}/sign-ins";
     /// List a user's sessions.
     SESSIONS: Get "/v1/realms/{realm}/users/{user}/sessions";
     /// Terminate a user's sessions, and revoke every token that clients hold on their behalf.

@@ -214,6 +214,16 @@ fn bindings_of_directory_groups() {
 }
 
 #[test]
+fn recent_sign_in_records() {
+    use crate::authentication::signin::{RecentSignIn, RecentSignIns};
+
+    let mut lines = String::new();
+    let entry = RecentSignIn { at_ms: 1, failure: text("f"), count: 3, amr: vec![text("a")] };
+    record!(lines, RecentSignIns, (vo(), USER), { entries: vec![entry] });
+    compare("tables-recent-sign-ins.txt", &lines);
+}
+
+#[test]
 fn delivery_and_upstream_records() {
     use crate::authentication::session::{AuthenticationEvidence, Sessions, UpstreamEvidence};
     use crate::events::delivery_log::{RecentDeliveries, RejectedEvents};

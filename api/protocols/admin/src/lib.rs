@@ -314,6 +314,7 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with_permission(Provision, user::RESET_FACTORS, users::factors::reset)
         .with_permission(ReadAudit, user::TRUSTED_DEVICES, users::trusted_devices::list)
         .with_permission(Administer, user::REMOVE_TRUSTED_DEVICE, users::trusted_devices::remove)
+        .with_permission(ReadUsers, user::SIGN_INS, users::sign_ins::list)
         .with_permission(ReadAudit, user::SESSIONS, users::sessions::list)
         .with_permission(Administer, user::TERMINATE_SESSIONS, users::sessions::terminate_all)
         .with_permission(Administer, user::TERMINATE_SESSION, users::sessions::terminate)

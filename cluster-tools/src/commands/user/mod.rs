@@ -14,6 +14,7 @@ mod list;
 mod move_issuer;
 mod password_setup;
 mod sessions;
+mod sign_ins;
 mod trusted_devices;
 mod view;
 
@@ -129,6 +130,9 @@ pub(crate) enum UserCommand {
     /// Manage a user's trusted devices.
     #[command(subcommand)]
     Device(trusted_devices::DeviceCommand),
+    /// Show a user's recent sign-ins, and why they failed.
+    #[command(subcommand)]
+    SignIn(sign_ins::SignInCommand),
     /// Manage a user's sessions.
     #[command(subcommand)]
     Session(SessionCommand),
@@ -287,6 +291,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::Factor(command) => return factors::run(operator, command).await,
         UserCommand::Factors(args) => return factors::run(operator, args.into_command()).await,
         UserCommand::Device(command) => return trusted_devices::run(operator, command).await,
+        UserCommand::SignIn(command) => return sign_ins::run(operator, command).await,
         UserCommand::Session(command) => return sessions::run(operator, command).await,
         UserCommand::Sessions(args) => return sessions::run(operator, args.into_command()).await,
         UserCommand::Attribute(AttributeCommand::List(user)) => {

@@ -133,6 +133,16 @@ impl<R: Read> ReadAccess<'_, R> {
         signin::last_login(self.read, self.realm, user)
     }
 
+    /// Returns a user's recent sign-ins, including failed ones, newest first.
+    pub fn recent_sign_ins(self, user: UserId) -> Result<Vec<signin::RecentSignIn>, AbortError> {
+        signin::recent::list(self.read, self.realm, user)
+    }
+
+    /// Returns the conditions that decide a user's next sign-in.
+    pub fn sign_in_status(self, user: &StoredRecord<Users>) -> Result<signin::SignInStatus, AbortError> {
+        signin::status(self.read, user)
+    }
+
     /// Whether a user has a password.
     pub fn has_password(self, user: UserId) -> Result<bool, AbortError> {
         Ok(password::load_hash(self.read, self.realm, user)?.is_some())

@@ -95,7 +95,7 @@ mod tests {
     /// The tables that refer only to users, or mention other objects only in text that affects no decision.
     #[rustfmt::skip]
     const WITHOUT_REFERENCES: &[TableId] = &[
-        t::WORKLOAD_ISSUERS,
+        t::WORKLOAD_ISSUERS, t::RECENT_SIGN_INS,
         t::REALM_SECRETS, t::SIGNING_KEYS, t::REVOKED_TOKENS, t::PASSWORDS, t::SESSIONS, t::LOGIN_FAILURES,
         t::ONE_TIME_LINKS, t::LAST_LOGINS, t::REALM_LOGOS, t::REVOKED_GRANTS, t::REJECTION_BATCHES, t::AUDIT_KEYS,
         t::AUDIT_CHECKPOINTS, t::AUDIT_RETENTIONS, t::CLUSTER_SETTINGS, t::PAST_INCARNATIONS, t::PREVIOUS_CLUSTER_SETTINGS,

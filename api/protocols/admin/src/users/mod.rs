@@ -22,6 +22,7 @@ mod list_test;
 mod parts;
 pub(crate) mod password;
 pub(crate) mod sessions;
+pub(crate) mod sign_ins;
 pub(crate) mod ssh_keys;
 pub(crate) mod suspend_resume;
 pub(crate) mod trusted_devices;

@@ -5,8 +5,8 @@ use axum::response::Response;
 use raft_store_core::TxDecision;
 use woad_connectors::{SourceRequestContext, UserRefreshError};
 use woad_http::{ClientCall, Services};
+use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::clients::client::GrantType;
-use woad_identity::events::rejection::RejectionKind;
 use woad_identity::protocols::oauth::direct::{
     DirectGrantRequest, PasswordAttemptError, PasswordGrantError, PresentedPassword, begin_password_attempt,
     redeem_password,
@@ -14,7 +14,7 @@ use woad_identity::protocols::oauth::direct::{
 use woad_identity::realms::realm;
 use woad_identity::tokens::scope::ScopeList;
 use woad_identity::tokens::token::GrantId;
-use woad_identity::{Caller, UserId, text};
+use woad_identity::{Caller, text};
 use zeroize::Zeroizing;
 
 use super::TokenRequest;
@@ -50,7 +50,7 @@ pub(super) async fn grant(
     });
     let started = started.await?.value;
     if matches!(started, Err(TokenError::PasswordAttempt(PasswordAttemptError::Throttled(_)))) {
-        record_rejection(services, call, RejectionKind::SignInDelayed, None);
+        services.rejections.record_sign_in(&call.realm.key, None, SignInFailure::Throttled, call.context.client_ip());
     }
     let (mut attempt, client) = started?;
     let store_request = call.context.store_request();
@@ -78,17 +78,15 @@ pub(super) async fn grant(
         )
     });
     let outcome = outcome.await?;
-    if matches!(outcome.value, Err(TokenError::Password(PasswordGrantError::Login(_)))) {
-        record_rejection(services, call, RejectionKind::SignIn, attempt.user());
+    if let Err(TokenError::Password(PasswordGrantError::Login(error))) = outcome.value {
+        services.rejections.record_sign_in(
+            &call.realm.key,
+            attempt.target_user(),
+            error.into(),
+            call.context.client_ip(),
+        );
     }
     let (redeemed, signers) = outcome.value?;
     record_user_token(services, call, &redeemed.permit);
     TokenIssuance::initial(GrantType::Password, &redeemed).respond(call, &signers, outcome.revision, randoms)
-}
-
-/// Counts a rejected attempt for the realm's audit chain. A username that belongs to no user is not recorded, because
-/// users sometimes type their password into that field.
-fn record_rejection(services: &Services, call: &ClientCall, kind: RejectionKind, user: Option<UserId>) {
-    let subject = user.map(|user| user.to_string()).unwrap_or_default();
-    services.rejections.record(Some(&call.realm.key), kind, &subject, call.context.client_ip());
 }

@@ -4,6 +4,7 @@ use http::StatusCode;
 use woad_http::page::PageErrorKind;
 use woad_http::{CertificateAuthError, ClientCertError};
 use woad_identity::authentication::signin::CertificateSignInError;
+use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity::users::user::CertificateIdentity;
 
 use crate::error::PageError;
@@ -18,11 +19,13 @@ pub(super) struct CertificateRejection {
     pub(super) detail: Option<String>,
     /// The reason as one word, for metrics.
     pub(super) reason: &'static str,
+    /// The certificate and the blocker of its owner, if that is the reason.
+    pub(super) blocked: Option<(Box<CertificateIdentity>, AccessBlocker)>,
 }
 
 impl CertificateRejection {
     pub(super) fn new(lang: Lang, key: &str, reason: &'static str) -> Self {
-        Self { text: lang.text(key), detail: None, reason }
+        Self { text: lang.text(key), detail: None, reason, blocked: None }
     }
 
     fn from_validation_error(lang: Lang, error: &ClientCertError) -> Self {
@@ -48,7 +51,11 @@ impl CertificateRejection {
             CertificateSignInError::UserBlocked(_) => "certificate-inactive",
             CertificateSignInError::UpgradeNotFinalised => "certificate-not-yet",
         };
-        Self { detail: Some(certificate.subject.to_openssl_form()), ..Self::new(lang, key, denial.reason()) }
+        let blocked = match denial {
+            CertificateSignInError::UserBlocked(blocker) => Some((Box::new(certificate.clone()), blocker)),
+            CertificateSignInError::NotLinked | CertificateSignInError::UpgradeNotFinalised => None,
+        };
+        Self { detail: Some(certificate.subject.to_openssl_form()), blocked, ..Self::new(lang, key, denial.reason()) }
     }
 }
 

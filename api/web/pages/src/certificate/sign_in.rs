@@ -149,7 +149,12 @@ async fn render_sign_in_page(
             "certificate sign-in rejected"
         );
         page_request.services.metrics.record_certificate_sign_in(rejection.reason);
-        login::record_rejection(page_request, RejectionKind::SignIn, None);
+        if let Some((certificate, blocker)) = &rejection.blocked {
+            let credential = PresentedCredential::Certificate(certificate);
+            login::record_credential_failure(page_request, credential, (*blocker).into()).await?;
+        } else {
+            login::record_rejection(page_request, RejectionKind::SignIn, None);
+        }
     }
     let login = origin.url_for(&return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url));
     let expected = CertificatePageText {

@@ -9,8 +9,8 @@ use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
 use woad_identity::authentication::factor::{self, RelyingParty};
+use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::authentication::signin::{self, PasskeySignInError, SignInProgress};
-use woad_identity::events::rejection::RejectionKind;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::tokens::credential_holder::PresentedCredential;
 use woad_identity::users::access_blocker::AccessBlocker;
@@ -153,7 +153,11 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Err(reason) => {
             tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "sign-in rejected");
             page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
-            login::record_rejection(&page_request, RejectionKind::SignIn, None);
+            let failure = match reason {
+                PasskeySignInError::InvalidResponse(_) => SignInFailure::InvalidPasskey,
+                PasskeySignInError::UserBlocked(blocker) => blocker.into(),
+            };
+            login::record_credential_failure(&page_request, PresentedCredential::Passkey(&assertion), failure).await?;
             let key = match reason {
                 PasskeySignInError::InvalidResponse(error) => passkey_form::error_message_key(error),
                 PasskeySignInError::UserBlocked(_) => "factor-passkey-rejected",

@@ -11,7 +11,7 @@ use woad_http::{AUTH_FAILURE_EVENT, Services};
 use woad_identity::RecordKey as _;
 use woad_identity::authentication::factor::VerifyFactorError;
 use woad_identity::authentication::required_action::{self, PresentedFactor, VerifyFactorStepError};
-use woad_identity::events::rejection::RejectionKind;
+use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::users::access_blocker::AccessBlocker;
 
@@ -136,7 +136,7 @@ async fn reject(
     let user = Some(sign_in.pending.user.id());
     if let VerifyFactorError::Throttled(throttled) = reason {
         page_request.services.metrics.record_sign_in(SignInOutcome::Throttled);
-        login::record_rejection(page_request, RejectionKind::SignInDelayed, user);
+        login::record_failure(page_request, user, SignInFailure::Throttled);
         let error = Some(time_format::try_later_message(lang, throttled.retry_after));
         let mut response =
             render(page_request, sign_in, StatusCode::TOO_MANY_REQUESTS, error, FormErrors::empty()).await?;
@@ -144,7 +144,7 @@ async fn reject(
         return Ok(response);
     }
     page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
-    login::record_rejection(page_request, RejectionKind::SignIn, user);
+    login::record_failure(page_request, user, SignInFailure::WrongFactor);
     let message = lang.text(match reason {
         VerifyFactorError::InvalidPasskey(error) => passkey_form::error_message_key(error),
         VerifyFactorError::CodeAlreadyUsed => "factor-code-used",

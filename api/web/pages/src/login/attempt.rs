@@ -1,17 +1,18 @@
 //! A sign-in attempt: it is counted, then the password is verified, and then the session is created.
 
 use http::header::USER_AGENT;
-use raft_store_core::TxDecision;
+use raft_store_core::{Freshness, TxDecision};
 use woad_connectors::SourceRequestContext;
 use woad_http::{UnavailableError, cookie};
 use woad_identity::UserId;
 use woad_identity::authentication::session::{Amr, SessionParams};
 use woad_identity::authentication::signin::{
-    self, NewSession, PasswordProof, PasswordSignInError, SignInAttempt, SignInProgress, ThrottledError,
+    self, NewSession, PasswordProof, PasswordSignInError, SignInAttempt, SignInFailure, SignInProgress, ThrottledError,
 };
 use woad_identity::events::rejection::RejectionKind;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
+use woad_identity::tokens::credential_holder::PresentedCredential;
 use zeroize::Zeroizing;
 
 use crate::error::PageError;
@@ -65,6 +66,26 @@ pub(crate) fn record_rejection(page_request: &PageRequest, kind: RejectionKind, 
     );
 }
 
+/// Counts a failed sign-in, for the audit chain and the user's recent sign-ins.
+pub(crate) fn record_failure(page_request: &PageRequest, user: Option<UserId>, reason: SignInFailure) {
+    let call = &page_request.call;
+    page_request.services.rejections.record_sign_in(&call.realm.key, user, reason, call.context.client_ip());
+}
+
+/// Counts a failed sign-in for the user to whom a credential belongs.
+pub(crate) async fn record_credential_failure(
+    page_request: &PageRequest,
+    credential: PresentedCredential<'_>,
+    reason: SignInFailure,
+) -> Result<(), PageError> {
+    let keys = &page_request.services.keys;
+    let holders = page_request
+        .view(Freshness::Local, |view| credential.find_holders(view, &page_request.call.realm, keys))
+        .await?;
+    record_failure(page_request, holders.user.map(|user| user.key.1), reason);
+    Ok(())
+}
+
 /// Builds a new session for this browser and returns it with its token. `amr` lists the authentication methods just
 /// verified, and `continuation` is the continuation to resume after the sign-in.
 pub(crate) fn new_session(
@@ -106,21 +127,27 @@ pub(super) async fn sign_in(
         .acquire_sign_in_permit()
         .await
         .map_err(|error| page_request.unavailable(error))?;
+    let realm = &page_request.call.realm.key;
     let mut attempt = match begin_attempt(page_request, login).await? {
         Ok(attempt) => attempt,
         Err(throttled) => {
-            record_rejection(page_request, RejectionKind::SignInDelayed, None);
+            drop(hash_slot);
+            let user =
+                page_request.view(Freshness::Local, |view| signin::find_user_by_login(view, realm, login)).await?;
+            record_failure(page_request, user, SignInFailure::Throttled);
             return Ok(Err(throttled.into()));
         }
     };
     let source_context = SourceRequestContext::anonymous(&page_request.services, &page_request.call.context);
-    let realm = &page_request.call.realm.key;
     let proof = match woad_connectors::verify_password(&source_context, realm, login, &mut attempt, hash_slot, password)
         .await
     {
         Ok(proof) => proof,
         Err(failure) if failure.is_internal() => return Err(page_request.unavailable(failure)),
-        Err(_) => return Ok(Err(LoginError::SourceUnavailable)),
+        Err(_) => {
+            record_failure(page_request, attempt.target_user(), SignInFailure::SourceUnavailable);
+            return Ok(Err(LoginError::SourceUnavailable));
+        }
     };
     let (token, session) = new_session(page_request, vec![Amr::Password], continuation)?;
     let caller = page_request.call.caller(None);
@@ -135,8 +162,8 @@ pub(super) async fn sign_in(
             })
         })
         .await?;
-    if result.is_err() {
-        record_rejection(page_request, RejectionKind::SignIn, attempt.user());
+    if let Err(LoginError::Denied(error)) = result {
+        record_failure(page_request, attempt.target_user(), error.into());
     }
     Ok(result.map(|progress| (token, progress)))
 }

@@ -10,7 +10,9 @@ mod redirect;
 mod show;
 mod submit;
 
-pub(crate) use attempt::{begin_attempt, new_session, record_rejection, verify_password};
+pub(crate) use attempt::{
+    begin_attempt, new_session, record_credential_failure, record_failure, record_rejection, verify_password,
+};
 pub(crate) use aup::{show as show_aup, submit as sign_aup};
 pub(crate) use choose_password::{finish, show as show_choose_password, submit as choose_password};
 pub(crate) use complete_profile::{show as show_profile, submit as complete_profile};

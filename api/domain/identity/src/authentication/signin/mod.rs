@@ -11,12 +11,15 @@ mod certificate;
 mod change_password;
 mod counters;
 mod device_cookie;
+mod failure;
 pub(crate) mod last_login;
 mod outcome;
 mod passkey;
 mod password_begin;
 mod password_complete;
 mod provider;
+pub(crate) mod recent;
+mod status;
 mod throttle;
 
 #[cfg(test)]
@@ -34,12 +37,15 @@ pub use certificate::{CertificateSignInError, accepts_certificates, certificate_
 pub use change_password::{ChangePasswordError, change_password};
 pub use counters::{AttemptCounter, AttemptCounters, cancel_attempt};
 pub use device_cookie::{DEVICE_COOKIE_LIFETIME, DeviceToken};
+pub use failure::SignInFailure;
 pub use last_login::{LastLogin, LastLogins};
 pub use outcome::{CompletedSignIn, NewSession, SignInProgress};
 pub use passkey::{PasskeySignInError, with_passkey};
-pub use password_begin::{PasswordChecker, SignInAttempt, ThrottledError, begin};
+pub use password_begin::{PasswordChecker, SignInAttempt, ThrottledError, begin, find_user_by_login};
 pub use password_complete::{PasswordProof, PasswordSignInError, complete};
 pub use provider::{ProviderSignIn, with_provider};
+pub use recent::{FAILURE_DELAY_MS, RecentSignIn, RecentSignIns, SignInHistory};
+pub use status::SignInStatus;
 pub use throttle::{
     COUNTER_LIFETIME_MS, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
     FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_FACTOR_CODE_ATTEMPTS, FREE_USER_CODE_ATTEMPTS,
@@ -51,4 +57,5 @@ pub(crate) use counters::{AttemptTarget, ThrottleCounter, network_prefix, reset_
 pub(crate) use last_login::{last_login, purge};
 pub(crate) use outcome::complete_pending;
 pub(crate) use password_complete::{AuthenticatedUser, authenticate};
+pub(crate) use status::status;
 pub(crate) use throttle::CounterKind;

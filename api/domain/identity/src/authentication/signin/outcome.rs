@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx};
 use serde_json::{Map, Value, json};
 
 use super::device_cookie::{DeviceId, DeviceToken};
-use super::last_login;
+use super::{last_login, recent};
 use crate::RecordKey as _;
 use crate::access::{Caller, WriteAccess};
 use crate::authentication::required_action::{self, PendingSignIn};
@@ -144,6 +144,7 @@ fn begin_session(
     let previous_login = context.previous_login;
     let device = DeviceToken::issue(tx, &realm.key, id, &context.device.unwrap_or(new.new_device_id))?;
     let session = session::create(tx, realm, context.user, &new.params, new.previous_session.as_ref(), earlier)?;
+    recent::record_success(tx, &realm.key, id, session.amr())?;
     let mut changes = Map::new();
     changes.insert("session".into(), session.id().to_string().into());
     changes.insert("amr".into(), amr_names(session.amr()));

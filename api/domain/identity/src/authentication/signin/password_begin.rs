@@ -95,11 +95,17 @@ impl SignInAttempt {
         if let PasswordChecker::Source(source, _) = self.checker() { Some(source) } else { None }
     }
 
-    /// Returns the user whom the login identifies, if they can sign in with a password. Rejected attempts are counted
-    /// under this ID.
+    /// Returns the user whom the login identifies, if they can sign in with a password.
     #[must_use]
     pub fn user(&self) -> Option<UserId> {
         self.candidate.as_ref().ok().map(|candidate| candidate.user)
+    }
+
+    /// Returns the user whom the login identifies, even if they cannot sign in. Rejected attempts are counted under
+    /// this ID.
+    #[must_use]
+    pub fn target_user(&self) -> Option<UserId> {
+        if let AttemptTarget::User(user) = self.account { Some(user) } else { self.user() }
     }
 
     /// Returns whether the new password may replace the current one, once that has been verified. A temporary password
@@ -191,8 +197,11 @@ pub fn begin(
 }
 
 /// Returns the user whom a login identifies. User names are tried before email addresses; an address that several users
-/// share identifies none of them.
-fn find_user_by_login(read: &impl Read, realm: &RealmId, login: &str) -> Result<Option<UserId>, AbortError> {
+/// share identifies none of them. The result must not be revealed to an unauthenticated caller.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_user_by_login(read: &impl Read, realm: &RealmId, login: &str) -> Result<Option<UserId>, AbortError> {
     if let Some(user) = user::find_by_name(read, realm, login)? {
         return Ok(Some(user.id()));
     }

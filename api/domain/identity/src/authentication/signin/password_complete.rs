@@ -1,7 +1,8 @@
 //! Creates a session after the password has been verified.
 
-use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
+use super::failure::SignInFailure;
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use super::password_begin::{PasswordLocation, SignInAttempt, SignInCandidate};
 use super::{counters, last_login};
@@ -41,6 +42,20 @@ pub enum PasswordSignInError {
     ExpiredAtSource,
 }
 
+impl From<PasswordSignInError> for SignInFailure {
+    fn from(error: PasswordSignInError) -> Self {
+        match error {
+            PasswordSignInError::UserBlocked(blocker) => blocker.into(),
+            PasswordSignInError::PasswordNotSet => Self::NoPassword,
+            PasswordSignInError::AdministratorsOnly => Self::PasswordNotAllowed,
+            PasswordSignInError::ExpiredAtSource => Self::PasswordExpired,
+            PasswordSignInError::UserNotFound
+            | PasswordSignInError::WrongPassword
+            | PasswordSignInError::PasswordChanged => Self::WrongPassword,
+        }
+    }
+}
+
 /// The result of verifying the password against [`SignInAttempt::hash`].
 #[derive(Clone, Debug)]
 pub struct PasswordProof {
@@ -55,6 +70,16 @@ pub(crate) struct AuthenticatedUser {
     pub(crate) user: StoredRecord<Users>,
     /// The action that the user must complete before they get the requested access.
     pub(crate) required_action: Option<AccessBlocker>,
+}
+
+/// Returns whether the realm lets this user sign in with a local password.
+pub(super) fn can_use_local_password(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    user: &StoredRecord<Users>,
+) -> Result<bool, AbortError> {
+    Ok(!realm.row.passwords_for_administrators_only
+        || admin_role::list_for_user(read, &realm.key, user)?.iter().any(|held| held.role == Role::Administrator))
 }
 
 /// Returns the user of an attempt, if the password was correct and the account has not changed in the meantime.
@@ -91,9 +116,7 @@ pub(crate) fn authenticate(
             Some(_) => return Ok(Err(PasswordSignInError::PasswordChanged)),
             None => return Ok(Err(PasswordSignInError::PasswordNotSet)),
         }
-        if realm.row.passwords_for_administrators_only
-            && !admin_role::list_for_user(tx, &realm.key, &user)?.iter().any(|held| held.role == Role::Administrator)
-        {
+        if !can_use_local_password(tx, realm, &user)? {
             return Ok(Err(PasswordSignInError::AdministratorsOnly));
         }
     }

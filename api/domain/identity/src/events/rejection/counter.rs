@@ -8,7 +8,8 @@ use parking_lot::Mutex;
 use raft_store_core::AuditChain;
 
 use super::kind::RejectionKind;
-use crate::ids::RealmId;
+use crate::authentication::signin::SignInFailure;
+use crate::ids::{RealmId, UserId};
 
 /// Maximum number of distinct subjects and networks in a batch. Further ones are counted only by kind.
 pub const MAX_ORIGINS: usize = 64;
@@ -37,6 +38,8 @@ pub struct RejectionOrigin {
     pub subject: String,
     /// The source network; `None` for connections without an IP address.
     pub network: Option<IpAddr>,
+    /// The reason, if the attempt was a known user's sign-in.
+    pub reason: Option<SignInFailure>,
 }
 
 /// The rejected attempts of one interval, as recorded in an audit event.
@@ -120,9 +123,24 @@ impl RejectionCounter {
         ip: Option<IpAddr>,
         times: u64,
     ) {
-        let chain = realm.map_or_else(|| AuditChain::Cluster.name().to_owned(), ToString::to_string);
         let subject = subject.chars().filter(|c| !c.is_control()).take(MAX_SUBJECT_CHARS).collect();
-        let origin = RejectionOrigin { kind, subject, network: ip.map(source_network) };
+        self.count(realm, RejectionOrigin { kind, subject, network: ip.map(source_network), reason: None }, times);
+    }
+
+    /// Counts a failed sign-in. If the user is known, it also appears among their recent sign-ins. A name that belongs
+    /// to no user is not recorded, because users sometimes type their password into that field.
+    pub fn record_sign_in(&self, realm: &RealmId, user: Option<UserId>, reason: SignInFailure, ip: Option<IpAddr>) {
+        let origin = RejectionOrigin {
+            kind: if reason == SignInFailure::Throttled { RejectionKind::SignInDelayed } else { RejectionKind::SignIn },
+            subject: user.map(|user| user.to_string()).unwrap_or_default(),
+            network: ip.map(source_network),
+            reason: user.map(|_| reason),
+        };
+        self.count(Some(realm), origin, 1);
+    }
+
+    fn count(&self, realm: Option<&RealmId>, origin: RejectionOrigin, times: u64) {
+        let chain = realm.map_or_else(|| AuditChain::Cluster.name().to_owned(), ToString::to_string);
         let mut chains = self.chains.lock();
         if chains.len() >= MAX_CHAINS && !chains.contains_key(&chain) {
             drop(chains);

@@ -1,4 +1,4 @@
-//! Writes a batch of rejected attempts as one audit event.
+//! Writes a batch of rejected attempts as one audit event, and adds failed sign-ins to their users' recent ones.
 
 use std::collections::BTreeMap;
 
@@ -8,10 +8,12 @@ use serde_json::{Value, json};
 
 use super::counter::{ProcessRun, RejectionBatch, RejectionOrigin};
 use crate::access::Caller;
+use crate::authentication::signin::recent;
 use crate::events::event;
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure;
 use crate::tables;
+use crate::users::user;
 
 /// The last batch written for each chain and node, so that no batch is written twice.
 pub struct RejectionBatches;
@@ -56,6 +58,14 @@ pub fn write_batch(
     let node = run.node.to_string();
     let batch = without_erased(tx, chain, batch)?;
     event::record(tx, chain, "refused", &node, to_changes(run, &batch), &Caller::system())?;
+    for (origin, count) in &batch.by_origin {
+        if let (Some(reason), Ok(realm), Ok(id)) =
+            (origin.reason, RealmId::parse(chain.name()), UserId::parse(&origin.subject))
+            && user::get(tx, &realm, id)?.is_some()
+        {
+            recent::record_failures(tx, &realm, id, reason, *count)?;
+        }
+    }
     Ok(TxDecision::Commit(()))
 }
 
@@ -66,7 +76,7 @@ fn without_erased(read: &impl Read, chain: &AuditChain, batch: &RejectionBatch) 
     for (origin, count) in &batch.by_origin {
         let origin = match (RealmId::parse(chain.name()), UserId::parse(&origin.subject)) {
             (Ok(realm), Ok(id)) if erasure::is_erased(read, &realm, id)? => {
-                RejectionOrigin { kind: origin.kind, subject: String::new(), network: None }
+                RejectionOrigin { kind: origin.kind, subject: String::new(), network: None, reason: None }
             }
             _ => origin.clone(),
         };
@@ -81,6 +91,9 @@ fn to_changes(run: &ProcessRun, batch: &RejectionBatch) -> Value {
         if let Some(fields) = entry.as_object_mut() {
             if !origin.subject.is_empty() {
                 fields.insert("subject".to_owned(), json!(origin.subject));
+            }
+            if let Some(reason) = origin.reason {
+                fields.insert("reason".to_owned(), json!(reason.name()));
             }
             if let Some(network) = origin.network {
                 fields.insert("network".to_owned(), json!(network));

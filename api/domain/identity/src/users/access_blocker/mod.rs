@@ -240,6 +240,19 @@ pub(crate) fn find_for_existing_grant(
     find_first(read, None, user, |blocker| blocker != AccessBlocker::AupUnsigned && blocker.blocks(method))
 }
 
+/// Returns every blocker that applies to a user, whichever access methods it blocks.
+pub(crate) fn find_all(
+    read: &impl Read,
+    realm: &Realm,
+    user: &StoredRecord<Users>,
+) -> Result<Vec<AccessBlocker>, AbortError> {
+    let mut present = Vec::new();
+    for blocker in AccessBlocker::ALL {
+        present.extend(blocker.is_present(read, Some(realm), user)?.then_some(*blocker));
+    }
+    Ok(present)
+}
+
 fn find_first(
     read: &impl Read,
     realm: Option<&Realm>,

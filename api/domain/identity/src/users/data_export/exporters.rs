@@ -8,7 +8,7 @@ use crate::RecordKey as _;
 use crate::authentication::factor;
 use crate::authentication::password::Passwords;
 use crate::authentication::session::SessionsOfUser;
-use crate::authentication::signin::last_login;
+use crate::authentication::signin::{RecentSignIn, last_login, recent};
 use crate::authentication::trusted_device;
 use crate::clients::client::registration::ClientsOfOwner;
 use crate::events::outbox::{MessageState, Outbox};
@@ -69,6 +69,12 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     }),
     (tables::LAST_LOGINS, "last_sign_in", |view, user| {
         Ok(last_login(view, user.realm_id(), user.id())?.map_or(Value::Null, format_timestamp))
+    }),
+    (tables::RECENT_SIGN_INS, "recent_sign_ins", |view, user| {
+        let to_json = |RecentSignIn { at_ms, failure, count, amr }| {
+            object([("at_ms", json!(at_ms)), ("failure", json!(failure)), ("count", json!(count)), ("amr", json!(amr))])
+        };
+        Ok(recent::list(view, user.realm_id(), user.id())?.into_iter().map(to_json).collect())
     }),
     (tables::LAST_USES, "last_use", |view, user| {
         let used = view.get::<LastUses>(&(user.realm_id().clone(), TimestampKey::Used(user.id())))?;

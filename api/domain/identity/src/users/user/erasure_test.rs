@@ -14,7 +14,7 @@ use super::*;
 use crate::authentication::factor::{SecondFactors, UserFactors};
 use crate::authentication::password::{self, HashParams};
 use crate::authentication::session::{Session, Sessions};
-use crate::authentication::signin::{LastLogin, LastLogins};
+use crate::authentication::signin::{LastLogin, LastLogins, recent};
 use crate::authentication::trusted_device::{TrustedDevice, TrustedDeviceList, TrustedDevices};
 use crate::clients::client::registration::{ClientOwner, ClientOwners, ClientRegistration, Registrations};
 use crate::clients::client::{Client, Clients};
@@ -71,6 +71,7 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     let policy = ScopePolicy { account: user.clone(), rule: 1, matching: 1, ..ScopePolicy::default() };
     let _ = tx.put::<ScopePolicies>((realm(), PolicyId(77)), policy).unwrap();
     let _ = tx.put::<LastLogins>((realm(), user_id), LastLogin { logged_in_at_ms: 1 }).unwrap();
+    recent::record_success(tx, &vo(), user_id, &[]).unwrap();
     let _ = tx
         .put::<ScheduledEvents>(
             (realm(), RoleHolder::User(user_id), Transition::MembershipEnd(GROUP)),

@@ -16,6 +16,7 @@ use woad_identity::authentication::signin::SignInProgress;
 use woad_identity::events::rejection::RejectionKind;
 use woad_identity::realms::realm;
 use woad_identity::text::to_single_line;
+use woad_identity::tokens::credential_holder::PresentedCredential;
 use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity_sources::oidc_upstream::{
     self, CallbackError, CallbackParams, UnlinkedIdentity, UpstreamIdTokenError, UpstreamIdentity, UpstreamLoginState,
@@ -26,7 +27,7 @@ use woad_ui::urls;
 use super::failure::ProviderFailureReason;
 use super::start::{FORCE_LOGIN, MFA, redirect_to_hinted, repeat_url};
 use crate::error::PageError;
-use crate::login::{new_session, record_rejection, redirect_after_login};
+use crate::login::{new_session, record_credential_failure, record_rejection, redirect_after_login};
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 use crate::{page, saved_target};
@@ -60,12 +61,24 @@ pub(crate) fn reject(
     failure: ProviderFailureReason,
     log_detail: &dyn Display,
 ) -> Response {
+    if failure != ProviderFailureReason::Unavailable {
+        record_rejection(page_request, RejectionKind::SignIn, None);
+    }
+    log_and_redirect(page_request, source, continuation, failure, log_detail)
+}
+
+fn log_and_redirect(
+    page_request: &PageRequest,
+    source: &SourceConfig,
+    continuation: &str,
+    failure: ProviderFailureReason,
+    log_detail: &dyn Display,
+) -> Response {
     tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", manager = %source.id, reason = %log_detail, "sign-in at an identity provider rejected");
     if failure == ProviderFailureReason::Unavailable {
         page_request.services.metrics.record_sign_in(SignInOutcome::Unavailable);
     } else {
         page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
-        record_rejection(page_request, RejectionKind::SignIn, None);
     }
     failure.redirect_to_login(source, continuation)
 }
@@ -92,7 +105,9 @@ async fn sign_in_user(
     let progress = match result.await? {
         Ok(progress) => progress.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?,
         Err(blocker) => {
-            return Ok(reject(
+            let credential = PresentedCredential::LinkedAccount(&identity.account);
+            record_credential_failure(page_request, credential, blocker.into()).await?;
+            return Ok(log_and_redirect(
                 page_request,
                 source,
                 continuation,
