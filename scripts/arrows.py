@@ -25,6 +25,8 @@ MAX_LINES = 800
 CORE, STORE, IDENTITY, HTTP, NODE = "raft-store-core", "raft-store", "woad-identity", "woad-http", "woad"
 ADMISSION = "woad-admission"
 TEXT_FILE = "woad-text-file"
+# The parser of user lists, for woadctl and the console.
+USER_LIST = "woad-user-list"
 # How people join and leave: more of the domain, on top of identity.
 ENROLMENT = "woad-enrolment"
 # Identity managers: what their settings mean, and what becomes of what they say. More of the domain.
@@ -69,7 +71,7 @@ BENCH_STORE = "woad-bench-store"
 # Fuzz targets call the parsers of every crate.
 FUZZ = "woad-fuzz"
 OUTSIDE = {
-    "woadctl": {TEXT_FILE, WIRE, FIELDS, BACKUP, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES},
+    "woadctl": {TEXT_FILE, USER_LIST, WIRE, FIELDS, BACKUP, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES},
     "woad-tests": set(),
     "woad-benches": {"woad-tests"},
     "woad-chaos": {"woad-tests", AUTHENTICATOR},
@@ -86,6 +88,7 @@ def allowed(name, folder, members):
         ADMISSION: set(),
         OUTGOING: {ADMISSION},
         TEXT_FILE: set(),
+        USER_LIST: {TEXT_FILE},
         DER: set(),
         GRID_CERTIFICATES: {DER},
         BACKUP: set(),
@@ -122,7 +125,7 @@ def allowed(name, folder, members):
         return {STORE, CORE, ADMISSION, OUTGOING, TEXT_FILE, BACKUP} | certificates | protocols
     if folder.startswith("api/"):
         domain = {IDENTITY, ENROLMENT, DIRECTORY, AUTHORISATION, EVENTS}
-        return domain | {HTTP, SOURCES, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
+        return domain | {USER_LIST, HTTP, SOURCES, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
     return None
 
 

@@ -1,16 +1,16 @@
 //! Imports user lists from CSV, workbooks, LDIF and JSON lines. The format is detected from the content, not from the
 //! file name.
 
-mod date;
 mod ldif;
 mod records;
 mod workbook;
 
-use std::io::{self, Read as _};
+use std::io;
 use std::path::PathBuf;
 
 use clap::Args;
-use encoding_rs::{Encoding, WINDOWS_1252};
+use encoding_rs::Encoding;
+use woad_user_list::date::DateOrder;
 use zeroize::Zeroizing;
 
 use super::ImportPlan;
@@ -18,7 +18,6 @@ use crate::error::CliError;
 use crate::import::records::sheet;
 use crate::input;
 use crate::output::print_note;
-use date::DateOrder;
 
 /// Maximum file size in bytes, enough for about ten million users.
 const MAX_FILE_BYTES: u64 = 4 << 30;
@@ -45,20 +44,11 @@ fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
 }
 
 fn decode_text(bytes: &[u8], requested: Option<&'static Encoding>) -> io::Result<Zeroizing<String>> {
-    let mut unicode = Zeroizing::new(Vec::new());
-    woad_text_file::Utf8Reader::new(bytes).read_to_end(&mut unicode)?;
-    if let Ok(text) = str::from_utf8(&unicode) {
-        return Ok(text.to_owned().into());
+    let (text, legacy_encoding) = woad_user_list::encoding::decode(bytes, requested)?;
+    if let Some(encoding) = legacy_encoding {
+        print_note(&format!("the file is not UTF-8 and is read as {}; use --encoding to change this", encoding.name()));
     }
-    // Decoding with another encoding would corrupt every name that is valid UTF-8.
-    if requested.is_none() && unicode.utf8_chunks().any(|chunk| !chunk.valid().is_ascii()) {
-        return Err(io::Error::other(
-            "is only partly UTF-8: save it as UTF-8, or specify its encoding with --encoding",
-        ));
-    }
-    let encoding = requested.unwrap_or(WINDOWS_1252);
-    print_note(&format!("the file is not UTF-8 and is read as {}; use --encoding to change this", encoding.name()));
-    Ok(encoding.decode_without_bom_handling(&unicode).0.into_owned().into())
+    Ok(text)
 }
 
 /// Reads the file and builds the import plan.

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value};
 use woad_admin_api::import::{EXISTING_PREFIX, ImportRecordKind, ImportedGroup, ImportedUser};
 use woad_admin_api::user::UserFields;
+use woad_user_list::date::{self, DateOrder};
 
 use super::super::ImportPlan;
 use super::super::plan::{RowRef, parse_typed};
-use super::date::{self, DateOrder};
 use crate::import::records::{RecordKind, RecordLine};
 use crate::timestamp::{self, EpochMillis};
 

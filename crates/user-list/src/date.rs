@@ -2,7 +2,7 @@
 
 /// The order of day and month in dates that end with the year.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum DateOrder {
+pub enum DateOrder {
     /// Day first: 31/12/2027.
     Dmy,
     /// Month first: 12/31/2027.
@@ -14,7 +14,7 @@ pub(super) enum DateOrder {
 ///
 /// # Errors
 /// When the date is ambiguous, or its year has two digits.
-pub(super) fn normalise(text: &str, order: Option<DateOrder>) -> Result<String, String> {
+pub fn normalise(text: &str, order: Option<DateOrder>) -> Result<String, String> {
     let (day, time) = text.split_at(text.find([' ', 'T']).unwrap_or(text.len()));
     let parts: Vec<&str> = day.split(['.', '/', '-']).collect();
     let numbers: Option<Vec<u16>> = parts.iter().map(|part| part.parse().ok()).collect();

@@ -1,9 +1,11 @@
 //! Reads CSV (RFC 4180) as it is typed by hand: a space may precede a quotation mark, and a stray quotation mark is
 //! reported. A reader that treated it as text would split the cell, and a password could end up in the wrong column.
 
+use crate::error::RowError;
+
 /// The line number at which a row starts, and its cells or the reason why it cannot be read. The reason never quotes a
 /// cell.
-pub(super) type CsvRow = (usize, Result<Vec<String>, String>);
+pub(super) type CsvRow = (usize, Result<Vec<String>, RowError>);
 
 /// Reads rows one by one.
 pub(super) struct CsvRows<'a> {
@@ -79,11 +81,7 @@ impl Iterator for CsvRows<'_> {
             let Some((cell, end)) = self.read_cell() else {
                 // The end of the cell is unknown, so the next line starts a new row.
                 self.rest = remaining.split_once('\n').map_or("", |(_, rest)| rest);
-                break Err(format!(
-                    "has a stray quotation mark in cell {}; put the whole cell in quotation marks, and double \
-                     any that are part of the value",
-                    cells.len() + 1
-                ));
+                break Err(RowError::StrayQuote(cells.len() + 1));
             };
             cells.push(cell);
             if end == CellTerminator::RowEnd {
@@ -140,7 +138,7 @@ mod tests {
             let rows = parse_rows(&format!("x,y\n1,{bad},s3cret\n2,z\n"), ',');
             assert_eq!(rows, [row(1, &["x", "y"]), (2, None), row(3, &["2", "z"])], "{bad}");
         }
-        let message = CsvRows::new("1,5\",s3cret", ',').find_map(|(_, cells)| cells.err()).unwrap();
+        let message = CsvRows::new("1,5\",s3cret", ',').find_map(|(_, cells)| cells.err()).unwrap().to_string();
         assert!(message.starts_with("has a stray quotation mark in cell 2; put the whole cell"), "{message}");
     }
 }
