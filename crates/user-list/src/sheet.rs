@@ -86,10 +86,10 @@ pub fn is_sheet(line: &[u8]) -> Option<bool> {
     (!line.is_empty() && !is_comment).then(|| !line.starts_with(b"{") && !line.starts_with(b"["))
 }
 
-/// Returns whether a file is an XLSX or ODS workbook.
+/// Returns whether a file is an XLSX, XLS or ODS workbook.
 #[must_use]
 pub fn is_workbook(bytes: &[u8]) -> bool {
-    bytes.starts_with(b"PK\x03\x04")
+    bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
 }
 
 /// Returns the usual heading of each column.

@@ -58,7 +58,7 @@ fn decode_text(bytes: &[u8], requested: Option<&'static Encoding>) -> io::Result
 pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> {
     let file_error = |source| CliError::File { path: args.file.clone(), source };
     let bytes = Zeroizing::new(input::read_bytes(&args.file, MAX_FILE_BYTES)?);
-    let is_workbook = workbook::is_workbook(&bytes);
+    let is_workbook = woad_user_list::sheet::is_workbook(&bytes);
     let text = if is_workbook {
         workbook::convert_to_csv(&bytes, args.sheet.as_deref())
     } else {

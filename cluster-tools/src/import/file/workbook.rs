@@ -12,11 +12,6 @@ const MAX_COLUMNS: u32 = 256;
 /// The non-empty cells, by zero-based row and column.
 type SheetCells = BTreeMap<(u32, u32), Data>;
 
-/// Returns whether the bytes look like a workbook: a ZIP file, or the older Excel format.
-pub(super) fn is_workbook(bytes: &[u8]) -> bool {
-    bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
-}
-
 fn read_cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<SheetCells, calamine::Error> {
     let mut sheet_cells = SheetCells::new();
     if let Sheets::Xlsx(book) = book {

@@ -5,7 +5,8 @@ use memchr::memmem::Finder;
 use raft_store_core::{DAY_MS, StoredRecord, Timestamp};
 
 use super::ResourceId;
-use super::fields::{ListField, RowEncoder, RowFields, encode_timestamp, fold_text};
+use super::collation::fold_accents;
+use super::fields::{ListField, RowEncoder, RowFields, encode_timestamp};
 use super::list::{ResourceList, RowFilter};
 use super::slots::RowSelection;
 use super::sort_index::KeyInclusion;
@@ -64,16 +65,16 @@ pub(super) fn resource_id(id: &ClientId) -> ResourceId {
 
 /// Returns the text by which a client is sorted and searched. The exact ID at its end makes it unique.
 fn sort_text(folded_name: &str, id: &str) -> String {
-    format!("{folded_name}\0{}\0{id}", fold_text(id))
+    format!("{folded_name}\0{}\0{id}", fold_accents(id))
 }
 
 pub(super) fn encode_row(StoredRecord { key: (_, id), row, .. }: &StoredRecord<Clients>) -> Vec<u8> {
     let name = if row.client_name.is_empty() { id.as_str() } else { &row.client_name };
     let mut out = RowEncoder::default();
-    out.push_bytes(ListField::DisplayName, sort_text(&fold_text(name), id.as_str()).as_bytes());
+    out.push_bytes(ListField::DisplayName, sort_text(&fold_accents(name), id.as_str()).as_bytes());
     out.push_bytes(ListField::ClientId, id.as_str().as_bytes());
     for url in row.redirect_uris.iter().chain(&row.forward_auth_origins) {
-        out.push_bytes(ListField::Url, fold_text(url).as_bytes());
+        out.push_bytes(ListField::Url, fold_accents(url).as_bytes());
     }
     for (is_set, flag) in [
         (!row.active, ClientFilter::Suspended),
@@ -104,7 +105,7 @@ impl ClientListQuery<'_> {
         let Some(order) = clients.sorted_by(ListField::DisplayName) else {
             return ClientListPage { total: Some(0), ..ClientListPage::default() };
         };
-        let text = fold_text(self.text);
+        let text = fold_accents(self.text);
         let finder = Finder::new(text.as_bytes());
         let is_unused_filter = self.filter == ClientFilter::Unused;
         let idle_before_ms = if is_unused_filter { now.0.saturating_sub(UNUSED_DAYS * DAY_MS) } else { 0 };

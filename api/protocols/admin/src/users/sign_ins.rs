@@ -43,7 +43,7 @@ pub(crate) struct ListSignInsResponse {
 /// Handles `GET /v1/realms/{realm}/users/{user}/sign-ins`.
 pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<ListSignInsResponse>, Problem> {
     let (status, recent) = read_user(&call, &call.path, |access, user| {
-        Ok((access.sign_in_status(user)?, access.recent_sign_ins(user.id())?))
+        Ok((access.sign_in_status(&user)?, access.recent_sign_ins(user.id())?))
     })
     .await?;
     let to_view = |entry: RecentSignIn| SignInView {
