@@ -27,6 +27,15 @@ pub(crate) fn count(view: &View<'_>, realm: &RealmId, client: &ClientId) -> Resu
         }
         Err(abort) => Err(abort),
         Ok(consents) if consents.len() > MAX_COUNTED_USERS => Ok(ClientUserCount::OverLimit),
-        Ok(consents) => Ok(ClientUserCount::Exact(consents.len())),
+        Ok(consents) => {
+            // Older records belong to a deleted client with the same ID.
+            let created_ms =
+                crate::clients::client::get(view, realm, client)?.map_or(0, |stored| stored.row.created_ms);
+            let current = consents.iter().filter(|consent| {
+                consent.row.approvals.iter().any(|entry| entry.given_ms >= created_ms)
+                    || consent.row.exchange.as_ref().is_some_and(|exchange| exchange.since_ms >= created_ms)
+            });
+            Ok(ClientUserCount::Exact(current.count()))
+        }
     }
 }
