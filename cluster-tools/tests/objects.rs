@@ -256,3 +256,15 @@ fn claim_expression_is_on_one_line_in_tables_and_unchanged_in_json() {
         assert_eq!(serde_json::from_str::<Value>(&text).unwrap(), response);
     }
 }
+
+#[test]
+fn several_addresses_are_invited_with_a_result_for_each() {
+    const INVALID: (u16, &str) = (400, r#"{"type":"urn:woad:problem:invalid-message","detail":"not an address"}"#);
+    for line in ["invite create a@x bert Cy<c@x>", "invitation create vo a@x,bert;Cy<c@x> A@x"] {
+        let node = FakeNode::with_responses(&[(201, "{}"), INVALID, (201, "{}")]);
+        let (code, text) = run(&node, line);
+        assert!(code == 1 && text.contains("not an address") && text.contains("2 of 3"), "{line}: {text}");
+        assert!(node.requests().iter().all(|request| request.contains("/realms/vo/invitations")), "{line}");
+        assert_eq!(serde_json::from_str::<Value>(&node.bodies()[2]).unwrap(), json!({"email": "c@x", "name": "Cy"}));
+    }
+}

@@ -90,11 +90,22 @@ pub(super) fn match_args(
         slot.option_args(&argv).any(|word| word == "--realm" || word.as_encoded_bytes().starts_with(b"--realm="));
     if has_realm_option && slot.is_positional {
         let matches = parse(&slot.insert_realm(&argv, OsStr::new(PLACEHOLDER_REALM))?)?;
-        let realm = find_realm_option(&matches).unwrap_or_default();
+        let realm = find_value(&matches, REALM_OPTION).map(OsString::from).unwrap_or_default();
         return parse(&slot.insert_realm(&argv, &realm)?).map(complete_line);
     }
     let error = match parse(&argv) {
-        Ok(matches) => return Ok(MatchedLine { realm_hint: slot.hint(), ..complete_line(matches) }),
+        // The first of several email addresses is not a realm.
+        Ok(matches)
+            if takes_emails(command) && find_value(&matches, REALM_ARG).is_some_and(|realm| realm.contains('@')) =>
+        {
+            Error::new(ErrorKind::MissingRequiredArgument)
+        }
+        Ok(matches) => {
+            return Ok(MatchedLine {
+                realm_hint: slot.hint().filter(|_| !takes_emails(command)),
+                ..complete_line(matches)
+            });
+        }
         Err(error) if has_realm_option || !error.use_stderr() => return Err(error),
         Err(error) => error,
     };
@@ -196,12 +207,17 @@ fn to_cli(command: &Command, mut matches: ArgMatches) -> Result<Cli, Error> {
     Ok(cli)
 }
 
-/// Returns the value of `--realm` of the innermost subcommand.
-fn find_realm_option(matches: &ArgMatches) -> Option<OsString> {
+/// Returns the value of an argument of the innermost subcommand.
+fn find_value<'a>(matches: &'a ArgMatches, id: &str) -> Option<&'a String> {
     match matches.subcommand() {
-        Some((_, subcommand)) => find_realm_option(subcommand),
-        None => matches.try_get_one::<String>(REALM_OPTION).ok().flatten().map(OsString::from),
+        Some((_, subcommand)) => find_value(subcommand, id),
+        None => matches.try_get_one::<String>(id).ok().flatten(),
     }
+}
+
+/// Returns whether the command's positional arguments are the realm and a list of email addresses.
+fn takes_emails(command: &Command) -> bool {
+    command.get_positionals().any(|arg| arg.get_id() == "emails")
 }
 
 /// Makes the optional value of `--needs-approval` explicit if the next argument is the realm or the role, which the

@@ -2,12 +2,22 @@
 //!
 //! The parser also suggests hidden commands and aliases, which exist only for compatibility with earlier releases.
 
+use clap::builder::StyledStr;
 use clap::error::{ContextKind, ContextValue};
 use clap::{Command, Error};
+
+/// SAML has no command of its own, because it is a protocol of both identity sources and clients.
+const SAML_TIPS: [&str; 2] = [
+    "to sign users in at a SAML identity provider, use 'woadctl source create --preset saml'",
+    "to connect a SAML application, use 'woadctl client create --saml-metadata'",
+];
 
 /// Replaces each hidden alias that `error` suggests with its current name, and omits hidden commands and options.
 /// `command` is the innermost command that the command line names.
 pub(super) fn suggest_visible_names(mut error: Error, command: &Command) -> Error {
+    if matches!(error.get(ContextKind::InvalidSubcommand), Some(ContextValue::String(name)) if name == "saml") {
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(SAML_TIPS.map(StyledStr::from).to_vec()));
+    }
     if let Some(ContextValue::Strings(suggested)) = error.remove(ContextKind::SuggestedSubcommand) {
         let mut names = Vec::new();
         for name in suggested.iter().filter_map(|name| visible_subcommand_name(command, name)) {
@@ -70,6 +80,12 @@ mod tests {
             assert_eq!(names.iter().filter(|name| *name == current).count(), 1, "{line}: {names:?}");
             assert!(names.iter().all(|name| name != hidden), "{line}: {names:?}");
         }
+    }
+
+    #[test]
+    fn saml_points_to_sources_and_clients() {
+        let Err(error) = parse_args(vec!["woadctl".into(), "saml".into()], None) else { panic!("saml is a command") };
+        assert!(super::SAML_TIPS.iter().all(|tip| error.to_string().contains(tip)), "{error}");
     }
 
     #[test]

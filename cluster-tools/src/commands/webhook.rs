@@ -10,6 +10,7 @@ use super::OperatorContext;
 use super::outbox::{ConfirmMessageArgs, ListMessagesArgs, MessageArgs, discard, list, retry, send_test, show};
 use crate::error::CliError;
 use crate::input;
+use crate::output::print_note;
 
 const WEBHOOK_KIND: &str = "webhook";
 
@@ -60,7 +61,13 @@ pub(crate) async fn run(operator: &OperatorContext, command: WebhookCommand) -> 
             let secret = secret_file.as_deref().map(input::read_text).transpose()?.map(Secret);
             send_test(operator, &SendTestMessageRequest { kind: WEBHOOK_KIND.to_owned(), to, secret }).await
         }
-        WebhookCommand::List(args) => list(operator, WEBHOOK_KIND, &args).await,
+        WebhookCommand::List(args) => {
+            list(operator, WEBHOOK_KIND, &args).await?;
+            if operator.output.is_table() {
+                print_note("for the events sent to a realm's webhooks, run `woadctl subscription delivery list`");
+            }
+            Ok(())
+        }
         WebhookCommand::Show(args) => show(operator, args).await,
         WebhookCommand::Retry(args) => retry(operator, WEBHOOK_KIND, args).await,
         WebhookCommand::Drop(args) => discard(operator, WEBHOOK_KIND, args).await,

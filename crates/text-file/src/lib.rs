@@ -1,6 +1,7 @@
 //! Reads text files in the encodings that users save them in. Editors and shells on Windows may add a byte order mark
 //! or write UTF-16. This crate returns UTF-8 without the mark, so that neither ends up in a password, a name or a key.
 
+pub mod address_list;
 mod utf8_reader;
 
 use std::fmt;

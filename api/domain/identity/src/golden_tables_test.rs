@@ -50,7 +50,7 @@ fn tables_of_login_and_lifecycle() {
     record!(lines, invitation::Invitations, (vo(), InvitationId([3; 16])), {
         email: text("e"), name: text("n"), language: text("l"), groups: vec![vec![4]], inviter: vec![5], token_hash: vec![6],
         created_revision: 7, message_id: vec![8], created_ms: 9, link_expires_ms: 10, expires_ms: 11, claimant: vec![12],
-        claimed_ms: 13
+        claimed_ms: 13, parent_link: Vec::new()
     });
     record!(lines, stats::DailyStats, (vo(), 1, 2), {
         sign_ins: 1, users: vec![2], tokens: 3, retain_until_ms: 4, failed_sign_ins: 5
@@ -262,6 +262,19 @@ fn delivery_and_upstream_records() {
         separate_evidence: vec![evidence], ..Default::default()
     });
     compare("tables-deliveries-and-upstream.txt", &lines);
+}
+
+#[test]
+fn invitation_links() {
+    let mut lines = String::new();
+    record!(lines, invitation::link::InvitationLinks, (vo(), InvitationId([3; 16])), {
+        name: text("n"), groups: vec![vec![2]], inviter: vec![3], token_hash: vec![4], created_revision: 5, created_ms: 6,
+        expires_ms: 7, max_uses: 8, uses: 9
+    });
+    record!(lines, invitation::Invitations, (vo(), InvitationId([3; 16])), {
+        parent_link: vec![14], ..invitation::Invitation::default()
+    });
+    compare("tables-invitation-links.txt", &lines);
 }
 
 #[test]

@@ -184,7 +184,7 @@ uuid_id!(
     "group id"
 );
 uuid_id!(
-    /// The ID of an invitation.
+    /// The ID of an invitation or an invitation link.
     InvitationId,
     "invitation id"
 );

@@ -159,6 +159,8 @@ tables! {
         [List(users::compare_registration_request)], Omit, OmittedForUsers;
     // Holds the invited email address until the invitation is accepted or expires.
     148 INVITATIONS: invitation::Invitations => ExpiringShared, [Reapply, List(users::compare_invitation)], Omit, OmittedForGroups;
+    // Holds its creator's ID until it expires. A restore could otherwise undo its uses or its revocation.
+    360 INVITATION_LINKS: invitation::link::InvitationLinks => Retained, [End], Omit, OmittedForGroups;
     149 GROUP_REQUESTS: group_request::GroupRequests => Purged(1, group_request::purge),
         [List(groups::compare_request)], Omit, OmittedForUsers;
     // Also refers to some members, until all have been notified that their membership expires.
@@ -305,6 +307,7 @@ pub(crate) const GROUP_REQUESTS_BY_USER: IndexId = IndexId(155);
 pub(crate) const PENDING_GROUP_REQUESTS: IndexId = IndexId(156);
 pub(crate) const PENDING_DELETION_REQUESTS: IndexId = IndexId(320);
 pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);
+pub(crate) const INVITATION_LINK_BY_TOKEN: IndexId = IndexId(360);
 pub(crate) const CONSENTS_BY_CLIENT: IndexId = IndexId(170);
 pub(crate) const CLIENTS_WITH_HOME_PAGE: IndexId = IndexId(171);
 pub(crate) const ERASED_BY_FINGERPRINT: IndexId = IndexId(164);

@@ -73,11 +73,11 @@ pub(crate) struct ListInvitationsResponse {
     invitations: Vec<InvitationView>,
 }
 
-fn invitation_not_found() -> Problem {
+pub(crate) fn invitation_not_found() -> Problem {
     not_found("invitation", "no-such-invitation")
 }
 
-fn parse_id(path: &InvitationPath) -> Result<InvitationId, Problem> {
+pub(crate) fn parse_id(path: &InvitationPath) -> Result<InvitationId, Problem> {
     InvitationId::parse(&path.invitation).map_err(|_| invitation_not_found())
 }
 

@@ -53,6 +53,7 @@ mod groups_test;
 mod identities_test;
 mod identity_sources;
 mod import;
+mod invitation_links;
 mod invitations;
 #[cfg(test)]
 mod invitations_test;
@@ -291,6 +292,9 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with_permission(DecideRegistration(None), invitation::APPROVE, invitations::approve)
         .with_permission(DecideRegistration(None), invitation::REJECT, invitations::reject)
         .with_permission(DecideRegistration(None), invitation::REVOKE, invitations::revoke)
+        .with_permission(DecideRegistration(None), invitation::CREATE_LINK, invitation_links::create)
+        .with_permission(DecideRegistration(None), invitation::LIST_LINKS, invitation_links::list)
+        .with_permission(DecideRegistration(None), invitation::REVOKE_LINK, invitation_links::revoke)
         .with_permission(ReadRealm, aup_api::SHOW, aup::show)
         .with_permission(Administer, aup_api::SET, aup::set)
         .with_permission(Administer, aup_api::PREVIEW_EFFECT, aup::preview_effect)

@@ -44,6 +44,7 @@ POST /application-roles/assignments {"role":"wiki/editor","group":"zebra"} | /co
 PATCH /clients/wiki {"restrict_access":true,"access_groups":["/Zebra"]} | /clients/wiki zebra | removed
 PUT /organisations?group=zebra {"name":"Zoo"} | /organisations Zoo | removed
 POST /invitations {"email":"new@example.org","groups":["zebra"]} | /invitations zebra | removed
+POST /invitation-links {"name":"Course","max_uses":5,"groups":["zebra"]} | /invitation-links zebra | removed
 POST /reviews {"name":"Yearly","group":"zebra","ends_ms":$SOON} | /reviews zebra | removed
 "#;
 

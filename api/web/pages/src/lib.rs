@@ -175,6 +175,8 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/register/confirm/{token}", register::confirm))
         .with(Route::get("/invitation/{token}", invitation::show))
         .with(Route::post("/invitation/{token}", invitation::submit))
+        .with(Route::get("/join/{token}", invitation::link::show))
+        .with(Route::post("/join/{token}", invitation::link::submit))
         .with(Route::get("/link/{token}", password_link::show))
         .with(Route::post("/link/{token}", password_link::submit))
         .with(Route::get("/woad/style.css", static_files::serve_style))

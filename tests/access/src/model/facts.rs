@@ -122,6 +122,14 @@ pub(crate) struct InvitationFacts {
     pub(crate) groups: Vec<GroupId>,
 }
 
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct InvitationLinkFacts {
+    /// `None` if an operator created the link.
+    pub(crate) inviter: Option<UserId>,
+    pub(crate) groups: Vec<GroupId>,
+    pub(crate) remaining_uses: u32,
+}
+
 /// A snapshot of the realm. Users and groups are referred to by ID everywhere but in the two maps of names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Facts {
@@ -138,6 +146,7 @@ pub(crate) struct Facts {
     /// The roles that await approval, each with the user who proposed it.
     pub(crate) proposals: BTreeMap<(RoleHolder, RoleName), Option<UserId>>,
     pub(crate) invitations: BTreeMap<InvitationId, InvitationFacts>,
+    pub(crate) invitation_links: BTreeMap<InvitationId, InvitationLinkFacts>,
     /// The registration requests that were offered to an existing user, each with the user who made the offer.
     pub(crate) merge_offers: BTreeMap<RequestId, Option<UserId>>,
     pub(crate) rules: BTreeSet<Rule>,

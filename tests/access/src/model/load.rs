@@ -10,6 +10,7 @@ use woad_identity::clients::client::registration::ClientOwners;
 use woad_identity::clients::client::{Clients, GrantType};
 use woad_identity::lifecycle::expiry;
 use woad_identity::lifecycle::invitation::Invitations;
+use woad_identity::lifecycle::invitation::link::InvitationLinks;
 use woad_identity::lifecycle::registration::RegistrationRequests;
 use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::users::admin_role::{AnyRole, Role, RoleGrants, RoleHolder};
@@ -18,7 +19,9 @@ use woad_identity::users::group::{GroupManagers, Groups, Memberships};
 use woad_identity::users::user::{Provenance, UserStatus, Users};
 use woad_test_realm::vo;
 
-use super::facts::{ClientFacts, Credentials, Facts, GroupFacts, InvitationFacts, Period, UserFacts};
+use super::facts::{
+    ClientFacts, Credentials, Facts, GroupFacts, InvitationFacts, InvitationLinkFacts, Period, UserFacts,
+};
 use super::rule::{Condition, Object, Rule};
 
 pub(super) type LoadResult<T = ()> = Result<T, AbortError>;
@@ -36,7 +39,14 @@ impl Facts {
         facts.load_clients(view)?;
         facts.load_roles(view)?;
         facts.load_rules(view, &realm)?;
-        for StoredRecord { key, row, .. } in scan::<Invitations>(view)? {
+        for StoredRecord { key, row, .. } in scan::<InvitationLinks>(view)? {
+            let (terms, remaining_uses) = (row.to_invitation(), row.max_uses.saturating_sub(row.uses));
+            let link = InvitationLinkFacts { inviter: terms.inviter()?, groups: terms.groups()?, remaining_uses };
+            facts.invitation_links.insert(key.1, link);
+        }
+        // An invitation that was requested through a link carries no authority of its own.
+        let invitations = scan::<Invitations>(view)?.into_iter().filter(|stored| stored.row.parent_link.is_empty());
+        for StoredRecord { key, row, .. } in invitations {
             facts
                 .invitations
                 .insert(key.1, InvitationFacts { inviter: row.inviter()?, groups: row.groups()?, email: row.email });

@@ -1,9 +1,11 @@
 //! Registration requests and invitations. A step acts on the most recent one, whose link every actor can get hold of.
 
 use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::invitation::link::{self, InvitationRequest, NewLink};
 use woad_enrolment::invitation::{self, NewInvitation, RegistrationIds};
 use woad_enrolment::registration::{self, NewRegistration, RegistrationDecision};
 use woad_identity::lifecycle::invitation::Invitations;
+use woad_identity::lifecycle::invitation::link::InvitationLinks;
 use woad_identity::lifecycle::registration::RegistrationRequests;
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::{InvitationId, RequestId, UserId};
@@ -76,6 +78,24 @@ pub(super) const OPERATIONS: &[Operation] = &[
             _ => world.change(|tx, realm| invitation::revoke(tx, &realm.key, id, &call.caller)),
         }
     }),
+    Operation::new("create an invitation link to <group>", GroupManager, 3, |world, call| {
+        let new = NewLink { name: "Course".into(), groups: vec![call.group(0)?], max_uses: 2, expires_ms: None };
+        let (id, token) = (InvitationId::from_random(world.random()), world.new_emailed_link().token.hash());
+        world.change(|tx, realm| link::create(tx, &realm.key, &new, id, &token, &call.caller))
+    }),
+    Operation::new("request an invitation as <new-user>", Visitor, 2, |world, call| {
+        let (token, randomness, email) = (shared_link(world)?, world.new_emailed_link(), call.address(0));
+        let request = InvitationRequest { id: InvitationId::from_random(world.random()), email: &email, language: "" };
+        world.change(|tx, realm| link::request_invitation(tx, realm, &token, &request, &randomness, &call.caller))
+    }),
+    Operation::new("use the invitation link", Member, 3, |world, call| {
+        let token = shared_link(world)?;
+        world.change(|tx, realm| link::join(tx, &realm.key, &token, &call.caller))
+    }),
+    Operation::new("revoke the invitation link", GroupManager, 1, |world, call| {
+        let (_, id) = world.latest::<InvitationLinks>(|_| true)?.key;
+        world.change(|tx, realm| link::revoke(tx, &realm.key, id, &call.caller))
+    }),
 ];
 
 fn form(name: &str, email: String) -> NewRegistration {
@@ -128,4 +148,8 @@ fn registration_link(world: &World) -> StepResult<TokenHash> {
 
 fn invitation_link(world: &World) -> StepResult<TokenHash> {
     find_link(world, &world.latest::<Invitations>(|_| true)?.row.token_hash)
+}
+
+fn shared_link(world: &World) -> StepResult<TokenHash> {
+    find_link(world, &world.latest::<InvitationLinks>(|_| true)?.row.token_hash)
 }

@@ -16,6 +16,7 @@ use woad_identity::unchecked::{self, user};
 use woad_identity::users::user::User;
 
 use super::fulfil::fulfil;
+use super::link::{self, JoinError};
 use super::notifications::request_approval;
 use super::{InvitationNotFoundError, not_found};
 
@@ -36,6 +37,8 @@ pub enum AcceptOutcome {
     ApprovalRequested,
     /// Another member has already requested approval. This member can request it once that is decided.
     ClaimedByOther,
+    /// The invitation was requested through a link that cannot add this member to its groups.
+    NotPermitted,
 }
 
 /// Returns whether one of a user's email addresses reaches the same mailbox as `address`.
@@ -56,6 +59,17 @@ pub fn accept(
     caller: &Caller,
 ) -> TxResult<AcceptOutcome, InvitationNotFoundError> {
     let Some(stored) = invitation::find_by_token(tx, &realm.key, token)? else { return not_found() };
+    if let Some(link_id) = stored.row.parent_link()? {
+        let joined = link::join_by_id(tx, &realm.key, link_id, caller)?;
+        if let TxDecision::Commit(Ok(())) = &joined {
+            tx.delete::<Invitations>(&stored.key)?;
+        }
+        return Ok(joined.map(|result| match result {
+            Ok(()) => Ok(AcceptOutcome::Joined),
+            Err(JoinError::NotPermitted) => Ok(AcceptOutcome::NotPermitted),
+            Err(JoinError::LinkNotFound) => Err(InvitationNotFoundError),
+        }));
+    }
     let Some(id) = caller.user_id() else { return not_found() };
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(id))?;
     let Some(user) = user::get(tx, &realm.key, id)? else { return not_found() };

@@ -1,6 +1,6 @@
 //! Creates invitations.
 
-use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller};
 use woad_identity::events::outbox::OutboxError;
@@ -8,7 +8,7 @@ use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
 use woad_identity::realms::realm::Realms;
 use woad_identity::text::{to_single_line, trim};
 use woad_identity::unchecked::{self, group};
-use woad_identity::{ClassifiedError, ErrorClass, GroupId, InvitationId, TxResult, fail};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, InvitationId, RealmId, TxResult, fail};
 
 use super::InvitationNotFoundError;
 use super::notifications::send_invitation;
@@ -60,6 +60,24 @@ impl ClassifiedError for InviteError {
     }
 }
 
+/// Checks the groups of an invitation, and returns them without duplicates.
+pub(super) fn validate_groups(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    requested: &[GroupId],
+) -> Result<Result<Vec<GroupId>, InviteError>, AbortError> {
+    let mut groups: Vec<GroupId> = Vec::new();
+    for group in requested {
+        if group::get(tx, realm, *group)?.is_none() {
+            return Ok(Err(InviteError::GroupNotFound));
+        }
+        if !groups.contains(group) {
+            groups.push(*group);
+        }
+    }
+    Ok(if groups.len() > MAX_GROUPS { Err(InviteError::TooManyGroups) } else { Ok(groups) })
+}
+
 /// Creates an invitation and emails it. If an invitation with this ID already exists, the request is a duplicate and
 /// that invitation is returned.
 ///
@@ -77,18 +95,10 @@ pub fn create(
     if let Some(existing) = invitation::get(tx, &realm.key, id)? {
         return Ok(TxDecision::NoWrite(Ok(existing)));
     }
-    let mut groups: Vec<GroupId> = Vec::new();
-    for group in &new.groups {
-        if group::get(tx, &realm.key, *group)?.is_none() {
-            return fail(InviteError::GroupNotFound);
-        }
-        if !groups.contains(group) {
-            groups.push(*group);
-        }
-    }
-    if groups.len() > MAX_GROUPS {
-        return fail(InviteError::TooManyGroups);
-    }
+    let groups = match validate_groups(tx, &realm.key, &new.groups)? {
+        Ok(groups) => groups,
+        Err(error) => return fail(error),
+    };
     let row = Invitation {
         email: trim(&new.email).to_owned(),
         name: to_single_line(&new.name, MAX_NAME),

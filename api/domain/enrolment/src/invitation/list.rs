@@ -9,11 +9,13 @@ use woad_identity::events::outbox::{Outbox, OutboxMessage};
 use woad_identity::lifecycle::invitation::{self, Invitations};
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realms;
-use woad_identity::unchecked::{group, user};
+use woad_identity::unchecked::user;
 use woad_identity::users::user::User;
 use woad_identity::{RealmId, RecordKey as _, UserId};
 
 use super::fulfil::groups_to_join;
+use super::link;
+use super::notifications::load_group_names;
 use crate::registration_groups::{OfferedGroup, list_offered_groups};
 
 /// An invitation with its groups and users resolved.
@@ -41,8 +43,7 @@ impl ResolvedInvitation {
             Some(id) => Ok::<_, AbortError>(user::get(read, realm, id)?.map(|user| user.row)),
             None => Ok(None),
         };
-        let names = row.groups()?.into_iter().map(|id| group::full_name(read, realm, id));
-        let groups = names.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect();
+        let groups = load_group_names(read, realm, &row.groups()?)?;
         let email_message = read.get::<Outbox>(&(realm.to_string(), row.message_id()?))?.map(|message| message.row);
         Ok(Self {
             groups,
@@ -64,7 +65,13 @@ pub fn find_by_token(
     realm: &RealmId,
     token: &TokenHash,
 ) -> Result<Option<ResolvedInvitation>, AbortError> {
-    invitation::find_by_token(read, realm, token)?.map(|stored| ResolvedInvitation::new(read, stored)).transpose()
+    let Some(stored) = invitation::find_by_token(read, realm, token)? else { return Ok(None) };
+    if let Some(id) = stored.row.parent_link()?
+        && link::get_active(read, realm, id)?.is_none()
+    {
+        return Ok(None);
+    }
+    ResolvedInvitation::new(read, stored).map(Some)
 }
 
 /// Returns whether a caller may send invitations for any group, including invitations without a group.
@@ -94,7 +101,8 @@ pub fn list_invitable_groups(
     Ok(invitable)
 }
 
-/// Lists the invitations that a caller may decide on: those awaiting a decision first, then the newest.
+/// Lists the invitations that a caller may decide on: those awaiting a decision first, then the newest. Those
+/// requested through a [`link`] are omitted, because they are managed through that link.
 ///
 /// # Errors
 /// When storage fails.
@@ -106,7 +114,7 @@ pub fn list(
     // Check each combination of groups only once.
     let mut permission_cache: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
     let mut views = Vec::new();
-    for stored in invitation::list(view, &realm.key)? {
+    for stored in invitation::list(view, &realm.key)?.into_iter().filter(|stored| stored.row.parent_link.is_empty()) {
         // Some invitations are kept after their link expires, because a registration refers to them.
         let is_open = view.now().0 < stored.row.link_expires_ms || !stored.row.claimant.is_empty();
         let is_permitted = match permission_cache.get(&stored.row.groups) {

@@ -9,6 +9,7 @@ mod accept;
 mod create;
 mod decide;
 mod fulfil;
+pub mod link;
 mod list;
 mod notifications;
 mod register;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, DAY_SECS, Read, StoredRecord, Tx, View};
 use serde_json::json;
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::invitation::{Invitation, Invitations};
@@ -16,6 +16,8 @@ use crate::group_request::{display_name, list_responsible_users};
 
 /// The lifetime of the link: long enough to cover holidays and a mail server outage of several days.
 pub const LINK_LIFETIME: Duration = Duration::from_secs(7 * DAY_SECS);
+/// The lifetime of the link if the invitee has requested it, and is therefore waiting for the email.
+const REQUESTED_LINK_LIFETIME: Duration = Duration::from_secs(2 * DAY_SECS);
 
 /// Emails an invitation with a new link and writes its record. Any earlier link is revoked.
 pub(super) fn send_invitation(
@@ -25,7 +27,8 @@ pub(super) fn send_invitation(
     row: Invitation,
     randomness: &LinkRandomness,
 ) -> Result<Result<StoredRecord<Invitations>, OutboxError>, AbortError> {
-    let expires_at = tx.now().plus_ms(u64::try_from(LINK_LIFETIME.as_millis()).unwrap_or(u64::MAX));
+    let lifetime = if row.parent_link.is_empty() { LINK_LIFETIME } else { REQUESTED_LINK_LIFETIME };
+    let expires_at = tx.now().plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX));
     let recipient = EmailRecipient { email: row.email.clone(), name: row.name.clone(), language: row.language.clone() };
     let email_request = EmailRequest {
         kind: EmailKind::Invitation,
@@ -34,7 +37,7 @@ pub(super) fn send_invitation(
             "inviter": inviter_name(tx, &realm.key, &row)?,
             "groups": load_group_names(tx, &realm.key, &row.groups()?)?,
             "link": email::absolute_url(&realm.row, &format!("/invitation/{}", randomness.token.reveal())),
-            "days": LINK_LIFETIME.as_secs() / DAY_SECS,
+            "days": lifetime.as_secs() / DAY_SECS,
         }),
         topic: &format!("invitation {id}"),
         valid_until: Some(expires_at),
@@ -145,7 +148,12 @@ fn inviter_name(tx: &Tx<'_>, realm: &RealmId, invitation: &Invitation) -> Result
     Ok(invitation.inviter()?.map_or(Ok(None), |id| user::get(tx, realm, id))?.map(|user| display_name(&user.row)))
 }
 
-fn load_group_names(tx: &Tx<'_>, realm: &RealmId, groups: &[GroupId]) -> Result<Vec<String>, AbortError> {
-    let names = groups.iter().map(|id| group::full_name(tx, realm, *id)).collect::<Result<Vec<_>, _>>()?;
+/// Returns the full names of those groups that still exist.
+pub(super) fn load_group_names(
+    read: &impl Read,
+    realm: &RealmId,
+    groups: &[GroupId],
+) -> Result<Vec<String>, AbortError> {
+    let names = groups.iter().map(|id| group::full_name(read, realm, *id)).collect::<Result<Vec<_>, _>>()?;
     Ok(names.into_iter().flatten().collect())
 }

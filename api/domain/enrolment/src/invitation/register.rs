@@ -6,10 +6,10 @@ use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realms;
 use woad_identity::text::{mailbox, trim};
-use woad_identity::{Caller, ClassifiedError, ErrorClass, RecordKey as _, RequestId, TxResult, UserId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RecordKey as _, RequestId, TxResult, UserId, fail};
 
-use super::InvitationNotFoundError;
 use super::accept::approval_deadline;
+use super::{InvitationNotFoundError, link};
 use crate::email::LinkRandomness;
 use crate::registration::{self, AdmitError, CreateAccountError, NewRegistration, SubmitRegistrationError};
 
@@ -38,6 +38,9 @@ pub enum InviteeRegistrationError {
     /// The invitation no longer exists.
     #[error(transparent)]
     InvitationNotFound(#[from] InvitationNotFoundError),
+    /// The invitation was requested through a link, and verifies another email address than the one in the form.
+    #[error("this invitation is for another email address")]
+    OtherAddress,
     /// The form contains invalid input.
     #[error(transparent)]
     InvalidForm(#[from] SubmitRegistrationError),
@@ -59,6 +62,7 @@ impl ClassifiedError for InviteeRegistrationError {
     fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
             Self::InvitationNotFound(error) => error.kind(),
+            Self::OtherAddress => (ErrorClass::Invalid, "other-address"),
             Self::InvalidForm(error) => error.kind(),
             Self::Account(error) => error.kind(),
         }
@@ -66,7 +70,7 @@ impl ClassifiedError for InviteeRegistrationError {
 
     fn field(&self) -> Option<&'static str> {
         match self {
-            Self::InvitationNotFound(_) => None,
+            Self::InvitationNotFound(_) | Self::OtherAddress => None,
             Self::InvalidForm(error) => error.field(),
             Self::Account(error) => error.field(),
         }
@@ -92,8 +96,19 @@ pub fn register(
     };
     let new = NewRegistration { invitation: Some(stored.id()), group: None, ..new.clone() };
     let is_invited = mailbox::is_same(trim(&new.email), &stored.row.email);
+    let parent_link = match stored.row.parent_link()? {
+        Some(id) => match link::get_active(tx, &realm.key, id)? {
+            Some(active) if is_invited => Some(active),
+            Some(_) => return fail(InviteeRegistrationError::OtherAddress),
+            None => return fail(InvitationNotFoundError.into()),
+        },
+        None => None,
+    };
     if is_invited && access::is_invitation_authorized(tx, &realm.key, &stored.row, None)? {
         let admitted = registration::admit(tx, realm, &new, ids.request, ids.user, randomness, caller)?;
+        if let (Some(active), TxDecision::Commit(Ok(_))) = (parent_link, &admitted) {
+            link::count_use(tx, &active, ids.user, caller)?;
+        }
         return Ok(admitted.map(|result| {
             result.map(|_| InviteeRegistrationOutcome::Admitted).map_err(InviteeRegistrationError::from)
         }));

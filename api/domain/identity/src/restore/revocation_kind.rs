@@ -239,6 +239,10 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("invitation.send_again", Revokes(&[RevocationKind::Invitation])),
     ("invitation.turn_down", Listed),
     ("invitation.withdraw", Revokes(&[RevocationKind::Invitation])),
+    ("invitation_link.create", Harmless),
+    ("invitation_link.request", Harmless),
+    ("invitation_link.revoke", Harmless),
+    ("invitation_link.use", Harmless),
     // Revoked keys are found by comparing the states.
     ("key.activate", Harmless),
     ("key.allow_eddsa", Harmless),

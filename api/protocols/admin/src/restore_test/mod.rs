@@ -132,6 +132,19 @@ async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
     }
 }
 
+/// The last state may be lost, so the restore cannot know whether a link was revoked or used up.
+#[tokio::test]
+async fn restore_ends_every_earlier_invitation_link() {
+    const CREATE: &str = r#"POST /invitation-links {"name":"Course","max_uses":5}"#;
+    let restore_point = TestNode::with_realm().await;
+    restore_point.run(CREATE).await;
+    let new = restore_point.restore(&restore_point.fork(None).await, AuditLog::Complete).await;
+    new.run(CREATE).await;
+    let listed = new.request("GET /invitation-links").await.json();
+    assert_eq!(listed["links"][0]["status"], "active");
+    assert_eq!(listed["links"][1]["status"], "ended-by-restore");
+}
+
 #[tokio::test]
 async fn reverted_restrictions_are_listed_in_pages_and_counted_until_they_are_acknowledged() {
     const LIST: &str = "/v1/cluster/reverted-restrictions";

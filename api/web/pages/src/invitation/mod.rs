@@ -4,6 +4,7 @@
 //! an invitation never changes the profile of an existing account.
 
 mod accept;
+pub(crate) mod link;
 mod register;
 
 use askama::Template;
@@ -19,6 +20,7 @@ use woad_http::{Services, WithPath};
 use woad_identity::RecordKey as _;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::opaque_token::TokenHash;
+use woad_identity::users::user::User;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -87,8 +89,8 @@ async fn load_invitation(
 }
 
 /// Renders the introduction, such as "Ines Falk invites you to join Halden Array."
-fn render_introduction(lang: Lang, invite: &ResolvedInvitation, organisation: &str) -> Safe<String> {
-    match &invite.inviter {
+fn render_introduction(lang: Lang, inviter: Option<&User>, organisation: &str) -> Safe<String> {
+    match inviter {
         Some(inviter) => {
             let name = display_name(inviter);
             message_with_two_texts(lang, "invitation-from", ("inviter", &name), ("organisation", organisation))
@@ -104,7 +106,7 @@ fn member_notice(lang: Lang, invite: &ResolvedInvitation, session: &LiveSession)
     let notice = |key| Some(message_with_text(lang, key, "address", &row.email));
     if row.claimant == user.id().0 {
         (notice("invitation-asked"), false)
-    } else if invitation::has_email(&user.row, &row.email) {
+    } else if !row.parent_link.is_empty() || invitation::has_email(&user.row, &row.email) {
         (None, true)
     } else if invite.claimant.is_some() {
         (notice("invitation-others-first"), false)
@@ -150,7 +152,7 @@ async fn render(
             Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}"), providers }
         };
         Ok(InvitationPage {
-            text: render_introduction(lang, invite, &layout.organisation),
+            text: render_introduction(lang, invite.inviter.as_ref(), &layout.organisation),
             groups: invite.groups.clone(),
             error: error.clone(),
             csrf: binding.token.clone(),

@@ -93,6 +93,10 @@ pub(super) async fn register(
             Ok(providers::discard_identity(page_request, page::see_other("/register?done=sent")))
         }
         Err(InviteeRegistrationError::InvitationNotFound(_)) => Err(page_request.fail(PageErrorKind::InvalidLink)),
+        Err(InviteeRegistrationError::OtherAddress) => {
+            let text = lang.with("invitation-link-other-address", "address", invite.invitation.row.email.as_str());
+            render(page_request, invite, StatusCode::BAD_REQUEST, None, FormErrors::single("email", text)).await
+        }
         // The visitor has proved that the email address is theirs, so they may learn whether it has an account.
         Err(InviteeRegistrationError::Account(CreateAccountError::EmailTaken)) => {
             let form_error = Some(lang.text("invitation-known"));

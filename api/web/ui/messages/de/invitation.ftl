@@ -2,7 +2,7 @@
 invitation-title = Sie sind eingeladen
 invitation-from = { $inviter } lädt Sie zu { $organisation } ein.
 invitation-text = Sie sind zu { $organisation } eingeladen.
-invitation-groups = Sie werden Mitglied von:
+invitation-groups = Ihre neuen Gruppen
 invitation-accept = Als { $user } mitmachen
 invitation-new-account = Wenn Sie stattdessen ein neues Konto möchten, melden Sie sich erst ab: „Nicht Sie?“ bringt Sie hierher zurück.
 invitation-other-address = Die Einladung ging an { $address }; das ist keine Adresse Ihres Kontos. Wer Sie eingeladen hat, wird erst gefragt.
@@ -11,6 +11,13 @@ invitation-others-first = Ein anderes Mitglied möchte diese Einladung nutzen, d
 invitation-member = Sie haben hier ein Konto?
 invitation-submit = Mitmachen
 invitation-known = Mit dieser Adresse gibt es schon ein Konto. Melden Sie sich damit an und nehmen Sie die Einladung dort an.
+invitation-link-email-hint = Sie erhalten per E-Mail einen Link, mit dem Sie Ihr Konto erstellen.
+invitation-link-submit = Weiter
+invitation-link-sent-title = Prüfen Sie Ihr Postfach
+invitation-link-sent = Wir haben Ihnen eine Einladung gesendet. Öffnen Sie den Link darin, um beizutreten.
+invitation-link-other-address = Diese Einladung gilt für { $address }. Für eine andere Adresse öffnen Sie den geteilten Link erneut.
+invitation-link-denied-title = Mit diesem Link können Sie nicht beitreten
+invitation-link-denied = Wer den Link erstellt hat, kann Sie diesen Gruppen nicht hinzufügen. Möglicherweise müssen Sie zuerst der übergeordneten Gruppe beitreten.
 invitation-linked = Sie brauchen kein Passwort. Melden Sie sich mit dem Konto an, das Sie gerade verwendet haben.
 
 # The page for sending invitations.

@@ -2,15 +2,22 @@
 invitation-title = You are invited
 invitation-from = { $inviter } invites you to join { $organisation }.
 invitation-text = You are invited to join { $organisation }.
-invitation-groups = You will be a member of:
+invitation-groups = Groups you will join
 invitation-accept = Join as { $user }
 invitation-new-account = If you want a new account instead, sign out first: “Not you?” brings you back here.
 invitation-other-address = The invitation was sent to { $address }, which is no address of your account. Whoever invited you is asked first.
 invitation-asked = Your use of the invitation to { $address } has to be approved. You will get an email.
 invitation-others-first = Another member has asked to use this invitation, which was sent to { $address }. Once that is decided, you can ask as well.
-invitation-member = You have an account here?
+invitation-member = Already have an account?
 invitation-submit = Join
 invitation-known = There is an account with this address already. Sign in to it, and accept the invitation there.
+invitation-link-email-hint = We will email you a link to create your account.
+invitation-link-submit = Continue
+invitation-link-sent-title = Check your email
+invitation-link-sent = We have sent you an invitation. Open the link in it to finish joining.
+invitation-link-other-address = This invitation is for { $address }. To use another address, open the shared link again.
+invitation-link-denied-title = You can’t join with this link
+invitation-link-denied = The link’s creator can’t add you to these groups. You may need to join their parent group first.
 invitation-linked = You need no password. Sign in with the account that you have just used.
 
 # The page for sending invitations.

@@ -2,7 +2,7 @@
 invitation-title = Vous avez une invitation
 invitation-from = { $inviter } vous invite à rejoindre { $organisation }.
 invitation-text = On vous invite à rejoindre { $organisation }.
-invitation-groups = Vous serez membre de :
+invitation-groups = Vos nouveaux groupes
 invitation-accept = Rejoindre avec le compte { $user }
 invitation-new-account = Si vous préférez un nouveau compte, déconnectez-vous d’abord : « Ce n’est pas vous ? » vous ramène ici.
 invitation-other-address = L’invitation a été envoyée à { $address }, qui n’est pas une adresse de votre compte. La personne à l’origine de l’invitation doit d’abord donner son accord.
@@ -11,6 +11,13 @@ invitation-others-first = Un autre membre a demandé à utiliser cette invitatio
 invitation-member = Vous avez déjà un compte ici ?
 invitation-submit = Rejoindre
 invitation-known = Un compte existe déjà avec cette adresse. Connectez-vous avec ce compte pour accepter l’invitation.
+invitation-link-email-hint = Vous recevrez par e-mail un lien pour créer votre compte.
+invitation-link-submit = Continuer
+invitation-link-sent-title = Consultez vos e-mails
+invitation-link-sent = Nous vous avons envoyé une invitation. Ouvrez le lien qu’elle contient pour terminer.
+invitation-link-other-address = Cette invitation est destinée à { $address }. Pour une autre adresse, rouvrez le lien partagé.
+invitation-link-denied-title = Ce lien ne permet pas de vous ajouter
+invitation-link-denied = L’auteur du lien ne peut pas vous ajouter à ces groupes. Vous devez peut-être d’abord rejoindre leur groupe parent.
 invitation-linked = Aucun mot de passe n’est nécessaire. Connectez-vous avec le compte que vous venez d’utiliser.
 
 # The page for sending invitations.

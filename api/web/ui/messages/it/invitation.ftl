@@ -2,7 +2,7 @@
 invitation-title = Ha ricevuto un invito
 invitation-from = { $inviter } La invita a entrare in { $organisation }.
 invitation-text = La invitiamo a entrare in { $organisation }.
-invitation-groups = Farà parte di:
+invitation-groups = Nuovi gruppi
 invitation-accept = Entra con l’account { $user }
 invitation-new-account = Se preferisce un nuovo account, prima esca: “Non è Lei?” La riporta qui.
 invitation-other-address = L’invito è stato inviato a { $address }, che non è un indirizzo del Suo account. Prima deve dare il consenso chi ha mandato l’invito.
@@ -11,6 +11,13 @@ invitation-others-first = Un altro membro ha chiesto di usare questo invito, inv
 invitation-member = Ha già un account qui?
 invitation-submit = Entra
 invitation-known = Esiste già un account con questo indirizzo. Acceda con quello e accetti lì l’invito.
+invitation-link-email-hint = A questo indirizzo arriverà un link per creare l’account.
+invitation-link-submit = Continua
+invitation-link-sent-title = E-mail inviata
+invitation-link-sent = Abbiamo inviato un invito. Per completare l’adesione basta aprire il link che contiene.
+invitation-link-other-address = Questo invito è per { $address }. Per un altro indirizzo occorre riaprire il link condiviso.
+invitation-link-denied-title = Impossibile aderire con questo link
+invitation-link-denied = Chi ha creato il link non può aggiungere questo account ai gruppi. Potrebbe servire prima l’adesione al gruppo superiore.
 invitation-linked = Non serve una password. Acceda con l’account che ha appena usato.
 
 # The page for sending invitations.

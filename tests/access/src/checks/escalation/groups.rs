@@ -44,6 +44,13 @@ pub(super) fn check(transition: &Transition<'_>) -> CheckResult {
             None => ensure(can_remove(transition, user, group), format_args!("removed {user:?} from {group:?}"))?,
         }
     }
+    for (_, link) in after.invitation_links.iter().filter(|(id, _)| !before.invitation_links.contains_key(id)) {
+        ensure(
+            (link.inviter.is_some() || authority.is_operator)
+                && link.groups.iter().all(|group| authority.can_admit_to(before, *group)),
+            format_args!("created the invitation link {link:?}"),
+        )?;
+    }
     // The job that erases a user replaces them as the inviter.
     for (_, _, new) in differences(&before.invitations, &after.invitations).filter(|_| !authority.is_clock) {
         ensure(

@@ -53,7 +53,7 @@ pub(crate) fn check_other_write(step: &Step, authority: &Authority, facts: &Fact
 }
 
 impl Transition<'_> {
-    /// Iterates over the issuers of the invitations and merge offers that the step used up.
+    /// Iterates over the issuers of the invitations, invitation links and merge offers that the step used.
     fn inviters(&self) -> impl Iterator<Item = Option<UserId>> {
         // An invitation is for one address, which belongs to the actor or to a new account.
         let is_for = |address: &String| {
@@ -68,7 +68,13 @@ impl Transition<'_> {
             .iter()
             .filter(move |(id, invitation)| !self.after.invitations.contains_key(id) && is_for(&invitation.email));
         let offers = self.before.merge_offers.iter().filter(|(id, _)| !self.after.merge_offers.contains_key(id));
-        invitations.map(|(_, invitation)| invitation.inviter).chain(offers.map(|(_, author)| *author))
+        let links = self.before.invitation_links.iter().filter(|(id, link)| {
+            self.after.invitation_links.get(id).is_some_and(|used| used.remaining_uses < link.remaining_uses)
+        });
+        invitations
+            .map(|(_, invitation)| invitation.inviter)
+            .chain(links.map(|(_, link)| link.inviter))
+            .chain(offers.map(|(_, author)| *author))
     }
 
     /// Returns whether the condition holds for the actor, or for one of the [inviters](Self::inviters).

@@ -1,6 +1,7 @@
 //! Invitations, each of which asks one email address to join the realm and some of its groups. The workflow is in
 //! `woad-enrolment`.
 
+pub mod link;
 mod lookup;
 mod record;
 

@@ -48,6 +48,10 @@ pub struct Invitation {
     /// The time of that member's claim.
     #[prost(uint64, tag = "13")]
     pub claimed_ms: u64,
+    /// The ID of the [invitation link](super::link) through which the invitee requested this invitation; empty if there
+    /// is none.
+    #[prost(bytes = "vec", tag = "14")]
+    pub parent_link: Vec<u8>,
 }
 
 fn decode_id(bytes: &[u8]) -> Result<[u8; 16], AbortError> {
@@ -81,6 +85,18 @@ impl Invitation {
     /// When the record holds an invalid ID.
     pub fn claimant(&self) -> Result<Option<UserId>, AbortError> {
         decode_user_id(&self.claimant)
+    }
+
+    /// Returns the invitation link through which the invitee requested this invitation.
+    ///
+    /// # Errors
+    /// When the record holds an invalid ID.
+    pub fn parent_link(&self) -> Result<Option<InvitationId>, AbortError> {
+        if self.parent_link.is_empty() {
+            Ok(None)
+        } else {
+            decode_id(&self.parent_link).map(|id| Some(InvitationId(id)))
+        }
     }
 
     /// Returns the ID of the email that contains the link.

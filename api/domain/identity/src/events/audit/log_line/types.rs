@@ -189,6 +189,11 @@ types! {
         "Invitation {object} claimed by a member with a different email address",
     "invitation.allow" "InvitationAllowedEvent" REGISTRATION None "Claim to invitation {object} approved",
     "invitation.turn_down" "InvitationTurnedDownEvent" REGISTRATION None "Claim to invitation {object} rejected",
+    "invitation_link.create" "InvitationLinkCreatedEvent" REGISTRATION None "Invitation link {object} created",
+    "invitation_link.request" "InvitationLinkRequestedEvent" REGISTRATION None
+        "Invitation requested through link {object}",
+    "invitation_link.revoke" "InvitationLinkRevokedEvent" REGISTRATION None "Invitation link {object} revoked",
+    "invitation_link.use" "InvitationLinkUsedEvent" REGISTRATION None "Invitation link {object} used",
 
     "group_request.create" "GroupRequestCreatedEvent" MEMBERSHIP Manager "User {account} asked to join group {group}",
     "group_request.approve" "GroupRequestApprovedEvent" MEMBERSHIP Manager "The request of user {account} to join group {group} was approved",

@@ -1,11 +1,13 @@
 //! `woadctl invitation`: manages invitations.
 
+mod create;
+mod link;
+
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
-use woad_admin_api::invitation::{APPROVE, CreateInvitationRequest, INVITE, LIST, REJECT, RESEND, REVOKE};
+use woad_admin_api::invitation::{APPROVE, LIST, REJECT, RESEND, REVOKE};
 
-use super::idempotency::IdempotencyArgs;
 use super::{OperatorContext, not_found_error};
 use crate::admin::ApiCall;
 use crate::error::CliError;
@@ -13,8 +15,8 @@ use crate::table::{extract_rows, format_cell, render_columns, render_key_values}
 
 #[derive(Subcommand)]
 pub(crate) enum InvitationCommand {
-    /// Invite a user. They get an email with a link that is valid for seven days.
-    Create(CreateInvitationArgs),
+    /// Invite one or more users. Each gets an email with a link that is valid for seven days.
+    Create(create::CreateInvitationArgs),
     /// List the invitations that have not been accepted yet.
     List(ListInvitationsArgs),
     /// Show an invitation that has not been accepted yet.
@@ -29,25 +31,9 @@ pub(crate) enum InvitationCommand {
     /// Revoke an invitation, so that its link stops working.
     #[command(alias = "withdraw")]
     Revoke(InvitationArgs),
-}
-
-#[derive(Args)]
-pub(crate) struct CreateInvitationArgs {
-    /// Realm ID.
-    realm: String,
-    /// Email address of the invitee.
-    email: String,
-    /// Group that the invitee joins, by ID or full name; can be repeated.
-    #[arg(long = "group", value_name = "GROUP")]
-    groups: Vec<String>,
-    /// Name of the invitee, for the greeting.
-    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
-    name: String,
-    /// Language of the email, such as de. Default: the realm's language.
-    #[arg(long, value_name = "LANGUAGE", default_value = "", hide_default_value = true)]
-    language: String,
-    #[command(flatten)]
-    idempotency: IdempotencyArgs,
+    /// Manage invitation links, which several people can use, such as the participants of a course.
+    #[command(subcommand)]
+    Link(link::LinkCommand),
 }
 
 #[derive(Args)]
@@ -103,12 +89,8 @@ async fn call_and_report(
 
 pub(crate) async fn run(operator: &OperatorContext, command: InvitationCommand) -> Result<(), CliError> {
     match command {
-        InvitationCommand::Create(CreateInvitationArgs { realm, email, groups, name, language, idempotency }) => {
-            let body = CreateInvitationRequest { email, name, language, groups };
-            let call = ApiCall::with_body(&INVITE, &[&realm], &body).with_idempotency_key(idempotency.key());
-            let render = |created: &Value| format!("{} is invited\n", format_cell(created, "email"));
-            operator.call_and_show(call, render).await.map_err(|failure| idempotency.add_retry_hint(failure))
-        }
+        InvitationCommand::Create(args) => create::run(operator, &args).await,
+        InvitationCommand::Link(command) => link::run(operator, command).await,
         InvitationCommand::List(ListInvitationsArgs { realm }) => {
             operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_list).await
         }
