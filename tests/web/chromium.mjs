@@ -1,5 +1,6 @@
 // A user in Chromium. Every page is checked with axe at desktop and phone widths.
 
+import { isIP } from 'node:net';
 import { readFileSync } from 'node:fs';
 import https from 'node:https';
 import { join } from 'node:path';
@@ -70,9 +71,12 @@ await page.goto(asked.link);
 await look('first-administrator');
 for (const field of await page.locator('input[type=password]').all()) await field.fill(asked.password);
 await submitted();
-ensure(at('/login'), `after the first page: ${await here()}`);
-ensure((await page.locator('input[name=username]').inputValue()) === asked.user, 'the page knew who sets a password');
+const canUsePasskeys = !isIP(new URL(asked.issuer).hostname);
+ensure(at(canUsePasskeys ? '/login/factor/new' : '/home'), `after the first page: ${await here()}`);
 await look('login-after-link');
+if (canUsePasskeys) await clickAndLoad(page.getByRole('link', { name: 'Not now' }));
+ensure(at('/home'), `the new password does not sign in: ${await here()}`);
+await page.context().clearCookies();
 await page.goto(asked.link);
 await look('link-used');
 
@@ -85,7 +89,7 @@ const before = await top();
 await login(asked.user, 'not the password');
 ensure(at('/login'), `after a wrong password: ${await here()}`);
 ensure((await page.locator('input[name=username]').inputValue()) === asked.user, 'what was typed is lost');
-ensure((await page.locator('[role=alert]').count()) > 0, `no word about the wrong password: ${await here()}`);
+ensure((await page.locator('[role=alert]:visible').count()) > 0, `no word about the wrong password: ${await here()}`);
 ensure((await top()) === before, 'the error moves the card');
 await look('login-rejected');
 await login(asked.user, asked.password);

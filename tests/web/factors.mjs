@@ -9,6 +9,10 @@ import { closed, look as lookAt, openWindow } from './page_checks.mjs';
 const page = await openWindow();
 const keys = keyboard(page);
 const { devices, authenticatorId } = await virtualAuthenticator(page);
+// The virtual authenticator accepts a suggested passkey by itself, so only the step that tests suggestions gets them.
+await page.addInitScript(() => {
+  if (location.hash !== '#suggest' && window.PublicKeyCredential) PublicKeyCredential.isConditionalMediationAvailable = async () => false;
+});
 
 /** Checks the page, then switches to another node. */
 async function look(name) {
@@ -38,6 +42,8 @@ await keys.type('Six-digit code', code(key, 0));
 await keys.enter();
 await look('recovery-codes');
 const recovery = await page.locator('.recovery code').allInnerTexts();
+const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download' }).click()]);
+ensure(download.suggestedFilename() === 'recovery-codes.txt', `downloaded ${download.suggestedFilename()}`);
 await keys.follow('I have saved them');
 
 await keys.follow('Add a second factor');
@@ -58,15 +64,23 @@ await isIn();
 
 await startNewSession();
 await keys.follow('Sign in with a passkey');
+await isIn();
+
+await startNewSession();
+await page.goto(page.url().replace('/login', '/login/passkey'));
 await look('passkey');
 await keys.push('Use a passkey');
 await isIn();
 
+// The user name field suggests the passkey.
+await page.context().clearCookies();
+await page.goto(new URL('/login#suggest', asked.issuer).href, { waitUntil: 'commit' });
+await page.waitForURL('**/home');
+
 // An authenticator that cannot verify its user returns no credential.
 await devices.send('WebAuthn.setUserVerified', { authenticatorId, isUserVerified: false });
 await startNewSession();
-await keys.follow('Sign in with a passkey');
-await page.getByRole('button', { name: 'Use a passkey' }).click();
+await page.getByRole('link', { name: 'Sign in with a passkey' }).click();
 await page.getByText('The passkey was cancelled').waitFor();
 
 await devices.send('WebAuthn.removeVirtualAuthenticator', { authenticatorId });

@@ -49,7 +49,7 @@ const acts = {
     // Opening the link, as email filters do, changes nothing.
     for (let times = 0; times < 3; times += 1) await page.goto(at(asked.confirm));
     await look('register-confirm');
-    await clickAndLoad(page.locator('form[method=post]:has(input[name=csrf]) .actions button').first());
+    await clickAndLoad(page.locator('form[method=post]:has(input[name=csrf]) button').first());
     await look('register-waits');
 
     await page.context().clearCookies();
@@ -71,7 +71,6 @@ const acts = {
     await clickAndLoad(page.locator('form:has(input[type=password]) button').first());
 
     await page.goto(at(asked.start));
-    await login('mira', asked.password);
     if (page.url().includes('/login/rules')) await sign('rules-member');
     await look('consent');
     // The client is not running: only the redirect target matters.

@@ -59,7 +59,7 @@ const idps = {
       await ours(/institutes$/);
       if (isKnown) return page.locator('#last').click();
       await page.locator('#search').fill('uni jor');
-      await page.getByText('Institutes found: 3').waitFor();
+      await page.getByText('Institutions found: 3').waitFor();
       await look('discovery');
       await page.locator('#search').fill('lemon obs');
       return press('link', 'Lemon Observatory');

@@ -96,7 +96,6 @@ async fn password_reset_and_linking_return_to_the_application() -> Result<()> {
         PASSWORD.clone_into(value);
     }
     let page = uni.browser.submit(&form).await?;
-    let page = uni.browser.log_in(page, "alice", PASSWORD).await?;
     ensure!(uni.finish(page).await?["sub"] == alice.id && uni.browser.cookie("__Host-woad-return").is_empty());
     ensure!(page_contains(&uni.browser.open(&link).await?, "password or email address of the account has changed"));
 

@@ -191,7 +191,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
 /// Returns the URL of the link with the given text.
 fn find_link(page: &BrowserPage, needle: &str) -> Result<String> {
     let before = page.response()?.body.split_once(needle).with_context(|| format!("no {needle}: {page:?}"))?.0;
-    Ok(unescape_html(text_between(before.rsplit_once("href=").context("no link")?.1, "\"", "\"")?))
+    Ok(unescape_html(text_between(before.rsplit_once("<a ").context("no link")?.1, "href=\"", "\"")?))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -208,7 +208,7 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
         anyhow::bail!("no choice")
     };
     let page = browser.open(&format!("{path}&search=universitat+jorberg")).await?;
-    ensure!(page_contains(&page, "Institutes found: 1") && !page.response()?.body.contains("data:image"), "{page:?}");
+    ensure!(page_contains(&page, "Institutions found: 1") && !page.response()?.body.contains("data:image"), "{page:?}");
     let page = browser.open(&find_link(&page, "University of Jörberg 0")?).await?;
     let mira = [(EPPN, "mira@u9.example")];
     let page = post_cross_site(

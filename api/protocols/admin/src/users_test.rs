@@ -233,6 +233,9 @@ async fn user_states_are_set() {
     );
     let unknown_session = node.call("DELETE", &user_path("/sessions/AAAAAAAAAAAAAAAA"), &[], "").await;
     assert_eq!(unknown_session.problem(), (404, "no-such-session".to_owned()));
+    assert_eq!(node.get(&user_path("/trusted-devices")).await.json(), json!({"devices": []}));
+    let unknown_device = node.call("DELETE", &user_path("/trusted-devices/0f"), &[], "").await;
+    assert_eq!(unknown_device.problem(), (404, "no-such-device".to_owned()));
     assert_eq!(node.call("DELETE", &user_path(""), &[], "").await.status, 204);
     for (method, event_name) in [("GET", ""), ("DELETE", ""), ("POST", "/suspend"), ("GET", "/sessions")] {
         assert_eq!(

@@ -148,9 +148,8 @@ async fn link_sets_password_once_and_opening_it_does_not_consume_it() {
     let response = browser.open_and_submit(&path, &[("password", NEW_PASSWORD), ("again", "x")]).await;
     assert_eq!(response.status, 400);
     let response = browser.open_and_submit(&path, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
-    assert_eq!((response.status, response.location()), (303, "/login?done=password&login_hint=alice"));
-    let page = browser.get(response.location()).await;
-    assert!(page.contains_text("Your password is set.") && page.field_value("username") == "alice", "{}", page.text);
+    assert_eq!((response.status, response.location()), (303, "/home"));
+    assert_eq!(browser.get("/account").await.status, 200);
     assert!(is_login_redirect(&session.get("/account").await), "existing sessions are terminated");
     for response in
         [browser.get(&path).await, browser.post(&path, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await]

@@ -231,7 +231,7 @@ async fn applicant_can_attach_their_certificate() {
     let no_certificate_response = register_test::fill_slowly(&fixture, &browser, "/register", fields).await;
     assert!(
         no_certificate_response.status == 400
-            && no_certificate_response.contains_text("Applications here need a certificate."),
+            && no_certificate_response.contains_text("Registering here needs a certificate."),
         "{}",
         no_certificate_response.text
     );

@@ -38,7 +38,7 @@ async fn login_and_consent_lead_to_a_code() {
         page.text.find(signed_in_as).unwrap() < page.text.find(heading).unwrap(),
         "the signed-in user is shown before the heading"
     );
-    assert!(page.text.contains("<li>It can read data in <bdi dir=\"auto\">/data</bdi>.</li>"));
+    assert!(page.text.contains("<span>It can read data in <bdi dir=\"auto\">/data</bdi>.</span></li>"));
     let policy = page.headers["content-security-policy"].to_str().unwrap();
     assert!(!policy.contains("form-action"), "{policy}");
 

@@ -91,7 +91,7 @@ async fn email_change_requires_recent_sign_in() {
     let wrong = alice.open_and_submit("/account/email", &[("email", "alice")]).await;
     assert!(
         wrong.status == 400
-            && wrong.contains_text("This is not an e-mail address.")
+            && wrong.contains_text("This is not an email address.")
             && wrong.field_value("email") == "alice"
     );
 }

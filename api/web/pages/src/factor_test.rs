@@ -13,23 +13,23 @@ use woad_test_authenticator::{AuthenticatorApp, Passkey, PasskeyAlgorithm};
 
 use crate::testing::{Browser, Fixture, PASSWORD, PageExt, TestResponse, queued_emails, vo};
 
-const ALICE: UserId = UserId([1; 16]);
-const VERIFY_PATH: &str = "/login/factor";
-const ADD_PATH: &str = "/login/factor/new";
-const ORIGIN: &str = "https://iam.example.org";
+pub(crate) const ALICE: UserId = UserId([1; 16]);
+pub(crate) const VERIFY_PATH: &str = "/login/factor";
+pub(crate) const ADD_PATH: &str = "/login/factor/new";
+pub(crate) const ORIGIN: &str = "https://iam.example.org";
 
 /// Advances the clock and returns the app's next code.
-fn next_code(fixture: &Fixture, app: &AuthenticatorApp) -> String {
+pub(crate) fn next_code(fixture: &Fixture, app: &AuthenticatorApp) -> String {
     fixture.advance_time(Duration::from_secs(30));
     app.code_at(fixture.memory_store.with_view(|view| Ok(view.now().seconds())).unwrap())
 }
 
-fn update_settings(fixture: &Fixture, settings: SettingsPatch) {
+pub(crate) fn update_settings(fixture: &Fixture, settings: SettingsPatch) {
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
 }
 
-fn require_for_all_users(fixture: &Fixture) {
+pub(crate) fn require_for_all_users(fixture: &Fixture) {
     update_settings(fixture, SettingsPatch { second_factor_for: Some("everybody".into()), ..SettingsPatch::default() });
 }
 
@@ -46,14 +46,14 @@ async fn add_app(fixture: &Fixture, browser: &Browser<'_>, page: &TestResponse) 
 }
 
 /// Signs Alice in and sets her up with an authenticator app and recovery codes.
-async fn sign_in_with_app(fixture: &Fixture) -> (Browser<'_>, AuthenticatorApp, Vec<String>) {
+pub(crate) async fn sign_in_with_app(fixture: &Fixture) -> (Browser<'_>, AuthenticatorApp, Vec<String>) {
     let browser = fixture.signed_in("alice").await;
     let (app, after) = add_app(fixture, &browser, &open_add_factor_page(&browser).await).await;
     after.elements();
     (browser, app, AuthenticatorApp::recovery_codes(&after.text))
 }
 
-async fn submit_passkey(
+pub(crate) async fn submit_passkey(
     browser: &Browser<'_>,
     path: &str,
     passkey: &mut Passkey,
@@ -73,7 +73,7 @@ async fn browser_after_password<'a>(fixture: &'a Fixture, to: &str) -> Browser<'
     browser
 }
 
-async fn is_signed_in(browser: &Browser<'_>) -> bool {
+pub(crate) async fn is_signed_in(browser: &Browser<'_>) -> bool {
     browser.get("/account").await.status == 200
 }
 

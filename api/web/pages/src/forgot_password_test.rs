@@ -83,7 +83,7 @@ async fn password_chosen_before_email_verification_does_not_work() {
         )
         .await;
     assert_eq!(stranger.sign_in("/login", "mvogt", PASSWORD).await.status, 403);
-    assert_eq!(owner.sign_in("/login", "mvogt", NEW_PASSWORD).await.status, 303);
+    assert_eq!(fixture.browser().sign_in("/login", "mvogt", NEW_PASSWORD).await.status, 303);
 }
 
 #[tokio::test]

@@ -64,7 +64,7 @@ async fn administrator_opening_an_invitation_keeps_their_profile() {
     let joined = fill_slowly(&fixture, &alice, &path, &BERT).await;
     assert!(joined.location().starts_with("/link/"), "{}", joined.text);
     let chosen = alice.open_and_submit(joined.location(), &[("password", PASSWORD), ("again", PASSWORD)]).await;
-    assert_eq!(chosen.location(), "/login?done=password&login_hint=blund");
+    assert!(chosen.location().starts_with("/login/passkey/offer?"), "{}", chosen.location());
     assert_eq!(group_names(&fixture, "blund"), ["team"]);
     assert_eq!(fixture.read_as_system(|access| access.user(UserId([1; 16]))).unwrap().row, before);
     assert_eq!(alice.get(&path).await.status, 410, "the invitation has been used");

@@ -56,6 +56,8 @@ mod layout_test;
 #[cfg(test)]
 mod login_test;
 #[cfg(test)]
+mod passkey_offer_test;
+#[cfg(test)]
 mod profile_test;
 #[cfg(test)]
 mod register_test;
@@ -69,6 +71,8 @@ mod surface_test;
 mod temporary_password_test;
 #[cfg(test)]
 mod testing;
+#[cfg(test)]
+mod trusted_device_test;
 #[cfg(test)]
 mod unavailable_test;
 
@@ -104,19 +108,9 @@ fn provider_routes() -> Routes<Services> {
         .with(Route::get("/login/welcome", login::provider::show_welcome))
 }
 
-/// Returns all page routes, each with the authentication it requires.
-#[must_use]
-pub fn routes() -> Routes<Services> {
-    provider_routes()
-        .with(Route::get("/", root_redirect::handle))
-        .with(Route::get("/login", login::show))
-        .with(Route::post("/login", login::submit))
-        .with(Route::get("/login/password", login::show_choose_password))
-        .with(Route::post("/login/password", login::choose_password))
-        .with(Route::get("/login/profile", login::show_profile))
-        .with(Route::post("/login/profile", login::complete_profile))
-        .with(Route::get("/login/rules", login::show_aup))
-        .with(Route::post("/login/rules", login::sign_aup))
+/// Adds the routes for signing in with second factors, passkeys and trusted devices.
+fn with_factor_routes(routes: Routes<Services>) -> Routes<Services> {
+    routes
         .with(Route::get("/login/step-up", factor::step_up))
         .with(Route::get("/login/factor", factor::show))
         .with(Route::post("/login/factor", factor::submit))
@@ -126,6 +120,25 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/login/factor/mail/{secret}", factor::open_email_link))
         .with(Route::get("/login/passkey", factor::show_passkey))
         .with(Route::post("/login/passkey", factor::sign_in_with_passkey))
+        .with(Route::get("/login/passkey/offer", factor::offer_passkey))
+        .with(Route::post("/account/recovery-codes/download", factor::download_recovery_codes))
+        .with(Route::get("/account/devices", factor::show_devices))
+        .with(Route::post("/account/devices", factor::remove_device))
+}
+
+/// Returns all page routes, each with the authentication it requires.
+#[must_use]
+pub fn routes() -> Routes<Services> {
+    with_factor_routes(provider_routes())
+        .with(Route::get("/", root_redirect::handle))
+        .with(Route::get("/login", login::show))
+        .with(Route::post("/login", login::submit))
+        .with(Route::get("/login/password", login::show_choose_password))
+        .with(Route::post("/login/password", login::choose_password))
+        .with(Route::get("/login/profile", login::show_profile))
+        .with(Route::post("/login/profile", login::complete_profile))
+        .with(Route::get("/login/rules", login::show_aup))
+        .with(Route::post("/login/rules", login::sign_aup))
         .with(Route::get("/rules", aup::show))
         .with(Route::post("/rules", aup::submit))
         // INDIGO IAM's path for the same page.

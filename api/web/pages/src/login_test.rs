@@ -66,7 +66,8 @@ async fn every_rejection_has_the_same_message_and_keeps_the_username() {
         assert!(response.cookie(SESSION_COOKIE).is_none());
         assert!(!response.text.contains(password));
         let csrf = response.field_value("csrf");
-        pages.push(response.text.replace(&csrf, "CSRF").replace(name, "NAME"));
+        let challenge = response.text.split("&#34;").skip_while(|part| *part != "challenge").nth(2).unwrap();
+        pages.push(response.text.replace(&csrf, "CSRF").replace(challenge, "CHALLENGE").replace(name, "NAME"));
     }
     assert_eq!(pages[0], pages[1]);
     assert_eq!(pages[0], pages[2]);

@@ -1,4 +1,4 @@
-//! `/link/{token}`: a one-time link with which a user sets their password.
+//! `/link/{token}`: a one-time link with which a user sets their password, and then signs in with it.
 //!
 //! Opening the link does not consume it, because programs such as email filters open links before users do.
 
@@ -18,7 +18,8 @@ use crate::html::message_with_two_texts;
 use crate::new_password::PasswordPrompt;
 use crate::page_request::PageRequest;
 use crate::path::TokenPath;
-use crate::{emailed_link, language_switcher, layout, login, new_password, page, saved_target};
+use crate::return_target::ReturnTarget;
+use crate::{emailed_link, factor, language_switcher, layout, login, new_password, saved_target};
 
 async fn render(
     page_request: &PageRequest,
@@ -29,6 +30,7 @@ async fn render(
 ) -> Result<Response, PageError> {
     let user_name = &link.user.row.user_name;
     let organisation = layout::organisation_name(&page_request.call.realm);
+    let target = page_request.view(Freshness::Local, |view| saved_target::load(page_request, view)).await?;
     let prompt = PasswordPrompt {
         title: match link.kind {
             LinkKind::FirstAdministrator => "link-title-administrator",
@@ -41,7 +43,10 @@ async fn render(
             ("organisation", &organisation),
         ),
         user_name,
-        redirects_to_client: false,
+        redirects_to_client: target
+            .as_ref()
+            .and_then(ReturnTarget::request)
+            .is_some_and(|request| request.redirects_to_client),
         sign_in: None,
     };
     new_password::render(page_request, prompt, status, error, errors).await
@@ -94,11 +99,15 @@ pub(crate) async fn submit(
     {
         return render(&page_request, &link, StatusCode::BAD_REQUEST, None, errors).await;
     }
-    let new = new_password::hash(&page_request, new).await?;
+    let password_hash = new_password::hash(&page_request, new.clone()).await?;
     let caller = page_request.call.caller(None);
-    let target = page_request.view(Freshness::Local, |view| saved_target::load(&page_request, view)).await?;
-    let continue_parameter = target.map(|target| format!("&continue={}", target.continuation())).unwrap_or_default();
-    let redeemed = page_request.transact(|tx| password_reset_link::redeem(tx, realm, &hash, &new, &caller)).await?;
+    let loaded = page_request.view(Freshness::Local, |view| {
+        let target = saved_target::load(&page_request, view)?;
+        Ok((factor::find_passkey_offer(&page_request, view, &link, target.as_ref())?, target))
+    });
+    let (offer, target) = loaded.await?;
+    let redeemed =
+        page_request.transact(|tx| password_reset_link::redeem(tx, realm, &hash, &password_hash, &caller)).await?;
     redeemed.map_err(|_| page_request.fail(PageErrorKind::InvalidLink))?;
-    Ok(page::see_other(&(login::url_after_password_change(&link.user.row.user_name) + &continue_parameter)))
+    Ok(login::sign_in_with_new_password(&page_request, &link.user.row.user_name, new, offer.or(target).as_ref()).await)
 }

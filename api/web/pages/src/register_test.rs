@@ -84,8 +84,8 @@ async fn user_registers_confirms_is_approved_and_signs_in() {
     assert!(browser.get(&path).await.contains_text("You have an account"));
     let chosen =
         browser.open_and_submit(&latest_emailed_link(&fixture), &[("password", PASSWORD), ("again", PASSWORD)]).await;
-    assert_eq!(chosen.location(), "/login?done=password&login_hint=mvogt");
-    assert_eq!(browser.sign_in("/login", "mvogt", PASSWORD).await.location(), "/home");
+    assert!(chosen.location().starts_with("/login/passkey/offer?"), "{}", chosen.location());
+    assert_eq!(fixture.browser().sign_in("/login", "mvogt", PASSWORD).await.location(), "/home");
 }
 
 #[tokio::test]
@@ -176,8 +176,8 @@ async fn errors_appear_beside_their_fields_and_other_values_are_kept() {
     let form = browser.get("/register").await;
     assert!(form.contains_text("Institute") && form.contains_text("orcid") && !form.text.contains("id=\"notes\""));
     for (fields, invalid_field_id, text) in [
-        (&[("email", "")][..], "email", "Please fill in “E-mail address”."),
-        (&[("email", "mira"), ("affiliation", "MPI")], "email", "This is not an e-mail address."),
+        (&[("email", "")][..], "email", "Please fill in “Email address”."),
+        (&[("email", "mira"), ("affiliation", "MPI")], "email", "This is not an email address."),
         (&[("affiliation", "  ")], "affiliation", "Please fill in “Institute”."),
         (&[("affiliation", "MPI"), ("website", "home")], "website", "This does not fit here."),
     ] {

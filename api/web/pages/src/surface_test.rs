@@ -115,9 +115,10 @@ async fn every_page_forbids_foreign_scripts_framing_and_referrers() {
         {
             assert!(policy.contains(directive), "{path}: {policy}");
         }
-        // Only pages with the navigation menu have a script, which is our own.
-        assert_eq!(policy.contains("script-src 'self'"), path == "/account", "{path}: {policy}");
-        assert_eq!(response.text.contains("<script"), path == "/account", "{path}");
+        // Only pages with the navigation menu or with passkeys have a script, which is our own.
+        let has_script = matches!(path, "/account" | "/login?done=logout");
+        assert_eq!(policy.contains("script-src 'self'"), has_script, "{path}: {policy}");
+        assert_eq!(response.text.contains("<script"), has_script, "{path}");
         assert!(!policy.contains("unsafe"));
         // The consent page redirects to the client.
         assert_eq!(policy.contains("form-action 'self'"), path != consent, "{path}: {policy}");

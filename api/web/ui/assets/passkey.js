@@ -1,4 +1,4 @@
-// Creates or uses a passkey when a form with `data-passkey` is submitted, and adds the browser's response to the form.
+// Creates or uses a passkey for the page's form or link with `data-passkey`, and posts the browser's response.
 "use strict";
 
 const bytes = (text) => Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
@@ -8,7 +8,7 @@ const listed = (all) => all.map((id) => ({ type: "public-key", id: bytes(id) }))
 
 async function create(form, options) {
   // Security keys have few slots for discoverable credentials; a passkey used as a second factor does not take one.
-  const need = form.elements.alone.checked ? "required" : "discouraged";
+  const need = new FormData(form).has("alone") ? "required" : "discouraged";
   const { response } = await navigator.credentials.create({
     publicKey: {
       challenge: bytes(options.challenge),
@@ -23,8 +23,9 @@ async function create(form, options) {
   return { client_data: response.clientDataJSON, attestation: response.attestationObject };
 }
 
-async function get(options) {
+async function get(options, request = {}) {
   const { rawId, response } = await navigator.credentials.get({
+    ...request,
     publicKey: {
       challenge: bytes(options.challenge),
       rpId: options.rp.id,
@@ -41,23 +42,67 @@ async function get(options) {
   };
 }
 
-for (const form of document.querySelectorAll("form[data-passkey]")) {
-  if (!window.PublicKeyCredential) continue;
+const failed = document.getElementById("passkey-failed");
+const addField = (form, name, value) => form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+
+function submit(form, answer) {
+  for (const [name, value] of Object.entries(answer)) addField(form, name, text(value));
+  // The checkbox for trusting this browser may belong to the form for the app's code.
+  const trust = document.getElementById("trust");
+  if (trust?.checked && trust.form !== form) addField(form, trust.name, trust.value);
+  form.submit();
+}
+
+function enableForm(form) {
   const options = JSON.parse(form.dataset.passkey);
-  const failed = form.querySelector("[role=alert]");
   document.getElementById("passkey-unsupported").hidden = true;
   form.hidden = false;
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
     failed.hidden = true;
     try {
-      const answer = await (options.user ? create(form, options) : get(options));
-      for (const [name, value] of Object.entries(answer)) {
-        form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value: text(value) }));
-      }
-      form.submit();
+      submit(form, await (options.user ? create(form, options) : get(options)));
     } catch {
       failed.hidden = false;
     }
   });
+}
+
+// On the sign-in page, the link asks for a passkey directly, and the user name field suggests passkeys.
+function enableSignIn(link) {
+  const options = JSON.parse(link.dataset.passkey);
+  let pending;
+
+  async function signIn(mediation) {
+    // A browser handles one request at a time.
+    pending?.abort();
+    pending = new AbortController();
+    const answer = await get(options, { mediation, signal: pending.signal });
+    const form = Object.assign(document.createElement("form"), { method: "post", action: link.href, hidden: true });
+    addField(form, "csrf", link.dataset.proof);
+    link.after(form);
+    submit(form, answer);
+  }
+
+  async function suggest() {
+    if (!document.querySelector("[autocomplete~=webauthn]")) return;
+    // The user has not asked for a passkey, so a failure is not reported.
+    if (await PublicKeyCredential.isConditionalMediationAvailable?.()) signIn("conditional").catch(() => {});
+  }
+
+  link.addEventListener("click", (event) => {
+    event.preventDefault();
+    failed.hidden = true;
+    signIn("optional").catch((error) => {
+      if (error.name === "AbortError") return;
+      failed.hidden = false;
+      suggest();
+    });
+  });
+  suggest();
+}
+
+if (window.PublicKeyCredential) {
+  document.querySelectorAll("form[data-passkey]").forEach(enableForm);
+  document.querySelectorAll("a[data-passkey]").forEach(enableSignIn);
 }

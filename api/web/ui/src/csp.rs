@@ -1,6 +1,6 @@
 //! The content security policies of Woad's pages, which may load only Woad's own styles and images. Only pages for
-//! signed-in users, passkey pages and the `form_post` page run a script, and only Woad's own. Pages on which passwords
-//! are typed or access is granted run none.
+//! signed-in users, pages that offer passkeys (ADR 0073) or recovery codes, the choice of an institution and the
+//! `form_post` page run a script, and only Woad's own. Consent pages run none.
 
 /// The policy for a page whose forms submit only to Woad.
 pub(crate) const SAME_ORIGIN_FORMS: &str = "default-src 'none'; style-src 'self'; img-src 'self'; frame-ancestors 'none'; \

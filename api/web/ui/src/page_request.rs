@@ -27,6 +27,8 @@ pub struct PageRequest {
 pub struct CsrfBinding {
     /// The value for the form's hidden CSRF field.
     pub token: String,
+    /// The hash of the browser's token that the form is bound to.
+    pub browser: TokenHash,
     /// The cookie to set with the page, if the browser has none yet.
     pub cookie: Option<HeaderValue>,
 }
@@ -154,6 +156,6 @@ impl PageRequest {
     /// When the store is unavailable.
     pub async fn bind_csrf_to(&self, token: &TokenHash) -> Result<CsrfBinding, PageError> {
         let proof = self.view(Freshness::Local, |view| csrf::issue_token(view, &self.call.realm.key, token)).await?;
-        Ok(CsrfBinding { token: proof, cookie: None })
+        Ok(CsrfBinding { token: proof, browser: *token, cookie: None })
     }
 }

@@ -4,6 +4,7 @@ use woad_identity::authentication::signin::{
     COUNTER_LIFETIME_MS, DEVICE_COOKIE_LIFETIME, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
     FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_USER_CODE_ATTEMPTS, MAX_DELAY_MS,
 };
+use woad_identity::authentication::trusted_device::MAX_TRUSTED_DEVICES;
 use woad_identity::authentication::{csrf, password_reset_link, session};
 use woad_identity::protocols::oauth::authorize;
 
@@ -54,6 +55,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "a browser is forgotten after half a year without a sign-in",
         ),
         ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
+        ("Trusted devices per user", MAX_TRUSTED_DEVICES.to_string(), "a new one replaces the oldest"),
         (
             "Lifetime of a one-time link",
             format_duration(password_reset_link::MAX_LIFETIME),

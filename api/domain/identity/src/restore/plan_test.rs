@@ -8,6 +8,7 @@ use super::testing::{
 };
 use super::*;
 use crate::authentication::session::testing::create_user;
+use crate::authentication::trusted_device::{self, TrustedDevice, TrustedDeviceList, TrustedDevices};
 use crate::clients::client::registration::{self, ClientOwner, ClientOwners, ClientRegistration, Registrations};
 use crate::cluster_settings::{self, BackupSchedule};
 use crate::ids::{InvitationId, RealmId, RequestId, SourceId};
@@ -81,6 +82,18 @@ fn keys_that_partners_hold_come_from_the_last_state() {
             && read_keys(&new, &realm).1.is_some()
     );
     assert!(read_keys(&new, &later_realm) == (None, None), "the realm does not exist at the restore point");
+}
+
+#[test]
+fn a_removed_trusted_device_does_not_return() {
+    let last = setup_with_anna();
+    let key = (vo(), ANNA);
+    let device = TrustedDevice { token_hash: vec![1; 32], expires_ms: u64::MAX, ..TrustedDevice::default() };
+    put::<TrustedDevices>(&last, &key, &TrustedDeviceList { devices: vec![device.clone()] });
+    let restore_point = fork_restore_point(&last);
+    last.transact(|tx| trusted_device::remove(tx, &vo(), ANNA, &device.id(), &root())).unwrap();
+    let new = restore(&restore_point, &last, find_revocations(&restore_point, &last));
+    assert_eq!(new.store.with_view(|view| trusted_device::list(view, &key)).unwrap(), []);
 }
 
 #[test]

@@ -332,7 +332,7 @@ async fn new_user_gets_password_link_and_form_creates_one_account() {
     let form = ada.get("/people/new").await;
     let fields = [("given", "Eva"), ("family", "Lund"), ("email", "mira@lab.example"), ("link", "show")];
     let wrong = ada.submit_form("/people/new", &form, &[("given", "Eva"), ("email", "nowhere")]).await;
-    assert!(wrong.status == 400 && wrong.contains_text("This is not an e-mail address."), "{}", wrong.text);
+    assert!(wrong.status == 400 && wrong.contains_text("This is not an email address."), "{}", wrong.text);
     let created = ada.submit_form("/people/new", &form, &fields).await;
     assert!(created.status == 200 && created.contains_text("https://iam.example.org/link/"), "{}", created.text);
     // The username derived from the email address is taken.

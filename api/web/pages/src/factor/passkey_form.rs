@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Freshness, StoredRecord};
+use raft_store_core::{Freshness, Read, StoredRecord};
 use serde_json::json;
 use woad_http::{Form, host};
 use woad_identity::authentication::factor::{
@@ -68,8 +68,25 @@ impl PasskeyOffer {
     }
 }
 
+/// Returns whether users of this realm can have passkeys.
+pub(crate) fn is_available(page_request: &PageRequest, read: &impl Read) -> bool {
+    factor::is_available(read) && RelyingParty::from_realm(&page_request.call.realm.row).is_some()
+}
+
+/// Returns the script's options for signing in with any passkey, if passkeys work on this host name. Writes nothing.
+pub(crate) async fn sign_in_options(
+    page_request: &PageRequest,
+    browser_token: &TokenHash,
+) -> Result<Option<String>, PageError> {
+    let ceremony = PasskeyCeremony { browser_token, existing_passkeys: &[], registering_user: None };
+    Ok(match PasskeyOffer::prepare(page_request, ceremony, None).await? {
+        PasskeyOffer::Available(options) => Some(options),
+        PasskeyOffer::None | PasskeyOffer::OtherHost(_) => None,
+    })
+}
+
 /// Returns whether the request arrived at the only host name on which passkeys work.
-fn is_relying_party_host(page_request: &PageRequest, party: &RelyingParty) -> bool {
+pub(super) fn is_relying_party_host(page_request: &PageRequest, party: &RelyingParty) -> bool {
     host::from_parts(&page_request.call.parts).is_ok_and(|current_host| party.matches_host(current_host.as_str()))
 }
 
@@ -100,7 +117,7 @@ pub(super) fn parse_attestation(form: &Form) -> Attestation {
 /// Returns the message key for a rejected passkey response.
 pub(super) const fn error_message_key(error: PasskeyError) -> &'static str {
     match error {
-        PasskeyError::InvalidChallenge => "common-expired",
+        PasskeyError::InvalidChallenge => "factor-passkey-expired",
         PasskeyError::PasswordlessNotAllowed => "factor-passkey-not-alone",
         PasskeyError::UnsupportedKey => "factor-passkey-key",
         PasskeyError::Malformed

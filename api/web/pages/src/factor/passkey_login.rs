@@ -1,17 +1,15 @@
-//! `/login/passkey`: signing in with only a passkey. It has its own page, so that the password page needs no script.
+//! `/login/passkey`: signing in with only a passkey. The sign-in page posts here too; this page is for retries.
 
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
-use raft_store_core::{Freshness, Read};
+use raft_store_core::Freshness;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
-use woad_identity::authentication::factor::{self, RelyingParty};
 use woad_identity::authentication::signin::SignInFailure;
-use woad_identity::authentication::signin::{self, PasskeySignInError, SignInProgress};
-use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::authentication::signin::{self, PasskeySignInError};
 use woad_identity::tokens::credential_holder::PresentedCredential;
 use woad_identity::users::access_blocker::AccessBlocker;
 
@@ -36,18 +34,13 @@ struct PasskeyLoginPage {
     login: String,
 }
 
-/// Returns whether users of this realm can have passkeys.
-pub(crate) fn is_available(page_request: &PageRequest, read: &impl Read) -> bool {
-    factor::is_available(read) && RelyingParty::from_realm(&page_request.call.realm.row).is_some()
-}
-
 /// Opens the return target from the query or the form.
 async fn load_return_target(page_request: &mut PageRequest) -> Result<Option<ReturnTarget>, PageError> {
     let (is_offered, return_target) = page_request
         .view(Freshness::Local, |view| {
             let text = page_request.call.form.get("continue").or_else(|| page_request.call.query.get("continue"));
             Ok((
-                is_available(page_request, view),
+                passkey_form::is_available(page_request, view),
                 text.map(|text| ReturnTarget::open(view, &page_request.call.realm, text)).transpose()?,
             ))
         })
@@ -69,15 +62,10 @@ async fn render(
     status: StatusCode,
     error: Option<String>,
 ) -> Result<Response, PageError> {
-    let (browser, cookie) = if let Some(browser) = page_request.call.csrf_binding() {
-        (browser, None)
-    } else {
-        let token = OpaqueToken::from_random(&page_request.random()?);
-        (token.hash(), cookie::PRE_LOGIN.set(token.reveal(), None))
-    };
+    let binding = page_request.bind_csrf().await?;
     let options = match PasskeyOffer::prepare(
         page_request,
-        PasskeyCeremony { browser_token: &browser, existing_passkeys: &[], registering_user: None },
+        PasskeyCeremony { browser_token: &binding.browser, existing_passkeys: &[], registering_user: None },
         return_target,
     )
     .await?
@@ -89,7 +77,7 @@ async fn render(
     let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let template = PasskeyLoginPage {
         error,
-        csrf: page_request.bind_csrf_to(&browser).await?.token,
+        csrf: binding.token,
         options,
         continuation: return_target.map(|return_target| return_target.continuation().to_owned()),
         login: return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url),
@@ -98,7 +86,7 @@ async fn render(
     let redirects_to_client =
         return_target.and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
     let mut response = page::render_with_script(status, &template, redirects_to_client);
-    if let Some(cookie) = cookie {
+    if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
     Ok(response)
@@ -126,7 +114,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             &page_request,
             return_target,
             StatusCode::FORBIDDEN,
-            Some(page_request.lang.text("common-expired")),
+            Some(page_request.lang.text("factor-passkey-expired")),
         )
         .await;
     };
@@ -144,10 +132,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         if is_listed { sign_in.await? } else { Err(PasskeySignInError::UserBlocked(AccessBlocker::Unconfirmed)) };
     match outcome {
         Ok(progress) => {
-            page_request.services.metrics.record_sign_in(match progress {
-                SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
-                SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
-            });
+            login::record_progress(&page_request, &progress);
             Ok(login::redirect_after_login(&page_request, &token, &progress, return_target, str::to_owned))
         }
         Err(reason) => {

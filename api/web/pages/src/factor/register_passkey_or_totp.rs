@@ -50,12 +50,6 @@ async fn render(
     error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let new_seed = TotpSecret::from_random(&page_request.random()?);
-    let seed = page_request.transact(|tx| {
-        let realm = reload_realm(page_request, tx)?;
-        required_action::get_or_store_app_secret(tx, &realm, &sign_in.token, &new_seed)
-    });
-    let Ok(seed) = seed.await? else { return Ok(sign_in_expired()) };
     let user = &sign_in.pending.user;
     let existing_passkeys = &sign_in.factors.passkeys;
     let passkey_offer = if existing_passkeys.len() < MAX_PASSKEYS {
@@ -65,8 +59,20 @@ async fn render(
     } else {
         PasskeyOffer::None
     };
-    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let is_voluntary = matches!(sign_in.pending.record.purpose(), Ok(SignInPurpose::NewFactor));
+    if is_voluntary
+        && page_request.call.query.has("offer")
+        && let PasskeyOffer::Available(options) = &passkey_offer
+    {
+        return super::passkey_offer::render(page_request, sign_in, options, status, error).await;
+    }
+    let new_seed = TotpSecret::from_random(&page_request.random()?);
+    let seed = page_request.transact(|tx| {
+        let realm = reload_realm(page_request, tx)?;
+        required_action::get_or_store_app_secret(tx, &realm, &sign_in.token, &new_seed)
+    });
+    let Ok(seed) = seed.await? else { return Ok(sign_in_expired()) };
+    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
     let message_key = if is_voluntary { "factor-add-text" } else { "factor-required-text" };
     let chars: Vec<char> = seed.reveal().chars().collect();
     let template = AddFactorPage {

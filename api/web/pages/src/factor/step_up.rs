@@ -32,14 +32,14 @@ pub(crate) fn page_url(continuation: &str) -> String {
 pub(crate) async fn step_up(services: Services, call: PageCall) -> Result<Response, PageError> {
     let page_request = PageRequest::new(services, call);
     let continuation = page_request.call.query.get("continue").unwrap_or_default();
-    start_sign_in(&page_request, continuation, SignInPurpose::SecondFactor).await
+    start_sign_in(&page_request, continuation, SignInPurpose::SecondFactor, "").await
 }
 
 /// Handles `GET /account/factors/add`.
 pub(crate) async fn begin_enrolment(services: Services, call: PageCall) -> Result<Response, PageError> {
     let page_request = PageRequest::new(services, call);
     let continuation = create_continuation(&page_request, "/account?done=factor").await?;
-    start_sign_in(&page_request, &continuation, SignInPurpose::NewFactor).await
+    start_sign_in(&page_request, &continuation, SignInPurpose::NewFactor, "").await
 }
 
 async fn create_continuation(page_request: &PageRequest, path: &str) -> Result<String, PageError> {
@@ -59,10 +59,12 @@ fn find_mfa_provider(page_request: &PageRequest, read: &impl Read) -> Result<Opt
     Ok(providers.into_iter().find(|source| source.id.as_str() == upstream.source && can_request_mfa(source)))
 }
 
-async fn start_sign_in(
+/// Starts the sign-in and redirects to its first step, whose URL gets `query` appended.
+pub(super) async fn start_sign_in(
     page_request: &PageRequest,
     continuation: &str,
     purpose: SignInPurpose,
+    query: &str,
 ) -> Result<Response, PageError> {
     let realm = &page_request.call.realm;
     let return_target =
@@ -97,7 +99,7 @@ async fn start_sign_in(
             &token,
             &SignInProgress::ActionRequired(missing),
             None,
-            str::to_owned,
+            |path| format!("{path}{query}"),
         )),
         Err(StepUpError::AlreadyMultiFactor) => Ok(page::see_other(&return_target.url())),
         Err(StepUpError::UpgradeNotFinalised) => Err(page_request.fail(PageErrorKind::NotFound)),

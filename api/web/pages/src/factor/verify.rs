@@ -4,19 +4,22 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
+use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::PageCall;
-use woad_http::{AUTH_FAILURE_EVENT, Services};
+use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
 use woad_identity::RecordKey as _;
 use woad_identity::authentication::factor::VerifyFactorError;
 use woad_identity::authentication::required_action::{self, PresentedFactor, VerifyFactorStepError};
 use woad_identity::authentication::signin::SignInFailure;
+use woad_identity::authentication::trusted_device::{self, NewTrustedDevice};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::users::access_blocker::AccessBlocker;
 
 use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
 use super::pending_sign_in::{PendingFactorStep, reload_realm, sign_in_expired};
+use super::trusted_devices::presented_device;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::message_with_text;
@@ -40,6 +43,8 @@ struct VerifyFactorPage {
     has_app: bool,
     has_recovery_codes: bool,
     passkey_offer: PasskeyOffer,
+    /// The label of the checkbox that trusts this browser, if it is offered.
+    trust_label: Option<String>,
     /// Tells a user who has lost all factors whom to contact.
     contact_hint: Safe<String>,
 }
@@ -63,8 +68,17 @@ async fn render(
         };
         PasskeyOffer::prepare(page_request, ceremony, sign_in.next.as_ref()).await?
     };
-    let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
+    let loaded = page_request.view(Freshness::Local, |view| {
+        let user = &sign_in.pending.user;
+        let days = match presented_device(page_request) {
+            Some(device) if trusted_device::can_skip_factor(view, user, device.as_bytes())? => None,
+            _ => trusted_device::offered_days(view, &page_request.call.realm.row, user)?,
+        };
+        Ok((page_request.layout(view)?, days))
+    });
+    let (layout, trust_days) = loaded.await?;
     let template = VerifyFactorPage {
+        trust_label: trust_days.map(|days| lang.with("factor-trust", "days", days)),
         text: message_with_text(lang, "factor-text", "user", &sign_in.pending.user.row.user_name),
         error,
         errors,
@@ -89,13 +103,22 @@ async fn render(
     })
 }
 
-/// Handles `GET /login/factor`.
+/// Handles `GET /login/factor`. On a trusted device, the sign-in continues without the page.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);
     let sign_in = PendingFactorStep::load(&mut page_request, AccessBlocker::FactorNotVerified).await?;
+    if let Some(device) = presented_device(&page_request) {
+        let realm = &page_request.call.realm.key;
+        let next = OpaqueToken::from_random(&page_request.random()?);
+        let skipped = page_request
+            .transact(|tx| required_action::use_trusted_device(tx, realm, &sign_in.token, &device, next.hash()));
+        if skipped.await?.is_ok() {
+            return login::finish(&page_request, &next, sign_in.next.as_ref()).await;
+        }
+    }
     render(&page_request, &sign_in, StatusCode::OK, None, FormErrors::empty()).await
 }
 
@@ -114,12 +137,28 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         assertion.as_ref().map_or(PresentedFactor::Code(form.get(field).unwrap_or_default()), PresentedFactor::Passkey);
     let next_token = OpaqueToken::from_random(&page_request.random()?);
     let caller = page_request.call.caller(None);
+    let device_token = OpaqueToken::from_random(&page_request.random()?);
+    let device = form.has("trust").then(|| NewTrustedDevice {
+        token: device_token.hash(),
+        ip: page_request.call.context.client_ip(),
+        user_agent: login::user_agent(&page_request),
+    });
     let result = page_request.transact(|tx| {
         let realm = reload_realm(&page_request, tx)?;
-        required_action::verify_factor(tx, &realm, &sign_in.token, presented, next_token.hash(), &caller)
+        let (token, next) = (&sign_in.token, next_token.hash());
+        if let Some(device) = &device {
+            return required_action::verify_factor_and_trust(tx, &realm, token, presented, next, device, &caller);
+        }
+        let decision = required_action::verify_factor(tx, &realm, token, presented, next, &caller)?;
+        Ok(decision.map(|verified| verified.map(|()| None)))
     });
     match result.await? {
-        Ok(()) => login::finish(&page_request, &next_token, sign_in.next.as_ref()).await,
+        Ok(trust_lifetime) => {
+            let mut response = login::finish(&page_request, &next_token, sign_in.next.as_ref()).await?;
+            let header = trust_lifetime.and_then(|age| cookie::TRUSTED_DEVICE.set(device_token.reveal(), Some(age)));
+            response.headers_mut().extend(header.map(|header| (SET_COOKIE, header)));
+            Ok(response)
+        }
         Err(VerifyFactorStepError::InvalidSignIn(_)) => Ok(sign_in_expired()),
         Err(VerifyFactorStepError::VerificationFailed(reason)) => reject(&page_request, &sign_in, field, reason).await,
     }

@@ -3,6 +3,7 @@
 use http::header::USER_AGENT;
 use raft_store_core::{Freshness, TxDecision};
 use woad_connectors::SourceRequestContext;
+use woad_http::metrics::SignInOutcome;
 use woad_http::{UnavailableError, cookie};
 use woad_identity::UserId;
 use woad_identity::authentication::session::{Amr, SessionParams};
@@ -86,6 +87,19 @@ pub(crate) async fn record_credential_failure(
     Ok(())
 }
 
+/// Counts a successful authentication in the metrics.
+pub(crate) fn record_progress(page_request: &PageRequest, progress: &SignInProgress) {
+    page_request.services.metrics.record_sign_in(match progress {
+        SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
+        SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
+    });
+}
+
+/// Returns the browser's user agent; empty if it sent none.
+pub(crate) fn user_agent(page_request: &PageRequest) -> String {
+    page_request.call.parts.headers.get(USER_AGENT).and_then(|agent| agent.to_str().ok()).unwrap_or_default().to_owned()
+}
+
 /// Builds a new session for this browser and returns it with its token. `amr` lists the authentication methods just
 /// verified, and `continuation` is the continuation to resume after the sign-in.
 pub(crate) fn new_session(
@@ -94,12 +108,11 @@ pub(crate) fn new_session(
     continuation: Option<&str>,
 ) -> Result<(OpaqueToken, NewSession), PageError> {
     let token = OpaqueToken::from_random(&page_request.random()?);
-    let agent = page_request.call.parts.headers.get(USER_AGENT);
     let seed = SessionParams {
         hash: token.hash(),
         amr,
         ip: page_request.call.context.client_ip(),
-        user_agent: agent.and_then(|agent| agent.to_str().ok()).unwrap_or_default().to_owned(),
+        user_agent: user_agent(page_request),
     };
     let continuation = continuation.unwrap_or_default().to_owned();
     Ok((

@@ -13,7 +13,8 @@ use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
 
 use super::pending_step::PendingStep;
-use super::{new_session, redirect_after_login, url_after_password_change};
+use super::show::redirect_after_password_change;
+use super::{new_session, redirect_after_login};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::message_with_two_texts;
@@ -96,17 +97,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         .await?;
     set.map_err(|_| page_request.fail(PageErrorKind::Stale))?;
     let finished = finish(&page_request, &next_token, step.next.as_ref()).await;
-    Ok(finished.unwrap_or_else(|_| sign_in_again(&step)))
-}
-
-/// Redirects to the sign-in page when the new password is set but there is no session. The user signs in with it and
-/// continues from there.
-fn sign_in_again(step: &PendingPasswordStep) -> Response {
-    let login = url_after_password_change(&step.pending.user.row.user_name);
-    page::see_other(&match &step.next {
-        Some(return_target) => format!("{login}&continue={}", return_target.continuation()),
-        None => login,
-    })
+    Ok(finished
+        .unwrap_or_else(|_| redirect_after_password_change(&step.pending.user.row.user_name, step.next.as_ref())))
 }
 
 /// Signs the user in, or redirects them to the next step.

@@ -1,5 +1,6 @@
 //! `/login`: username and password on one page, and a page for each action that may be required after that.
 
+mod after_password_link;
 mod attempt;
 mod aup;
 mod choose_password;
@@ -10,8 +11,10 @@ mod redirect;
 mod show;
 mod submit;
 
+pub(crate) use after_password_link::sign_in_with_new_password;
 pub(crate) use attempt::{
-    begin_attempt, new_session, record_credential_failure, record_failure, record_rejection, verify_password,
+    begin_attempt, new_session, record_credential_failure, record_failure, record_progress, record_rejection,
+    user_agent, verify_password,
 };
 pub(crate) use aup::{show as show_aup, submit as sign_aup};
 pub(crate) use choose_password::{finish, show as show_choose_password, submit as choose_password};
@@ -33,23 +36,26 @@ use woad_ui::urls;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::html::{internal_link, message_with_text};
+use crate::html::message_with_text;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::return_target::{PendingAuthorization, ReturnTarget};
-use crate::{certificate, factor, forgot_password, page, support};
+use crate::{certificate, factor, forgot_password, page, saml, support};
 
 #[derive(Template)]
 #[template(path = "login.html")]
 struct LoginPage {
     layout: PageLayout,
-    client: Option<Safe<String>>,
+    client_name: Option<String>,
     notice: Option<String>,
     error: Option<String>,
     errors: FormErrors,
     csrf: String,
     continuation: Option<String>,
     username: String,
+    /// The URL at which users reset their password, if they can.
+    reset_url: Option<String>,
+    /// Whom to ask for a new password otherwise.
     forgot_password_hint: Safe<String>,
     /// The URL of the registration form, if users can register.
     registration_url: Option<String>,
@@ -57,6 +63,9 @@ struct LoginPage {
     certificate: Option<String>,
     /// The URL for signing in with a passkey, if that is possible.
     passkey_url: Option<String>,
+    /// The options for the script, if passkeys work on this host name.
+    passkey_options: Option<String>,
+    last_used: Option<saml::sp::IdpOption>,
     providers: Vec<provider::ProviderButton>,
     /// Whether entering only an email address leads to the sign-in page of its organisation.
     discovers_organisation: bool,
@@ -65,6 +74,10 @@ struct LoginPage {
 }
 
 impl LoginPage {
+    fn describe_destination(&self, client_name: &str) -> Safe<String> {
+        message_with_text(self.layout.lang, "login-for", "client", client_name)
+    }
+
     /// Returns whether the password field gets the focus, because the username is known.
     fn should_focus_password(&self) -> bool {
         !self.username.is_empty() && !self.errors.has("username")
@@ -87,6 +100,7 @@ async fn render(
     state: LoginPageState,
 ) -> Result<Response, PageError> {
     let binding = page_request.bind_csrf().await?;
+    let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
     let loaded = page_request.view(Freshness::Local, |view| {
         let realm = &page_request.call.realm.key;
         let requested_domain = page_request.call.query.get("organisation").unwrap_or_default();
@@ -96,12 +110,7 @@ async fn render(
             if state.username.contains('@') { &state.username } else { requested_domain },
         )?;
         let source_id = user_organisation.as_ref().map(|user_organisation| user_organisation.row.source.as_str());
-        let providers = provider::list_buttons(
-            page_request,
-            view,
-            Some(return_target.as_ref().map_or("", ReturnTarget::continuation)),
-            source_id,
-        )?;
+        let providers = provider::list_buttons(page_request, view, Some(continuation), source_id)?;
         let finds = user_organisation.is_none() && organisation::has_any(view, realm)?;
         let layout = page_request.layout(view)?.with_organisation(user_organisation);
         Ok((
@@ -110,9 +119,11 @@ async fn render(
             factor::is_passkey_available(page_request, view),
             providers,
             finds,
+            saml::sp::find_last_used(page_request, view, continuation)?,
         ))
     });
-    let (layout, certificates, passkeys, providers, discovers_organisation) = loaded.await?;
+    let (layout, certificates, passkeys, providers, discovers_organisation, last_used) = loaded.await?;
+    let passkey_options = if passkeys { factor::sign_in_options(page_request, &binding.browser).await? } else { None };
     let query = return_target
         .as_ref()
         .map(|return_target| format!("?continue={}", return_target.continuation()))
@@ -123,23 +134,19 @@ async fn render(
     let redirects_to_client = pending.is_some_and(|pending| pending.redirects_to_client);
     let client = pending.and_then(|pending| pending.client_name.as_deref());
     let realm = &page_request.call.realm.row;
-    let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
     let reset_url = forgot_password::page_url(page_request, &state.username, continuation);
     // The forgotten-password text may already link to the help page.
     let help_url = layout
         .help_url
         .clone()
         .filter(|help| reset_url.is_some() || support::contact_href(realm).as_ref() != Some(help));
-    let forgot_password_hint = match reset_url {
-        Some(href) => internal_link(&href, &page_request.lang.text("forgotten-link")),
-        None => support::contact_message(
-            page_request.lang,
-            realm,
-            &layout.organisation,
-            "login-forgot",
-            "login-forgot-general",
-        ),
-    };
+    let forgot_password_hint = support::contact_message(
+        page_request.lang,
+        realm,
+        &layout.organisation,
+        "login-forgot",
+        "login-forgot-general",
+    );
     // INDIGO IAM's parameter.
     let is_form_requested =
         page_request.call.query.get("sll") == Some("y") || page_request.call.parts.method == Method::POST;
@@ -149,7 +156,10 @@ async fn render(
         providers,
         discovers_organisation,
         password_form_url: hides_form.then(|| urls::build("/login", &[("continue", continuation), ("sll", "y")])),
-        client: client.map(|name| message_with_text(page_request.lang, "login-for", "client", name)),
+        client_name: client.map(str::to_owned),
+        reset_url,
+        last_used,
+        passkey_options,
         notice: state.notice,
         error: state.error,
         errors: state.errors,
@@ -162,7 +172,11 @@ async fn render(
         passkey_url: passkeys.then(|| format!("/login/passkey{query}")),
         layout: PageLayout { failed: state.status.is_client_error(), help_url, ..layout },
     };
-    let mut response = page::render_redirecting(state.status, &template, redirects_to_client);
+    let mut response = if template.passkey_options.is_some() {
+        page::render_with_script(state.status, &template, redirects_to_client)
+    } else {
+        page::render_redirecting(state.status, &template, redirects_to_client)
+    };
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }

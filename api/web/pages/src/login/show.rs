@@ -23,6 +23,16 @@ pub(crate) fn url_after_password_change(user_name: &str) -> String {
     )
 }
 
+/// Redirects to the sign-in page when the new password is set but there is no session. The user signs in with it and
+/// continues from there.
+pub(super) fn redirect_after_password_change(user_name: &str, target: Option<&ReturnTarget>) -> Response {
+    let login = url_after_password_change(user_name);
+    page::see_other(&match target {
+        Some(target) => format!("{login}&continue={}", target.continuation()),
+        None => login,
+    })
+}
+
 /// Shows the sign-in page. A user who is already signed in and was not sent by a client is redirected to their account.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language_switcher::handle_switch(&call) {

@@ -6,13 +6,13 @@ use raft_store_core::{AbortError, Freshness, Read};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{AUTH_FAILURE_EVENT, Services};
-use woad_identity::authentication::signin::{PasswordSignInError, SignInProgress, ThrottledError};
+use woad_identity::authentication::signin::{PasswordSignInError, ThrottledError};
 use woad_identity::protocols::oauth::authorize::{self, AuthorizeDecision};
 use woad_identity::text;
 use woad_identity::users::organisation;
 use zeroize::Zeroizing;
 
-use super::attempt::{LoginError, sign_in};
+use super::attempt::{LoginError, record_progress, sign_in};
 use super::{LoginPageState, redirect_after_login, render};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -108,10 +108,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
 
     match sign_in(&page_request, &username, password, return_target.as_ref().map(ReturnTarget::continuation)).await {
         Ok(Ok((token, progress))) => {
-            page_request.services.metrics.record_sign_in(match progress {
-                SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
-                SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
-            });
+            record_progress(&page_request, &progress);
             Ok(redirect_after_login(&page_request, &token, &progress, return_target.as_ref(), str::to_owned))
         }
         Ok(Err(reason)) => reject(&page_request, return_target, reason, state).await,

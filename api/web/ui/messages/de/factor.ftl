@@ -41,6 +41,7 @@ factor-passkey-sign-in-text = Mit einem Passkey, den Sie Ihrem Konto hinzugefüg
 factor-passkey-password = Mit einem Passwort anmelden
 factor-passkey-unsupported = Passkeys brauchen JavaScript und einen Browser, der sie kennt.
 factor-passkey-cancelled = Der Passkey wurde abgebrochen, oder dieses Gerät hat keinen passenden. Sie können es noch einmal versuchen.
+factor-passkey-expired = Die Seite war zu lange offen. Bitte verwenden Sie Ihren Passkey noch einmal.
 factor-passkey-rejected = Dieser Passkey ist hier nicht bekannt, oder das Konto kann nicht benutzt werden.
 factor-passkey-not-alone = Dieser Passkey reicht allein nicht. Melden Sie sich mit Ihrem Passwort an, und benutzen Sie ihn danach.
 factor-passkey-key = Dieses Gerät erzeugt eine Art von Schlüssel, die nicht unterstützt wird. Nehmen Sie ein anderes oder eine App.
@@ -48,9 +49,32 @@ factor-passkey-known = Diesen Passkey haben Sie schon hinzugefügt.
 factor-passkey-too-many = Sie haben schon so viele Passkeys, wie möglich sind. Entfernen Sie zuerst einen.
 factor-passkey-bad-label = Der Name des Passkeys ist zu lang oder enthält Zeichen, die sich nicht darstellen lassen.
 
+factor-trust = { $days ->
+    [one] Diesem Browser { $days } Tag lang vertrauen
+   *[other] Diesem Browser { $days } Tage lang vertrauen
+}
+
+factor-offer-title = Schneller anmelden mit einem Passkey
+factor-offer-text = Ihr Passwort ist gesetzt, und Sie sind angemeldet. Beim nächsten Mal kann Ihr Fingerabdruck, Ihr Gesicht oder Ihre PIN genügen.
+factor-offer-effect = Ein Passkey schaltet auch die Bestätigung in zwei Schritten ein: Ihr Passwort allein genügt dann nicht mehr. Legen Sie ihn nur auf einem eigenen Gerät an.
+
+trusted-title = Vertrauenswürdige Geräte
+trusted-text = In diesen Browsern können Sie sich ohne Ihren zweiten Faktor anmelden. Manche Anwendungen verlangen ihn trotzdem.
+trusted-none = Keine vertrauenswürdigen Geräte
+trusted-how = Wenn Sie nach Ihrem zweiten Faktor gefragt werden, können Sie dem Browser vertrauen.
+trusted-off = Für Ihr Konto sind vertrauenswürdige Geräte nicht verfügbar.
+trusted-current = Dieser Browser
+trusted-added = Hinzugefügt am
+trusted-expires = Gültig bis
+trusted-remove = Entfernen
+trusted-removal = Alle Geräte werden entfernt, wenn Sie Ihr Passwort oder Ihre zweiten Faktoren ändern oder sich überall abmelden.
+trusted-removed = Dem Gerät wird nicht mehr vertraut.
+trusted-unknown = Das ist keines Ihrer vertrauenswürdigen Geräte.
+
 factor-recovery-title = Ihre Wiederherstellungscodes
 factor-recovery-text = Wenn Sie Ihr Gerät verlieren, ersetzt jeder dieser Codes es einmal. Drucken Sie sie aus, oder legen Sie sie in einen Passwortmanager. Sie werden nur jetzt gezeigt.
 factor-recovery-saved = Ich habe sie gesichert
+factor-recovery-download = Herunterladen
 factor-recovery-code = Wiederherstellungscode
 factor-recovery-submit = Wiederherstellungscode benutzen
 factor-recovery-wrong = Das ist keiner Ihrer Wiederherstellungscodes, oder er wurde schon benutzt.

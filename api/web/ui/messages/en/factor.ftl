@@ -23,11 +23,11 @@ factor-app-qr = QR code for an authenticator app
 factor-app-key = Or type this key into the app:
 factor-app-add = Add the app
 
-factor-email-text = First we send a link to your e-mail address, to be sure that the account is yours.
+factor-email-text = First we send a link to your email address, to be sure that the account is yours.
 factor-email-send = Send the link
 factor-email-sent = The link is on its way. Open it in this browser within ten minutes.
-factor-email-too-many = Too many mails were asked for. Try again in an hour.
-factor-email-failed = No mail can be sent to your address now. Try again later, or ask an administrator.
+factor-email-too-many = Too many emails were requested. Try again in an hour.
+factor-email-failed = No email can be sent to your address now. Try again later, or ask an administrator.
 factor-email-elsewhere = This link works once, for ten minutes, and only in the browser in which you asked for it. Copy it there, or sign in here and ask for a new one.
 
 factor-passkey = Passkey
@@ -41,6 +41,7 @@ factor-passkey-sign-in-text = With a passkey that you have added to your account
 factor-passkey-password = Sign in with a password
 factor-passkey-unsupported = Passkeys need JavaScript, and a browser that knows them.
 factor-passkey-cancelled = The passkey was cancelled, or this device has none that fits. You can try again.
+factor-passkey-expired = The page was open for too long. Please use your passkey again.
 factor-passkey-rejected = This passkey is not known here, or the account cannot be used.
 factor-passkey-not-alone = This passkey is not enough by itself. Sign in with your password, and use it then.
 factor-passkey-key = This device makes a kind of key that is not supported. Use another one, or an app.
@@ -48,9 +49,32 @@ factor-passkey-known = You have added this passkey already.
 factor-passkey-too-many = You have as many passkeys as are possible. Remove one first.
 factor-passkey-bad-label = The name of the passkey is too long, or has characters that cannot be shown.
 
+factor-trust = { $days ->
+    [one] Trust this browser for { $days } day
+   *[other] Trust this browser for { $days } days
+}
+
+factor-offer-title = Sign in faster with a passkey
+factor-offer-text = Your password is set, and you are signed in. Next time, your fingerprint, face or PIN can be enough.
+factor-offer-effect = A passkey also turns on two-step verification: your password alone will no longer sign you in. Add one only on a device of your own.
+
+trusted-title = Trusted devices
+trusted-text = In these browsers you can sign in without your second factor. Some applications still ask for it.
+trusted-none = No trusted devices
+trusted-how = When you are asked for your second factor, you can choose to trust the browser.
+trusted-off = Trusted devices are not available for your account.
+trusted-current = This browser
+trusted-added = Added on
+trusted-expires = Expires on
+trusted-remove = Remove
+trusted-removal = All devices are removed when you change your password or second factors, or sign out everywhere.
+trusted-removed = The device is no longer trusted.
+trusted-unknown = This is not one of your trusted devices.
+
 factor-recovery-title = Your recovery codes
 factor-recovery-text = If you lose your device, each of these codes stands in for it once. Print them, or keep them in a password manager. They are shown only now.
 factor-recovery-saved = I have saved them
+factor-recovery-download = Download
 factor-recovery-code = Recovery code
 factor-recovery-submit = Use the recovery code
 factor-recovery-wrong = This is none of your recovery codes, or it was used already.

@@ -1,15 +1,17 @@
 # The sign-in and sign-out pages.
 login-title = Sign in
 login-for = to continue to { $client }
-login-username = User name or e-mail address
+login-username = User name or email address
 login-password = Password
 login-submit = Sign in
+login-or-password = or with a password
+login-or-provider = or with your institution
 login-rejected = The user name or password is not right, or the account cannot be used.
 login-signed-out = You are signed out.
 login-password-set = Your password is set. You can sign in with it now.
 login-again = Please sign in again before you change how you sign in.
 login-over = The sign-in took too long, or is over. Please begin again.
-login-need-username = Enter your user name or e-mail address.
+login-need-username = Enter your user name or email address.
 login-need-password = Enter your password.
 login-forgot = Forgot your password? Ask { $contact } for a link.
 login-forgot-general = Forgot your password? Ask an administrator of { $organisation } for a link.
@@ -26,4 +28,4 @@ logout-redirect-rejected = You will not return to the application afterwards, be
 logout-submit = Sign out
 logout-stay = Stay signed in
 login-organisation = Continue with my organisation
-login-no-organisation = Type your e-mail address at an organisation that is connected here.
+login-no-organisation = Type your email address at an organisation that is connected here.

@@ -41,6 +41,7 @@ factor-passkey-sign-in-text = Avec une clé d’accès ajoutée à votre compte.
 factor-passkey-password = Se connecter avec un mot de passe
 factor-passkey-unsupported = Les clés d’accès nécessitent JavaScript et un navigateur qui les prend en charge.
 factor-passkey-cancelled = L’opération a été annulée, ou cet appareil n’a pas de clé d’accès qui convienne. Vous pouvez réessayer.
+factor-passkey-expired = La page est restée ouverte trop longtemps. Veuillez réutiliser votre clé d’accès.
 factor-passkey-rejected = Cette clé d’accès n’est pas connue ici, ou ce compte ne peut pas être utilisé.
 factor-passkey-not-alone = Cette clé d’accès ne suffit pas à elle seule. Connectez-vous avec votre mot de passe, puis utilisez-la.
 factor-passkey-key = Cet appareil crée un type de clé qui n’est pas pris en charge. Utilisez-en un autre, ou une application.
@@ -48,9 +49,32 @@ factor-passkey-known = Vous avez déjà ajouté cette clé d’accès.
 factor-passkey-too-many = Vous avez atteint le nombre maximal de clés d’accès. Retirez-en une d’abord.
 factor-passkey-bad-label = Le nom de la clé d’accès est trop long ou contient des caractères non affichables.
 
+factor-trust = { $days ->
+    [one] Faire confiance à ce navigateur pendant { $days } jour
+   *[other] Faire confiance à ce navigateur pendant { $days } jours
+}
+
+factor-offer-title = Connectez-vous plus vite avec une clé d’accès
+factor-offer-text = Votre mot de passe est enregistré et votre session est ouverte. La prochaine fois, votre empreinte, votre visage ou votre code PIN peut suffire.
+factor-offer-effect = Une clé d’accès active aussi la validation en deux étapes : votre mot de passe seul ne suffira plus. N’en ajoutez que sur votre propre appareil.
+
+trusted-title = Appareils de confiance
+trusted-text = Dans ces navigateurs, vous pouvez vous connecter sans votre second facteur. Certaines applications le demandent quand même.
+trusted-none = Aucun appareil de confiance
+trusted-how = Lorsque votre second facteur est demandé, vous pouvez faire confiance au navigateur.
+trusted-off = Les appareils de confiance ne sont pas disponibles pour votre compte.
+trusted-current = Ce navigateur
+trusted-added = Ajouté le
+trusted-expires = Expire le
+trusted-remove = Retirer
+trusted-removal = Tous les appareils sont retirés si vous changez de mot de passe ou de seconds facteurs, ou si vous vous déconnectez partout.
+trusted-removed = L’appareil n’est plus de confiance.
+trusted-unknown = Cet appareil ne fait pas partie de vos appareils de confiance.
+
 factor-recovery-title = Vos codes de secours
 factor-recovery-text = Si vous perdez votre appareil, chacun de ces codes le remplace une fois. Imprimez-les ou conservez-les dans un gestionnaire de mots de passe. Ils ne sont affichés que maintenant.
 factor-recovery-saved = Je les ai conservés
+factor-recovery-download = Télécharger
 factor-recovery-code = Code de secours
 factor-recovery-submit = Utiliser le code de secours
 factor-recovery-wrong = Ce n’est pas l’un de vos codes de secours, ou il a déjà été utilisé.

@@ -41,6 +41,7 @@ factor-passkey-sign-in-text = Con una passkey aggiunta al Suo account. Il dispos
 factor-passkey-password = Accedi con la password
 factor-passkey-unsupported = Le passkey richiedono JavaScript e un browser che le supporti.
 factor-passkey-cancelled = L’operazione è stata annullata, oppure il dispositivo non ha una passkey adatta. Può riprovare.
+factor-passkey-expired = La pagina è rimasta aperta troppo a lungo. Usi di nuovo la passkey.
 factor-passkey-rejected = Questa passkey non è registrata qui, oppure l’account non può essere usato.
 factor-passkey-not-alone = Questa passkey da sola non basta. Acceda con la password e la usi dopo.
 factor-passkey-key = Questo dispositivo crea un tipo di chiave non supportato. Ne usi un altro, oppure un’app.
@@ -48,9 +49,32 @@ factor-passkey-known = Ha già aggiunto questa passkey.
 factor-passkey-too-many = Ha raggiunto il numero massimo di passkey. Ne rimuova prima una.
 factor-passkey-bad-label = Il nome della passkey è troppo lungo o contiene caratteri non visualizzabili.
 
+factor-trust = { $days ->
+    [one] Considera attendibile questo browser per { $days } giorno
+   *[other] Considera attendibile questo browser per { $days } giorni
+}
+
+factor-offer-title = Acceda più in fretta con una passkey
+factor-offer-text = La password è impostata e l’accesso è stato effettuato. La prossima volta possono bastare l’impronta, il volto o il PIN.
+factor-offer-effect = Una passkey attiva anche la verifica in due passaggi: la sola password non basterà più. La aggiunga solo su un suo dispositivo.
+
+trusted-title = Dispositivi attendibili
+trusted-text = In questi browser può accedere senza il secondo fattore. Alcune applicazioni lo richiedono comunque.
+trusted-none = Nessun dispositivo attendibile
+trusted-how = Quando viene richiesto il secondo fattore, può considerare attendibile il browser.
+trusted-off = I dispositivi attendibili non sono disponibili per il suo account.
+trusted-current = Questo browser
+trusted-added = Aggiunto il
+trusted-expires = Scade il
+trusted-remove = Rimuovi
+trusted-removal = Tutti i dispositivi vengono rimossi se cambia la password o i secondi fattori, oppure esce ovunque.
+trusted-removed = Il dispositivo non è più attendibile.
+trusted-unknown = Questo non è uno dei suoi dispositivi attendibili.
+
 factor-recovery-title = I Suoi codici di recupero
 factor-recovery-text = Se perde il dispositivo, ciascuno di questi codici lo sostituisce una volta. Li stampi o li conservi in un gestore di password. Vengono mostrati solo ora.
 factor-recovery-saved = Li ho salvati
+factor-recovery-download = Scarica
 factor-recovery-code = Codice di recupero
 factor-recovery-submit = Usa il codice di recupero
 factor-recovery-wrong = Non è uno dei Suoi codici di recupero, oppure è già stato usato.

@@ -5,6 +5,7 @@ use serde_json::json;
 
 use super::record::{LinkKind, OneTimeLinks};
 use crate::access::{Caller, WriteAccess};
+use crate::authentication::factor;
 use crate::authentication::password::{self, PasswordHash};
 use crate::authentication::signin;
 use crate::ids::{RealmId, UserId};
@@ -28,6 +29,17 @@ pub struct LiveLink {
     pub kind: LinkKind,
     /// The user whose password the link sets.
     pub user: StoredRecord<Users>,
+}
+
+impl LiveLink {
+    /// Returns whether the user has neither a password nor a second factor yet.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn sets_first_credential(&self, read: &impl Read) -> Result<bool, AbortError> {
+        let (realm, user) = &self.user.key;
+        Ok(read.get::<password::Passwords>(&self.user.key)?.is_none() && factor::get(read, realm, *user)?.is_empty())
+    }
 }
 
 /// Validates a link without consuming it, because programs such as email scanners open links before users do.

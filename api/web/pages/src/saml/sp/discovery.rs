@@ -10,17 +10,19 @@ use axum::response::{IntoResponse as _, Response};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::{HeaderValue, StatusCode};
-use raft_store_core::{DAY_SECS, Freshness, View};
+use raft_store_core::{AbortError, DAY_SECS, Freshness, View};
 use serde_json::{Value, json};
 use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath, cookie};
+use woad_identity_sources::SourceConfig;
 use woad_identity_sources::saml_sp::{IdpSearchIndex, IdpSummary, idps};
 use woad_identity_sources::source_setting;
 use woad_ui::urls;
 
 use super::authn_request::IDP;
 use crate::error::PageError;
+use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::login::provider::start::{LINK, start_path};
 use crate::page_request::PageRequest;
@@ -32,10 +34,21 @@ const MAX_RESULTS: usize = 20;
 /// How long a browser remembers its user's IdP.
 const COOKIE_LIFETIME: Duration = Duration::from_secs(365 * DAY_SECS);
 
-struct IdpOption {
-    href: String,
-    name: String,
+/// A link that starts a sign-in at one IdP.
+pub(crate) struct IdpOption {
+    pub(crate) href: String,
+    pub(crate) name: String,
     domain: String,
+}
+
+impl IdpOption {
+    fn new(lang: Lang, source: &SourceConfig, idp: &IdpSummary, continuation: &str, link: &str) -> Self {
+        Self {
+            href: urls::build(&start_path(source), &[(IDP, &idp.entity_id), ("continue", continuation), (LINK, link)]),
+            name: idp.name(lang.tag()).to_owned(),
+            domain: idp.domain.clone(),
+        }
+    }
 }
 
 #[derive(Template)]
@@ -59,6 +72,22 @@ pub(super) fn remember_idp_cookie(entity_id: &str) -> Option<HeaderValue> {
 
 fn remembered_idp(page_request: &PageRequest) -> Option<String> {
     String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(page_request.call.cookie(cookie::LAST_SAML_IDP)?).ok()?).ok()
+}
+
+/// Returns the IdP at which this browser last signed in, if its source has a button on the sign-in page.
+pub(crate) fn find_last_used(
+    page_request: &PageRequest,
+    view: &View<'_>,
+    continuation: &str,
+) -> Result<Option<IdpOption>, AbortError> {
+    let Some(entity_id) = remembered_idp(page_request) else { return Ok(None) };
+    let candidates = idps::find_in_all_sources(view, &page_request.call.realm.key, &entity_id)?;
+    // The button of a source with a single IdP already leads there.
+    let found = candidates
+        .iter()
+        .find(|(source, _)| source.is_on(source_setting::BUTTON) && source.is_on(source_setting::FEDERATION));
+    Ok(found
+        .map(|(source, idp)| IdpOption::new(page_request.lang, source, &IdpSummary::from_idp(idp), continuation, "")))
 }
 
 async fn load_index(
@@ -96,14 +125,7 @@ pub(crate) async fn show_discovery(
         Ok((page_request.layout(view)?, last.flatten()))
     };
     let (layout, last) = page_request.view(Freshness::Local, load).await?;
-    let to_option = |entry: &IdpSummary| IdpOption {
-        href: urls::build(
-            &start_path(source),
-            &[(IDP, &entry.entity_id), ("continue", continuation), (LINK, param(LINK))],
-        ),
-        name: entry.name(lang.tag()).to_owned(),
-        domain: entry.domain.clone(),
-    };
+    let to_option = |entry: &IdpSummary| IdpOption::new(lang, source, entry, continuation, param(LINK));
     let matches = search.find(search_text, MAX_RESULTS + 1);
     let (status, listed) = match matches.len() {
         _ if search.count() == 0 => (lang.with("provider-down", "provider", source.display_name()), 0),

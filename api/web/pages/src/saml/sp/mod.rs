@@ -10,7 +10,7 @@ mod metadata;
 pub(crate) use acs::{acs_get, acs_post};
 pub(crate) use authn_request::indigo_login;
 pub(crate) use authn_request::{build_sign_in_url, redirect_to_hinted};
-pub(crate) use discovery::{list_idps, show_discovery};
+pub(crate) use discovery::{IdpOption, find_last_used, list_idps, show_discovery};
 pub(crate) use logout::{redirect_to_idp_logout, resume_after_logout, single_logout_get, single_logout_post};
 pub(crate) use metadata::{default_metadata, metadata};
 
