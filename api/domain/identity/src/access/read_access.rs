@@ -26,6 +26,7 @@ use crate::tokens::scope_policy::{self, PolicyId, ScopePolicies};
 use crate::tokens::token;
 use crate::tokens::token::GrantId;
 use crate::users::admin_role::{self, AnyRole, EffectiveRole, Role, RoleGrants, RoleHolder};
+use crate::users::app_role::{CatalogueCache, EffectiveAppRole};
 use crate::users::group::{
     self, EffectiveGroup, GroupManagers, Groups, GroupsOfUser, MembersOfGroup, Membership, Memberships,
 };
@@ -214,6 +215,11 @@ impl<R: Read> ReadAccess<'_, R> {
     /// Returns the roles that a user has now, with the group through which they have each.
     pub fn user_roles(self, user: &StoredRecord<Users>) -> Result<Vec<EffectiveRole>, AbortError> {
         admin_role::list_for_user(self.read, self.realm, user)
+    }
+
+    /// Returns the application roles that a user has now, ordered by name.
+    pub fn user_app_roles(self, user: UserId) -> Result<Vec<EffectiveAppRole>, AbortError> {
+        CatalogueCache::new(self.read, self.realm).effective_roles(user, &|_| true)
     }
 
     /// Returns the roles that all members of a group have.

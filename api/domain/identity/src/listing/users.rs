@@ -190,7 +190,9 @@ impl UserListQuery {
 
     /// Returns the number of matches, if it is known without scanning rows.
     fn indexed_total(&self, users: &ResourceList) -> Option<usize> {
+        let has_row_filter = !self.terms.is_empty() || self.authority.is_some() || self.only_ids.is_some();
         match self.active {
+            None if self.end_time_range.is_some() && !has_row_filter => Some(self.end_time_positions(users)?.1.len()),
             _ if self.is_search() => None,
             None => Some(users.len()),
             Some(false) => users.count_suspended(),
@@ -241,15 +243,20 @@ impl UserListQuery {
     /// Both are contiguous in a sort index. Returns `None` if there are more than `limit`.
     fn find_contiguous(&self, users: &ResourceList, limit: usize) -> Option<BTreeSet<ResourceId>> {
         let (order, positions) = if self.end_time_range.is_some() {
-            let order = users.sorted_by(ListField::EndTime)?;
-            let positions = Self { sort_by: ListField::EndTime, after: None, ..self.clone() }.position_range(&order);
-            (order, positions)
+            self.end_time_positions(users)?
         } else if self.active == Some(false) {
             (users.sorted_by(ListField::Active)?, 0..users.count_suspended()?)
         } else {
             return None;
         };
         (positions.len() <= limit).then(|| order.ids(positions).into_iter().collect())
+    }
+
+    /// Returns the order of end times, and the positions in it of the requested range.
+    fn end_time_positions<'a>(&self, users: &'a ResourceList) -> Option<(SortedView<'a>, Range<usize>)> {
+        let order = users.sorted_by(ListField::EndTime)?;
+        let positions = Self { sort_by: ListField::EndTime, after: None, ..self.clone() }.position_range(&order);
+        Some((order, positions))
     }
 
     fn build_filter<'a>(&self, predicate: &'a dyn Fn(RowFields<'_>) -> bool) -> RowFilter<'a> {
