@@ -65,7 +65,7 @@ class Browser:
         return any(method == "POST" and "/login/factor" in url for method, url, _ in self.requests)
 
     def sign_out_everywhere(self, issuer: str) -> None:
-        page = BeautifulSoup(self.go(f"{issuer}/account").text, "html.parser")
+        page = BeautifulSoup(self.go(f"{issuer}/account/security").text, "html.parser")
         action = "/account/sessions/end-all"
         fields = {str(field["name"]): field["value"] for field in page.select(f'form[action="{action}"] input')}
         answer = self.session.post(issuer + action, data=fields, allow_redirects=False, timeout=30)

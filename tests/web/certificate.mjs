@@ -34,15 +34,16 @@ await page.fill('input[name=username]', asked.user);
 await page.fill('input[name=password]', asked.password);
 await pressed(page, 'Sign in');
 await at(page, asked.issuer, '/home');
-await page.goto(new URL('/account', asked.issuer).href);
+await page.goto(new URL('/account/certificates', asked.issuer).href);
 await followed(page, 'Link the certificate of this browser');
 await at(page, asked.certificates, '/account/certificate');
 await look(page, 'link');
 await pressed(page, 'Link this certificate');
-await at(page, asked.issuer, '/account');
+await at(page, asked.issuer, '/account/certificates');
 await says(page, 'The certificate is linked.');
 await look(page, 'account');
 
+await page.goto(new URL('/account/security', asked.issuer).href);
 await pressed(page, 'Sign out everywhere');
 await followed(page, 'Sign in with a certificate');
 await says(page, `signs you in as ${asked.user}`);

@@ -22,7 +22,7 @@ async function look(name) {
 
 async function startNewSession() {
   await page.context().clearCookies();
-  await page.goto(new URL('/account', asked.issuer).href);
+  await page.goto(new URL('/account/security', asked.issuer).href);
 }
 
 async function withPassword() {
@@ -32,7 +32,7 @@ async function withPassword() {
   await keys.enter();
 }
 
-const isIn = async () => ensure(new URL(page.url()).pathname === '/account', `not signed in: ${await keys.here()}`);
+const isIn = async () => ensure(new URL(page.url()).pathname === '/account/security', `not signed in: ${await keys.here()}`);
 
 await withPassword();
 await keys.follow('Add a second factor');

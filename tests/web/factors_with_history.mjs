@@ -18,11 +18,11 @@ for (const user of asked.users) {
   await virtualAuthenticator(page);
 
   async function signIn(password) {
-    await open('/account');
+    await open('/account/security');
     await fill('User name', user.name);
     await fill('Password', password);
     await submit();
-    ensure(new URL(page.url()).pathname === '/account', `${user.name} is not signed in: ${await here()}`);
+    ensure(new URL(page.url()).pathname === '/account/security', `${user.name} is not signed in: ${await here()}`);
   }
 
   async function choosePassword() {

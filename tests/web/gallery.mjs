@@ -108,7 +108,7 @@ ensure(await onFirstScreen(phone, '[name=authorize]'), 'the button is not visibl
 await look(phone, 'consent-acting-german');
 await phone.goto(authorize(asked.native));
 await look(phone, 'consent-native-german');
-await phone.goto(at('/account'));
+await phone.goto(at('/account/security'));
 await look(phone, 'account-german');
 
 await phone.goto(at(`/device?user_code=${asked.user_code}`));
@@ -128,10 +128,8 @@ await look(device, 'device-allowed');
 
 await pressed(alice, '[name=authorize]');
 ensure(alice.url().startsWith(asked.reader.redirect_uri), `not sent back: ${alice.url()}`);
-await alice.goto(at('/account'));
+await alice.goto(at('/account/security'));
 await look(alice, 'account');
-for (const entry of await alice.locator('.entries summary').all()) await entry.click();
-await look(alice, 'account-entries');
 await alice.locator('summary', { hasText: 'password' }).click();
 await look(alice, 'account-password');
 await alice.fill('#current', 'not the password');

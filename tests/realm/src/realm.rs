@@ -12,7 +12,9 @@ use woad_identity::authentication::session::{Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof};
 use woad_identity::clients::client::registration::{ClientRegistration, Registrations};
 use woad_identity::clients::client::{self, Client, ClientPatch, Clients, NewClient};
+use woad_identity::ids::VoName;
 use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::protocols::voms::{SignerSlot, Vo, VoSigner, VoSigners, Vos};
 use woad_identity::realms::realm;
 use woad_identity::restore::{HeldEndTime, HeldEndTimes};
 use woad_identity::tokens::consent::{Consent, ConsentEntry, Consents};
@@ -108,6 +110,17 @@ impl TestRealm {
     pub fn put_client(&self, id: &str, row: &Client) {
         let key = (vo(), ClientId::parse(id).unwrap());
         self.commit(|tx| assert!(tx.put::<Clients>(key.clone(), row.clone()).unwrap().is_ok()));
+    }
+
+    /// Writes a VO's record without validation, optionally with a signer that has no key.
+    pub fn put_vo(&self, name: &str, has_signer: bool) {
+        let name = VoName::parse(name).unwrap();
+        self.commit(|tx| {
+            tx.put::<Vos>((vo(), name.clone()), Vo::default()).unwrap().unwrap();
+            if has_signer {
+                tx.put::<VoSigners>((vo(), name.clone(), SignerSlot::Current), VoSigner::default()).unwrap().unwrap();
+            }
+        });
     }
 
     /// Makes a client of `vo` an anonymously registered one that expires at this time unless it is used.

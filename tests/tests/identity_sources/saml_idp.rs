@@ -116,7 +116,7 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
     // Unlinking one identifier unlinks the whole IdP.
     let mut browser = fixture.browser();
     fixture.log_in(&mut browser, "mira", PASSWORD).await?;
-    let remove = browser.open("/account").await?.form("subject")?;
+    let remove = browser.open("/account/security").await?.form("subject")?;
     let confirmation = browser.submit(&remove).await?.form("subject")?;
     browser.submit(&confirmation).await?;
     fixture.update_source("uni", &json!({ "newcomers": "refuse" })).await?;

@@ -148,8 +148,8 @@ impl Organisation {
         let created = browser.submit(&form).await?;
         ensure!(created.response()?.body.contains("client-id"), "the client was not created: {created:?}");
         for (group, reason) in [("river/water", "Fish live in it."), ("staff", "I am here every day.")] {
-            let form = browser.open("/account/groups").await?.form("notes")?;
-            let submitted = browser.submit(&form.with("group", group).with("notes", reason)).await?;
+            let form = browser.open(&format!("/account/groups?group={group}")).await?.form("notes")?;
+            let submitted = browser.submit(&form.with("notes", reason)).await?;
             ensure!(submitted.response()?.body.contains("withdraw"), "the request was not created: {submitted:?}");
         }
         Ok(())

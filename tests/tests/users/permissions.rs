@@ -296,7 +296,8 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
         ("reader", fixture.start_session(&reader).await?),
         ("administrator", fixture.start_session(&administrator).await?),
     ];
-    let other_user_fields = fixture.start_session(&other_user).await?.open("/account").await?.form("current")?.fields;
+    let other_user_fields =
+        fixture.start_session(&other_user).await?.open("/account/security").await?.form("current")?.fields;
     check_matrix(PAGE_MATRIX, &sessions, async |browser: &Browser, operation| {
         let (method, path) = operation.split_once(' ').context("no path")?;
         let form = (method == "POST").then_some(&other_user_fields[..]);

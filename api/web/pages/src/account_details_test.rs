@@ -39,11 +39,12 @@ async fn user_sees_own_groups_with_expiry_dates() {
     let page = browser.get("/account/groups").await;
     let managed = format!("<a href=\"/groups/{top}\" dir=\"auto\">river</a> <span class=\"tag\">You manage it</span>");
     assert!(page.text.contains(&managed), "{}", page.text);
-    let expiry_html = "river/&#60;b&#62;production</bdi></td>\n<td><time datetime=\"2027-02-1";
+    let expiry_html = "river/&#60;b&#62;production</b><small>Until <time datetime=\"2027-02-1";
     assert!(page.text.contains(expiry_html), "{}", page.text);
     assert!(browser.get("/account").await.contains_text("Reader: may see everything here"));
     let other = fixture.signed_in("bob").await.get("/account/groups").await;
-    assert!(other.contains_text("You are in no group yet.") && !other.contains_text("river"));
+    assert!(other.contains_text("You are in no group yet.") && !other.text.contains("name=\"leave\""));
+    assert!(!other.contains_text("alice") && !other.contains_text("You manage it") && !other.text.contains("<time"));
 }
 
 /// The user manages one group, and belongs to many others that sort before it by name.
@@ -66,6 +67,27 @@ async fn managed_groups_come_first_and_pages_stay_small() {
     );
     let next = browser.get("/account/groups?from=50").await;
     assert!(next.contains_text("51–61 of 61") && !next.contains_text("zeta"));
+}
+
+#[tokio::test]
+async fn groups_are_browsed_searched_and_requested() {
+    let fixture = Fixture::new();
+    for n in 1..=21 {
+        let description = format!("Crew <{n}>");
+        let new = NewGroup { id: GroupId([n; 16]), name: format!("team{n:02}"), description, ..NewGroup::default() };
+        fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
+    }
+    let alice = fixture.signed_in("alice").await;
+    let page = alice.get("/account/groups").await;
+    assert!(page.contains_text("Crew <20>") && !page.contains_text("team21") && page.contains_text("?after=20"));
+    let form = "/account/groups?group=team21";
+    for query in ["after=20", "search=M21", "group=wrong/team21"] {
+        let page = alice.get(&format!("/account/groups?{query}")).await;
+        assert!(page.contains_text(&format!("\"{form}\"")) && !page.contains_text("team20"), "{query}");
+    }
+    assert_eq!(alice.open_and_submit(form, &[("notes", "Shifts")]).await.status, 303);
+    assert!(!alice.get("/account/groups?search=team21").await.contains_text(form));
+    assert!(alice.get("/home").await.contains_text("Awaiting approval"));
 }
 
 #[tokio::test]
@@ -112,22 +134,19 @@ async fn user_sees_own_linked_identities() {
     let subject = "alice@example.edu".to_owned();
     let linked = LinkedIdentity { kind: 1, issuer, subject, ..LinkedIdentity::default() };
     fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, Provenance::Administrator, &caller));
-    let page = fixture.signed_in("alice").await.get("/account").await;
-    for text in [
-        "/O=Example/CN=Alice <b>",
-        "/O=Example/CN=Example CA",
-        "Grid <i>",
-        "Laptop",
-        "https://login.example.edu",
-        "alice@example.edu",
-    ] {
+    let alice = fixture.signed_in("alice").await;
+    let security = alice.get("/account/security").await;
+    assert!(security.contains_text("https://login.example.edu") && security.contains_text("alice@example.edu"));
+    let page = alice.get("/account/certificates").await;
+    for text in ["/O=Example/CN=Alice <b>", "/O=Example/CN=Example CA", "Grid <i>", "Laptop"] {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }
     assert!(page.contains_text(&format!("ssh-ed25519 SHA256:{}", key.key.fingerprint())));
-    let other = fixture.signed_in("bob").await.get("/account").await;
+    let bob = fixture.signed_in("bob").await;
+    assert!(!bob.get("/account/security").await.contains_text("example.edu"));
+    let other = bob.get("/account/certificates").await;
     assert!(
-        other.contains_text("No other login, certificate or SSH key belongs to your account.")
-            && !other.contains_text("SHA256")
+        other.contains_text("No certificates") && other.contains_text("No SSH keys") && !other.contains_text("SHA256")
     );
 }
 
@@ -141,16 +160,16 @@ async fn external_account_is_unlinked_after_confirmation() {
         user::link_identity(tx, &vo(), ALICE, &linked, Provenance::Administrator, &Caller::system())
     });
     let browser = fixture.signed_in("alice").await;
-    let page = browser.get("/account").await;
-    let confirmation = browser.submit_form_to("/account", &page, "/account/logins", &[]).await;
+    let page = browser.get("/account/security").await;
+    let confirmation = browser.submit_form_to("/account/security", &page, "/account/logins", &[]).await;
     assert!(
-        confirmation.contains_text("Remove this linked login?")
+        confirmation.contains_text("Remove this linked account?")
             && confirmation.contains_text("https://login.example.edu"),
         "{}",
         confirmation.text
     );
     let removal_response = browser.submit_form("/account/logins/remove", &confirmation, &[]).await;
-    assert!(browser.get(removal_response.location()).await.contains_text("The linked login is removed."));
+    assert!(browser.get(removal_response.location()).await.contains_text("The linked account is removed."));
     assert!(fixture.read_as_system(|access| access.user(ALICE)).unwrap().row.linked.is_empty());
 }
 
@@ -171,7 +190,7 @@ async fn session_is_shown_with_browser_ip_address_and_age() {
     let headers = [("content-type", crate::testing::FORM_CONTENT_TYPE), ("user-agent", agent)];
     assert_eq!(second.send("POST", "/login", &headers, &crate::testing::encode_form(&fields)).await.status, 303);
     fixture.advance_time(Duration::from_secs(180));
-    let page = first.get("/account").await;
+    let page = first.get("/account/security").await;
     assert!(
         page.contains_text("Firefox, Linux")
             && page.contains_text("active 3 minutes ago")

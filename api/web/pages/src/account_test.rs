@@ -20,7 +20,7 @@ async fn session_can_be_terminated_from_another_session() {
     let first = fixture.signed_in("alice").await;
     let second = fixture.signed_in("alice").await;
     let stranger = fixture.signed_in("bob").await;
-    let page = first.get("/account").await;
+    let page = first.get("/account/security").await;
     assert!(page.contains_text("You are signed in at 2 places."));
     let elements = page.elements();
     let ids: Vec<&str> =
@@ -29,10 +29,10 @@ async fn session_can_be_terminated_from_another_session() {
     let foreign = stranger.get("/account").await.field_value("csrf");
     for id in &ids {
         let response = stranger.post("/account/sessions/end", &[("csrf", &foreign), ("session", id)]).await;
-        assert_eq!(response.location(), "/account?done=session");
+        assert_eq!(response.location(), "/account/security?done=session");
     }
     assert!(
-        first.get("/account").await.contains_text("You are signed in at 2 places."),
+        first.get("/account/security").await.contains_text("You are signed in at 2 places."),
         "another user cannot terminate these sessions"
     );
     let csrf = page.field_value("csrf");

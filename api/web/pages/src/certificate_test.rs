@@ -65,7 +65,7 @@ async fn linked_certificate_signs_in_after_a_click() {
     assert!(page.cookie("__Host-woad").is_none(), "a GET request does not sign the user in");
     let response = browser.submit_form("/login/certificate", &page, &[]).await;
     assert_eq!((response.status, response.location()), (303, "/home"));
-    let account = browser.get("/account").await;
+    let account = browser.get("/account/certificates").await;
     assert!(
         account.contains_text("alice") && account.contains_text("17 November 2046"),
         "the certificate's expiry is now shown: {}",
@@ -163,10 +163,10 @@ async fn user_links_and_unlinks_their_certificate() {
     let browser = fixture.browser();
     assert_eq!(browser.get("/account/certificate").await.location(), "/login");
     browser.sign_in("/login", "alice", PASSWORD).await;
-    assert!(browser.get("/account").await.contains_text("Link the certificate of this browser"));
+    assert!(browser.get("/account/certificates").await.contains_text("Link the certificate of this browser"));
     let response = browser.open_and_submit("/account/certificate", &[]).await;
-    assert_eq!(response.location(), "/account?done=certificate");
-    let account = browser.get("/account?done=certificate").await;
+    assert_eq!(response.location(), "/account/certificates?done=certificate");
+    let account = browser.get("/account/certificates?done=certificate").await;
     assert!(
         account.contains_text("The certificate is linked.")
             && account.contains_text("/C=IT/O=Test Grid/CN=Alice Example")
@@ -181,16 +181,16 @@ async fn user_links_and_unlinks_their_certificate() {
     let issuer = account.field_value("issuer");
     let unlink_fields = |csrf: String| [("csrf", csrf), ("subject", subject.clone()), ("issuer", issuer.clone())];
     let remove = async |browser: &crate::testing::Browser<'_>| {
-        let fields = unlink_fields(browser.get("/account").await.field_value("csrf"));
+        let fields = unlink_fields(browser.get("/account/certificates").await.field_value("csrf"));
         let fields: Vec<_> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
         browser.post("/account/certificates/remove", &fields).await
     };
-    assert_eq!(remove(&bob).await.location(), "/account?done=unlinked");
+    assert_eq!(remove(&bob).await.location(), "/account/certificates?done=unlinked");
     assert!(
         fixture.browser().get("/login/certificate").await.contains_text("as alice"),
         "Bob cannot unlink Alice's certificate"
     );
-    assert_eq!(remove(&browser).await.location(), "/account?done=unlinked");
+    assert_eq!(remove(&browser).await.location(), "/account/certificates?done=unlinked");
     assert!(fixture.browser().get("/login/certificate").await.contains_text("belongs to no account"));
 }
 
@@ -208,7 +208,7 @@ async fn old_session_cannot_link_and_last_credential_cannot_be_unlinked() {
     link_certificate(&fixture, 3, ALICE);
     let carol = fixture.browser();
     carol.open_and_submit("/login/certificate", &[]).await;
-    let account = carol.get("/account").await;
+    let account = carol.get("/account/certificates").await;
     let fields = ["csrf", "subject", "issuer"].map(|name| (name, account.field_value(name)));
     let fields: Vec<_> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
     let response = carol.post("/account/certificates/remove", &fields).await;

@@ -47,7 +47,7 @@ async fn new_email_takes_effect_after_confirmation_on_the_link_page() {
     assert_eq!(phone.sign_in(&login, "alice", PASSWORD).await.location(), link);
     let page = phone.get(&link).await;
     assert!(
-        page.contains_text("Use this e-mail address?")
+        page.contains_text("Use this email address?")
             && page.contains_text(NEW_EMAIL)
             && page.contains_text("alice@example.org"),
         "{}",
@@ -55,7 +55,7 @@ async fn new_email_takes_effect_after_confirmation_on_the_link_page() {
     );
     assert_eq!(stored_email(&fixture), "alice@example.org", "opening the link changes nothing");
     let confirmed = phone.submit_form(&link, &page, &[]).await;
-    assert!(phone.get(confirmed.location()).await.contains_text("Your e-mail address is alice@new.example now."));
+    assert!(phone.get(confirmed.location()).await.contains_text("Your email address is now alice@new.example."));
     assert_eq!(stored_email(&fixture), NEW_EMAIL);
     let notices: Vec<_> = queued_emails(&fixture).into_iter().filter(|(to, _)| to == "alice@example.org").collect();
     assert!(
@@ -74,9 +74,7 @@ async fn link_works_for_no_other_user_and_does_not_reveal_address_owner() {
     let other_user_response = bob.get(&link).await;
     assert!(bob.get(other_user_response.location()).await.contains_text("The link is for another account."));
     let conflict_response = alice.open_and_submit(&link, &[]).await;
-    assert!(
-        alice.get(conflict_response.location()).await.contains_text("Another account here has this e-mail address")
-    );
+    assert!(alice.get(conflict_response.location()).await.contains_text("Another account has this email address"));
     assert_eq!(stored_email(&fixture), "alice@example.org");
 }
 

@@ -83,7 +83,7 @@ async fn authenticator_app_is_added_required_and_removed() {
     let other = fixture.signed_in("alice").await;
     let (browser, app, codes) = sign_in_with_app(&fixture).await;
     assert_eq!(codes.len(), 10);
-    assert!(browser.get("/account").await.contains_text("10 recovery codes are left."));
+    assert!(browser.get("/account/security").await.contains_text("10 recovery codes are left."));
     assert!(!is_signed_in(&other).await, "the password-only session is terminated");
 
     let later_browser = browser_after_password(&fixture, VERIFY_PATH).await;
@@ -97,8 +97,9 @@ async fn authenticator_app_is_added_required_and_removed() {
     );
     assert_eq!(new_browser.open_and_submit(VERIFY_PATH, &[("recovery", &codes[0])]).await.location(), "/home");
 
-    let confirmation =
-        new_browser.submit_form_to("/account", &new_browser.get("/account").await, "/account/factors", &[]).await;
+    let confirmation = new_browser
+        .submit_form_to("/account/security", &new_browser.get("/account/security").await, "/account/factors", &[])
+        .await;
     assert!(confirmation.contains_text("Remove this second factor?"));
     assert!(
         new_browser
@@ -166,7 +167,7 @@ async fn one_secret_per_browser_and_old_app_works_until_new_one_is_confirmed() {
 
     assert_eq!(
         browser.open_and_submit(ADD_PATH, &[("code", &next_code(&fixture, &new))]).await.location(),
-        "/account?done=factor"
+        "/account/security?done=factor"
     );
     let later_browser = browser_after_password(&fixture, VERIFY_PATH).await;
     assert_eq!(later_browser.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &old))]).await.status, 403);
@@ -264,8 +265,9 @@ async fn adding_a_factor_is_cancelled_when_its_session_is_terminated() {
 async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything() {
     let fixture = Fixture::new();
     let (browser, _, old) = sign_in_with_app(&fixture).await;
-    let confirmation =
-        browser.submit_form_to("/account", &browser.get("/account").await, "/account/recovery-codes", &[]).await;
+    let confirmation = browser
+        .submit_form_to("/account/security", &browser.get("/account/security").await, "/account/recovery-codes", &[])
+        .await;
     let new = AuthenticatorApp::recovery_codes(&browser.submit_form("", &confirmation, &[]).await.text);
     let later_browser = browser_after_password(&fixture, VERIFY_PATH).await;
     assert!(
@@ -278,7 +280,7 @@ async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything(
 
     fixture.run_operation(|tx| factor::reset(tx, &vo(), ALICE, &Caller::system()));
     assert!(!is_signed_in(&later_browser).await);
-    assert!(fixture.signed_in("alice").await.get("/account").await.contains_text("You have none"));
+    assert!(fixture.signed_in("alice").await.get("/account/security").await.contains_text("You have none"));
 }
 
 #[tokio::test]
@@ -291,8 +293,8 @@ async fn passwordless_sign_in_needs_user_verification_and_opt_in() {
     let codes = submit_passkey(&browser, ADD_PATH, &mut phone, &[("alone", "true"), ("label", "<Phone>")]).await;
     assert_eq!(AuthenticatorApp::recovery_codes(&codes.text).len(), 10);
     open_add_factor_page(&browser).await;
-    assert_eq!(submit_passkey(&browser, ADD_PATH, &mut key, &[]).await.location(), "/account?done=factor");
-    assert!(browser.get("/account").await.contains_text("<Phone>"));
+    assert_eq!(submit_passkey(&browser, ADD_PATH, &mut key, &[]).await.location(), "/account/security?done=factor");
+    assert!(browser.get("/account/security").await.contains_text("<Phone>"));
 
     let passkey_only_browser = fixture.browser();
     let continuation = fixture.continuation("rp", &[]);

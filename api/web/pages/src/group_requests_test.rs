@@ -55,7 +55,7 @@ async fn member_requests_to_join_and_manager_approves() {
     assert!(request_join("atlas", " ").await.contains_text("Please fill this in."));
     let response = request_join(" /Atlas/ ", "<i>I run\nthe shifts</i>").await;
     assert_eq!((response.status, response.location()), (303, "/account/groups?done=asked"));
-    assert!(alice.get(response.location()).await.contains_text("Somebody has to decide."));
+    assert!(alice.get(response.location()).await.contains_text("Awaiting approval"));
     assert!(request_join("atlas", "again").await.contains_text("You have asked to join this group already."));
 
     assert!(checkbox_names(&alice).await.is_empty(), "Alice has no requests to decide");
@@ -105,7 +105,7 @@ async fn administrator_requests_membership_like_any_user() {
     }
     for browser in [&alice, &ada] {
         let page = browser.get("/account/groups").await;
-        assert_eq!(page.text.matches("Somebody has to decide.").count(), 1, "{}", page.text);
+        assert_eq!(page.text.matches("Awaiting approval").count(), 1, "{}", page.text);
         assert!(page.contains_text("You are in no group yet."));
     }
     let page = bob.get(PAGE).await;

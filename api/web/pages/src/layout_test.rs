@@ -48,7 +48,7 @@ async fn every_page_is_available_in_another_language() {
     }
     let csrf = browser.get("/account").await.field_value("csrf");
     let rejected = browser.post("/account/password", &[("csrf", &csrf)]).await;
-    assert_eq!(browser.get(&language_link(&rejected, "de")).await.location(), "/account");
+    assert_eq!(browser.get(&language_link(&rejected, "de")).await.location(), "/account/security");
     let other = browser.get("/login?done=logout&lang=pl").await;
     assert_eq!((other.status, other.cookie("__Host-woad-language")), (200, None), "an unsupported language is ignored");
 }

@@ -33,7 +33,7 @@ async fn key_removal_can_be_undone_minutes_later() {
         page.text
     );
 
-    let removed = alice.submit_form_to("/account", &page, "/account/ssh-keys/remove", &[]).await;
+    let removed = alice.submit_form_to("/account/certificates", &page, "/account/ssh-keys/remove", &[]).await;
     assert!(stored_keys(&fixture).is_empty());
     fixture.advance_time(Duration::from_secs(5 * 60));
     let page = alice.get(removed.location()).await;
@@ -42,7 +42,7 @@ async fn key_removal_can_be_undone_minutes_later() {
         "{}",
         page.text
     );
-    assert_eq!(alice.submit_form("/account", &page, &[]).await.status, 303);
+    assert_eq!(alice.submit_form("/account/certificates", &page, &[]).await.status, 303);
     let [stored_key] = stored_keys(&fixture).try_into().unwrap();
     assert_eq!((stored_key.value, stored_key.label, stored_key.primary), (key.value, key.label, true));
 }
@@ -56,7 +56,8 @@ async fn private_key_is_rejected_and_never_echoed() {
     let rejected = add_key(&alice, private).await;
     assert!(rejected.status == 400 && rejected.contains_text("This is your private key"), "{}", rejected.text);
     assert!(!rejected.text.contains("b3BlbnNzaC1rZXk"));
-    for (key, text) in [("", "This is no public key."), ("ssh-dss AAAA", "Keys of this kind are not safe any more.")] {
+    for (key, text) in [("", "This is not a public key."), ("ssh-dss AAAA", "Keys of this kind are not safe any more.")]
+    {
         let rejected = add_key(&alice, key).await;
         assert!(rejected.status == 400 && rejected.contains_text(text), "{key}: {}", rejected.text);
     }

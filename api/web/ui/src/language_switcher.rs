@@ -58,17 +58,16 @@ pub fn reopen_url(call: &PageCall) -> String {
         return strip_language_parameter(uri);
     }
     let path = uri.path();
-    let has_page = matches!(
-        path,
-        "/account/certificate" | "/account/email" | "/account/groups" | "/account/profile" | "/account/ssh-keys"
-    );
     if let Some(rest) = path.strip_prefix("/account/applications") {
         // Confirmation pages cannot be opened directly.
         let page = ["/withdraw", "/secret", "/delete"].iter().find_map(|step| rest.strip_suffix(step));
         return format!("/account/applications{}", page.unwrap_or(rest));
     }
-    if path.starts_with("/account/") && !has_page {
-        return "/account".to_owned();
+    if let Some(form) = path.strip_prefix("/account/") {
+        match form {
+            "certificate" | "deletion" | "email" | "groups" | "profile" | "ssh-keys" => {}
+            _ => return account_page_of(form).to_owned(),
+        }
     }
     if path.starts_with("/device/") {
         return device_page_url(call.form.get("user_code").unwrap_or_default());
@@ -77,6 +76,17 @@ pub fn reopen_url(call: &PageCall) -> String {
     match Serializer::new(String::new()).extend_pairs(preserved).finish().as_str() {
         "" => path.to_owned(),
         query => format!("{path}?{query}"),
+    }
+}
+
+/// Returns the page that shows the form with this path below `/account/`.
+fn account_page_of(form: &str) -> &'static str {
+    match form.split('/').next().unwrap_or_default() {
+        "password" | "sessions" | "factors" | "recovery-codes" | "logins" => "/account/security",
+        "certificates" | "ssh-keys" => "/account/certificates",
+        "devices" => "/account/devices",
+        "tokens" => "/account/tokens",
+        _ => "/account",
     }
 }
 

@@ -41,16 +41,43 @@ pub fn page_size(call: &PageCall) -> usize {
 /// Returns the range of list positions that the page shows, starting at the `from` query parameter.
 #[must_use]
 pub fn row_range(call: &PageCall) -> Range<usize> {
-    let from = call.query.get("from").and_then(|from| from.parse().ok()).unwrap_or(0);
-    from..from.saturating_add(page_size(call))
+    PageSelector::from_request(call).range(call)
+}
+
+/// The page size of a list, and the query parameter that holds the position of a page's first row.
+#[derive(Clone, Copy, Debug)]
+pub struct PageSelector {
+    /// `from`, or `after` for a second list on the same page.
+    pub parameter: &'static str,
+    /// The number of rows per page.
+    pub size: usize,
+}
+
+impl PageSelector {
+    fn from_request(call: &PageCall) -> Self {
+        Self { parameter: "from", size: page_size(call) }
+    }
+
+    /// Returns the range of list positions that the page shows.
+    #[must_use]
+    pub fn range(self, call: &PageCall) -> Range<usize> {
+        let from: usize = call.query.get(self.parameter).and_then(|from| from.parse().ok()).unwrap_or(0);
+        from..from.saturating_add(self.size)
+    }
 }
 
 impl Pagination {
     /// Creates the pagination for the page that [`row_range`] selects from a list with `total` rows.
     #[must_use]
     pub fn new(lang: Lang, call: &PageCall, total: usize) -> Self {
-        let range = row_range(call);
-        let url_at = |from: usize| urls::with_parameters(call, &[("from", &from.to_string())]);
+        Self::for_selector(lang, call, PageSelector::from_request(call), total)
+    }
+
+    /// Like [`new`](Self::new), for a list with a fixed page size.
+    #[must_use]
+    pub fn for_selector(lang: Lang, call: &PageCall, selector: PageSelector, total: usize) -> Self {
+        let range = selector.range(call);
+        let url_at = |from: usize| urls::with_parameters(call, &[(selector.parameter, &from.to_string())]);
         let mut args = FluentArgs::new();
         args.set("first", lang.format_number(range.start.saturating_add(1).min(total)));
         args.set("last", lang.format_number(range.end.min(total)));
@@ -58,7 +85,7 @@ impl Pagination {
         let is_complete = range.start == 0 && range.end >= total;
         Self {
             text: if is_complete { String::new() } else { lang.format("paging-places", &args) },
-            before: (range.start > 0).then(|| url_at(range.start.saturating_sub(page_size(call)))),
+            before: (range.start > 0).then(|| url_at(range.start.saturating_sub(selector.size))),
             next: (range.end < total).then(|| url_at(range.end)),
             sizes: Vec::new(),
             csv_url: None,

@@ -26,7 +26,7 @@ pub(crate) async fn enrol_authenticator_app(browser: &mut Browser) -> Result<Opt
 
 /// Generates new recovery codes in a browser that has just signed in.
 async fn regenerate_recovery_codes(browser: &mut Browser) -> Result<Vec<String>> {
-    let csrf = browser.open("/account").await?.form("factor")?.value("csrf").to_owned();
+    let csrf = browser.open("/account/security").await?.form("factor")?.value("csrf").to_owned();
     let action = "/account/recovery-codes";
     let form = HtmlForm { action: action.to_owned(), fields: Vec::new() }.with("csrf", &csrf).with("sure", action);
     Ok(AuthenticatorApp::recovery_codes(&browser.submit(&form).await?.response()?.body))

@@ -13,6 +13,7 @@ use crate::clients::client::registration::{self, ClientOwner, ClientOwners, Clie
 use crate::cluster_settings::{self, BackupSchedule};
 use crate::ids::{InvitationId, RealmId, RequestId, SourceId};
 use crate::lifecycle::aup::{AupDocument, AupDocuments};
+use crate::lifecycle::deletion_request::{DeletionRequest, DeletionRequests};
 use crate::lifecycle::group_request::{GroupRequest, GroupRequestState, GroupRequests};
 use crate::lifecycle::invitation::{Invitation, Invitations};
 use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
@@ -82,6 +83,20 @@ fn keys_that_partners_hold_come_from_the_last_state() {
             && read_keys(&new, &realm).1.is_some()
     );
     assert!(read_keys(&new, &later_realm) == (None, None), "the realm does not exist at the restore point");
+}
+
+#[test]
+fn a_later_deletion_request_is_kept_and_a_cancelled_one_does_not_return() {
+    let last = setup_with_anna();
+    let (key, request) = ((vo(), ANNA), DeletionRequest { created_ms: 1, ..DeletionRequest::default() });
+    let restored_request =
+        |point: &TestRealm| get::<DeletionRequests>(&restore(point, &last, find_revocations(point, &last)), &key);
+    let before_request = fork_restore_point(&last);
+    put::<DeletionRequests>(&last, &key, &request);
+    assert_eq!(restored_request(&before_request), Some(request));
+    let before_cancellation = fork_restore_point(&last);
+    last.commit(|tx| assert!(tx.delete::<DeletionRequests>(&key).unwrap()));
+    assert_eq!(restored_request(&before_cancellation), None);
 }
 
 #[test]

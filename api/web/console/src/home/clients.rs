@@ -3,19 +3,24 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, StoredRecord, View};
+use url::Url;
 use woad_identity::access::{AccessSubject, ReadAccess, check_client_access};
-use woad_identity::clients::client::Clients;
+use woad_identity::clients::client::{Client, Clients};
+use woad_identity::text::to_single_line;
 use woad_identity::{ClientId, RecordKey as _, UserId};
 use woad_ui::client_summary;
 
-/// The number of the organisation's clients shown per page.
+use crate::own_clients::list_used;
+
+/// The number of the organisation's clients per page, and the maximum number of recently used ones before them.
 const PAGE_SIZE: usize = 50;
 /// The maximum number of characters shown of a client's description.
 const MAX_DESCRIPTION_CHARS: usize = 120;
 
-/// A link to a client's home page.
+/// A client in the launcher.
 pub(super) struct ClientLink {
-    pub(super) href: String,
+    /// `None` if the client has no website, such as a command-line tool.
+    pub(super) href: Option<String>,
     pub(super) name: String,
     /// The client's description; may be empty.
     pub(super) text: String,
@@ -28,17 +33,21 @@ pub(super) struct ClientLinks {
     pub(super) next: Option<ClientId>,
 }
 
-/// Builds the link to a client. Returns `None` if it has no home page that can be opened.
-fn to_link(client: &StoredRecord<Clients>) -> Option<ClientLink> {
-    let href = client.row.client_uri.as_str();
-    let is_web = ["https://", "http://"].iter().any(|scheme| href.starts_with(scheme));
-    let line = client.row.client_description.lines().next().unwrap_or_default();
-    let mut description: String = line.chars().take(MAX_DESCRIPTION_CHARS).collect();
-    if description.len() < line.len() {
-        description.push('…');
+/// Returns the client's home page or, if it has none, the website to which it returns users.
+fn website(client: &Client) -> Option<String> {
+    if ["https://", "http://"].iter().any(|scheme| client.client_uri.starts_with(scheme)) {
+        return Some(client.client_uri.clone());
     }
-    let name = client_summary::display_name(client).to_owned();
-    (is_web && client.row.active).then(|| ClientLink { href: href.to_owned(), name, text: description })
+    let mut redirect_uris = client.redirect_uris.iter().filter_map(|uri| Url::parse(uri).ok());
+    redirect_uris.find(|url| url.scheme() == "https").map(|url| format!("{}/", url.origin().ascii_serialization()))
+}
+
+fn to_link(client: &StoredRecord<Clients>) -> ClientLink {
+    ClientLink {
+        href: website(&client.row),
+        name: client_summary::display_name(client).to_owned(),
+        text: to_single_line(&client.row.client_description, MAX_DESCRIPTION_CHARS),
+    }
 }
 
 /// Lists the clients that a user uses, most recent first, and then the organisation's clients by name, starting after
@@ -49,19 +58,20 @@ pub(super) fn list_links(
     user: UserId,
     after: Option<&ClientId>,
 ) -> Result<ClientLinks, AbortError> {
-    let used = reader.client_access(user)?.clients;
-    let used_ids: BTreeSet<&ClientId> = used.iter().map(|access| access.client.client_id()).collect();
+    let mut used = list_used(reader, user)?.clients;
+    used.truncate(PAGE_SIZE);
+    let used_ids: BTreeSet<&ClientId> = used.iter().map(|entry| entry.client.client_id()).collect();
     let clients = reader.clients_with_home_page(after, PAGE_SIZE + 1)?;
     let next = clients
         .get(PAGE_SIZE.saturating_sub(1))
         .filter(|_| clients.len() > PAGE_SIZE)
         .map(|last| last.client_id().clone());
-    let first = used.iter().filter(|_| after.is_none()).map(|access| &access.client);
+    let first = used.iter().filter(|_| after.is_none()).map(|entry| &entry.client);
     let others = clients.iter().take(PAGE_SIZE).filter(|client| !used_ids.contains(client.client_id()));
     let mut links = Vec::new();
     for client in first.chain(others) {
-        if check_client_access(view, client, &[], AccessSubject::User(user))?.is_ok() {
-            links.extend(to_link(client));
+        if client.row.active && check_client_access(view, client, &[], AccessSubject::User(user))?.is_ok() {
+            links.push(to_link(client));
         }
     }
     Ok(ClientLinks { links, next })

@@ -16,7 +16,7 @@ const REDIRECTS: [(&str, &str); 9] = [
     ("/manage/admin", "/overview"),
     ("/manage/dev/dynreg", "/account/applications/new"),
     ("/manage/user/approved", "/account/applications"),
-    ("/manage/user/tokens", "/account/applications"),
+    ("/manage/user/tokens", "/account/tokens"),
     ("/manage/user/profile", "/account"),
     ("/", "/home"),
 ];

@@ -1,6 +1,8 @@
 //! `/home`: the start page, with the user's pending tasks and the clients that they can open.
 
 mod clients;
+mod commands;
+mod groups;
 mod indigo_redirects;
 mod show;
 mod tasks;

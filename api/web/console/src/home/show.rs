@@ -3,6 +3,8 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
+use raft_store_core::{AbortError, View};
+use woad_enrolment::group_request::display_name;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
@@ -11,50 +13,63 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::page;
 use woad_ui::pagination::Pagination;
+use woad_ui::{page, time_format};
 
 use super::clients::{self, ClientLink};
+use super::commands::{self, CommandSnippet};
+use super::groups::{self, GroupRow};
 use super::tasks::{self, UserTask};
 
 #[derive(Template)]
 #[template(path = "home.html")]
 struct HomePage {
     layout: PageLayout,
+    /// Whether the user only has to return to a form in another tab.
+    is_other_tab: bool,
     heading: String,
-    /// The text below the heading; may be empty.
+    /// The account's status.
     text: String,
     tasks: Vec<UserTask>,
     links: Vec<ClientLink>,
     paging: Pagination,
+    groups: Vec<GroupRow>,
+    has_more_groups: bool,
+    snippets: Vec<CommandSnippet>,
+    /// The [status](commands::certificate_status) of the user's certificate, if they are in a VO.
+    certificate: Option<(bool, String)>,
 }
 
 /// Renders the start page. `done=tab` means that the user signed in again in a new tab, because their session expired
 /// while they filled in a form. The page then only tells them to return to that form.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
+    Ok(page::render_console(StatusCode::OK, &request.read(|view| build_page(&request, view)).await?))
+}
+
+fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<HomePage, AbortError> {
     let lang = request.lang();
-    let call = &request.page.call;
-    let other_tab = request.query_param("done") == "tab";
+    let user = &request.session.user().row;
+    let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
     let after = ClientId::parse(request.query_param("after")).ok();
-    let template = request.read(|view| {
-        let layout = request.layout(view, MenuSection::Home)?;
-        if other_tab {
-            let heading = lang.text("home-tab");
-            let message = lang.text("home-tab-text");
-            let paging = Pagination::from_cursor(call, None);
-            return Ok(HomePage { layout, heading, text: message, tasks: Vec::new(), links: Vec::new(), paging });
-        }
-        let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
-        let client_links = clients::list_links(view, reader, request.user_id(), after.as_ref())?;
-        let tasks = if after.is_none() { tasks::list(&request, view)? } else { Vec::new() };
-        let (heading, message) = match (tasks.len(), client_links.links.is_empty()) {
-            (0, true) => (lang.text("home-nothing"), lang.text("home-nothing-text")),
-            (0, false) => (lang.text("home-where"), String::new()),
-            (count, _) => (lang.with("overview-title", "count", count), String::new()),
-        };
-        let paging = Pagination::from_cursor(call, client_links.next.as_ref().map(ClientId::as_str));
-        Ok(HomePage { layout, heading, text: message, tasks, links: client_links.links, paging })
-    });
-    Ok(page::render_console(StatusCode::OK, &template.await?))
+    let launcher = clients::list_links(view, reader, request.user_id(), after.as_ref())?;
+    let (groups, has_more_groups) = groups::list(request, view, reader)?;
+    let proxies = commands::proxy_snippets(request, view, reader)?;
+    let given_name = user.name.as_ref().map(|name| name.given.clone()).filter(|name| !name.is_empty());
+    Ok(HomePage {
+        layout: request.layout(view, MenuSection::Home)?,
+        is_other_tab: request.query_param("done") == "tab",
+        heading: lang.with("home-greeting", "name", given_name.unwrap_or_else(|| display_name(user))),
+        text: match user.end_time_ms {
+            0 => lang.text("home-active"),
+            end_ms => lang.with("home-active-until", "day", time_format::format_expiry_date(lang, end_ms).text),
+        },
+        tasks: tasks::list(request, view)?,
+        paging: Pagination::from_cursor(&request.page.call, launcher.next.as_ref().map(ClientId::as_str)),
+        links: launcher.links,
+        groups,
+        has_more_groups,
+        certificate: (!proxies.is_empty()).then(|| commands::certificate_status(request, view)),
+        snippets: commands::token_snippet(request)?.into_iter().chain(proxies).collect(),
+    })
 }

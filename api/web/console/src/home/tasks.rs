@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read as _, View};
-use woad_enrolment::PendingCounts;
 use woad_enrolment::membership_expiry::NOTICE_PERIOD;
+use woad_enrolment::{PendingCounts, deletion_request};
 use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::lifecycle::aup;
@@ -13,6 +13,8 @@ use woad_ui::{support, time_format};
 
 /// A pending task, with a link to complete it.
 pub(super) struct UserTask {
+    /// `warn` for the user's own account, and `info` for other users' requests.
+    pub(super) tone: &'static str,
     pub(super) title: String,
     pub(super) text: String,
     /// The URL and label of the link that completes the task.
@@ -21,8 +23,13 @@ pub(super) struct UserTask {
 
 impl UserTask {
     fn new(title: String, message: String, href: &str, button: String) -> Self {
-        Self { title, text: message, next: Some((href.to_owned(), button)) }
+        Self { tone: "warn", title, text: message, next: Some((href.to_owned(), button)) }
     }
+}
+
+/// Returns the time before which an expiry deserves a warning, in ms of cluster time.
+pub(super) fn notice_horizon(view: &View<'_>) -> u64 {
+    view.now().plus_ms(u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)).0
 }
 
 /// Lists the caller's pending tasks, most urgent first.
@@ -31,8 +38,13 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     let realm = &request.page.call.realm;
     let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
     let user = &request.session.user().row;
-    let notice_horizon_ms = view.now().plus_ms(u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)).0;
+    let notice_horizon_ms = notice_horizon(view);
     let mut tasks = Vec::new();
+    if deletion_request::get(view, &realm.key, request.user_id(), &request.caller)?.is_some_and(|row| row.is_pending())
+    {
+        let (title, message) = (lang.text("account-deletion-pending"), lang.text("account-deletion-text"));
+        tasks.push(UserTask::new(title, message, "/account", lang.text("home-deletion-go")));
+    }
     let terms = aup::get(view, &realm.key)?.map(|rules| rules.terms);
     let unsigned =
         terms.is_some_and(|terms| aup::signed_ms(user).is_none_or(|signed_ms| !terms.is_current_version(signed_ms)));
@@ -49,23 +61,21 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     if user.end_time_ms != 0 && user.end_time_ms <= notice_horizon_ms {
         let support_link = support::contact_href(&realm.row).map(|href| (href, lang.text("home-end-go")));
         let title = lang.with("home-end", "day", time_format::format_expiry_date(lang, user.end_time_ms).text);
-        tasks.push(UserTask { title, text: lang.text("home-end-text"), next: support_link });
+        tasks.push(UserTask { tone: "warn", title, text: lang.text("home-end-text"), next: support_link });
     }
     tasks.extend(expiring_memberships_task(request, reader, notice_horizon_ms)?);
-    let PendingCounts { registrations, group_requests, claims, .. } =
+    let PendingCounts { registrations, group_requests, claims, deletions, .. } =
         PendingCounts::count(view, realm, &request.caller)?;
     for (count, key, message_key, href, button_key) in [
         (registrations, "home-registrations", "home-registrations-text", "/requests", "home-registrations-go"),
         (group_requests, "home-requests", "home-requests-text", "/requests/groups", "home-requests-go"),
         (claims, "home-invitations", "home-invitations-text", "/requests/invitations", "home-invitations-go"),
+        (deletions, "home-deletions", "home-registrations-text", "/requests/deletions", "home-deletions-go"),
     ] {
         if count > 0 {
-            tasks.push(UserTask::new(
-                lang.with(key, "count", count),
-                lang.text(message_key),
-                href,
-                lang.text(button_key),
-            ));
+            let task =
+                UserTask::new(lang.with(key, "count", count), lang.text(message_key), href, lang.text(button_key));
+            tasks.push(UserTask { tone: "info", ..task });
         }
     }
     Ok(tasks)

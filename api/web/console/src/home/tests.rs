@@ -3,6 +3,7 @@
 use raft_store_core::DAY_MS;
 use woad_identity::ClientId;
 use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::users::group::{MembershipPeriod, NewGroup, add_member, create};
 use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, GroupId};
@@ -22,13 +23,13 @@ fn create_client(fixture: &ConsoleFixture, id: &str, name: &str) {
 }
 
 #[tokio::test]
-async fn heading_reflects_pending_tasks_and_clients() {
+async fn home_shows_clients_groups_and_pending_tasks() {
     let fixture = ConsoleFixture::new();
     let mira = fixture.browser("mira");
-    assert!(mira.get("/home").await.contains_text("Nothing waits for you"));
+    assert!(mira.get("/home").await.contains_text("No applications yet"));
     create_client(&fixture, "sky", "Sky viewer");
     let page = mira.get("/home").await;
-    assert!(page.contains_text("Where do you want to go?") && page.contains_text("href=\"https://sky.example/\""));
+    assert!(page.contains_text("Where the pictures are.") && page.contains_text("href=\"https://sky.example/\""));
     let group = GroupId([7; 16]);
     let caller = Caller::system();
     let new = NewGroup { id: group, name: "atlas".into(), ..NewGroup::default() };
@@ -37,8 +38,28 @@ async fn heading_reflects_pending_tasks_and_clients() {
     let period = Some(MembershipPeriod { starts_ms: 0, expires_ms: now + 5 * DAY_MS });
     fixture.run_operation(|tx| add_member(tx, &vo(), MIRA, group, period, Provenance::Administrator, &caller));
     let page = mira.get("/home").await;
-    assert!(page.contains_text("One thing needs you") && page.contains_text("You leave the group atlas soon"));
+    assert!(page.contains_text("badge warn") && page.contains_text("Your membership of atlas expires soon"));
     assert!(mira.get("/home?done=tab").await.contains_text("What you typed waits in the other tab."));
+}
+
+#[tokio::test]
+async fn only_commands_that_work_are_shown() {
+    let fixture = ConsoleFixture::new();
+    let (mira, caller) = (fixture.browser("mira"), Caller::system());
+    let new = NewGroup { id: GroupId([7; 16]), name: "cms".into(), ..NewGroup::default() };
+    fixture.run_operation(|tx| create(tx, &vo(), &new, &caller));
+    fixture.run_operation(|tx| add_member(tx, &vo(), MIRA, new.id, None, Provenance::Administrator, &caller));
+    fixture.put_vo("cms", false);
+    assert!(!mira.get("/home").await.contains_text("Command-line access"), "no signer, and no open registration");
+
+    fixture.put_vo("cms", true);
+    let settings = SettingsPatch { client_registration: Some("anyone".into()), ..SettingsPatch::default() };
+    let patch = RealmPatch { settings, ..RealmPatch::default() };
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &caller));
+    let page = mira.get("/home").await;
+    assert!(page.contains_text("voms-proxy-init -voms cms") && page.contains_text("A proxy needs a certificate"));
+    let page = fixture.browser("ben").get("/home").await;
+    assert!(page.contains_text("oidc-gen vo --flow=device") && !page.contains_text("voms-proxy-init"));
 }
 
 #[tokio::test]
@@ -63,7 +84,7 @@ async fn indigo_urls_redirect_to_console_pages() {
     for (before, now) in [
         ("/dashboard", "/home"),
         ("/manage/user/approved", "/account/applications"),
-        ("/manage/user/tokens", "/account/applications"),
+        ("/manage/user/tokens", "/account/tokens"),
         ("/manage/admin/clients", "/applications"),
         ("/manage/anything", "/home"),
         ("/iam-test-client", "/try"),

@@ -64,6 +64,7 @@ pub(super) async fn submit(
             title: lang.with("own-applications-delete-title", "name", name),
             text: vec![plain(&message), message_with_text(lang, "own-applications-delete-text", "name", name)],
             submit: lang.text("own-applications-delete"),
+            is_destructive: true,
             action: format!("{}/delete", href(&id)),
             confirmation_value: confirmation,
             back_url: href(&id),

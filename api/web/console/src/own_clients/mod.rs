@@ -7,6 +7,7 @@ mod metadata;
 mod revoke_consent;
 mod rotate_secret;
 mod show;
+mod used;
 
 #[cfg(test)]
 mod tests;
@@ -23,6 +24,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::urls;
 
 use crate::path::IdPath;
+pub(crate) use used::list_used;
 
 /// The page from which all other pages of this section are reached.
 const PATH: &str = "/account/applications";

@@ -48,6 +48,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             title: lang.with("own-applications-revoke-title", "name", name),
             text: vec![message_with_text(lang, "own-applications-revoke-now", "name", name), future_access_text],
             submit: lang.text("own-applications-revoke"),
+            is_destructive: true,
             action: "/account/applications/withdraw".to_owned(),
             fields: vec![("client".to_owned(), id.to_string())],
             confirmation_value: confirmation,

@@ -70,6 +70,7 @@ async fn confirm(request: &AuthenticatedRequest, path: &IdPath) -> Result<Respon
         title: lang.with("own-applications-secret-title", "name", name),
         text: vec![message_with_text(lang, "own-applications-secret-text", "name", name)],
         submit: lang.text("own-applications-secret-submit"),
+        is_destructive: true,
         action: format!("{}/secret", href(&id)),
         confirmation_value: confirmation_token(&client.row),
         back_url: href(&id),

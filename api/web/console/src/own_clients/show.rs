@@ -18,11 +18,15 @@ use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
+use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::scopes::CustomScopeDescriptions;
 use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::{client_summary, page};
 
+use super::used::list_used;
 use super::{create, csrf_token, href};
+
+const PAGE: PageSelector = PageSelector { parameter: "from", size: 20 };
 
 #[derive(Template)]
 #[template(path = "own_clients.html")]
@@ -30,7 +34,8 @@ struct OwnClientListPage {
     layout: PageLayout,
     csrf: String,
     heading: String,
-    authorized: Vec<AuthorizedClientRow>,
+    used: Vec<UsedClientRow>,
+    paging: Pagination,
     /// Whether more clients have access than are shown.
     has_more: bool,
     owned: Vec<OwnClientRow>,
@@ -38,10 +43,16 @@ struct OwnClientListPage {
     register_url: Option<&'static str>,
 }
 
+/// A client that the user has used.
+struct UsedClientRow {
+    name: String,
+    last_login: Option<FormattedTime>,
+    authorized: Option<AuthorizedClientRow>,
+}
+
 /// A client with access to the account, through a remembered consent, refresh tokens or both.
 struct AuthorizedClientRow {
     id: String,
-    name: String,
     access: AccessSummary,
     audiences: Option<Safe<String>>,
     since: FormattedTime,
@@ -71,7 +82,7 @@ impl AuthorizedClientRow {
         realm: &Realm,
         access: &ClientAccess,
     ) -> Result<Self, AbortError> {
-        let name = client_summary::display_name(&access.client).to_owned();
+        let name = client_summary::display_name(&access.client);
         let document_url =
             access.client.row.document.as_ref().and_then(|_| Url::parse(access.client.client_id().as_str()).ok());
         let host = document_url.as_ref().and_then(Url::host_str);
@@ -94,8 +105,7 @@ impl AuthorizedClientRow {
             until: access.expires_ms.map(|until| time_format::format_date_time(lang, until)),
             note: note.map(|key| lang.text(key)),
             publisher: host.map(|host| lang.with("consent-warn-document", "host", host)),
-            revoke_label: lang.with("own-applications-revoke-name", "name", name.as_str()),
-            name,
+            revoke_label: lang.with("own-applications-revoke-name", "name", name),
         })
     }
 }
@@ -131,18 +141,24 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let realm = &request.page.call.realm;
     let template = request.read(|view| {
         let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
-        let accesses = reader.client_access(request.user_id())?;
+        let accesses = list_used(reader, request.user_id())?;
         let scope_descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
-        let allowed = accesses
-            .clients
-            .iter()
-            .map(|access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access));
-        let authorized = allowed.collect::<Result<Vec<_>, _>>()?;
+        let mut used = Vec::new();
+        for entry in accesses.clients.iter().skip(PAGE.range(&request.page.call).start).take(PAGE.size) {
+            let to_row = |access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access);
+            used.push(UsedClientRow {
+                name: client_summary::display_name(&entry.client).to_owned(),
+                last_login: entry.used_ms.map(|used_ms| time_format::format_date(lang, used_ms)),
+                authorized: entry.access.as_ref().map(to_row).transpose()?,
+            });
+        }
+        let authorized_count = accesses.clients.iter().filter(|entry| entry.access.is_some()).count();
         let layout = request.layout(view, MenuSection::OwnApplications)?;
         Ok(OwnClientListPage {
             csrf: csrf_token(&layout),
-            heading: lang.with("own-applications-count", "count", authorized.len()),
-            authorized,
+            heading: lang.with("own-applications-count", "count", authorized_count),
+            used,
+            paging: Pagination::for_selector(lang, &request.page.call, PAGE, accesses.clients.len()),
             has_more: accesses.has_more,
             owned: list_own_clients(&request, reader)?,
             register_url: (realm.row.client_registration_policy()? != ClientRegistrationPolicy::Disabled)

@@ -159,7 +159,7 @@ async fn revoking_access_requires_confirmation_of_its_effects() {
     assert!(mira.get(PATH).await.contains_text("No application can use your account"));
     fixture.grant_profile_consent(MIRA, &id);
     let page = mira.get(PATH).await;
-    assert!(page.contains_text("1 application can use your account") && page.contains_text("Withdraw access of Maps"));
+    assert!(page.contains_text("1 application can use your account") && page.contains_text("Remove access of Maps"));
     let revoke_path = "/account/applications/withdraw";
     let prompt = mira.submit_form_to(PATH, &page, revoke_path, &[]).await;
     assert!(prompt.contains_text("has to ask you first"));

@@ -1,5 +1,6 @@
 //! `/requests`: approvers decide registration requests and invite users, and group managers decide group requests.
 
+mod deletions;
 mod groups;
 mod invitation_actions;
 mod invitation_list;
@@ -14,6 +15,8 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/requests", registrations::approve_reject::submit),
         Route::get("/requests/{id}", registrations::detail::show),
         Route::post("/requests/{id}", registrations::detail::submit),
+        Route::get(deletions::PATH, deletions::show),
+        Route::post(deletions::PATH, deletions::submit),
         Route::get("/requests/groups", groups::show),
         Route::post("/requests/groups", groups::decide),
         Route::get("/requests/groups/{group}", groups::show_expiring),

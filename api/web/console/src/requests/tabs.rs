@@ -3,6 +3,7 @@
 use fluent_bundle::FluentArgs;
 use raft_store_core::{AbortError, View};
 use woad_enrolment::PendingCounts;
+use woad_identity::access::Permission;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 /// One of the approval pages.
@@ -11,13 +12,15 @@ pub(crate) enum RequestsTab {
     Registrations,
     Groups,
     Invitations,
+    Deletions,
 }
 
 impl RequestsTab {
-    const ALL: [(Self, &'static str, &'static str); 3] = [
+    const ALL: [(Self, &'static str, &'static str); 4] = [
         (Self::Registrations, "/requests", "requests-registrations"),
         (Self::Groups, "/requests/groups", "requests-groups"),
         (Self::Invitations, "/requests/invitations", "requests-invitations"),
+        (Self::Deletions, "/requests/deletions", "deletions-tab"),
     ];
 
     const fn pending_count(self, counts: &PendingCounts) -> usize {
@@ -25,6 +28,7 @@ impl RequestsTab {
             Self::Registrations => counts.registrations,
             Self::Groups => counts.group_requests,
             Self::Invitations => counts.claims,
+            Self::Deletions => counts.deletions,
         }
     }
 }
@@ -46,5 +50,10 @@ pub(crate) fn build_tabs(
         let label = if count == 0 { name.clone() } else { lang.format("requests-tab", &args) };
         (href.to_owned(), label, current == Some(tab))
     };
-    Ok(RequestsTab::ALL.map(to_tab).into())
+    let can_read_users = request.has_permission(view, Permission::ReadUsers)?;
+    Ok(RequestsTab::ALL
+        .into_iter()
+        .filter(|(tab, ..)| can_read_users || *tab != RequestsTab::Deletions)
+        .map(to_tab)
+        .collect())
 }

@@ -6,22 +6,23 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, View};
-use woad_enrolment::group_request::{self, MAX_NOTES, list_own};
+use woad_enrolment::group_request::{self, list_own};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::lifecycle::group_request::GroupRequestState;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{Pagination, row_range};
 
-use super::join_group::{GROUP, NOTES, request_membership, suggest_groups, withdraw};
+use super::group_directory::{self, GroupDirectory};
+use super::join_group::{build_prompt, request_membership, requested_name, withdraw};
 use super::leave_group::leave;
+use super::page_layout;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::input::{FormInput, InputKind};
 use crate::layout::PageLayout;
 use crate::page;
 use crate::time_format::{self, FormattedTime};
@@ -33,18 +34,19 @@ const MAX_LISTED_REQUESTS: usize = 20;
 #[template(path = "own_groups.html")]
 struct OwnGroupsPage {
     layout: PageLayout,
-    errors: FormErrors,
     csrf: String,
-    signed_in_user_id: String,
+    /// Whether the user asked for a group that does not exist.
+    is_group_unknown: bool,
     groups: Vec<GroupRow>,
-    /// Whether any of the memberships expires.
-    has_expiring: bool,
     paging: Pagination,
-    group: FormInput,
-    notes: FormInput,
-    /// Suggestions of groups whose names contain the entered text, as pairs of link and full name.
-    suggestions: Vec<(String, String)>,
     requests: Vec<OwnRequestRow>,
+    directory: GroupDirectory,
+}
+
+impl OwnGroupsPage {
+    fn is_requested(&self, group: &str) -> bool {
+        self.requests.iter().any(|request| request.is_pending && request.group == group)
+    }
 }
 
 /// A group that the user belongs to or manages.
@@ -96,21 +98,30 @@ fn list_group_rows(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     Ok(rows)
 }
 
-pub(super) async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let template = request.read(|view| build_page(request, view, &errors)).await?;
-    let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
-    Ok(page::render_console(status, &OwnGroupsPage { layout, errors, ..template }))
+/// Renders the request form if the request names a group, and otherwise the lists.
+async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let name = requested_name(request);
+    if !name.is_empty()
+        && let Some(prompt) = request.read(|view| build_prompt(request, view)).await?
+    {
+        return request.render_confirmation(MenuSection::OwnGroups, ConfirmationPrompt { errors, ..prompt }).await;
+    }
+    // For an unknown name, the directory suggests the groups that match its last segment.
+    let text = name.rsplit('/').find(|segment| !segment.is_empty()).unwrap_or_else(|| request.query_param("search"));
+    let directory = group_directory::search(request, text).await?;
+    let mut template = request.read(|view| build_page(request, view, directory.clone())).await?;
+    template.layout.failed = !errors.is_empty();
+    template.is_group_unknown = !name.is_empty() || !errors.is_empty();
+    Ok(page::render_console(if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST }, &template))
 }
 
 fn build_page(
     request: &AuthenticatedRequest,
     view: &View<'_>,
-    errors: &FormErrors,
+    directory: GroupDirectory,
 ) -> Result<OwnGroupsPage, AbortError> {
     let lang = request.lang();
     let call = &request.page.call;
-    let field_value = |name: &str| call.form.get(name).or_else(|| call.query.get(name)).unwrap_or_default().to_owned();
     let request_row = |resolved: group_request::ResolvedGroupRequest| OwnRequestRow {
         id: resolved.id.to_string(),
         group: resolved.group_name,
@@ -124,38 +135,16 @@ fn build_page(
     };
     let groups = list_group_rows(request, view)?;
     let range = row_range(call);
-    let layout = request.layout(view, MenuSection::OwnGroups)?;
-    let message_key = match call.query.get("done") {
-        Some("asked") => Some("groups-done-asked"),
-        Some("withdrawn") => Some("groups-done-revoked"),
-        _ => None,
-    };
-    let requests = list_own(view, request.realm(), request.user_id(), &request.caller)?;
+    let (layout, csrf) = page_layout::load(request, view, MenuSection::OwnGroups)?;
+    let mut requests = list_own(view, request.realm(), request.user_id(), &request.caller)?;
+    requests.sort_by_key(|resolved| resolved.state != GroupRequestState::Pending);
     Ok(OwnGroupsPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        signed_in_user_id: request.user_id().to_string(),
-        layout: PageLayout {
-            outcome: layout.outcome.or_else(|| message_key.map(|key| FlashMessage::success(lang.text(key)))),
-            ..layout
-        },
-        errors: FormErrors::empty(),
-        has_expiring: groups.iter().any(|group| group.until.is_some()),
+        layout,
+        csrf,
+        is_group_unknown: false,
+        directory,
         paging: Pagination::new(lang, call, groups.len()),
         groups: groups.into_iter().skip(range.start).take(range.len()).collect(),
-        suggestions: if errors.has(GROUP) { suggest_groups(request, view, &field_value(GROUP))? } else { Vec::new() },
-        group: FormInput {
-            value: field_value(GROUP),
-            hint: lang.text("groups-group-hint"),
-            max_length: 512,
-            ..FormInput::single_line(GROUP, lang.text("groups-group"), "off")
-        },
-        notes: FormInput {
-            value: field_value(NOTES),
-            kind: InputKind::TextArea,
-            hint: lang.text("groups-notes-hint"),
-            max_length: MAX_NOTES,
-            ..FormInput::single_line(NOTES, lang.text("groups-notes"), "off")
-        },
         requests: requests.into_iter().take(MAX_LISTED_REQUESTS).map(request_row).collect(),
     })
 }

@@ -29,14 +29,18 @@ pub(super) struct IdentityRow {
     pub(super) fields: Vec<(&'static str, String)>,
 }
 
-/// Lists all of the user's identities, grouped by type.
-pub(super) fn list_rows(lang: Lang, user: &User, now: Timestamp) -> Vec<IdentityRow> {
-    let linked = user.linked.iter().map(|identity| linked_identity_row(lang, identity));
+pub(super) fn list_linked_accounts(lang: Lang, user: &User) -> Vec<IdentityRow> {
+    user.linked.iter().map(|identity| linked_identity_row(lang, identity)).collect()
+}
+
+pub(super) fn list_certificates(lang: Lang, user: &User, now: Timestamp) -> Vec<IdentityRow> {
     let has_several = user.certificates.len() > 1;
-    let certificates = user.certificates.iter().map(|identity| certificate_row(lang, identity, has_several, now));
+    user.certificates.iter().map(|identity| certificate_row(lang, identity, has_several, now)).collect()
+}
+
+pub(super) fn list_ssh_keys(lang: Lang, user: &User) -> Vec<IdentityRow> {
     let has_several = user.ssh_keys.len() > 1;
-    let keys = user.ssh_keys.iter().map(|identity| ssh_key_row(lang, identity, has_several));
-    linked.chain(certificates).chain(keys).collect()
+    user.ssh_keys.iter().map(|identity| ssh_key_row(lang, identity, has_several)).collect()
 }
 
 /// Returns the label, or the fallback if the label is empty.

@@ -72,6 +72,7 @@ pub(super) async fn leave(request: &AuthenticatedRequest, id: &str) -> Result<Re
                 .map(|text| plain(text))
                 .collect(),
             submit: lang.text("groups-leave-submit"),
+            is_destructive: true,
             action: "/account/groups".to_owned(),
             fields: vec![("leave".to_owned(), id.to_string())],
             confirmation_value: format!("{id} {subgroups}"),

@@ -54,10 +54,10 @@ async fn render_link_confirmation(
         submit: lang.text("provider-link-submit"),
         action: LINK_PATH.to_owned(),
         confirmation_value: identity.to_linked_identity().subject,
-        back_url: "/account".to_owned(),
+        back_url: "/account/security".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    request.render_confirmation(MenuSection::Account, prompt).await
+    request.render_confirmation(MenuSection::Security, prompt).await
 }
 
 /// Handles `GET /account/logins/link`.
@@ -91,10 +91,12 @@ pub(crate) async fn link_account(services: Services, call: PageCall) -> Result<R
             response
         }
         (Ok(()), None) => {
-            request.redirect_with_outcome("/account", FlashMessage::success(text("provider-linked"))).await?
+            request.redirect_with_outcome("/account/security", FlashMessage::success(text("provider-linked"))).await?
         }
         (Err(_), _) => {
-            request.redirect_with_outcome("/account", FlashMessage::failure(text("provider-not-linked"))).await?
+            request
+                .redirect_with_outcome("/account/security", FlashMessage::failure(text("provider-not-linked")))
+                .await?
         }
     };
     response.headers_mut().extend(cookie::UNLINKED_IDENTITY.clear().map(|cookie| (SET_COOKIE, cookie)));
@@ -109,7 +111,7 @@ pub(crate) async fn unlink_account(services: Services, call: PageCall) -> Result
     let is_selected =
         |linked: &&LinkedIdentity| linked.issuer == field_value(ISSUER) && linked.subject == field_value(SUBJECT);
     let Some(identity) = request.session.user().row.linked.iter().find(is_selected) else {
-        return Ok(page::see_other("/account"));
+        return Ok(page::see_other("/account/security"));
     };
     let lang = request.lang();
     let confirmation_value = identity.subject.as_str();
@@ -118,13 +120,14 @@ pub(crate) async fn unlink_account(services: Services, call: PageCall) -> Result
             title: lang.text("account-login-remove-title"),
             text: vec![message_with_text(lang, "account-login-remove-text", "issuer", &identity.issuer)],
             submit: lang.text("account-identity-remove"),
+            is_destructive: true,
             action: "/account/logins/remove".to_owned(),
             fields: [ISSUER, SUBJECT].map(|name| (name.to_owned(), field_value(name).to_owned())).into(),
             confirmation_value: confirmation_value.to_owned(),
-            back_url: "/account".to_owned(),
+            back_url: "/account/security".to_owned(),
             ..ConfirmationPrompt::default()
         };
-        return request.render_confirmation(MenuSection::Account, prompt).await;
+        return request.render_confirmation(MenuSection::Security, prompt).await;
     }
     let realm = request.realm();
     let id = request.user_id();
@@ -134,5 +137,5 @@ pub(crate) async fn unlink_account(services: Services, call: PageCall) -> Result
         Err(UnlinkOwnIdentityError::LastSignInMethod) => FlashMessage::failure(lang.text("account-login-last")),
         Ok(_) | Err(UnlinkOwnIdentityError::Unlink(_)) => FlashMessage::success(lang.text("account-login-removed")),
     };
-    request.redirect_with_outcome("/account", outcome).await
+    request.redirect_with_outcome("/account/security", outcome).await
 }

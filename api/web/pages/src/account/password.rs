@@ -16,7 +16,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::form_fields::CURRENT_PASSWORD_FIELD;
 use zeroize::Zeroizing;
 
-use super::show::{AccountPageState, render};
+use super::security::{SecurityPageState, render};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::{login, logout, new_password, page, time_format};
@@ -25,7 +25,7 @@ use crate::{login, logout, new_password, page, time_format};
 pub(crate) async fn change_password(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     if request.is_redisplay() {
-        return render(&request, AccountPageState::default()).await;
+        return render(&request, SecurityPageState::default()).await;
     }
     let page_request = &request.page;
     let user = request.session.user();
@@ -39,7 +39,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         Err(errors) => {
             return render(
                 &request,
-                AccountPageState { status: StatusCode::BAD_REQUEST, errors, ..AccountPageState::default() },
+                SecurityPageState { status: StatusCode::BAD_REQUEST, errors, ..SecurityPageState::default() },
             )
             .await;
         }
@@ -50,7 +50,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
             login::record_rejection(page_request, RejectionKind::SignInDelayed, Some(user.id()));
             let error = Some(time_format::try_later_message(page_request.lang, throttled.retry_after));
             let state =
-                AccountPageState { status: StatusCode::TOO_MANY_REQUESTS, error, ..AccountPageState::default() };
+                SecurityPageState { status: StatusCode::TOO_MANY_REQUESTS, error, ..SecurityPageState::default() };
             let mut response = render(&request, state).await?;
             page::set_retry_after(&mut response, throttled.retry_after);
             return Ok(response);
@@ -62,7 +62,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         let errors = FormErrors::single(CURRENT_PASSWORD_FIELD, page_request.lang.text("account-wrong-password"));
         return render(
             &request,
-            AccountPageState { status: StatusCode::FORBIDDEN, errors, ..AccountPageState::default() },
+            SecurityPageState { status: StatusCode::FORBIDDEN, errors, ..SecurityPageState::default() },
         )
         .await;
     }
@@ -70,7 +70,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         let errors = FormErrors::single("password", page_request.lang.text("password-temporary"));
         return render(
             &request,
-            AccountPageState { status: StatusCode::BAD_REQUEST, errors, ..AccountPageState::default() },
+            SecurityPageState { status: StatusCode::BAD_REQUEST, errors, ..SecurityPageState::default() },
         )
         .await;
     }

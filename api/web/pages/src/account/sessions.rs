@@ -63,7 +63,7 @@ fn signed_out_response() -> Response {
 pub(crate) async fn terminate(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     if request.is_redisplay() {
-        return Ok(page::see_other("/account"));
+        return Ok(page::see_other("/account/security"));
     }
     if let Some(id) = request.form().get("session").and_then(SessionId::parse) {
         let realm = request.realm();
@@ -74,14 +74,14 @@ pub(crate) async fn terminate(services: Services, call: PageCall) -> Result<Resp
             return Ok(signed_out_response());
         }
     }
-    Ok(page::see_other("/account?done=session"))
+    Ok(page::see_other("/account/security?done=session"))
 }
 
 /// Terminates all of the user's sessions, including this one, and revokes every token that clients hold for the user.
 pub(crate) async fn terminate_all(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     if request.is_redisplay() {
-        return Ok(page::see_other("/account"));
+        return Ok(page::see_other("/account/security"));
     }
     let realm = request.realm();
     let user = request.user_id();

@@ -57,10 +57,10 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         errors,
         submit: lang.text("account-key-add"),
         action: "/account/ssh-keys".to_owned(),
-        back_url: "/account".to_owned(),
+        back_url: "/account/certificates".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    request.render_confirmation(MenuSection::Account, prompt).await
+    request.render_confirmation(MenuSection::Certificates, prompt).await
 }
 
 /// Handles `GET /account/ssh-keys`.
@@ -117,7 +117,7 @@ pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, 
     match added {
         Ok(key) => {
             let message = lang.with("account-key-added", "fingerprint", format!("SHA256:{}", key.fingerprint()));
-            request.redirect_with_outcome("/account", FlashMessage::success(message)).await
+            request.redirect_with_outcome("/account/certificates", FlashMessage::success(message)).await
         }
         Err(error) => {
             let (field, key) = to_field_error(error);
@@ -131,7 +131,9 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let fingerprint = request.form().get(FINGERPRINT).unwrap_or_default();
     let existing = request.session.user().row.ssh_keys.iter().find(|key| key.fingerprint == fingerprint);
-    let Some(existing) = existing.filter(|_| !request.is_redisplay()) else { return Ok(page::see_other("/account")) };
+    let Some(existing) = existing.filter(|_| !request.is_redisplay()) else {
+        return Ok(page::see_other("/account/certificates"));
+    };
     let realm = request.realm();
     let id = request.user_id();
     let caller = &request.caller;
@@ -142,6 +144,9 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
     }
     let message = request.lang().with("account-key-removed", "fingerprint", format!("SHA256:{fingerprint}"));
     request
-        .redirect_with_outcome("/account", FlashMessage::success(message).with_undo("/account/ssh-keys", &undo_fields))
+        .redirect_with_outcome(
+            "/account/certificates",
+            FlashMessage::success(message).with_undo("/account/ssh-keys", &undo_fields),
+        )
         .await
 }

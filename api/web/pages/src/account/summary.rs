@@ -17,11 +17,10 @@ pub(super) struct UserSummary {
     pub(super) authorities: Vec<String>,
     pub(super) since: FormattedTime,
     pub(super) until: Option<FormattedTime>,
-    pub(super) has_password: bool,
 }
 
 impl UserSummary {
-    pub(super) fn new(lang: Lang, user: &User, roles: &[EffectiveRole], has_password: bool) -> Self {
+    pub(super) fn new(lang: Lang, user: &User, roles: &[EffectiveRole]) -> Self {
         let full_name = user.name.as_ref().map(|name| match name.formatted.as_str() {
             "" => format!("{} {}", name.given, name.family).trim().to_owned(),
             formatted => formatted.to_owned(),
@@ -36,7 +35,6 @@ impl UserSummary {
             authorities: realm_roles.into_iter().map(|key| lang.text(key)).collect(),
             since: time_format::format_date(lang, user.created_ms),
             until: (user.end_time_ms != 0).then(|| time_format::format_date_time(lang, user.end_time_ms)),
-            has_password,
         }
     }
 }

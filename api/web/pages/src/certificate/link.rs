@@ -48,7 +48,7 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
     let caller = page_request.call.caller(Some(&session));
     let linked = page_request.transact(|tx| user::link_own_certificate(tx, realm, user, &certificate, &caller)).await?;
     let key = match linked {
-        Ok(_) => return Ok(page::see_other(&origin.url_for("/account?done=certificate"))),
+        Ok(_) => return Ok(page::see_other(&origin.url_for("/account/certificates?done=certificate"))),
         // The page does not reveal which user has linked it.
         Err(LinkIdentityError::Taken(_)) => "certificate-taken",
         Err(LinkIdentityError::TooMany(_)) => "certificate-too-many",
@@ -87,14 +87,16 @@ async fn render_link_page(
         title: "certificate-link-title",
         prompt: page_request.lang.with("certificate-link-text", "user", session.user().row.user_name.as_str()),
         submit: "certificate-link-submit",
-        alternative_link: (origin.url_for("/account"), "certificate-link-other"),
+        alternative_link: (origin.url_for("/account/certificates"), "certificate-link-other"),
     };
     let realm = &page_request.call.realm.key;
     let caller = page_request.call.caller(Some(session));
     let menu = page_request.view(Freshness::Linearizable, |view| {
         let is_same_host = origin.from.is_none();
         is_same_host
-            .then(|| Menu::for_session(view, realm, page_request.lang, session, &caller, Some(MenuSection::Account)))
+            .then(|| {
+                Menu::for_session(view, realm, page_request.lang, session, &caller, Some(MenuSection::Certificates))
+            })
             .transpose()
     });
     let menu = menu.await?;

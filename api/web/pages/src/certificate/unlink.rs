@@ -1,13 +1,12 @@
 //! `POST /account/certificates/remove`. It works on any port, as no certificate has to be presented.
 
 use axum::response::Response;
-use http::StatusCode;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::users::user::{self, CertificateIdentity, UnlinkOwnIdentityError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use crate::account::{AccountPageState, render};
+use crate::account::render_certificates;
 use crate::error::PageError;
 use crate::page;
 
@@ -15,7 +14,7 @@ use crate::page;
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     if request.is_redisplay() {
-        return Ok(page::see_other("/account"));
+        return Ok(page::see_other("/account/certificates"));
     }
     let field_value = |name| request.form().get(name).unwrap_or_default();
     let identity = CertificateIdentity::from_names(field_value("subject"), field_value("issuer"));
@@ -25,12 +24,7 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
     let caller = &request.caller;
     let result = request.transact(|tx| user::unlink_own_certificate(tx, realm, user, &identity, caller)).await?;
     if result == Err(UnlinkOwnIdentityError::LastSignInMethod) {
-        let general_error = Some(request.lang().text("account-certificate-last"));
-        return render(
-            &request,
-            AccountPageState { status: StatusCode::CONFLICT, general_error, ..AccountPageState::default() },
-        )
-        .await;
+        return render_certificates(&request, Some(request.lang().text("account-certificate-last"))).await;
     }
-    Ok(page::see_other("/account?done=unlinked"))
+    Ok(page::see_other("/account/certificates?done=unlinked"))
 }

@@ -90,10 +90,10 @@ pub(super) async fn require_confirmation(
             .into_iter()
             .collect(),
         confirmation_value: action.to_owned(),
-        back_url: "/account".to_owned(),
+        back_url: "/account/security".to_owned(),
         ..ConfirmationPrompt::default()
     };
-    Err(PageError::from_response(request.render_confirmation(MenuSection::Account, prompt).await?))
+    Err(PageError::from_response(request.render_confirmation(MenuSection::Security, prompt).await?))
 }
 
 pub(super) async fn handle_rejection(
@@ -102,7 +102,8 @@ pub(super) async fn handle_rejection(
 ) -> Result<Response, PageError> {
     match reason {
         ChangeFactorError::ReauthenticationRequired => {
-            let continuation = login_redirect::create_continuation(&request.page, "/account?done=again").await?;
+            let continuation =
+                login_redirect::create_continuation(&request.page, "/account/security?done=again").await?;
             let has_second_factor = request.session.has_second_factor();
             Ok(page::see_other(&if has_second_factor {
                 format!("{REAUTHENTICATION_URL}&continue={continuation}")
@@ -111,10 +112,12 @@ pub(super) async fn handle_rejection(
             }))
         }
         ChangeFactorError::LastRequiredFactor => {
-            request.redirect_with_outcome("/account", FlashMessage::failure(request.lang().text("factor-last"))).await
+            request
+                .redirect_with_outcome("/account/security", FlashMessage::failure(request.lang().text("factor-last")))
+                .await
         }
         // The factor has already been removed.
-        _ => Ok(page::see_other("/account")),
+        _ => Ok(page::see_other("/account/security")),
     }
 }
 
@@ -134,7 +137,10 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
     match result.await? {
         Ok(()) => {
             request
-                .redirect_with_outcome("/account", FlashMessage::success(request.lang().text("factor-removed")))
+                .redirect_with_outcome(
+                    "/account/security",
+                    FlashMessage::success(request.lang().text("factor-removed")),
+                )
                 .await
         }
         Err(reason) => handle_rejection(&request, reason).await,

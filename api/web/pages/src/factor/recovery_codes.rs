@@ -35,8 +35,12 @@ pub(super) async fn render_before_redirect(
     redirect: Response,
 ) -> Result<Response, PageError> {
     let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
-    let next_url =
-        redirect.headers().get(LOCATION).and_then(|location| location.to_str().ok()).unwrap_or("/account").to_owned();
+    let next_url = redirect
+        .headers()
+        .get(LOCATION)
+        .and_then(|location| location.to_str().ok())
+        .unwrap_or("/account/security")
+        .to_owned();
     // No language links: switching the language would reload the page, and the codes would be lost.
     let template = RecoveryCodesPage {
         layout: PageLayout { languages: Vec::new(), ..layout },
@@ -61,7 +65,7 @@ pub(crate) async fn renew_recovery_codes(services: Services, call: PageCall) -> 
         factor::renew_recovery_codes(tx, &realm, &codes, &request.caller)
     });
     match result.await? {
-        Ok(()) => render_before_redirect(&request.page, &codes, page::see_other("/account")).await,
+        Ok(()) => render_before_redirect(&request.page, &codes, page::see_other("/account/security")).await,
         Err(reason) => handle_rejection(&request, reason).await,
     }
 }

@@ -38,7 +38,7 @@ pub(crate) async fn step_up(services: Services, call: PageCall) -> Result<Respon
 /// Handles `GET /account/factors/add`.
 pub(crate) async fn begin_enrolment(services: Services, call: PageCall) -> Result<Response, PageError> {
     let page_request = PageRequest::new(services, call);
-    let continuation = create_continuation(&page_request, "/account?done=factor").await?;
+    let continuation = create_continuation(&page_request, "/account/security?done=factor").await?;
     start_sign_in(&page_request, &continuation, SignInPurpose::NewFactor, "").await
 }
 

@@ -1,7 +1,7 @@
 # Group membership requests: the pages for members and for approvers.
 groups-none = Sie sind noch in keiner Gruppe.
 groups-managed = Sie verwalten sie
-groups-until = Letzter Tag
+groups-until = Bis
 groups-leave = Verlassen
 groups-leave-title = { $group } verlassen?
 groups-leave-text = Sie verlieren, was Mitglieder dürfen. Um zurückzukommen, müssen Sie alle fragen, die sich um die Gruppe kümmern.
@@ -15,22 +15,32 @@ groups-left = Sie sind nicht mehr in { $group }.
 groups-leave-mandatory = Sie können { $group } nicht selbst verlassen, weil für die Mitglieder Einschränkungen gelten. Wenden Sie sich an die Gruppenleitung oder die Administration.
 groups-leave-from-source = Ihre Mitgliedschaft in { $group } stammt von dem Dienst, der Ihr Konto verwaltet. Sie muss dort beendet werden.
 groups-title = In eine Gruppe
-groups-text = Wer sich um die Gruppe kümmert, entscheidet. Die Antwort sehen Sie auf dieser Seite.
-groups-group = Gruppe
-groups-group-hint = Ihr ganzer Name, zum Beispiel array/pulsars.
+groups-text = Gruppen geben Zugriff auf Anwendungen und Daten. Über den Beitritt entscheidet die Gruppenleitung.
 groups-notes = Warum möchten Sie in die Gruppe?
 groups-notes-hint = Das lesen alle, die entscheiden.
-groups-ask = Anfragen
-groups-alike = Meinen Sie eine von diesen?
+groups-ask = Anfrage senden
+groups-join-title = Beitritt zu { $group } anfragen
+groups-request = Beitritt anfragen
+groups-search = Gruppenname
+groups-found =
+    { $count ->
+        [one] { $count } Gruppe
+       *[other] { $count } Gruppen
+    }
+groups-no-match = Keine Gruppen gefunden
+groups-previous = Vorherige Gruppen
+groups-next = Weitere Gruppen
+groups-badge-member = Mitglied
+groups-badge-requested = Angefragt
 groups-unknown = Eine Gruppe mit diesem Namen gibt es nicht.
 groups-member = Sie sind schon in dieser Gruppe.
 groups-asked = Sie haben für diese Gruppe schon angefragt.
 groups-too-many = Zu viele Ihrer Anfragen warten. Ziehen Sie eine zurück, oder fragen Sie später wieder.
 groups-too-early = Das geht noch nicht: Die Server der Organisation werden gerade erneuert.
 groups-own = Ihre Anfragen
-groups-pending = Jemand muss entscheiden.
+groups-pending = Wartet auf Genehmigung
 groups-approved = Sie sind in der Gruppe.
-groups-rejected = Sie wurden nicht aufgenommen: { $reason }
+groups-rejected = Abgelehnt: { $reason }
 groups-revoke = Zurückziehen
 groups-done-asked = Wer sich um die Gruppe kümmert, wird entscheiden.
 groups-done-revoked = Die Anfrage ist zurückgezogen.

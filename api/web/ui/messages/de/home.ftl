@@ -1,8 +1,7 @@
 # The start page after sign-in.
 home-tab = Sie sind wieder angemeldet
 home-tab-text = Was Sie eingegeben haben, wartet im anderen Tab. Diesen können Sie schließen.
-home-where = Wohin möchten Sie?
-home-nothing = Nichts wartet auf Sie
+home-nothing = Noch keine Anwendungen
 home-nothing-text = Anwendungen, in denen Sie sich mit diesem Konto anmelden, erscheinen hier.
 home-aup = Bitte unterschreiben Sie die Nutzungsregeln
 home-aup-text = Bis zum { $day } geht alles weiter wie bisher.
@@ -11,17 +10,17 @@ home-aup-go = Lesen und unterschreiben
 home-end = Ihr Konto endet am { $day }
 home-end-text = Bitten Sie um mehr Zeit, wenn Sie es noch brauchen.
 home-end-go = Um mehr Zeit bitten
-home-membership = Sie verlassen bald die Gruppe { $group }
+home-membership = Ihre Mitgliedschaft in { $group } läuft bald ab
 home-membership-text = Ihr letzter Tag darin ist der { $day }. Fragen Sie diejenigen, die sich um sie kümmern, wenn Sie bleiben möchten.
-home-memberships = Sie verlassen bald { $count } Gruppen
+home-memberships = { $count } Ihrer Mitgliedschaften laufen bald ab
 home-memberships-text = Die erste nach dem { $day }. Fragen Sie diejenigen, die sich um sie kümmern, wenn Sie bleiben möchten.
 home-membership-go = Ihre Gruppen
 home-registrations =
     { $count ->
-        [one] 1 Person möchte ein Konto
-       *[other] { $count } Personen möchten ein Konto
+        [one] 1 Registrierungsanfrage
+       *[other] { $count } Registrierungsanfragen
     }
-home-registrations-text = Sie warten auf Ihre Entscheidung.
+home-registrations-text = Ihre Entscheidung steht aus.
 home-registrations-go = Registrierungen ansehen
 home-requests =
     { $count ->
@@ -37,3 +36,26 @@ home-invitations =
     }
 home-invitations-text = Sie entscheiden, ob es die Person ist, die Sie eingeladen haben.
 home-invitations-go = Einladungen ansehen
+home-deletions =
+    { $count ->
+        [one] 1 Antrag auf Kontolöschung
+       *[other] { $count } Anträge auf Kontolöschung
+    }
+home-deletions-go = Löschanträge prüfen
+home-deletion-go = Antrag ansehen
+
+home-greeting = Willkommen, { $name }
+home-active = Ihr Konto ist aktiv.
+home-active-until = Ihr Konto ist bis { $day } gültig.
+home-until = Bis { $day }
+home-requested = Angefragt am { $day }
+home-all-groups = Alle Ihre Gruppen anzeigen
+home-commands = Zugang über die Kommandozeile
+home-token = Access-Token mit oidc-agent holen
+home-token-first = Erstmals
+home-token-later = Danach
+home-proxy = VOMS-Proxy für { $vo } holen
+home-certificate-missing = Ein Proxy braucht ein mit Ihrem Konto verknüpftes Zertifikat
+home-certificate-linked = Ihr Zertifikat ist verknüpft
+home-certificate-expired = Ihr Zertifikat ist abgelaufen
+home-certificate-valid = Ihr Zertifikat ist bis { $day } gültig

@@ -6,10 +6,12 @@ own-applications-count =
         [one] 1 Anwendung kann Ihr Konto nutzen
        *[other] { $count } Anwendungen können Ihr Konto nutzen
     }
-own-applications-none = Eine Anwendung, die um Zugriff bittet und ihn von Ihnen bekommt, erscheint hier.
-own-applications-text = Jede behält den Zugriff, während Sie weg sind, oder meldet Sie an, ohne zu fragen.
 own-applications-since = Erlaubt
 own-applications-until = Bis
+own-applications-last-login = Letzte Anmeldung:
+own-applications-permissions = Berechtigungen
+own-applications-no-access = Kein dauerhafter Zugriff
+own-applications-delete-heading = Anwendung löschen
 own-applications-once = Sie behält den Zugriff, den Sie ihr einmal gegeben haben. Beim nächsten Mal fragt sie wieder.
 own-applications-preapproved = Ihre Organisation bürgt für sie, deshalb musste sie nicht fragen.
 own-applications-more = Es gibt noch mehr. Sie erscheinen hier, wenn Sie diesen den Zugriff entziehen.
@@ -28,17 +30,17 @@ own-applications-new = Neue Anwendung
 own-applications-suspended = von der Verwaltung gesperrt
 own-applications-ends = wird am { $day } gelöscht, wenn sie bis dahin niemand nutzt
 own-applications-create = Anwendung anlegen
-own-applications-create-after = Danach bekommen Sie ihre Kennung und ihr Geheimnis zum Kopieren.
+own-applications-create-after = Die nächste Seite zeigt Client-ID und Secret.
 own-applications-created = { $name } ist bereit
 own-applications-created-before = Diese Anwendung wurde schon angelegt, und ihr Geheimnis wurde dabei gezeigt. Wenn Sie es nicht mehr haben, machen Sie ein neues.
 own-applications-left-out = Nur die Verwaltung kann ihr erlauben, danach zu fragen: { $scopes }
 own-applications-full = Sie kümmern sich um 100 Anwendungen, und mehr kann niemand haben. Löschen Sie eine, die nicht mehr genutzt wird.
 own-applications-closed = Hier können keine Anwendungen registriert werden. Bitten Sie die Verwaltung um eine.
 
-own-applications-try = Ausprobieren
+own-applications-try = Token-Vorschau
 own-applications-save = Speichern
 own-applications-saved = Gespeichert.
-own-applications-credentials = Was sie wissen muss
+own-applications-credentials = Zugangsdaten
 own-applications-secret = Neues Geheimnis…
 own-applications-secret-title = Ein neues Geheimnis für { $name }?
 own-applications-secret-text = Das Geheimnis, das { $name } jetzt hat, gilt sofort nicht mehr. Dort kann sich niemand anmelden, bis die Anwendung das neue hat.

@@ -1,10 +1,10 @@
 # Group membership requests: the pages for members and for approvers.
 groups-none = You are in no group yet.
 groups-managed = You manage it
-groups-until = Last day
+groups-until = Until
 groups-leave = Leave
 groups-leave-title = Leave { $group }?
-groups-leave-text = You lose what its members may do. To come back, you have to ask those who look after it.
+groups-leave-text = You lose the access that this group gives you. To join again, you need a manager’s approval.
 groups-leave-below =
     { $count ->
         [one] You also leave the group below it that you are in.
@@ -15,24 +15,34 @@ groups-left = You are no longer in { $group }.
 groups-leave-mandatory = You cannot leave { $group } yourself, because restrictions apply to its members. Ask a manager of the group or an administrator.
 groups-leave-from-source = Your membership in { $group } comes from the service that manages your account. It has to be ended there.
 groups-title = Join a group
-groups-text = Those who look after the group decide. You see the answer on this page.
-groups-group = Group
-groups-group-hint = Its full name, such as array/pulsars.
+groups-text = Groups give you access to applications and data. Their managers approve requests to join.
 groups-notes = Why do you want to join?
-groups-notes-hint = Those who decide read this.
-groups-ask = Ask
-groups-alike = Do you mean one of these?
+groups-notes-hint = The group’s managers read this.
+groups-ask = Send request
+groups-join-title = Request to join { $group }
+groups-request = Request to join
+groups-search = Group name
+groups-found =
+    { $count ->
+        [one] { $count } group
+       *[other] { $count } groups
+    }
+groups-no-match = No groups found
+groups-previous = Previous groups
+groups-next = More groups
+groups-badge-member = Member
+groups-badge-requested = Requested
 groups-unknown = There is no group of this name.
 groups-member = You are in this group already.
 groups-asked = You have asked to join this group already.
 groups-too-many = Too many of your requests wait. Withdraw one, or ask again later.
 groups-too-early = This is not possible yet: the organisation's servers are being upgraded.
 groups-own = Your requests
-groups-pending = Somebody has to decide.
+groups-pending = Awaiting approval
 groups-approved = You are in the group.
-groups-rejected = You were not let in: { $reason }
+groups-rejected = Declined: { $reason }
 groups-revoke = Withdraw
-groups-done-asked = Those who look after the group will decide.
+groups-done-asked = Your request was sent to the group’s managers.
 groups-done-revoked = The request is withdrawn.
 
 group-requests-title = Who wants to join a group

@@ -6,7 +6,7 @@ account-email = E-mail
 account-email-change = Changer d’adresse e-mail
 account-email-text = Vous recevrez un lien à la nouvelle adresse. Tant que vous ne l’avez pas ouvert, { $address } reste valable.
 account-email-first = Vous recevrez un lien à cette adresse. Elle sera valable dès que vous l’ouvrirez.
-account-email-new = Quelle est votre nouvelle adresse e-mail ?
+account-email-new = Nouvelle adresse e-mail
 account-email-submit = Envoyer le lien
 account-email-sent = Un lien a été envoyé à { $address }. Ouvrez-le dans les 24 heures.
 account-email-same = C’est déjà votre adresse.
@@ -24,15 +24,15 @@ account-authorities = Rôle
 account-administrator = Administration
 account-reader = Lecture : voit tout ici et ne modifie rien
 account-auditor = Audit : voit tout ici, historique compris, et ne modifie rien
-account-user-administrator = Administration des personnes et des groupes
-account-client-administrator = Administration des applications
+account-user-administrator = Administration des utilisateurs
+account-client-administrator = Administration des clients
 account-sign-out = Se déconnecter
 
 account-groups = Groupes
 
-account-identities = Certificats, clés et identités associées
-account-identities-none = Aucune autre identité, aucun certificat et aucune clé SSH ne sont associés à votre compte.
-account-identity-linked = Identité associée
+account-identities = Comptes liés
+account-identities-none = Liez un compte d’un autre fournisseur pour vous connecter avec.
+account-identity-linked = Compte lié
 account-identity-certificate = Certificat
 account-identity-ssh-key = Clé SSH
 account-identity-primary = Par défaut
@@ -44,7 +44,7 @@ account-key-add = Ajouter une clé SSH
 account-key-text = Elle vous ouvre les machines qui connaissent votre compte.
 account-key-key = Votre clé publique
 account-key-hint = C’est la ligne contenue dans le fichier dont le nom finit par .pub, par exemple id_ed25519.pub.
-account-key-name = Quel nom lui donner ?
+account-key-name = Nom
 account-key-name-hint = Par exemple « Portable ».
 account-key-none = Ce n’est pas une clé publique. Elle tient sur une ligne qui commence par ssh- ou ecdsa-.
 account-key-private = C’est votre clé privée : personne d’autre ne doit l’avoir. Elle n’a pas été enregistrée. Collez celle du fichier dont le nom finit par .pub.
@@ -54,9 +54,9 @@ account-key-too-many = Votre compte a atteint le nombre maximal de clés. Retire
 account-key-added = La clé SSH { $fingerprint } est ajoutée.
 account-key-removed = La clé SSH { $fingerprint } est retirée.
 
-account-login-remove-title = Retirer cette identité associée ?
+account-login-remove-title = Retirer ce compte lié ?
 account-login-remove-text = Votre compte chez { $issuer } ne sera plus associé à votre compte ici. Seul un administrateur pourra l’associer de nouveau.
-account-login-removed = L’identité associée est retirée.
+account-login-removed = Le compte lié est retiré.
 account-login-last = Vous ne pourriez plus vous connecter : c’est le seul accès à votre compte. Choisissez d’abord un mot de passe.
 
 account-sessions = Sessions
@@ -66,13 +66,13 @@ account-session-count =
        *[other] Vous avez { $count } sessions ouvertes.
     }
 account-session-this = Cette session
-account-session-address = Adresse
+account-session-address = Adresse IP
 account-session-began = Ouverte le
 account-session-seen = Dernière activité
 account-session-now = active en ce moment
 account-session-active = active il y a { $duration }
-account-session-unknown = Programme inconnu
-account-session-end = Fermer
+account-session-unknown = Navigateur inconnu
+account-session-end = Déconnecter
 account-session-end-all = Se déconnecter partout
 account-session-end-all-text = Ferme toutes les sessions, celle-ci comprise, et annule tous les jetons que des applications détiennent en votre nom.
 
@@ -92,7 +92,7 @@ account-certificate-link = Associer le certificat de ce navigateur
 account-certificate-last = Vous ne pourriez plus vous connecter : ce certificat est le seul accès à votre compte. Choisissez d’abord un mot de passe ou associez un autre certificat.
 
 account-data = Vos données
-account-data-text = Tout ce qui est conservé ici à votre sujet, dans un fichier lisible par des programmes (JSON). Pour tout faire effacer, adressez-vous à un administrateur.
+account-data-text = Un fichier JSON contenant toutes les données qui vous concernent.
 account-data-download = Télécharger
 
 account-done-session = La session est fermée.
@@ -115,3 +115,52 @@ password-common = Ce mot de passe est l’un des premiers que l’on essaie. Cho
 password-personal = Le mot de passe ressemble trop à votre nom d’utilisateur ou à votre adresse e-mail. Choisissez-en un autre.
 password-temporary = Choisissez un mot de passe différent du mot de passe provisoire.
 password-pattern = Le mot de passe ne respecte pas les règles en vigueur chez { $organisation }.
+
+account-text = Vos informations personnelles et les données qui vous concernent.
+account-security-text = Vos moyens de connexion et vos sessions ouvertes.
+account-trusted-devices = Appareils de confiance
+account-certificates = Certificats X.509
+account-certificates-text = Les certificats et clés SSH qui vous identifient auprès des services.
+account-certificates-none = Aucun certificat
+account-certificates-ask = Un administrateur peut lier un certificat à votre compte.
+account-keys = Clés SSH
+account-keys-none = Aucune clé SSH
+
+account-tokens-text = Les jetons d’actualisation permettent aux applications de garder l’accès en votre absence.
+account-tokens-none = Aucun jeton d’actualisation
+account-tokens-none-text = Un jeton apparaît ici quand vous accordez un accès hors ligne à une application.
+account-tokens-exchanged = Les jetons qu’un service a obtenus par échange ne sont pas listés. Pour les révoquer, retirez l’accès du service :
+account-tokens-scopes = Scopes
+account-tokens-issued = Émission
+account-tokens-expires = Expiration
+account-tokens-unused = Pas encore
+account-tokens-untracked = Non enregistrée
+account-tokens-revoke = Révoquer
+account-tokens-revoke-title = Révoquer ce jeton ?
+account-tokens-revoke-text = { $name } ne pourra plus utiliser le jeton émis le { $time }. Ses autres jetons d’actualisation restent valides.
+account-tokens-revoked = Le jeton est révoqué.
+account-tokens-gone = Ce jeton ne fait pas partie de vos jetons actifs.
+
+account-deletion = Supprimer le compte
+account-deletion-text = Un administrateur examine la demande. D’ici là, votre compte fonctionne normalement et vous pouvez l’annuler.
+account-deletion-title = Demander la suppression de votre compte ?
+account-deletion-effect = La suppression du compte { $user } efface son profil et ses appartenances, et révoque ses sessions et ses jetons. Elle est définitive.
+account-deletion-submit = Demander la suppression
+account-deletion-pending = Vous avez demandé la suppression de votre compte
+account-deletion-cancel = Annuler la demande
+account-deletion-cancelled = Votre demande de suppression est annulée.
+account-deletion-rejected = Votre demande de suppression a été refusée
+
+deletions-tab = Suppressions de compte
+deletions-text = Les utilisateurs qui ont demandé la suppression de leur compte.
+deletions-none = Aucune demande de suppression en attente
+deletions-none-text = Les utilisateurs demandent la suppression de leur compte depuis leur profil.
+deletions-approve-title = Supprimer le compte de { $name } ?
+deletions-from-source = Ce compte provient d’une source d’identités, qui peut le recréer. Supprimez-le aussi à la source.
+deletions-approved = Le compte de { $name } est supprimé.
+deletions-reject = Refuser
+deletions-reject-title = Refuser la demande de { $name } ?
+deletions-reason = Motif communiqué à l’utilisateur
+deletions-rejected = La demande de { $name } est refusée.
+deletions-gone = Cette demande a été annulée ou déjà traitée.
+deletions-last-administrator = Le dernier administrateur ne peut pas être supprimé. Ajoutez-en d’abord un autre.

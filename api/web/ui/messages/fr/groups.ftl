@@ -1,7 +1,7 @@
 # Group membership requests: the pages for members and for approvers.
 groups-none = Vous n’êtes encore dans aucun groupe.
 groups-managed = Vous le gérez
-groups-until = Dernier jour
+groups-until = Jusqu’au
 groups-leave = Quitter
 groups-leave-title = Quitter { $group } ?
 groups-leave-text = Vous perdrez les droits de ses membres. Pour revenir, il faudra le demander à ses responsables.
@@ -15,22 +15,32 @@ groups-left = Vous n’êtes plus dans { $group }.
 groups-leave-mandatory = Vous ne pouvez pas quitter { $group } vous-même, car des restrictions s’appliquent à ses membres. Adressez-vous à un responsable du groupe ou à un administrateur.
 groups-leave-from-source = Votre appartenance à { $group } provient du service qui gère votre compte. C’est là qu’il faut y mettre fin.
 groups-title = Rejoindre un groupe
-groups-text = Les responsables du groupe décident. Leur réponse s’affichera sur cette page.
-groups-group = Groupe
-groups-group-hint = Son nom complet, par exemple array/pulsars.
+groups-text = Les groupes donnent accès à des applications et à des données. Leurs responsables approuvent les demandes.
 groups-notes = Pourquoi voulez-vous le rejoindre ?
 groups-notes-hint = Les responsables liront ce texte.
 groups-ask = Envoyer la demande
-groups-alike = Cherchez-vous l’un de ces groupes ?
+groups-join-title = Demander à rejoindre { $group }
+groups-request = Demander à rejoindre
+groups-search = Nom du groupe
+groups-found =
+    { $count ->
+        [one] { $count } groupe
+       *[other] { $count } groupes
+    }
+groups-no-match = Aucun groupe trouvé
+groups-previous = Groupes précédents
+groups-next = Groupes suivants
+groups-badge-member = Membre
+groups-badge-requested = Demandé
 groups-unknown = Aucun groupe ne porte ce nom.
 groups-member = Vous êtes déjà dans ce groupe.
 groups-asked = Vous avez déjà demandé à rejoindre ce groupe.
 groups-too-many = Trop de vos demandes sont en attente. Retirez-en une, ou réessayez plus tard.
 groups-too-early = Ce n’est pas encore possible : les serveurs de l’organisation sont en cours de mise à niveau.
 groups-own = Vos demandes
-groups-pending = En attente d’une décision.
+groups-pending = En attente d’approbation
 groups-approved = Vous êtes dans le groupe.
-groups-rejected = Votre demande a été refusée : { $reason }
+groups-rejected = Refusée : { $reason }
 groups-revoke = Retirer
 groups-done-asked = Les responsables du groupe vont décider.
 groups-done-revoked = La demande est retirée.

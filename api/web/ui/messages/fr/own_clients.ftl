@@ -6,10 +6,12 @@ own-applications-count =
         [one] { $count } application peut utiliser votre compte
        *[other] { $count } applications peuvent utiliser votre compte
     }
-own-applications-none = Les applications à qui vous accordez un accès apparaîtront ici.
-own-applications-text = Chacune garde son accès en votre absence, ou vous connecte sans rien demander.
 own-applications-since = Autorisée le
 own-applications-until = Jusqu’au
+own-applications-last-login = Dernière connexion :
+own-applications-permissions = Autorisations
+own-applications-no-access = Aucun accès durable
+own-applications-delete-heading = Supprimer l’application
 own-applications-once = Elle garde l’accès que vous lui avez accordé une fois. Elle vous redemandera la prochaine fois.
 own-applications-preapproved = Votre organisation répond d’elle ; elle n’a donc pas eu à vous demander.
 own-applications-more = Il y en a d’autres. Elles apparaîtront ici à mesure que vous retirez l’accès à celles-ci.
@@ -28,17 +30,17 @@ own-applications-new = Nouvelle application
 own-applications-suspended = suspendue par un administrateur
 own-applications-ends = sera supprimée le { $day } si personne ne l’utilise d’ici là
 own-applications-create = Créer l’application
-own-applications-create-after = Vous pourrez ensuite copier son identifiant et son secret.
+own-applications-create-after = La page suivante affiche son ID client et son secret.
 own-applications-created = { $name } : tout est prêt
 own-applications-created-before = Cette application a déjà été créée, et son secret a été affiché à ce moment-là. Si vous ne l’avez plus, créez-en un nouveau.
 own-applications-left-out = Seul un administrateur peut lui permettre de demander ceci : { $scopes }
 own-applications-full = Vous gérez 100 applications, et c’est le maximum. Supprimez-en une qui ne sert plus.
 own-applications-closed = Il n’est pas possible de déclarer des applications ici. Adressez-vous à un administrateur.
 
-own-applications-try = Essayer
+own-applications-try = Aperçu du jeton
 own-applications-save = Enregistrer
 own-applications-saved = Enregistré.
-own-applications-credentials = Ce qu’elle doit connaître
+own-applications-credentials = Identifiants
 own-applications-secret = Nouveau secret…
 own-applications-secret-title = Un nouveau secret pour { $name } ?
 own-applications-secret-text = Le secret actuel cessera aussitôt de fonctionner. Personne ne pourra se connecter à { $name } tant que l’application n’aura pas le nouveau.

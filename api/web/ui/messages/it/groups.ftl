@@ -1,7 +1,7 @@
 # Group membership requests: the pages for members and for approvers.
 groups-none = Non fa ancora parte di alcun gruppo.
 groups-managed = Lo gestisce Lei
-groups-until = Ultimo giorno
+groups-until = Fino al
 groups-leave = Lascia
 groups-leave-title = Lasciare { $group }?
 groups-leave-text = Perderà i diritti dei suoi membri. Per rientrare dovrà chiederlo ai responsabili.
@@ -15,22 +15,32 @@ groups-left = Non fa più parte di { $group }.
 groups-leave-mandatory = Non può lasciare { $group } autonomamente, perché ai suoi membri si applicano restrizioni. Si rivolga a un responsabile del gruppo o a un amministratore.
 groups-leave-from-source = La sua appartenenza a { $group } proviene dal servizio che gestisce il suo account. Va terminata lì.
 groups-title = Entra in un gruppo
-groups-text = Decidono i responsabili del gruppo. Vedrà la risposta in questa pagina.
-groups-group = Gruppo
-groups-group-hint = Il nome completo, per esempio array/pulsars.
+groups-text = I gruppi danno accesso ad applicazioni e dati. I responsabili approvano le richieste di adesione.
 groups-notes = Perché vuole entrare?
 groups-notes-hint = Lo leggerà chi decide.
 groups-ask = Invia la richiesta
-groups-alike = Intende uno di questi?
+groups-join-title = Richiesta di adesione a { $group }
+groups-request = Chiedi di aderire
+groups-search = Nome del gruppo
+groups-found =
+    { $count ->
+        [one] { $count } gruppo
+       *[other] { $count } gruppi
+    }
+groups-no-match = Nessun gruppo trovato
+groups-previous = Gruppi precedenti
+groups-next = Altri gruppi
+groups-badge-member = Membro
+groups-badge-requested = Richiesto
 groups-unknown = Non esiste un gruppo con questo nome.
 groups-member = Fa già parte di questo gruppo.
 groups-asked = Ha già chiesto di entrare in questo gruppo.
 groups-too-many = Troppe Sue richieste sono in attesa. Ne ritiri una, oppure riprovi più tardi.
 groups-too-early = Non è ancora possibile: i server dell’organizzazione sono in aggiornamento.
 groups-own = Le Sue richieste
-groups-pending = In attesa di una decisione.
+groups-pending = In attesa di approvazione
 groups-approved = Fa parte del gruppo.
-groups-rejected = La richiesta è stata rifiutata: { $reason }
+groups-rejected = Respinta: { $reason }
 groups-revoke = Ritira
 groups-done-asked = Decideranno i responsabili del gruppo.
 groups-done-revoked = La richiesta è stata ritirata.

@@ -6,10 +6,12 @@ own-applications-count =
         [one] 1 applicazione può usare il Suo account
        *[other] { $count } applicazioni possono usare il Suo account
     }
-own-applications-none = Qui compariranno le applicazioni a cui consente l’accesso.
-own-applications-text = Ciascuna mantiene l’accesso in Sua assenza, oppure La fa accedere senza chiedere.
 own-applications-since = Data del consenso
 own-applications-until = Scadenza
+own-applications-last-login = Ultimo accesso:
+own-applications-permissions = Autorizzazioni
+own-applications-no-access = Nessun accesso duraturo
+own-applications-delete-heading = Elimina applicazione
 own-applications-once = Mantiene l’accesso che ha consentito una volta. La prossima volta lo chiederà di nuovo.
 own-applications-preapproved = La Sua organizzazione ne risponde, quindi non ha dovuto chiedere.
 own-applications-more = Ce ne sono altre. Compariranno qui man mano che revoca l’accesso a queste.
@@ -28,17 +30,17 @@ own-applications-new = Nuova applicazione
 own-applications-suspended = sospesa da un amministratore
 own-applications-ends = sarà eliminata il giorno { $day } se nessuno la usa prima
 own-applications-create = Crea l’applicazione
-own-applications-create-after = Poi potrà copiare il suo ID e il suo segreto.
+own-applications-create-after = La pagina successiva mostra l’ID client e il segreto.
 own-applications-created = { $name }: tutto pronto
 own-applications-created-before = Questa applicazione è già stata creata e il suo segreto è stato mostrato allora. Se non lo ha più, ne crei uno nuovo.
 own-applications-left-out = Solo un amministratore può permetterle di chiedere questo: { $scopes }
 own-applications-full = Gestisce 100 applicazioni, il massimo possibile. Ne elimini una che non si usa più.
 own-applications-closed = Qui non è possibile registrare applicazioni. Si rivolga a un amministratore.
 
-own-applications-try = Prova
+own-applications-try = Anteprima del token
 own-applications-save = Salva
 own-applications-saved = Salvato.
-own-applications-credentials = Ciò che deve sapere
+own-applications-credentials = Credenziali
 own-applications-secret = Nuovo segreto…
 own-applications-secret-title = Un nuovo segreto per { $name }?
 own-applications-secret-text = Il segreto attuale di { $name } smetterà subito di funzionare. Nessuno potrà accedervi finché l’applicazione non avrà quello nuovo.
