@@ -170,7 +170,7 @@ for (const [name, page, button] of [
 await pressed(rut, 'main form button[type=submit]');
 await look(rut, 'console-outcome');
 await rut.setViewportSize({ width: 360, height: 740 });
-await rut.locator('button.menu').click();
+await rut.locator('[popovertarget=menu]').click();
 await rut.screenshot({ path: join(asked.artifacts, 'console-menu-phone.png') });
 
 done({ screenshots: await closed((text) => /status of 4\d\d/.test(text)) });

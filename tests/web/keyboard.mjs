@@ -52,7 +52,12 @@ export function keyboard(page) {
     enter,
     follow: (name) => enter(named('link')(name)),
     push: (name) => enter(named('button')(name)),
-    menu: (name) => enter(page.locator('#menu').getByRole('link', { name, exact: true })),
+    /** Opens a page of the administration. */
+    async menu(name) {
+      const entry = (label) => page.locator('#menu').getByRole('link', { name: new RegExp(`^${label}( \\d+ pending)?$`) });
+      if ((await entry('Administration').count()) > 0) await enter(entry('Administration'));
+      await enter(entry(name));
+    },
     tick: (name) => space(named('checkbox')(name)),
     unfold: (words) => space(main.locator('summary', { hasText: words }).last()),
     /** Replaces a field's value. `label` is the start of its name. */

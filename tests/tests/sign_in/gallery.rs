@@ -14,6 +14,7 @@ use woad_tests::{
 
 use crate::chromium::{find_chromium, realm_branding};
 use crate::links::crawl;
+use crate::sample_objects::add_sample_objects;
 use crate::sample_organisation::{Organisation, SSH_KEY, call_admin};
 
 /// The time limit for about a hundred pages, each inspected three times.
@@ -21,7 +22,8 @@ const TIMEOUT: Duration = Duration::from_secs(900);
 /// Links that lead to a file, which a browser saves instead of showing it.
 const DOWNLOADS: [&str; 2] = ["/account/data", "/saml/idp/metadata"];
 /// Pages that look different with a query parameter, or that need one.
-const WITH_PARAMETERS: [&str; 7] = [
+const WITH_PARAMETERS: &[&str] = &[
+    "/access/role?",
     "/search?search=a",
     "/people?choose=true",
     "/people?only=role",
@@ -75,7 +77,10 @@ async fn collect_console_pages(
     administrator: &TestUser,
 ) -> Result<BTreeMap<String, String>> {
     let crawled_pages = crawl(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
-    let is_page = |page: &str| !DOWNLOADS.contains(&page) && (!page.contains('?') || WITH_PARAMETERS.contains(&page));
+    let is_page = |page: &str| {
+        !DOWNLOADS.contains(&page)
+            && (!page.contains('?') || WITH_PARAMETERS.iter().any(|prefix| page.starts_with(prefix)))
+    };
     let pages = crawled_pages.into_iter().filter(|(page, _)| is_page(page));
     Ok(pages
         .map(|(page, url)| (page.trim_matches('/').replace(['/', '?', '='], "-").replace('*', "one"), url))
@@ -140,6 +145,7 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
     let administrator = json!({"user_name": "root", "email": "root@example.org", "given": "Rut", "family": "Okoye"});
     let administrator_link = create_link(&cluster, &format!("{path}/administrators"), &administrator).await?;
     let organisation = Organisation::new(&cluster, &realm, &sink).await?;
+    add_sample_objects(&cluster, &realm, "")?;
 
     let input = json!({
         "chromium": chromium,

@@ -1,5 +1,5 @@
-//! Checks that every link on every page works for the user who sees it, that no page needs JavaScript, and that
-//! controls on a page that do different things have different names.
+//! Checks that every link on every page works for the user who sees it, that no page needs JavaScript or shows
+//! users' text as markup, and that controls on a page that do different things have different names.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
@@ -15,22 +15,28 @@ use woad_tests::{
     Browser, BrowserPage, Cluster, ClusterSetup, HttpResponse, Realm, SmtpSink, TestUser, free_address, unescape_html,
 };
 
+use crate::sample_objects::add_sample_objects;
 use crate::sample_organisation::Organisation;
 
 /// The maximum size of a page, in bytes.
 const MAX_PAGE_BYTES: usize = 100 * 1024;
+/// Text that is appended to names and descriptions. Unescaped, it would end an attribute and start an element.
+const MARKUP_PROBE: &str = "\"x-probe><x-probe>";
 
 /// Pages that a user with this role must be able to reach by links. The lists are not exhaustive.
 const ADMINISTRATOR_PAGES: &str = "
     /people/* /people/*/profile /people/new /groups/* /groups/*/add /groups/*/move /applications/* /applications/*/change
     /applications/new /access/rules/* /access/scopes/* /access/exchange/* /access/why /history /overview /requests/*
-    /requests/groups /requests/invitations /settings/rules /settings/mails/*/*";
+    /requests/groups /requests/invitations /settings/rules /settings/mails/*/* /settings/sent-emails /people/import
+    /people/*#probe /webhooks /cluster";
 const READER_PAGES: &str = "/people/* /groups/* /applications/* /access/rules/* /settings";
 const AUDITOR_PAGES: &str = "/people/* /groups/* /applications/* /history";
 const USER_ADMIN_PAGES: &str = "/overview /people/* /people/new /groups/*/add /requests/* /requests/groups";
 const CLIENT_ADMIN_PAGES: &str = "/overview /applications/* /applications/*/change /applications/new";
 const MANAGER_PAGES: &str = "/groups/* /groups/*/add /groups/*/change /requests/groups";
-const MEMBER_PAGES: &str = "/account /account/data /account/groups /account/applications/own/* /rules";
+const MEMBER_PAGES: &str = "
+    /account/security /account/tokens /account/certificates
+    /account /account/data /account/groups /account/applications/own/* /rules";
 
 #[expect(clippy::unwrap_used, reason = "the patterns are constants")]
 fn compile_regex(text: &str) -> Regex {
@@ -75,6 +81,8 @@ fn find_problem(response: &HttpResponse) -> Option<String> {
         |tag: &str| tag.contains("type=\"button\"") && !tag.contains(" hidden") && !tag.contains("popovertarget=");
     if *status != 200 {
         Some(format!("{status}"))
+    } else if body.contains("<x-probe") || body.contains("\"x-probe") {
+        Some("unescaped text".to_owned())
     } else if body.len() > MAX_PAGE_BYTES {
         Some(format!("{} bytes", body.len()))
     } else {
@@ -105,6 +113,14 @@ pub(crate) async fn crawl(mut browser: Browser, realm: &Realm, user: &TestUser) 
             }
         };
         let is_page = !is_download && response.header("content-type").starts_with("text/html");
+        // Also open an object with the probe if another object of its kind came first.
+        let probed = |href: &str| {
+            response
+                .body
+                .split(&format!("href=\"{href}\""))
+                .skip(1)
+                .any(|rest| rest.split("</a>").next().is_some_and(|label| label.contains("x-probe")))
+        };
         let problem = if is_page || response.status != 200 { find_problem(&response) } else { None };
         problems.extend(problem.map(|problem| format!("{from} leads to {address}: {problem}")));
         for (href, is_download) in extract_links(if is_page { &response.body } else { "" }) {
@@ -113,7 +129,11 @@ pub(crate) async fn crawl(mut browser: Browser, realm: &Realm, user: &TestUser) 
                 continue;
             }
             let target = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));
-            if let Entry::Vacant(new) = visited.entry(url_pattern(&url)) {
+            let mut pattern = url_pattern(&url);
+            if visited.contains_key(&pattern) && probed(&href) {
+                pattern.push_str("#probe");
+            }
+            if let Entry::Vacant(new) = visited.entry(pattern) {
                 new.insert(target.clone());
                 queue.push_back((target, is_download, path.clone()));
             }
@@ -131,6 +151,7 @@ async fn every_console_link_works_for_the_user_who_sees_it_and_has_a_distinct_na
     let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
     let realm = cluster.create_realm(0, json!({})).await?;
     let organisation = Organisation::new(&cluster, &realm, &sink).await?;
+    add_sample_objects(&cluster, &realm, MARKUP_PROBE)?;
     let crawl_as = |user| crawl(Browser::new(&cluster.endpoints(), &realm.issuer), &realm, user);
     let administrator = crawl_as(&organisation.administrator).await?;
     let member = crawl_as(&organisation.member).await?;

@@ -18,6 +18,7 @@ mod mfa_existing_users;
 mod oidc_agent;
 mod saml_modules;
 mod saml_requests;
+mod sample_objects;
 mod sample_organisation;
 mod user_lifecycle;
 mod xrootd;
