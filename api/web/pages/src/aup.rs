@@ -13,6 +13,7 @@ use woad_identity::authentication::csrf;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, SignAupError};
 use woad_identity::users::user::User;
+use woad_ui::markdown;
 use woad_ui::menu::{Menu, MenuSection};
 
 use crate::error::PageError;
@@ -42,8 +43,8 @@ struct AupView {
     description: String,
     /// The effective date as text, such as "In force since 14 November 2027."
     since: String,
-    /// The lines of each paragraph.
-    paragraphs: Vec<Vec<String>>,
+    /// The text, rendered from Markdown.
+    text: Safe<String>,
     /// A link to the policy, if it is published elsewhere.
     link: Option<Safe<String>>,
 }
@@ -106,12 +107,11 @@ pub(crate) fn signature_status(lang: Lang, aup: &AcceptableUsePolicy, user: &Use
 
 impl AupView {
     fn new(lang: Lang, aup: &AcceptableUsePolicy) -> Self {
-        let split_lines = |text: &str| text.lines().map(str::to_owned).collect::<Vec<_>>();
         let url = Some(aup.document.url.as_str()).filter(|url| !url.is_empty());
         Self {
             description: aup.document.description.clone(),
             since: lang.with("aup-since", "day", time_format::format_date(lang, aup.terms.effective_at_ms).text),
-            paragraphs: aup.document.text.split("\n\n").map(split_lines).filter(|lines| !lines.is_empty()).collect(),
+            text: markdown::render(&aup.document.text),
             link: url.map(|url| message_with_link(lang, "aup-there", "address", url, url)),
         }
     }
@@ -152,7 +152,7 @@ fn build_page(
     status: StatusCode,
     error: Option<String>,
 ) -> AupPage {
-    let layout = PageLayout { failed: status.is_client_error(), ..layout };
+    let layout = PageLayout { failed: status.is_client_error(), wide: true, ..layout };
     AupPage { error, aup: AupView::new(page_request.lang, aup), form, sign_in_url, layout }
 }
 

@@ -22,6 +22,8 @@ pub struct ConfirmationPrompt {
     pub title: String,
     /// The paragraphs that describe what will happen.
     pub text: Vec<Safe<String>>,
+    /// A rendered [Markdown](crate::markdown) document to show after the paragraphs.
+    pub document: Option<Safe<String>>,
     /// Additional fields, such as a reason.
     pub inputs: Vec<FormInput>,
     /// The validation errors of the additional fields.

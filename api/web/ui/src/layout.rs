@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_http::page::PageCall;
-use woad_identity::realms::realm::{self, Realms};
+use woad_identity::realms::realm::{self, Colour, Realms};
 use woad_identity::users::organisation::Organisations;
 
 use crate::flash::FlashMessage;
@@ -20,6 +20,8 @@ pub struct PageLayout {
     pub organisation: String,
     /// The URL of the realm's logo.
     pub logo_url: Option<String>,
+    /// The realm's accent colour.
+    pub accent: Option<Colour>,
     /// The URL at which the realm's users get help.
     pub help_url: Option<String>,
     /// The URL of the realm's privacy policy.
@@ -43,6 +45,7 @@ impl PageLayout {
             lang,
             organisation: realm.map(organisation_name).unwrap_or_default(),
             logo_url: None,
+accent: realm.and_then(|realm| realm.row.accent()),
             help_url: realm.and_then(|realm| support::href(&realm.row)),
             privacy_url: realm.map(|realm| realm.row.privacy_url.clone()).filter(|url| !url.is_empty()),
             languages: Vec::new(),

@@ -6,6 +6,7 @@
 // Templates refer to this crate by name, including the crate's own templates.
 extern crate self as woad_ui;
 
+mod accent;
 pub mod access_summary;
 pub mod asset_call;
 pub mod authenticated_request;
@@ -31,6 +32,7 @@ pub mod language_switcher;
 pub mod layout;
 pub mod locale;
 pub mod login_redirect;
+pub mod markdown;
 pub mod menu;
 pub mod message;
 pub mod page;

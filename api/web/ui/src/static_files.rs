@@ -13,9 +13,10 @@ use raft_store_core::Freshness;
 use woad_http::Services;
 use woad_http::page::{PageErrorKind, SessionlessCall};
 use woad_identity::GroupId;
-use woad_identity::realms::realm;
+use woad_identity::realms::realm::{self, Colour};
 use woad_identity::users::organisation;
 
+use crate::accent;
 use crate::asset_call::AssetCall;
 use crate::error::PageError;
 use crate::page_request::PageRequest;
@@ -94,6 +95,25 @@ pub async fn serve_form_post_script(_: Services, call: AssetCall) -> Response {
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn serve_style(_: Services, call: AssetCall) -> Response {
     serve_file(&call.uri, &call.headers, "text/css; charset=utf-8", STYLE.as_bytes(), &STYLE_TAG)
+}
+
+/// Returns the URL of the style sheet for an accent colour.
+#[must_use]
+pub fn accent_href(colour: Colour) -> String {
+    format!("/woad/accent.css?v={}", accent_tag(colour))
+}
+
+/// Includes the main style sheet's tag, because the shades depend on its backgrounds.
+fn accent_tag(colour: Colour) -> String {
+    format!("{}.{}", colour.to_string().trim_start_matches('#'), *STYLE_TAG)
+}
+
+/// `GET /woad/accent.css`. The colour is taken from the URL; without a valid one, the style sheet is empty.
+#[expect(clippy::unused_async, reason = "handlers are asynchronous")]
+pub async fn serve_accent(_: Services, call: AssetCall) -> Response {
+    let colour = call.uri.query().and_then(|query| Colour::parse(query.strip_prefix("v=")?.split('.').next()?));
+    let (sheet, tag) = colour.map(|colour| (accent::render_style_sheet(colour), accent_tag(colour))).unwrap_or_default();
+    serve_file(&call.uri, &call.headers, "text/css; charset=utf-8", sheet.as_bytes(), &tag)
 }
 
 /// `GET /woad/icon.svg`.

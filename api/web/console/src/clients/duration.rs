@@ -23,7 +23,7 @@ const DAY: u32 = 24 * HOUR;
 
 /// Parses a duration such as "1h", "30 days" or "2 Stunden" into seconds. Empty text yields zero, which means the
 /// default.
-pub(super) fn parse_duration(text: &str) -> Option<u32> {
+pub(crate) fn parse_duration(text: &str) -> Option<u32> {
     let text = text.trim().to_lowercase();
     if text.is_empty() {
         return Some(0);
@@ -35,7 +35,7 @@ pub(super) fn parse_duration(text: &str) -> Option<u32> {
 }
 
 /// Formats a duration in the largest unit that divides it evenly. Returns an empty string for zero.
-pub(super) fn format_duration(seconds: u32) -> String {
+pub(crate) fn format_duration(seconds: u32) -> String {
     let largest_unit = [(DAY, 'd'), (HOUR, 'h'), (MINUTE, 'm'), (1, 's')]
         .into_iter()
         .find(|(length, _)| seconds.is_multiple_of(*length));

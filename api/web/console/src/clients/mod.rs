@@ -4,7 +4,7 @@ mod claim_scopes;
 mod create;
 mod create_saml;
 mod delete;
-mod duration;
+pub(crate) mod duration;
 mod edit;
 mod kind;
 mod list;

@@ -18,14 +18,13 @@ use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
-use woad_ui::html::{escape_text, plain};
-use woad_ui::i18n::Lang;
+use woad_ui::html::plain;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::{page, time_format};
+use woad_ui::{markdown, page, time_format};
 
-use super::aup_form::{build_inputs, build_patch, to_form_errors};
+use super::aup_form::{TEXT, build_inputs, build_patch, to_form_errors};
 use super::summary;
 
 const PATH: &str = "/settings/rules";
@@ -44,6 +43,12 @@ struct AupSettingsPage {
     due: Option<String>,
     inputs: Vec<FormInput>,
     errors: FormErrors,
+    /// The text in the form, as users will read it.
+    preview: Option<Safe<String>>,
+}
+
+fn render_text(text: &str) -> Option<Safe<String>> {
+    (!text.is_empty()).then(|| markdown::render(text))
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
@@ -57,12 +62,14 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let describe_deadline = |aup: &AcceptableUsePolicy| {
         lang.with("settings-aup-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).text)
     };
+let inputs = build_inputs(lang, aup.as_ref(), request.form(), &errors);
     let template = AupSettingsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         signed_in_user_id: request.user_id().to_string(),
         now: summary::describe_aup(lang, aup.as_ref()),
         due: aup.as_ref().map(describe_deadline),
-        inputs: build_inputs(lang, aup.as_ref(), request.form(), &errors),
+        preview: inputs.iter().find(|input| input.id == TEXT).and_then(|input| render_text(&input.value)),
+inputs,
         layout: PageLayout { failed, ..layout },
         errors,
     };
@@ -78,7 +85,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 /// `POST /settings/rules`.
 pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call.page).await?;
-    if request.is_redisplay() {
+    if request.is_redisplay() || request.form().get(ACTION_FIELD) == Some("preview") {
         return render(&request, FormErrors::empty()).await;
     }
     if request.form().get(ACTION_FIELD) == Some(REMOVE) { remove(&request).await } else { save(&request).await }
@@ -183,14 +190,6 @@ async fn count_active_users(request: &AuthenticatedRequest) -> Result<usize, Pag
         .await
 }
 
-/// Renders the AUP as users will read it, one paragraph per item.
-fn preview_paragraphs(lang: Lang, aup: &AcceptableUsePolicy) -> Vec<Safe<String>> {
-    let render_paragraph = |text: &str| Safe(text.lines().map(escape_text).collect::<Vec<_>>().join("<br>"));
-    let heading = plain(&lang.text("settings-aup-preview"));
-    let url = (!aup.document.url.is_empty()).then(|| plain(&aup.document.url));
-    let text = aup.document.text.split("\n\n").filter(|text| !text.trim().is_empty()).map(render_paragraph);
-    [heading].into_iter().chain(url).chain(text).collect()
-}
 
 async fn confirm(
     request: &AuthenticatedRequest,
@@ -200,7 +199,9 @@ async fn confirm(
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let mut args = FluentArgs::new();
-    args.set("users", lang.format_number(count_active_users(request).await?));
+    let count = count_active_users(request).await?;
+args.set("count", count);
+args.set("users", lang.format_number(count));
     args.set("day", time_format::format_date_time(lang, after.terms.grace_until_ms).text);
     args.set("days", after.terms.validity_days);
     let effect = match reason {
@@ -210,13 +211,15 @@ async fn confirm(
     };
     let fields =
         request.form().parameters().iter().filter(|(name, _)| !matches!(name.as_str(), "csrf" | CONFIRMATION_FIELD));
+let paragraphs = [effect, lang.text("settings-aup-preview"), after.document.url.clone()];
     let prompt = ConfirmationPrompt {
         title: lang.text(if reason == SigningReason::ShorterValidity {
             "settings-aup-shorter-question"
         } else {
             "settings-aup-question"
         }),
-        text: [plain(&effect)].into_iter().chain(preview_paragraphs(lang, after)).collect(),
+        text: paragraphs.iter().filter(|text| !text.is_empty()).map(|text| plain(text)).collect(),
+document: render_text(&after.document.text),
         submit: lang.text(if reason == SigningReason::ShorterValidity {
             "settings-aup-shorter-submit"
         } else {
@@ -246,6 +249,7 @@ async fn remove(request: &AuthenticatedRequest) -> Result<Response, PageError> {
             action: PATH.to_owned(),
             fields: vec![(ACTION_FIELD.to_owned(), REMOVE.to_owned())],
             confirmation_value: version,
+is_destructive: true,
             back_url: PATH.to_owned(),
             ..ConfirmationPrompt::default()
         };

@@ -9,6 +9,8 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 
+use super::changes::redisplay;
+
 pub(super) const TEXT: &str = "lines-text";
 const URL: &str = "url";
 const DAYS: &str = "days";
@@ -25,7 +27,8 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
     [
         FormInput {
             kind: InputKind::TextArea,
-            max_length: 48 * 1024,
+            hint: lang.text("settings-aup-text-hint"),
+max_length: 48 * 1024,
             ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text)
         },
         FormInput {
@@ -49,16 +52,7 @@ pub(super) fn build_inputs(
     form: &Form,
     errors: &FormErrors,
 ) -> Vec<FormInput> {
-    let stored = stored_inputs(lang, aup).map(|input| {
-        let current = input.original_value.clone();
-        let submitted_input = input.with_submitted(form);
-        // A user who has seen the conflicting value may overwrite it.
-        if errors.has(&submitted_input.id) {
-            FormInput { original_value: current, ..submitted_input }
-        } else {
-            submitted_input
-        }
-    });
+    let stored = stored_inputs(lang, aup).map(|input| redisplay(input, form, errors));
     let choice = |value: &str, text_key: &str| InputChoice::new(value, lang.text(text_key));
     let mut choices = vec![choice("usual", "settings-aup-usual")];
     choices.extend(aup.map(|_| choice("stay", "settings-aup-stay")));
@@ -77,7 +71,7 @@ pub(super) fn build_inputs(
         hint: lang.text("settings-aup-last-day-hint"),
         ..optional_input(LAST_DAY, "settings-aup-last-day")
     };
-    stored.into_iter().chain([renewal, last_day.with_submitted(form)]).collect()
+    stored.into_iter().chain([renewal, last_day.into_date().with_submitted(form)]).collect()
 }
 
 /// Builds the patch from the fields that the form changes.
@@ -113,7 +107,7 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
             if let Some(end) = parse_end_of_day(trim(form.get(LAST_DAY).unwrap_or_default())) {
                 SignatureRenewal::Deadline(end)
             } else {
-                errors.push(LAST_DAY, lang.text("audit-invalid-date"));
+                errors.push(LAST_DAY, lang.text("settings-aup-invalid-day"));
                 SignatureRenewal::IfChanged
             }
         }

@@ -6,19 +6,19 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, Read, StoredRecord, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Form, Services, WithPath};
+use woad_http::{Services, WithPath};
 use woad_identity::realms::realm::{self, Realms, UpdateRealmError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
-use woad_ui::field_change::FieldChange;
-use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
+use super::changes::{collect_changes, redisplay, report_saved};
+use super::{setting, summary};
+use crate::picker;
 use super::logo::LogoView;
 use super::section::{SettingChange, SettingFormError, SettingsSection};
 use crate::path::SettingsSectionPath;
@@ -30,6 +30,7 @@ struct EditSettingsPage {
     csrf: String,
     signed_in_user_id: String,
     title: String,
+    summary: String,
     action: String,
     inputs: Vec<FormInput>,
     errors: FormErrors,
@@ -62,26 +63,22 @@ pub(super) async fn render(
         // A caller who may not change these settings gets no form.
         request.authorize_read(view, section.required_permission(&realm)?)?;
         let logo = realm::get_logo(view, &realm.key)?.map(|logo| logo.revision);
-        Ok((request.layout(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo))
+let summary = summary::describe_section(lang, section.name, &realm)?;
+        Ok((request.layout(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo, summary))
     });
-    let (layout, stored, logo) = page_data.await?;
-    let inputs = stored.into_iter().map(|input| {
-        let current = input.original_value.clone();
-        let submitted_input = input.with_submitted(request.form());
-        // A user who has seen the conflicting value may overwrite it.
-        if errors.has(&submitted_input.id) {
-            FormInput { original_value: current, ..submitted_input }
-        } else {
-            submitted_input
-        }
-    });
+    let (layout, stored, logo, summary) = page_data.await?;
+    // The logo has its own form, which has none of these fields.
+let is_submitted = request.page.call.parts.uri.path() != "/settings/logo";
+let fill = |input| if is_submitted { redisplay(input, request.form(), &errors) } else { input };
+let mut inputs: Vec<FormInput> = stored.into_iter().map(fill).collect();
+picker::populate(request, &mut inputs).await?;
     let failed = !errors.is_empty() || logo_error.is_some();
     let template = EditSettingsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         signed_in_user_id: request.user_id().to_string(),
         title: lang.text(section.title),
         action: section.href(),
-        inputs: inputs.collect(),
+        summary, inputs,
         logo: (section.name == "name").then(|| LogoView::new(logo, logo_error)),
         layout: PageLayout { failed, ..layout },
         errors,
@@ -99,28 +96,6 @@ pub(super) async fn show(
     render(&request, section, FormErrors::empty(), None).await
 }
 
-/// Collects the fields that the form changes.
-fn collect_changes(lang: Lang, form: &Form, stored: Vec<FormInput>) -> Result<Vec<SettingChange>, FormErrors> {
-    let mut changes = Vec::new();
-    let mut errors = FormErrors::empty();
-    for input in stored {
-        // A required choice always has a value, so a form that omits it leaves it unchanged.
-        let is_required_choice =
-            input.choices().is_some_and(|(choices, _)| choices.iter().all(|choice| !choice.value.is_empty()));
-        let FormInput { id: field, value: from, .. } = input;
-        if is_required_choice && !form.has(&field) {
-            continue;
-        }
-        match FieldChange::from_form(form, &field, &from) {
-            FieldChange::Unchanged => {}
-            FieldChange::Updated(to) => changes.push(SettingChange { field, from, to }),
-            FieldChange::Conflict(concurrent_value) => {
-                errors.push(field, lang.with("field-clash", "theirs", concurrent_value));
-            }
-        }
-    }
-    if errors.is_empty() { Ok(changes) } else { Err(errors) }
-}
 
 /// Converts a domain error to an error on a form field.
 fn to_setting_error(
@@ -145,7 +120,8 @@ pub(super) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, SettingsSectionPath>,
 ) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let mut request = AuthenticatedRequest::for_form(services, call).await?;
+request.page.call.form = setting::convert_group_lists(request.form());
     let section = path_section(&request, &path)?;
     if request.is_redisplay() {
         return render(&request, section, FormErrors::empty(), None).await;
@@ -171,16 +147,8 @@ pub(super) async fn submit(
     match result.await? {
         Ok(changes) if changes.is_empty() => Ok(page::see_other(MenuSection::Settings.href())),
         Ok(changes) => {
-            let undo_fields = changes.iter().flat_map(|SettingChange { field, from, to }| {
-                [(field.clone(), from.as_str()), (format!("was-{field}"), to.as_str())]
-            });
-            let undo_fields: Vec<(String, &str)> = undo_fields.collect();
-            let undo_fields: Vec<(&str, &str)> =
-                undo_fields.iter().map(|(name, value)| (name.as_str(), *value)).collect();
-            let outcome = FlashMessage::success(lang.with("settings-saved", "title", lang.text(section.title)));
-            request
-                .redirect_with_outcome(MenuSection::Settings.href(), outcome.with_undo(section.href(), &undo_fields))
-                .await
+            let outcome = report_saved(lang, lang.text(section.title), section.href(), &changes);
+request.redirect_with_outcome(MenuSection::Settings.href(), outcome).await
         }
         Err(errors) => render(&request, section, errors, None).await,
     }

@@ -23,6 +23,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
+use super::changes::redisplay;
 use super::edit::load_realm;
 use super::email_kinds;
 use crate::path::EmailTemplatePath;
@@ -69,13 +70,13 @@ fn error_message(lang: Lang, error: &EmailTemplateError) -> String {
 }
 
 /// Returns the variables that a template can use, in template syntax, each with an example.
-fn template_variables(kind: EmailKind) -> Vec<(String, String)> {
+fn template_variables(kind: EmailKind, organisation: &str) -> Vec<(String, String)> {
     let to_text = |value: Value| match value {
         Value::String(text) => text,
         other => other.to_string(),
     };
     let specific = kind.variables().into_iter().map(|variable| (variable.name, to_text(variable.example)));
-    let common = [("organisation", String::new()), ("name", "Mira Vogt".to_owned())];
+    let common = [("organisation", organisation.to_owned()), ("name", "Mira Vogt".to_owned())];
     common.into_iter().chain(specific).map(|(name, example)| (format!("{{{{ {name} }}}}"), example)).collect()
 }
 
@@ -112,8 +113,6 @@ async fn render(
         required: true,
         ..FormInput::from_stored(TEXT, lang.text("settings-email-text"), source.trim_end())
     };
-    let current = input.original_value.clone();
-    let submitted_input = input.with_submitted(form);
     let language_tab = |tag: String| {
         let name = Lang::ALL
             .into_iter()
@@ -128,9 +127,8 @@ async fn render(
         title: email_kinds::label(lang, kind),
         action: href(path),
         languages: languages.into_iter().map(language_tab).collect(),
-        // A user who has seen the conflicting text may overwrite it.
-        input: if failed { FormInput { original_value: current, ..submitted_input } } else { submitted_input },
-        values: template_variables(kind),
+        input: redisplay(input, form, &errors),
+        values: template_variables(kind, &layout.organisation),
         customised,
         preview: email.ok(),
         layout: PageLayout { failed, ..layout },

@@ -23,7 +23,7 @@ struct EmailTemplateListPage {
     /// A sentence that states the language of emails.
     language: String,
     /// For each kind of email: its URL, its name, and whether the organisation has customised it.
-    templates: Vec<(String, String, bool)>,
+    columns: Vec<Vec<(String, String, bool)>>,
 }
 
 /// Renders the list of email templates.
@@ -37,10 +37,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             let is_customised = templates.iter().any(|text| text.kind == *kind && text.is_custom);
             (format!("/settings/mails/{}/{}", kind.name(), lang.tag()), email_kinds::label(lang, *kind), is_customised)
         };
+let columns = EmailKind::ALL.chunks(EmailKind::ALL.len().div_ceil(2));
         Ok(EmailTemplateListPage {
             layout: request.layout(view, MenuSection::Settings)?,
             language: summary::describe_language(lang, &load_realm(view, &request)?.row),
-            templates: EmailKind::ALL.iter().map(to_row).collect(),
+            columns: columns.map(|kinds| kinds.iter().map(to_row).collect()).collect(),
         })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))

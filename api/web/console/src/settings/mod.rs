@@ -1,10 +1,11 @@
-//! `/settings`: the organisation's name and logo, registration, account lifecycle, the AUP and email templates.
+//! `/settings` and `/voms`: branding, sign-in, registration, account lifecycle, the AUP, emails and VOs.
 //!
 //! Each group of settings is summarised in a sentence and edited on its own page. The domain decides who may change a
 //! setting (`RealmPatch::required_permission`); administrators can only read the operator's settings here.
 
 mod aup;
 mod aup_form;
+mod changes;
 mod edit;
 mod email_kinds;
 mod email_template;
@@ -12,12 +13,19 @@ mod email_templates;
 mod logo;
 mod profile_fields;
 mod section;
+pub(crate) mod sent_emails;
 mod setting;
 mod show;
 mod summary;
+mod voms;
+mod voms_form;
 
 #[cfg(test)]
+mod sent_emails_test;
+#[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod voms_test;
 
 use woad_http::{Route, Services};
 
@@ -30,6 +38,9 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/settings/mails", email_templates::show),
         Route::get("/settings/mails/{letter}/{language}", email_template::show),
         Route::post("/settings/mails/{letter}/{language}", email_template::submit),
+Route::get(sent_emails::PATH, sent_emails::show),
+Route::get("/voms", voms::show),
+Route::post("/voms", voms::submit),
         Route::get("/settings/{sheet}", edit::show),
         Route::post("/settings/{sheet}", edit::submit),
     ]

@@ -127,7 +127,7 @@ fn editable_flags(realm: &Realm) -> Vec<(String, bool)> {
     flags
 }
 
-const fn checkbox_value(enabled: bool) -> &'static str {
+pub(super) const fn checkbox_value(enabled: bool) -> &'static str {
     if enabled { "true" } else { "" }
 }
 

@@ -46,7 +46,7 @@ const fn setting(name: &'static str, label: &'static str, hint: &'static str, ki
 }
 
 /// All settings sections.
-pub(super) const SECTIONS: &[SettingsSection] = &[
+const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "name",
         title: "settings-name",
@@ -55,7 +55,7 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
             "settings-display-name",
             "settings-display-name-hint",
             SettingKind::Line("text"),
-        )]),
+        ), setting("accent_colour", "settings-accent", "settings-accent-hint", SettingKind::Line("text"))]),
     },
     SettingsSection {
         name: "help",
@@ -92,12 +92,12 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
                 "settings-registration-groups-hint",
                 SettingKind::Groups,
             ),
-            setting("default_groups", "settings-default-groups", "settings-groups-hint", SettingKind::Groups),
+            setting("default_groups", "settings-default-groups", "", SettingKind::Groups),
         ]),
     },
     SettingsSection {
         name: "second-factor",
-        title: "factor-heading",
+        title: "settings-mfa",
         content: SectionContent::Settings(&[
             setting(
                 "second_factor_for",
@@ -110,13 +110,16 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
                     ("everybody", "settings-factor-all-users", "settings-factor-all-users-hint"),
                 ]),
             ),
-            setting("second_factor_groups", "settings-factor-groups", "settings-groups-hint", SettingKind::Groups),
+            setting("second_factor_groups", "settings-factor-groups", "", SettingKind::Groups),
+setting("trusted_device_days", "settings-trusted-days", "settings-trusted-days-hint", SettingKind::Number),
         ]),
     },
     SettingsSection {
         name: "passwords",
         title: "settings-passwords",
         content: SectionContent::Settings(&[
+setting("password_min_length", "settings-password-length", "settings-password-length-hint", SettingKind::Number),
+setting("password_pattern", "settings-password-pattern", "settings-password-pattern-hint", SettingKind::Line("text")),
             setting(
                 "passwords_for_administrators_only",
                 "settings-passwords-administrators",
@@ -137,6 +140,10 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
             ),
         ]),
     },
+SettingsSection { name: "sessions", title: "settings-sessions", content: SectionContent::Settings(&[
+setting("session_idle_seconds", "settings-session-idle", "settings-session-idle-hint", SettingKind::Duration),
+setting("session_absolute_seconds", "settings-session-lifetime", "settings-session-lifetime-hint", SettingKind::Duration),
+]) },
     SettingsSection { name: "fields", title: "settings-fields", content: SectionContent::ProfileRequirements },
     SettingsSection { name: "own-profile", title: "settings-own", content: SectionContent::EditableFields },
     SettingsSection {
@@ -153,15 +160,15 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
         name: "leaving",
         title: "settings-leaving",
         content: SectionContent::Settings(&[
-            setting("membership_days", "settings-membership-days", "settings-never", SettingKind::Days),
-            setting("end_grace_days", "settings-grace-days", "settings-grace-days-hint", SettingKind::Days),
-            setting("unused_account_days", "settings-unused-days", "settings-unused-days-hint", SettingKind::Days),
-            setting("removal_days", "settings-removal-days", "settings-removal-days-hint", SettingKind::Days),
+            setting("membership_days", "settings-membership-days", "settings-never", SettingKind::Number),
+            setting("end_grace_days", "settings-grace-days", "settings-grace-days-hint", SettingKind::Number),
+            setting("unused_account_days", "settings-unused-days", "settings-unused-days-hint", SettingKind::Number),
+            setting("removal_days", "settings-removal-days", "settings-removal-days-hint", SettingKind::Number),
             setting(
                 "unused_client_days",
                 "settings-unused-client-days",
                 "settings-unused-days-hint",
-                SettingKind::Days,
+                SettingKind::Number,
             ),
         ]),
     },

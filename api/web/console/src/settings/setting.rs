@@ -2,6 +2,8 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
+use woad_http::Form;
+use woad_ui::picker::{PickerKind, split_values};
 use woad_identity::access::Permission;
 use woad_identity::realms::realm::{Realm, RealmPatch, Realms, SettingsPatch};
 use woad_identity::references::with_group_names;
@@ -10,13 +12,14 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::section::{SettingChange, SettingFormError};
+use crate::clients::duration::{format_duration, parse_duration};
 
 /// The organisation's name, which is not a setting but is edited like one.
 pub(super) const DISPLAY_NAME: &str = "display_name";
 
 /// A realm setting and its form input.
 pub(super) struct RealmSetting {
-    /// The setting's name, both in the domain and in the form.
+    /// The setting's name in the domain.
     pub(super) name: &'static str,
     /// The message key for the label.
     pub(super) label: &'static str,
@@ -31,9 +34,11 @@ pub(super) struct RealmSetting {
 pub(super) enum SettingKind {
     /// A single line, with its input mode.
     Line(&'static str),
-    /// A number of days. Empty means zero.
-    Days,
-    /// A comma-separated list of full group names.
+    /// A whole number. Empty means zero.
+    Number,
+    /// A number of seconds, entered with a unit.
+    Duration,
+    /// A comma-separated list of full group names, entered with a picker.
     Groups,
     /// One of these values, each with the message keys for its label and hint.
     Radio(&'static [(&'static str, &'static str, &'static str)]),
@@ -60,13 +65,37 @@ fn to_form_value(value: Option<&Value>) -> String {
     }
 }
 
+fn commas_to_lines(list: &str) -> String {
+    list.split(',').map(str::trim).collect::<Vec<_>>().join("\n")
+}
+
+/// Converts the comma-separated group fields of release 0.3's forms to the fields of the pickers.
+pub(super) fn convert_group_lists(form: &Form) -> Form {
+    let convert = |(name, value): &(String, String)| match name.trim_start_matches("was-") {
+        setting @ ("registration_groups" | "default_groups" | "second_factor_groups") => {
+            (name.replace(setting, &format!("lines-{setting}")), commas_to_lines(value))
+        }
+        _ => (name.clone(), value.clone()),
+    };
+    Form::from_pairs_unchecked(form.parameters().iter().map(convert).collect())
+}
+
 impl RealmSetting {
+    /// Returns the name of the setting's form field.
+    fn field(&self) -> String {
+        if matches!(self.kind, SettingKind::Groups) { format!("lines-{}", self.name) } else { self.name.to_owned() }
+    }
+
     /// Returns the message key for a value that the domain rejects.
     fn error_key(&self) -> &'static str {
         match self.kind {
+            _ if self.name == "accent_colour" => "settings-invalid-colour",
+            _ if self.name == "password_pattern" => "settings-invalid-pattern",
+            _ if self.name == "password_min_length" => "settings-invalid-length",
+            SettingKind::Duration => "settings-invalid-duration",
             SettingKind::Line("email") => "settings-invalid-email",
             SettingKind::Line("url") => "settings-invalid-url",
-            SettingKind::Days => "settings-invalid-days",
+            SettingKind::Number => "settings-invalid-days",
             SettingKind::Groups => "settings-no-groups",
             SettingKind::Line(_) | SettingKind::Radio(_) | SettingKind::Language | SettingKind::Checkbox => {
                 "register-wrong"
@@ -78,8 +107,8 @@ impl RealmSetting {
         match self.kind {
             SettingKind::Line(mode) => InputKind::SingleLine(mode),
             SettingKind::Checkbox => InputKind::Checkbox,
-            SettingKind::Days => InputKind::SingleLine("numeric"),
-            SettingKind::Groups => InputKind::SingleLine("text"),
+            SettingKind::Number => InputKind::SingleLine("numeric"),
+            SettingKind::Groups | SettingKind::Duration => InputKind::SingleLine("text"),
             SettingKind::Radio(options) => {
                 let to_choice = |(value, parsed, hint_key): &(&str, &str, &str)| InputChoice {
                     hint: lang.text(hint_key),
@@ -120,13 +149,20 @@ pub(super) fn build_inputs(
 ) -> Result<Vec<FormInput>, AbortError> {
     let values = stored_values(&with_group_names(read, realm)?)?;
     let build_input = |setting: &RealmSetting| {
-        let current = to_form_value(values.get(setting.name));
-        FormInput {
+        let stored = to_form_value(values.get(setting.name));
+let current = match setting.kind {
+SettingKind::Groups => commas_to_lines(&stored),
+SettingKind::Duration => format_duration(stored.parse().unwrap_or_default()),
+_ => stored,
+};
+        let input = FormInput {
+required: matches!(setting.kind, SettingKind::Duration) || setting.name == "password_min_length",
             kind: setting.input_type(lang, &current),
             hint: if setting.hint.is_empty() { String::new() } else { lang.text(setting.hint) },
             max_length: 4096,
-            ..FormInput::from_stored(setting.name, lang.text(setting.label), &current)
-        }
+            ..FormInput::from_stored(&setting.field(), lang.text(setting.label), &current)
+        };
+if matches!(setting.kind, SettingKind::Groups) { input.into_picker(PickerKind::Group) } else { input }
     };
     Ok(settings.iter().map(build_input).collect())
 }
@@ -144,7 +180,7 @@ pub(super) fn build_patch(
     let mut patch = RealmPatch::default();
     let mut settings_fields = Map::new();
     for SettingChange { field, to, .. } in changes {
-        let Some(setting) = settings.iter().find(|setting| setting.name == field) else { continue };
+        let Some(setting) = settings.iter().find(|setting| setting.field() == *field) else { continue };
         let error = SettingFormError { field: field.clone(), message: setting.error_key() };
         let value = match setting.kind {
             _ if setting.name == DISPLAY_NAME => {
@@ -152,24 +188,29 @@ pub(super) fn build_patch(
                 continue;
             }
             SettingKind::Checkbox => (!to.is_empty()).into(),
-            SettingKind::Days if to.is_empty() => 0.into(),
-            SettingKind::Days => match to.parse::<u32>() {
-                Ok(days) => days.into(),
+            SettingKind::Number if to.is_empty() => 0.into(),
+            SettingKind::Number => match to.parse::<u32>() {
+                Ok(number) => number.into(),
                 Err(_) => return Ok(Err(error)),
             },
+SettingKind::Duration => match parse_duration(to) {
+Some(seconds) => seconds.into(),
+None => return Ok(Err(error)),
+},
             SettingKind::Groups => {
-                let missing = match GroupList::parse(to) {
+let list = split_values(to).map(|name| name.trim_matches('/')).collect::<Vec<_>>().join(", ");
+                let missing = match GroupList::parse(&list) {
                     Ok(parsed) => !parsed.resolve(read, &realm.key)?.1.is_empty(),
                     Err(_) => true,
                 };
                 if missing {
                     return Ok(Err(error));
                 }
-                to.clone().into()
+list.into()
             }
             _ => to.clone().into(),
         };
-        settings_fields.insert(field.clone(), value);
+        settings_fields.insert(setting.name.to_owned(), value);
     }
     patch.settings =
         serde_json::from_value(Value::Object(settings_fields)).map_err(|_| AbortError::corrupt("settings"))?;
@@ -179,5 +220,5 @@ pub(super) fn build_patch(
 /// Returns the form error for a setting that the domain rejects.
 pub(super) fn find_error(settings: &[RealmSetting], name: &str) -> Option<SettingFormError> {
     let setting = settings.iter().find(|setting| setting.name == name)?;
-    Some(SettingFormError { field: name.to_owned(), message: setting.error_key() })
+    Some(SettingFormError { field: setting.field(), message: setting.error_key() })
 }

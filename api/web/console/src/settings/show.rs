@@ -4,31 +4,41 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use woad_http::Services;
-use woad_http::page::PageCall;
 use woad_identity::access::Permission;
-use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
+use woad_http::page::PageCall;
+use woad_identity::lifecycle::aup;
+use raft_store_core::AbortError;
 
 use super::edit::load_realm;
-use super::section::SECTIONS;
+use super::section::SettingsSection;
 use super::summary;
+
+/// Each card's heading, with the last URL segment and the icon of its pages.
+const CARDS: [(&str, &[(&str, &str)]); 4] = [
+    ("settings-card-organisation", &[("name", "institute"), ("help", "info"), ("rules", "book")]),
+    ("settings-signing-in", &[("second-factor", "shield"), ("passwords", "key"), ("sessions", "clock")]),
+    ("menu-users", &[("joining", "inbox"), ("fields", "log"), ("own-profile", "user"), ("leaving", "cal")]),
+    ("settings-card-email", &[("mail-language", "orbit"), ("mails", "mail"), ("sent-emails", "send")]),
+];
 
 #[derive(Template)]
 #[template(path = "settings.html")]
 struct SettingsPage {
     layout: PageLayout,
-    groups: Vec<SectionSummary>,
-    /// The settings that only the operator can change.
-    operator_settings: Vec<(String, Vec<String>)>,
+    cards: Vec<(String, Vec<SectionSummary>)>,
+    issuer: String,
+    client_registration: String,
 }
 
 /// The summary of one group of settings.
 struct SectionSummary {
     title: String,
+    icon: &'static str,
     /// The URL for editing the group; `None` if the caller may not.
     href: Option<String>,
     /// A summary of the current values.
@@ -42,37 +52,27 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let template = request.read(|view| {
         request.authorize_read(view, Permission::ReadRealm)?;
         let realm = load_realm(view, &request)?;
-        let can_edit = request.has_permission(view, Permission::Administer)?;
-        let section_summary = |title_key: &str, href: String, summary| SectionSummary {
-            title: lang.text(title_key),
-            href: can_edit.then_some(href),
-            text: summary,
-        };
-        let mut groups = Vec::new();
-        let mut operator_settings = summary::describe_operator_settings(lang, view, &realm)?;
-        for section in SECTIONS {
-            if section.required_permission(&realm)? == Permission::Operate {
-                operator_settings
-                    .push((lang.text(section.title), vec![summary::describe_section(lang, section.name, &realm)?]));
-                continue;
-            }
-            groups.push(match section.name {
-                // The email language shares a page with the email templates.
-                "mail-language" => section_summary(
-                    "settings-emails",
-                    "/settings/mails".into(),
-                    summary::describe_language(lang, &realm.row),
-                ),
-                name => section_summary(section.title, section.href(), summary::describe_section(lang, name, &realm)?),
-            });
-        }
         let aup = aup::get(view, &realm.key)?;
-        groups.push(section_summary(
-            "settings-aup",
-            "/settings/rules".into(),
-            summary::describe_aup(lang, aup.as_ref()),
-        ));
-        Ok(SettingsPage { layout: request.layout(view, MenuSection::Settings)?, groups, operator_settings })
+        let summarise = |&(name, icon): &(&str, &'static str)| {
+            let (title, text, permission) = match (SettingsSection::find(name), name) {
+                (Some(section), _) => (section.title, summary::describe_section(lang, name, &realm)?, section.required_permission(&realm)?),
+                (None, "rules") => ("settings-aup", summary::describe_aup(lang, aup.as_ref()), Permission::Administer),
+                (None, "mails") => ("settings-emails", lang.text("settings-emails-texts"), Permission::Administer),
+                (None, _) => ("sent-emails-title", lang.text("sent-emails-summary"), Permission::ReadUsers),
+            };
+            let href = request.has_permission(view, permission)?.then(|| format!("/settings/{name}"));
+            Ok::<_, AbortError>(SectionSummary { title: lang.text(title), icon, href, text })
+        };
+        let mut cards = Vec::new();
+        for (heading, pages) in CARDS {
+            cards.push((lang.text(heading), pages.iter().map(summarise).collect::<Result<_, _>>()?));
+        }
+        Ok(SettingsPage {
+            layout: request.layout(view, MenuSection::Settings)?,
+            cards,
+            client_registration: summary::describe_client_registration(lang, &realm.row)?,
+            issuer: realm.row.issuer,
+        })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))
 }

@@ -1,8 +1,7 @@
 //! Summarises the current settings in a sentence or two per group.
 
-use raft_store_core::{AbortError, StoredRecord, View};
+use raft_store_core::{AbortError, StoredRecord};
 use woad_identity::lifecycle::aup::AcceptableUsePolicy;
-use woad_identity::protocols::voms;
 use woad_identity::realms::realm::{ClientRegistrationPolicy, MfaRequirement, Realm, Realms, RegistrationMode};
 use woad_ui::i18n::Lang;
 use woad_ui::layout::organisation_name;
@@ -26,7 +25,8 @@ pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<R
         }),
         "second-factor" => describe_second_factor(lang, row)?,
         "passwords" if row.passwords_for_administrators_only => lang.text("settings-passwords-administrators-now"),
-        "passwords" => lang.text("settings-passwords-all-users-now"),
+        "passwords" => lang.with("settings-password-now", "length", row.password_min_length),
+"sessions" => [("settings-session-now", row.session_idle_seconds), ("settings-session-lifetime-now", row.session_absolute_seconds)].map(|(key, seconds)| lang.with(key, "duration", format_duration(lang, seconds.into()))).join(" "),
         "fields" => match requested_field_labels(lang, row).as_slice() {
             [] => lang.text("settings-fields-none"),
             requested => lang.with("settings-fields-now", "fields", lang.format_list(requested)),
@@ -80,34 +80,11 @@ pub(super) fn describe_aup(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> Str
     )
 }
 
-/// Summarises the settings that the operator controls, as titles with their sentences.
-pub(super) fn describe_operator_settings(
-    lang: Lang,
-    view: &View<'_>,
-    realm: &StoredRecord<Realms>,
-) -> Result<Vec<(String, Vec<String>)>, AbortError> {
-    let row = &realm.row;
-    let registrants = match row.client_registration_policy()? {
+/// Describes who may register clients.
+pub(super) fn describe_client_registration(lang: Lang, row: &Realm) -> Result<String, AbortError> {
+    Ok(lang.text(match row.client_registration_policy()? {
         ClientRegistrationPolicy::Disabled => "settings-clients-no-users",
         ClientRegistrationPolicy::Users => "settings-clients-users",
         ClientRegistrationPolicy::Anyone => "settings-clients-anyone",
-    };
-    let idle_timeout = format_duration(lang, row.session_idle_seconds.into());
-    let mut sections = vec![
-        (
-            "settings-signing-in",
-            vec![
-                lang.with("settings-password-now", "length", row.password_min_length),
-                lang.with("settings-session-now", "duration", idle_timeout),
-            ],
-        ),
-        ("settings-clients", vec![lang.text(registrants)]),
-        ("settings-address", vec![row.issuer.clone()]),
-    ];
-    let vos = voms::list(view)?.into_iter().filter(|vo| vo.key.0 == realm.key);
-    let vos: Vec<String> = vos.map(|vo| format!("{}: {}:{}", vo.key.1, vo.row.host, vo.row.port)).collect();
-    if !vos.is_empty() {
-        sections.push(("settings-voms", vos));
-    }
-    Ok(sections.into_iter().map(|(key, sentences)| (lang.text(key), sentences)).collect())
+    }))
 }

@@ -1,0 +1,143 @@
+//! Renders an administrator's Markdown as safe HTML, for an element with the class `prose`.
+//!
+//! Raw HTML is shown as text, images are replaced by their descriptions, and links are limited to `http`, `https` and
+//! `mailto`. Text that was not written as Markdown keeps its line breaks and clause numbers, and its addresses become
+//! links.
+
+use askama::filters::Safe;
+use linkify::{LinkFinder, LinkKind};
+use pulldown_cmark::{Event, HeadingLevel, LinkType, Parser, Tag, TagEnd, TextMergeWithOffset, html};
+use url::Url;
+
+use crate::html::escape_text;
+
+/// Renders a document. Its headings start at `h2`, because the page has the `h1`.
+#[must_use]
+pub fn render(source: &str) -> Safe<String> {
+    let mut sanitiser = Sanitiser::default();
+    for (event, range) in TextMergeWithOffset::new(Parser::new(source).into_offset_iter()) {
+        sanitiser.push(event, source.get(range).unwrap_or_default());
+    }
+    let mut output = String::new();
+    html::push_html(&mut output, sanitiser.events.into_iter());
+    Safe(output)
+}
+
+#[derive(Default)]
+struct Sanitiser<'a> {
+    events: Vec<Event<'a>>,
+    /// The written levels of the current heading and of those above it.
+    outline: Vec<HeadingLevel>,
+    is_in_link: bool,
+}
+
+impl<'a> Sanitiser<'a> {
+    /// Adds the safe equivalent of an event that was parsed from `source`.
+    fn push(&mut self, event: Event<'a>, source: &str) {
+        match event {
+            Event::Text(text) | Event::Html(text) | Event::InlineHtml(text) => self.push_text(&text),
+            Event::SoftBreak | Event::HardBreak => self.push_markup("<br>".to_owned()),
+            Event::Start(Tag::HtmlBlock) => self.events.push(Event::Start(Tag::Paragraph)),
+            Event::End(TagEnd::HtmlBlock) => self.events.push(Event::End(TagEnd::Paragraph)),
+            // A fence's language would become a class name.
+            Event::Start(Tag::CodeBlock(_)) => self.push_markup("<pre><code>".to_owned()),
+            Event::Start(Tag::Image { .. }) | Event::End(TagEnd::Image) => {}
+            Event::Start(Tag::Link { link_type, dest_url, .. }) => self.open_link(&dest_url, link_type == LinkType::Email),
+            Event::End(TagEnd::Link) => self.close_link(),
+            Event::Start(Tag::Heading { level, .. }) => {
+                self.outline.retain(|above| *above < level);
+                self.outline.push(level);
+                self.push_markup(format!("<h{}>", self.heading_level()));
+            }
+            Event::End(TagEnd::Heading(_)) => self.push_markup(format!("</h{}>", self.heading_level())),
+            Event::Start(Tag::Item) => {
+                // Markdown numbers items consecutively, which would renumber a policy that skips a clause.
+                let number = source.split(['.', ')']).next().and_then(|marker| marker.trim().parse::<u32>().ok());
+                let value = number.filter(|number| *number > 1).map(|number| format!(" value=\"{number}\""));
+                self.push_markup(format!("<li{}>", value.unwrap_or_default()));
+            }
+            other => self.events.push(other),
+        }
+    }
+
+    /// Returns the level of the current heading in the page, where no level is skipped.
+    fn heading_level(&self) -> usize {
+        (self.outline.len() + 1).min(6)
+    }
+
+    fn push_markup(&mut self, markup: String) {
+        self.events.push(Event::Html(markup.into()));
+    }
+
+    fn push_text(&mut self, text: &str) {
+        for span in LinkFinder::new().spans(text) {
+            let link_kind = span.kind().filter(|_| !self.is_in_link);
+            if let Some(kind) = link_kind {
+                self.open_link(span.as_str(), *kind == LinkKind::Email);
+            }
+            self.push_markup(escape_text(span.as_str()).replace('\n', "<br>"));
+            if link_kind.is_some() {
+                self.close_link();
+            }
+        }
+    }
+
+    /// Starts a link, unless its target is not allowed. It opens in a new tab, so that a sign-in is not interrupted.
+    fn open_link(&mut self, target: &str, is_email_address: bool) {
+        self.close_link();
+        let url = if is_email_address { Url::parse(&format!("mailto:{target}")) } else { Url::parse(target) };
+        let Ok(url) = url else { return };
+        let attributes = match url.scheme() {
+            "http" | "https" => " target=\"_blank\" rel=\"noopener noreferrer\"",
+            "mailto" => "",
+            _ => return,
+        };
+        self.push_markup(format!("<a href=\"{}\"{attributes}>", escape_text(url.as_str())));
+        self.is_in_link = true;
+    }
+
+    fn close_link(&mut self) {
+        if std::mem::take(&mut self.is_in_link) {
+            self.push_markup("</a>".to_owned());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn render_compactly(source: &str) -> String {
+        render(source).0.replace('\n', "").replace(" target=\"_blank\" rel=\"noopener noreferrer\"", "")
+    }
+
+    #[test]
+    fn markdown_and_plain_text_are_rendered() {
+        for (source, expected) in [
+            ("a\nb\n\n**c**", "<p>a<br>b</p><p><strong>c</strong></p>"),
+            ("# a\n#### b\n# c", "<h2>a</h2><h3>b</h3><h2>c</h2>"),
+            ("1. a\n3. b", "<ol><li>a</li><li value=\"3\">b</li></ol>"),
+            ("(https://a.example/b_c).", "<p>(<a href=\"https://a.example/b_c\">https://a.example/b_c</a>).</p>"),
+            ("a@b.example", "<p><a href=\"mailto:a@b.example\">a@b.example</a></p>"),
+            ("<a@b.example>", "<p><a href=\"mailto:a@b.example\">a@b.example</a></p>"),
+            ("[a](HTTPS://a.example)", "<p><a href=\"https://a.example/\">a</a></p>"),
+        ] {
+            assert_eq!(render_compactly(source), expected);
+        }
+    }
+
+    #[test]
+    fn html_images_and_other_schemes_are_only_text() {
+        for source in [
+            "<script>a</script>",
+            "a <img src=b onerror=c>",
+            "<!-- a -->",
+            "![a](https://a.example/b.png)",
+            "[a](javascript:b) [a](JaVa&#x09;script:b) <javascript:b> javascript://a.example/b",
+            "[a](data:text/html,b) [a](/logout) [a](//a.example) [c]\n\n[c]: file:///d",
+        ] {
+            let html = render_compactly(source).replace("<p>", "").replace("</p>", "");
+            assert!(html.contains('a') && !html.contains('<'), "{html}");
+        }
+    }
+}
