@@ -257,15 +257,15 @@ async function manageScopes() {
 
 async function manageRules() {
   await menu('Settings');
-  await follow('Rules of use');
-  await confirm('Remove the rules');
-  await says('There are no rules of use now.');
+  await follow('Acceptable use policy');
+  await confirm('Remove policy…', 'Remove policy');
+  await says('The acceptable use policy was removed.');
   for (const text of ['Be careful with the beam.', 'Be very careful with the beam.']) {
     await menu('Settings');
-    await follow('Rules of use');
+    await follow('Acceptable use policy');
     await type('What do the rules say', text);
-    await confirm('Save', 'Ask everybody to sign');
-    await says('The rules of use are saved.');
+    await confirm('Save', 'Ask all users to sign');
+    await says('The acceptable use policy was saved.');
   }
   await open('Noa Lind');
   await confirm('Note as signed');

@@ -59,7 +59,7 @@ for (const user of asked.users) {
     await open('/settings/second-factor');
     await page.getByRole('radio', { name: /^Administrators/ }).check();
     await click('button', 'Save');
-    await shows('Whoever administers the organisation, its people or its applications needs one.');
+    await shows('Required for realm, user and client administrators.');
   }
   await page.context().close();
 }

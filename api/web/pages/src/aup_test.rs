@@ -32,14 +32,14 @@ async fn sign_in_passes_the_aup_before_returning_to_client() {
     assert_eq!((response.status, response.location()), (303, "/login/rules"));
     assert!(is_login_redirect(&browser.get("/account").await), "the user is not signed in yet");
     let page = browser.get("/login/rules").await;
-    for text in ["Be <b>kind</b>.", "https://example.org/aup", "You sign as", "Then you go on."] {
+    for text in ["Be <b>kind</b>.", "https://example.org/aup", "You sign as", "accept the policy to continue."] {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }
     let policy = page.headers["content-security-policy"].to_str().unwrap();
     assert!(!policy.contains("form-action"), "the form must be able to redirect to the client: {policy}");
     let response = browser.submit_form("/login/rules", &page, &[]).await;
     assert_eq!((response.status, response.location()), (303, format!("/authorize?continue={request}").as_str()));
-    assert!(browser.get("/account").await.contains_text("Your signature counts until"));
+    assert!(browser.get("/account").await.contains_text("Your signature is valid until"));
     assert_eq!(fixture.browser().sign_in("/login", "alice", PASSWORD).await.location(), "/home");
 }
 
@@ -81,7 +81,7 @@ async fn member_can_sign_again_before_signature_expires() {
     let account = browser.get("/account").await;
     assert!(account.contains_text("Please sign by"), "{}", account.text);
     assert_eq!(browser.open_and_submit("/rules", &[]).await.location(), "/account?done=rules");
-    assert!(browser.get("/account?done=rules").await.contains_text("You have signed the rules of use."));
+    assert!(browser.get("/account?done=rules").await.contains_text("You have signed the acceptable use policy."));
     let blocked_from_ms = || {
         let terms = fixture.memory_store.with_view(|view| aup::get(view, &vo())).unwrap().unwrap().terms;
         terms.blocked_from_ms(&fixture.read_as_system(|reader| reader.user(ALICE)).unwrap().row).unwrap()
@@ -104,8 +104,7 @@ async fn signature_is_rejected_if_the_aup_changed_meanwhile() {
     let response = browser.submit_form("/rules", &page, &[]).await;
     assert_eq!(response.status, 409);
     assert!(
-        response.contains_text("The rules were changed while you were reading.")
-            && response.contains_text("Immediately"),
+        response.contains_text("The policy changed while you were reading.") && response.contains_text("Immediately"),
         "{}",
         response.text
     );
@@ -123,5 +122,5 @@ async fn anyone_can_read_the_aup_but_signing_requires_sign_in() {
     let login = links.iter().filter_map(|link| link.get("href")).find(|href| href.starts_with("/login")).unwrap();
     assert_eq!(browser.sign_in(login, "alice", PASSWORD).await.location(), "/rules");
     let german = browser.send("GET", "/rules", &[("accept-language", "de")], "").await;
-    assert!(german.contains_text("Ich habe die Regeln gelesen und unterschreibe sie"), "{}", german.text);
+    assert!(german.contains_text("Ich habe die Richtlinie gelesen und akzeptiere sie"), "{}", german.text);
 }

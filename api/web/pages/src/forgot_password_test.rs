@@ -108,3 +108,18 @@ async fn page_is_not_found_in_realm_without_email() {
     assert_eq!(fixture.browser().get("/forgotten").await.status, 404);
     assert!(!fixture.browser().get("/login").await.text.contains("/forgotten"));
 }
+
+#[tokio::test]
+async fn email_is_in_the_language_of_the_page() {
+    let fixture = fixture_with_email();
+    let browser = fixture.browser();
+    let csrf = browser.get("/forgotten").await.field_value("csrf");
+    let headers = [
+        ("accept-language", "fr"),
+        ("content-type", crate::testing::FORM_CONTENT_TYPE),
+        ("sec-fetch-site", "same-origin"),
+    ];
+    let form = crate::testing::encode_form(&[("csrf", &csrf), ("username", "alice")]);
+    assert_eq!(browser.send("POST", "/forgotten", &headers, &form).await.status, 303);
+    assert!(crate::testing::queued_emails(&fixture)[0].1.starts_with("Bonjour"));
+}

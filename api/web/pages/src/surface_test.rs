@@ -224,3 +224,11 @@ async fn stylesheet_and_icon_are_cached_forever_under_versioned_urls() {
     assert!(files.all(|file| !file.starts_with("/ui/")));
     assert_eq!(browser.get("/ui/style.css").await.text, versioned.text, "the URL of release 0.2 still works");
 }
+
+#[tokio::test]
+async fn accent_style_sheet_is_derived_only_from_a_valid_colour() {
+    let fixture = Fixture::new();
+    let browser = fixture.browser();
+    assert!(browser.get("/woad/accent.css?v=880000.a").await.text.contains("--primary: #880000;"));
+    assert_eq!(browser.get("/woad/accent.css?v=red;a").await.text, "");
+}

@@ -52,6 +52,8 @@ macro_rules! message_files {
             include_str!(concat!("../messages/", $language, "/identity_sources.ftl")),
             include_str!(concat!("../messages/", $language, "/audit.ftl")),
             include_str!(concat!("../messages/", $language, "/settings.ftl")),
+            include_str!(concat!("../messages/", $language, "/sent_emails.ftl")),
+            include_str!(concat!("../messages/", $language, "/voms.ftl")),
             include_str!(concat!("../messages/", $language, "/authorization.ftl")),
             include_str!(concat!("../messages/", $language, "/token_preview.ftl")),
             include_str!(concat!("../messages/", $language, "/error.ftl")),

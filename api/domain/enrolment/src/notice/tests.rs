@@ -5,7 +5,10 @@ use std::time::Duration;
 use raft_store_core::DAY;
 use woad_identity::Caller;
 use woad_identity::authentication::password;
-use woad_identity::events::outbox::{self, MessageKind, MessageState};
+use woad_identity::authentication::session::{Amr, SessionParams};
+use woad_identity::authentication::signin::{self, NewSession, PasswordProof};
+use woad_identity::events::outbox::{self, MessageContent, MessageKind, MessageState};
+use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
 use woad_identity::users::user::{self, Provenance, UserPatch};
 use woad_test_realm::{ANNA, TestRealm, cheap_password_hash, vo};
@@ -171,5 +174,33 @@ fn users_are_notified_of_changes_to_their_second_factors() {
         });
         fixture.advance_time(Duration::from_millis(1));
         assert_eq!(run_job(&fixture), ["factors-changed"], "{event_name}");
+    }
+}
+
+#[test]
+fn new_browser_email_names_the_time_the_browser_and_the_ip_address() {
+    for (user_agent, browser) in [("Mozilla/5.0 (X11; Linux) Firefox/140.0", "Firefox, Linux"), ("Call us", "Unknown")]
+    {
+        let fixture = new_fixture();
+        fixture.sign_in_user("anna");
+        set_email_language(&fixture, "en");
+        run_job(&fixture);
+        let caller = Caller::anonymous(Some([192, 0, 2, 7].into()), "r1");
+        let attempt = fixture.run_operation(|tx| signin::begin(tx, &vo(), "anna", None, &caller));
+        let hash = OpaqueToken::from_random(&[7; 32]).hash();
+        let params = SessionParams { hash, amr: vec![Amr::Password], ip: None, user_agent: user_agent.into() };
+        let new = NewSession { params, previous_session: None, new_device_id: [1; 16], return_to: String::new() };
+        fixture.run_operation(|tx| {
+            let realm = realm::get(tx, &vo())?.unwrap();
+            signin::complete(tx, &realm, &attempt, &PasswordProof { verified: true, rehash: None }, &new, &caller)
+        });
+        fixture.advance_time(Duration::from_secs(120));
+        assert_eq!(run_job(&fixture), ["new-browser"]);
+        let entry = fixture
+            .memory_store
+            .with_view(|view| outbox::load_entry(view, &outbox::list_due(view)?.due[0].key, &operator()));
+        let Some(MessageContent::Email(email)) = entry.unwrap().unwrap().content else { panic!("not an email") };
+        let facts = format!("Time: 2027-01-15 08:00 UTC\nBrowser: {browser}\nIP address: 192.0.2.7\n");
+        assert!(email.text.contains(&facts), "{}", email.text);
     }
 }

@@ -6,6 +6,8 @@ use serde_json::{Value, json};
 use super::roles_test::{ADA, AUDREY, BEN, CLEO, MAX, PIA, ROBIN, setup};
 use super::tests::{client_token_caller, session_caller, user_token_caller};
 use super::*;
+use crate::ids::VoName;
+use crate::protocols::voms::{self, VoSettings};
 use crate::realms::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{root, vo};
 use crate::tokens::token::testing::TokenFixture;
@@ -104,4 +106,24 @@ fn one_operator_setting_makes_the_whole_update_require_an_operator() {
     let denied = fixture.store.run(|tx| realm::update(tx, &vo(), &patch, None, &ada));
     assert!(matches!(denied, Err(StoreError::Denied(_))), "{denied:?}");
     assert_eq!(fixture.realm().row.membership_days, 0);
+}
+
+#[test]
+fn administrators_change_a_vos_policy_but_nothing_that_nodes_or_sites_depend_on() {
+    let fixture = setup();
+    let (name, settings) = (VoName::parse("lab").unwrap(), VoSettings::new("voms.lab.example", 15000));
+    fixture.store.run(|tx| voms::create(tx, &vo(), &name, &settings, &root())).unwrap().unwrap();
+    let is_denied = |user, edit: fn(&mut VoSettings)| {
+        let caller = session_caller(&fixture, user);
+        matches!(
+            fixture.store.run(|tx| voms::update(tx, &vo(), &name, edit, None, &caller)),
+            Err(StoreError::Denied(_))
+        )
+    };
+    assert!(is_denied(PIA, |settings| settings.public_member_list = true));
+    assert!(!is_denied(ADA, |settings| settings.public_member_list = true));
+    assert!(is_denied(ADA, |settings| settings.port = 15001));
+    assert!(is_denied(ADA, |settings| settings.host.push('s')));
+    assert!(is_denied(ADA, |settings| settings.short_fqans = true));
+    assert!(is_denied(ADA, |settings| settings.role_label.push('s')));
 }

@@ -3,19 +3,22 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 use woad_http::Form;
-use woad_ui::picker::{PickerKind, split_values};
 use woad_identity::access::Permission;
 use woad_identity::realms::realm::{Realm, RealmPatch, Realms, SettingsPatch};
 use woad_identity::references::with_group_names;
 use woad_identity::users::group::GroupList;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::picker::{PickerKind, split_values};
 
 use super::section::{SettingChange, SettingFormError};
 use crate::clients::duration::{format_duration, parse_duration};
 
 /// The organisation's name, which is not a setting but is edited like one.
 pub(super) const DISPLAY_NAME: &str = "display_name";
+
+/// The shortest session that the form accepts, so that administrators have time to undo a mistake.
+const MIN_DURATION_SECONDS: u32 = 300;
 
 /// A realm setting and its form input.
 pub(super) struct RealmSetting {
@@ -96,7 +99,7 @@ impl RealmSetting {
             SettingKind::Line("email") => "settings-invalid-email",
             SettingKind::Line("url") => "settings-invalid-url",
             SettingKind::Number => "settings-invalid-days",
-            SettingKind::Groups => "settings-no-groups",
+            SettingKind::Groups => "settings-too-many-groups",
             SettingKind::Line(_) | SettingKind::Radio(_) | SettingKind::Language | SettingKind::Checkbox => {
                 "register-wrong"
             }
@@ -150,19 +153,19 @@ pub(super) fn build_inputs(
     let values = stored_values(&with_group_names(read, realm)?)?;
     let build_input = |setting: &RealmSetting| {
         let stored = to_form_value(values.get(setting.name));
-let current = match setting.kind {
-SettingKind::Groups => commas_to_lines(&stored),
-SettingKind::Duration => format_duration(stored.parse().unwrap_or_default()),
-_ => stored,
-};
+        let current = match setting.kind {
+            SettingKind::Groups => commas_to_lines(&stored),
+            SettingKind::Duration => format_duration(stored.parse().unwrap_or_default()),
+            _ => stored,
+        };
         let input = FormInput {
-required: matches!(setting.kind, SettingKind::Duration) || setting.name == "password_min_length",
+            required: matches!(setting.kind, SettingKind::Duration) || setting.name == "password_min_length",
             kind: setting.input_type(lang, &current),
             hint: if setting.hint.is_empty() { String::new() } else { lang.text(setting.hint) },
             max_length: 4096,
             ..FormInput::from_stored(&setting.field(), lang.text(setting.label), &current)
         };
-if matches!(setting.kind, SettingKind::Groups) { input.into_picker(PickerKind::Group) } else { input }
+        if matches!(setting.kind, SettingKind::Groups) { input.into_picker(PickerKind::Group) } else { input }
     };
     Ok(settings.iter().map(build_input).collect())
 }
@@ -193,20 +196,20 @@ pub(super) fn build_patch(
                 Ok(number) => number.into(),
                 Err(_) => return Ok(Err(error)),
             },
-SettingKind::Duration => match parse_duration(to) {
-Some(seconds) => seconds.into(),
-None => return Ok(Err(error)),
-},
+            SettingKind::Duration => match parse_duration(to).filter(|seconds| *seconds >= MIN_DURATION_SECONDS) {
+                Some(seconds) => seconds.into(),
+                None => return Ok(Err(error)),
+            },
             SettingKind::Groups => {
-let list = split_values(to).map(|name| name.trim_matches('/')).collect::<Vec<_>>().join(", ");
+                let list = split_values(to).map(|name| name.trim_matches('/')).collect::<Vec<_>>().join(", ");
                 let missing = match GroupList::parse(&list) {
                     Ok(parsed) => !parsed.resolve(read, &realm.key)?.1.is_empty(),
                     Err(_) => true,
                 };
                 if missing {
-                    return Ok(Err(error));
+                    return Ok(Err(SettingFormError { message: "settings-no-groups", ..error }));
                 }
-list.into()
+                list.into()
             }
             _ => to.clone().into(),
         };

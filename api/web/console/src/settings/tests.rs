@@ -17,7 +17,7 @@ fn load_realm(fixture: &ConsoleFixture) -> Realm {
 }
 
 /// Follows a redirect and returns its target and the page.
-async fn follow_redirect(browser: &Browser<'_>, response: &TestResponse) -> (String, TestResponse) {
+pub(super) async fn follow_redirect(browser: &Browser<'_>, response: &TestResponse) -> (String, TestResponse) {
     assert_eq!(response.status, 303, "{}", response.text);
     let to = response.location().to_owned();
     let page = browser.get(&to).await;
@@ -31,7 +31,7 @@ async fn a_setting_is_changed_and_changed_back() {
     let browser = fixture.browser("ada");
     let page = browser.get("/settings").await;
     assert!(
-        page.contains_text("Nobody can ask for an account.") && page.contains_text("Your operator sets this"),
+        page.contains_text("Self-registration is off.") && page.contains_text("Set by your operator"),
         "{}",
         page.text
     );
@@ -40,8 +40,8 @@ async fn a_setting_is_changed_and_changed_back() {
         .await;
     let (to, page) = follow_redirect(&browser, &saved).await;
     assert!(
-        page.contains_text("Saved: Joining.")
-            && page.contains_text("Anybody can ask for an account, and somebody decides.")
+        page.contains_text("Saved: Registration.")
+            && page.contains_text("Anyone can register, and each request needs approval.")
     );
     assert_eq!(
         (load_realm(&fixture).registration, load_realm(&fixture).requests_mail.as_str()),
@@ -82,12 +82,15 @@ async fn invalid_value_is_reported_at_its_field() {
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
     let browser = fixture.browser("ada");
     for (sheet, field, invalid_value, message, valid) in [
-        ("help", "support_mail", "not-an-address", "Please write an e-mail address.", "a@example.org"),
-        ("help", "support_url", "javascript:alert(1)", "it begins with https://", "https://help.example/"),
+        ("help", "support_mail", "not-an-address", "Enter an email address.", "a@example.org"),
+        ("help", "support_url", "javascript:alert(1)", "that begins with https://", "https://help.example/"),
         ("leaving", "unused_account_days", "7", "a whole number of days", "400"),
         ("leaving", "membership_days", "a year", "a whole number of days", "365"),
-        ("joining", "default_groups", "cms", "There is no group", "atlas"),
-        ("fields", "attribute", "a b\u{301}=", "it can't be one", "orcid"),
+        ("joining", "lines-default_groups", "cms", "There is no group", "atlas"),
+        ("name", "accent_colour", "red;}", "hexadecimal colour", "A30"),
+        ("passwords", "password_min_length", "7", "from 8 to 64", "12"),
+        ("second-factor", "trusted_device_days", "31", "a whole number of days", "30"),
+        ("fields", "attribute", "a b\u{301}=", "name is invalid", "orcid"),
     ] {
         let path = format!("/settings/{sheet}");
         let page = browser.open_and_submit(&path, &[(field, invalid_value)]).await;
@@ -95,6 +98,7 @@ async fn invalid_value_is_reported_at_its_field() {
         assert!(page.contains_text(message) && page.field_value(field) == invalid_value, "{field}: {}", page.text);
         assert_eq!(browser.open_and_submit(&path, &[(field, valid)]).await.status, 303, "{field}");
     }
+    assert!(browser.get("/settings").await.text.contains("href=\"/woad/accent.css?v=aa3300."));
     assert_eq!(browser.get("/settings/issuer").await.status, 404);
 }
 
@@ -135,7 +139,7 @@ async fn logo_is_uploaded_shown_and_removed() {
     let png = [&b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR"[..], &[0, 0, 0, 64, 0, 0, 0, 64]].concat();
     let large = vec![0; 70_000];
     for (file, message) in
-        [(&b"GIF89a"[..], "This is no PNG picture."), (b"", "choose a picture first"), (&large, "too large")]
+        [(&b"GIF89a"[..], "This is not a PNG image."), (b"", "Choose an image first"), (&large, "too large")]
     {
         let page = upload(&fixture, &browser, &csrf, file).await;
         assert!(page.status == 400 && page.contains_text(message), "{message}: {}", page.text);
@@ -159,7 +163,7 @@ async fn aup_change_is_saved_only_after_confirming_number_of_users() {
     let path = "/settings/rules";
     assert_eq!(browser.open_and_submit(path, &[]).await.status, 400, "an empty AUP is rejected");
     let prompt = browser.open_and_submit(path, &[("lines-text", "Be <kind>.\r\n\r\nAlways.")]).await;
-    assert!(prompt.contains_text("3 people are asked to sign by 29 January 2027, 08:00 UTC."), "{}", prompt.text);
+    assert!(prompt.contains_text("3 users are asked to sign by 29 January 2027, 08:00 UTC."), "{}", prompt.text);
     assert!(prompt.contains_text("<p>Be <kind>.</p>") && stored_aup().is_none(), "{}", prompt.text);
     follow_redirect(&browser, &browser.submit_form(path, &prompt, &[]).await).await;
     let first = stored_aup().unwrap();
@@ -170,10 +174,10 @@ async fn aup_change_is_saved_only_after_confirming_number_of_users() {
     assert_eq!((stored_aup().unwrap().document.text.as_str(), stored_aup().unwrap().terms), ("Be kind.", first.terms));
 
     let prompt = browser.open_and_submit(path, &[("days", "365"), ("lines-text", "Be kind.")]).await;
-    assert!(prompt.contains_text("Whoever signed longer ago is asked to sign again by"), "{}", prompt.text);
+    assert!(prompt.contains_text("Users with an older signature are asked to sign again by"), "{}", prompt.text);
     assert_eq!(stored_aup().unwrap().terms.validity_days, 0);
     let prompt = browser.open_and_submit(path, &[("act", "remove")]).await;
-    assert!(prompt.contains_text("Remove the rules of use?") && stored_aup().is_some());
+    assert!(prompt.contains_text("Remove the acceptable use policy?") && stored_aup().is_some());
     follow_redirect(&browser, &browser.submit_form(path, &prompt, &[]).await).await;
     assert!(stored_aup().is_none());
 }
@@ -182,11 +186,11 @@ async fn aup_change_is_saved_only_after_confirming_number_of_users() {
 async fn email_template_is_previewed_saved_and_reset() {
     let fixture = ConsoleFixture::new();
     let browser = fixture.browser("ada");
-    assert!(browser.get("/settings/mails").await.contains_text("New password"));
+    assert!(browser.get("/settings/mails").await.contains_text("Password reset"));
     let path = "/settings/mails/account-suspended/en";
     let default_page = browser.get(path).await;
     assert!(
-        default_page.contains_text("{{ user }}") && default_page.contains_text("This is how it looks"),
+        default_page.contains_text("{{ user }}") && default_page.contains_text("Text with example values"),
         "{}",
         default_page.text
     );
@@ -199,13 +203,9 @@ async fn email_template_is_previewed_saved_and_reset() {
     assert!(wrong.status == 400 && wrong.contains_text("Line 3: "), "{}", wrong.text);
     let saved = browser.open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ name }}")]).await;
     let (to, page) = follow_redirect(&browser, &saved).await;
-    assert!(
-        page.contains_text("From now on, this mail has your text.") && page.contains_text("Bye Mira Vogt"),
-        "{}",
-        page.text
-    );
+    assert!(page.contains_text("The template was saved.") && page.contains_text("Bye Mira Vogt"), "{}", page.text);
     follow_redirect(&browser, &browser.submit_form_to(&to, &page, path, &[]).await).await;
-    assert!(!browser.get("/settings/mails").await.contains_text("your text"));
+    assert!(!browser.get("/settings/mails").await.contains_text("Customised"));
     assert_eq!(browser.get("/settings/mails/welcome/en").await.status, 404);
 }
 
@@ -217,14 +217,21 @@ async fn readers_see_settings_but_cannot_change_them() {
     }
     let reader = fixture.browser("mira");
     let page = reader.get("/settings").await;
-    assert!(page.contains_text("Nobody can ask for an account."), "{}", page.text);
+    assert!(page.contains_text("Self-registration is off."), "{}", page.text);
     assert!(
-        !page.text.contains("href=\"/settings/"),
+        page.text.split("href=\"/settings/").skip(1).all(|rest| rest.starts_with("sent-emails\"")),
         "actions that the user may not take are not offered: {}",
         page.text
     );
     let csrf = page.field_value("csrf");
-    for path in ["/settings/name", "/settings/joining", "/settings/rules", "/settings/mails/invitation/en"] {
+    for path in [
+        "/settings/name",
+        "/settings/sessions",
+        "/settings/passwords",
+        "/settings/joining",
+        "/settings/rules",
+        "/settings/mails/invitation/en",
+    ] {
         assert_eq!(reader.get(path).await.status, 403, "{path}");
         let sent = [
             ("csrf", csrf.as_str()),
@@ -260,4 +267,46 @@ async fn form_input_survives_session_expiry() {
         303
     );
     assert_eq!(load_realm(&fixture).support_mail, "help@example.org");
+}
+
+#[tokio::test]
+async fn session_limits_are_entered_with_units() {
+    let fixture = ConsoleFixture::new();
+    let browser = fixture.browser("ada");
+    for (idle, lifetime, status) in
+        [("2 Hours", "7 Tage", 303), ("30", "7d", 400), ("1s", "7d", 400), ("8d", "7d", 400), ("2h", "31d", 400)]
+    {
+        let fields = [("session_idle_seconds", idle), ("session_absolute_seconds", lifetime)];
+        assert_eq!(browser.open_and_submit("/settings/sessions", &fields).await.status, status, "{fields:?}");
+        let realm = load_realm(&fixture);
+        assert_eq!((realm.session_idle_seconds, realm.session_absolute_seconds), (7_200, 604_800));
+    }
+}
+
+#[tokio::test]
+async fn groups_are_picked_or_submitted_as_in_earlier_releases() {
+    let fixture = ConsoleFixture::new();
+    for (id, name) in [(7, "atlas"), (8, "cms")] {
+        let new = NewGroup { id: GroupId([id; 16]), name: name.into(), ..NewGroup::default() };
+        fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
+    }
+    let (browser, path) = (fixture.browser("ada"), "/settings/joining");
+    let stored_groups = async || browser.get(path).await.field_value("lines-default_groups-picked");
+    let csrf = browser.get(path).await.field_value("csrf");
+    browser.post(path, &[("csrf", &csrf), ("default_groups", "atlas,cms")]).await;
+    let page = browser.open_and_submit(path, &[("kept", "remove:lines-default_groups:atlas")]).await;
+    assert_eq!(stored_groups().await, "atlas\ncms");
+    let (to, page) = follow_redirect(&browser, &browser.submit_form(path, &page, &[]).await).await;
+    assert_eq!(stored_groups().await, "cms");
+    browser.submit_form_to(&to, &page, path, &[]).await;
+    assert_eq!(stored_groups().await, "atlas\ncms", "the change is undone");
+}
+
+#[tokio::test]
+async fn aup_is_previewed_as_markdown_without_being_saved() {
+    let fixture = ConsoleFixture::new();
+    let fields = [("lines-text", "# Scope\r\n\r\n<h1>a</h1>"), ("act", "preview")];
+    let page = fixture.browser("ada").open_and_submit("/settings/rules", &fields).await;
+    assert!(page.contains_text("<p><h1>a</h1></p>") && page.text.contains("<h2>Scope</h2>"), "{}", page.text);
+    assert!(fixture.memory_store.with_view(|view| aup::get(view, &vo())).unwrap().is_none());
 }

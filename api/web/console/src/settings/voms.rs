@@ -3,20 +3,20 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
+use raft_store_core::{AbortError, StoredRecord, TxDecision, View};
 use woad_http::Services;
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::access::Permission;
+use woad_identity::protocols::voms::{self, SignerSlot, VoProblem, VoSettings, Vos};
+use woad_identity::{RecordKey as _, VoName};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
-use woad_ui::layout::PageLayout;
-use woad_ui::menu::MenuSection;
-use woad_ui::page;
-use woad_http::page::{PageCall, PageErrorKind};
-use raft_store_core::{AbortError, StoredRecord, TxDecision, View};
-use woad_identity::{RecordKey as _, VoName};
-use woad_identity::protocols::voms::{self, SignerSlot, VoProblem, VoSettings, Vos};
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 use woad_ui::time_format::format_date;
 
 use super::changes::{collect_changes, redisplay, report_saved};
@@ -37,7 +37,7 @@ struct VomsPage {
 }
 
 struct VoView {
-    href: String,
+    name: String,
     /// The tone and text of each statement about the VO's state.
     status: Vec<(&'static str, String)>,
     group_url: Option<String>,
@@ -58,6 +58,10 @@ fn href(name: &VoName) -> String {
     format!("/voms?vo={name}")
 }
 
+fn requested_name(request: &AuthenticatedRequest) -> &str {
+    request.form().get("vo").unwrap_or_else(|| request.query_param("vo"))
+}
+
 fn describe_problem(lang: Lang, name: &str, problem: &VoProblem) -> (&'static str, String) {
     match problem {
         VoProblem::GroupMissing | VoProblem::GroupMisnamed(_) => ("bad", lang.with("voms-no-group", "name", name)),
@@ -68,7 +72,12 @@ fn describe_problem(lang: Lang, name: &str, problem: &VoProblem) -> (&'static st
 }
 
 impl VoView {
-    fn load(request: &AuthenticatedRequest, view: &View<'_>, vo: &StoredRecord<Vos>, errors: &FormErrors) -> Result<Self, AbortError> {
+    fn load(
+        request: &AuthenticatedRequest,
+        view: &View<'_>,
+        vo: &StoredRecord<Vos>,
+        errors: &FormErrors,
+    ) -> Result<Self, AbortError> {
         let lang = request.lang();
         let read_access = request.authorize_read(view, Permission::ReadRealm)?;
         let (name, host) = (vo.key.1.as_str(), &vo.row.host);
@@ -85,7 +94,8 @@ impl VoView {
             ("voms-optional-label", vo.row.optional_label.clone()),
         ];
         let mut snippets = Vec::new();
-        let mut add_snippet = |id, key, path, text| snippets.push(Snippet { id, description: lang.text(key), path, text });
+        let mut add_snippet =
+            |id, key, path, text| snippets.push(Snippet { id, description: lang.text(key), path, text });
         for slot in [SignerSlot::Current, SignerSlot::Next] {
             let Some(signer) = voms::get_signer(view, vo, slot)? else { continue };
             let Some(certificate) = signer.row.certificate_info()? else { continue };
@@ -93,7 +103,12 @@ impl VoView {
             if slot == SignerSlot::Current {
                 facts.push(("voms-subject", certificate.subject.to_openssl()));
                 facts.push(("voms-expiry", format_date(lang, certificate.not_after_ms).text));
-                add_snippet("vomses", "voms-for-clients", format!("/etc/vomses/{name}"), certificate.to_vomses_line(vo));
+                add_snippet(
+                    "vomses",
+                    "voms-for-clients",
+                    format!("/etc/vomses/{name}"),
+                    certificate.to_vomses_line(vo),
+                );
                 add_snippet("lsc", "voms-for-sites", lsc_path, certificate.to_lsc());
             } else if signer.row.replaced_ms == 0 {
                 add_snippet("next-lsc", "voms-next-signer", lsc_path, certificate.to_lsc());
@@ -101,7 +116,7 @@ impl VoView {
         }
         let inputs = build_inputs(lang, &vo.row).into_iter().map(|input| redisplay(input, request.form(), errors));
         Ok(Self {
-            href: href(&vo.key.1),
+            name: name.to_owned(),
             status,
             group_url: read_access.group_by_full_name(name)?.map(|group| format!("/groups/{}", group.id())),
             facts: facts.into_iter().map(|(key, value)| (lang.text(key), value)).collect(),
@@ -112,13 +127,15 @@ impl VoView {
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let wanted = request.query_param("vo");
+    let wanted = requested_name(request);
     let page_data = request.read(|view| {
         request.authorize_read(view, Permission::ReadRealm)?;
         let mut vos = voms::list(view)?;
         vos.retain(|vo| vo.key.0 == *request.realm());
         let shown = vos.iter().find(|vo| wanted.is_empty() || vo.key.1.as_str().eq_ignore_ascii_case(wanted));
-        let to_tab = |vo: &StoredRecord<Vos>| (href(&vo.key.1), vo.key.1.to_string(), shown.is_some_and(|shown| shown.key == vo.key));
+        let to_tab = |vo: &StoredRecord<Vos>| {
+            (href(&vo.key.1), vo.key.1.to_string(), shown.is_some_and(|shown| shown.key == vo.key))
+        };
         Ok((
             request.layout(view, MenuSection::Voms)?,
             vos.iter().map(to_tab).collect(),
@@ -148,7 +165,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     render(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty()).await
 }
 
-/// `POST /voms?vo=NAME`.
+/// `POST /voms`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     if request.is_redisplay() {
@@ -156,7 +173,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let lang = request.lang();
     let not_found = || request.page.fail(PageErrorKind::NotFound);
-    let name = VoName::parse(request.query_param("vo")).map_err(|_| not_found())?;
+    let name = VoName::parse(requested_name(&request)).map_err(|_| not_found())?;
     let result = request.transact(|tx| {
         request.authorize_read(tx, Permission::Administer)?;
         let Some(vo) = voms::get(tx, request.realm(), &name)? else { return Ok(TxDecision::NoWrite(None)) };

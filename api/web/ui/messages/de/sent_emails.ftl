@@ -1,0 +1,20 @@
+# The delivery status of emails.
+sent-emails-title = Gesendete E-Mails
+sent-emails-summary = Der Zustellstatus der E-Mails der letzten sieben Tage.
+sent-emails-no-server = Es ist kein SMTP-Server eingerichtet, daher werden keine E-Mails versendet. Wenden Sie sich an Ihren Betrieb.
+sent-emails-user = Benutzer
+sent-emails-filter = E-Mails anzeigen
+sent-emails-unknown-user = Kein Benutzer heißt genau so. Wählen Sie einen Treffer.
+sent-emails-none = Keine aktuellen E-Mails
+sent-emails-kind = E-Mail
+sent-emails-recipient = Empfänger
+sent-emails-time = Zeit
+sent-emails-status = Status
+sent-emails-sent = Gesendet
+sent-emails-delayed = Verzögert
+sent-emails-queued = Wartet
+sent-emails-in-doubt = Unbestätigt
+sent-emails-failed = Fehlgeschlagen
+sent-emails-dropped = Verworfen
+sent-emails-replaced = Ersetzt
+sent-emails-reply = SMTP-Antwort { $code }

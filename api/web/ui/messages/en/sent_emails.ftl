@@ -1,0 +1,20 @@
+# The delivery status of emails.
+sent-emails-title = Sent emails
+sent-emails-summary = The delivery status of the emails of the last seven days.
+sent-emails-no-server = No SMTP server is configured, so emails are not sent. Ask your operator to configure one.
+sent-emails-user = User
+sent-emails-filter = Show emails
+sent-emails-unknown-user = No user has exactly this name. Select one of the matches.
+sent-emails-none = No recent emails
+sent-emails-kind = Email
+sent-emails-recipient = Recipient
+sent-emails-time = Time
+sent-emails-status = Status
+sent-emails-sent = Sent
+sent-emails-delayed = Delayed
+sent-emails-queued = Queued
+sent-emails-in-doubt = Unconfirmed
+sent-emails-failed = Failed
+sent-emails-dropped = Dropped
+sent-emails-replaced = Replaced
+sent-emails-reply = SMTP reply { $code }

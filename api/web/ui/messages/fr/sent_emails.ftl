@@ -1,0 +1,20 @@
+# The delivery status of emails.
+sent-emails-title = E-mails envoyés
+sent-emails-summary = L’état de remise des e-mails des sept derniers jours.
+sent-emails-no-server = Aucun serveur SMTP n’est configuré, les e-mails ne partent donc pas. Contactez votre exploitant.
+sent-emails-user = Utilisateur
+sent-emails-filter = Afficher les e-mails
+sent-emails-unknown-user = Aucun utilisateur ne porte exactement ce nom. Choisissez un résultat.
+sent-emails-none = Aucun e-mail récent
+sent-emails-kind = E-mail
+sent-emails-recipient = Destinataire
+sent-emails-time = Date
+sent-emails-status = État
+sent-emails-sent = Envoyé
+sent-emails-delayed = Retardé
+sent-emails-queued = En attente
+sent-emails-in-doubt = Non confirmé
+sent-emails-failed = Échec
+sent-emails-dropped = Abandonné
+sent-emails-replaced = Remplacé
+sent-emails-reply = Réponse SMTP { $code }

@@ -1,0 +1,20 @@
+# The delivery status of emails.
+sent-emails-title = E-mail inviate
+sent-emails-summary = Lo stato di consegna delle e-mail degli ultimi sette giorni.
+sent-emails-no-server = Nessun server SMTP è configurato, quindi le e-mail non partono. Contatti il Suo gestore.
+sent-emails-user = Utente
+sent-emails-filter = Mostra le e-mail
+sent-emails-unknown-user = Nessun utente ha esattamente questo nome. Scelga un risultato.
+sent-emails-none = Nessuna e-mail recente
+sent-emails-kind = E-mail
+sent-emails-recipient = Destinatario
+sent-emails-time = Data
+sent-emails-status = Stato
+sent-emails-sent = Inviata
+sent-emails-delayed = In ritardo
+sent-emails-queued = In coda
+sent-emails-in-doubt = Non confermata
+sent-emails-failed = Non riuscita
+sent-emails-dropped = Scartata
+sent-emails-replaced = Sostituita
+sent-emails-reply = Risposta SMTP { $code }
