@@ -263,7 +263,7 @@ async function manageRules() {
   for (const text of ['Be careful with the beam.', 'Be very careful with the beam.']) {
     await menu('Settings');
     await follow('Acceptable use policy');
-    await type('What do the rules say', text);
+    await type('Policy text', text);
     await confirm('Save', 'Ask all users to sign');
     await says('The acceptable use policy was saved.');
   }
