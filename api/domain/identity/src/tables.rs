@@ -122,7 +122,7 @@ tables! {
         [List(policies::compare_scope_policy)], Rewrite(scrub_records::scrub_scope_policy), OmittedForUsers;
     117 LAST_LOGINS: signin::LastLogins => Purged(1, |tx, realm, user, _| signin::purge(tx, realm, user).map(usize::from)),
         [RollBack], Omit, OmittedForUsers;
-    330 RECENT_SIGN_INS: signin::RecentSignIns => Purged(1, signin::recent::purge), [RollBack], Omit, Unrelated;
+    330 RECENT_SIGN_INS: signin::RecentSignIns => Purged(1, signin::recent::purge), [RollBack], Omit, OmittedForUsers;
     118 REALM_LOGOS: realm::Logos => NoUsers, [RollBack], Keep, Unrelated;
     119 REVOKED_GRANTS: token::RevokedGrants => NoUsers, [Reapply], Omit, Unrelated;
     120 REJECTION_BATCHES: rejection::RejectionBatches => NoUsers, [RollBack], Omit, Unrelated;

@@ -4,7 +4,6 @@
 //! a `user`, and a `membership` or `manager` by the names of the user and the group. Passwords are never exported, but
 //! are imported if present.
 
-mod csv_reader;
 mod importer;
 mod membership;
 mod progress;
