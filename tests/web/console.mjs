@@ -240,18 +240,18 @@ async function endAccess() {
 }
 
 async function manageScopes() {
-  await menu('Access rules');
+  await menu('Policies');
   await follow('Scopes');
   await follow('Add a scope');
-  await type('What is the scope called', 'beam.control');
-  await type('What can an application do', 'move the beam');
+  await type('Scope name', 'beam.control');
+  await type('Description', 'move the beam');
   await push('Save the scope');
   await follow('beam.control');
-  await type('What can an application do', 'move and stop the beam');
+  await type('Description', 'move and stop the beam');
   await push('Save the scope');
   await says('move and stop the beam');
   await follow('beam.control');
-  await confirm('Delete the scope');
+  await confirm('Delete the scope…', 'Delete the scope');
   await says('Deleted: beam.control');
 }
 

@@ -304,8 +304,7 @@ fn notify_administrators(
 ) -> Result<(), AbortError> {
     let realm = &target.realm;
     let id = &target.subscription.key.1;
-    let values =
-        json!({ "receiver": id, "answer": response, "link": email::absolute_url(&realm.row, "/access/receivers") });
+    let values = json!({ "receiver": id, "answer": response, "link": email::absolute_url(&realm.row, "/webhooks") });
     for (index, recipient) in (0..=u8::MAX)
         .zip(woad_enrolment::approver_recipients(realm, &unchecked::user::active_administrators(tx, &realm.key)?))
     {

@@ -1,10 +1,14 @@
 //! Shows an administrator what refers to an object before it is deleted.
 
+use raft_store_core::{AbortError, View};
+use woad_authorization::role::RoleName;
 use woad_identity::access::Permission;
 use woad_identity::references::{GroupNameError, OnDelete, Reference, ReferenceTarget, ReferrerKind};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
+
+use crate::picker;
 
 /// The maximum number of referrers listed on a page.
 const MAX_LISTED: usize = 20;
@@ -27,8 +31,28 @@ fn format_referrers(lang: Lang, references: &[Reference]) -> String {
         };
         lang.with(key, "name", reference.location().as_str())
     };
-    let ellipsis = (references.len() > MAX_LISTED).then(|| "…".to_owned());
-    references.iter().take(MAX_LISTED).map(format_reference).chain(ellipsis).collect::<Vec<_>>().join(", ")
+    join_first(references.iter().take(MAX_LISTED + 1).map(format_reference).collect())
+}
+
+/// Joins the first items of a list, with an ellipsis if there are more.
+pub(crate) fn join_first(items: Vec<String>) -> String {
+    let ellipsis = (items.len() > MAX_LISTED).then(|| "…".to_owned());
+    items.into_iter().take(MAX_LISTED).chain(ellipsis).collect::<Vec<_>>().join(", ")
+}
+
+/// Returns the name to show for a referrer that is identified by a client ID.
+fn find_display_name(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    reference: &Reference,
+) -> Result<Option<String>, AbortError> {
+    match reference.kind {
+        ReferrerKind::Client | ReferrerKind::CedarPolicies => picker::find_client_name(request, view, &reference.name),
+        ReferrerKind::Role | ReferrerKind::RoleAssignment => {
+            RoleName::parse(&reference.name).ok().map(|role| picker::role_label(request, view, &role)).transpose()
+        }
+        _ => Ok(None),
+    }
 }
 
 /// The sentences about the referrers of objects that are to be deleted.
@@ -48,10 +72,20 @@ impl DeletionNotice {
     ) -> Result<Self, PageError> {
         let references = request.read(|view| {
             let reader = request.authorize_read(view, permission)?;
-            targets.iter().map(|target| reader.referrers(target)).collect::<Result<Vec<_>, _>>()
+            let mut references = Vec::new();
+            for target in targets {
+                references.extend(reader.referrers(target)?);
+            }
+            references.retain(|reference| reference.on_delete() != OnDelete::Keep);
+            for reference in &mut references {
+                if let Some(name) = find_display_name(request, view, reference)? {
+                    reference.name = name;
+                }
+            }
+            Ok(references)
         });
         let (blocking, removed) =
-            references.await?.into_iter().flatten().partition(|reference| reference.on_delete() == OnDelete::Restrict);
+            references.await?.into_iter().partition(|reference| reference.on_delete() == OnDelete::Restrict);
         let lang = request.lang();
         let describe_references = |key, references: Vec<Reference>| {
             (!references.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &references).as_str()))

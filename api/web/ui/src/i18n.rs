@@ -50,6 +50,7 @@ macro_rules! message_files {
             include_str!(concat!("../messages/", $language, "/client_form.ftl")),
             include_str!(concat!("../messages/", $language, "/scope_policies.ftl")),
             include_str!(concat!("../messages/", $language, "/identity_sources.ftl")),
+            include_str!(concat!("../messages/", $language, "/subscriptions.ftl")),
             include_str!(concat!("../messages/", $language, "/audit.ftl")),
             include_str!(concat!("../messages/", $language, "/settings.ftl")),
             include_str!(concat!("../messages/", $language, "/sent_emails.ftl")),

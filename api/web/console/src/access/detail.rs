@@ -18,7 +18,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
-use crate::groups;
+use crate::{groups, picker};
 
 /// The content of a detail page.
 #[derive(Default)]
@@ -41,8 +41,8 @@ pub(super) struct DetailView {
     pub(super) collapsed_summary: String,
     /// The message key for the submit button.
     pub(super) submit: &'static str,
-    /// The message key for the delete button, if there is one.
-    pub(super) delete_label: Option<&'static str>,
+    /// The label of the delete button, if there is one.
+    pub(super) delete_label: Option<String>,
 }
 
 #[derive(Template)]
@@ -76,6 +76,7 @@ pub(super) async fn render(
     });
     let (layout, detail) = read.await?;
     let mut detail = detail.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
+    picker::populate(request, &mut detail.inputs).await?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let template = AccessDetailPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),

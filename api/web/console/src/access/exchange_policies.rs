@@ -26,7 +26,7 @@ use super::tabs::AccessTab;
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::ExchangePolicies,
-    title: "policy-exchange-title",
+    title: "policy-tab-exchange",
     intro: "policy-exchange-intro",
     count: "policy-count",
     search: "policy-exchange-search",
@@ -118,7 +118,7 @@ fn build_row(
         fields.description.clone(),
     ];
     notes.push(user_text_html(&fields.description));
-    Ok(ListRow { text: description, href: Some(href(id)), notes, is_denial: fields.rule == PolicyRule::Deny, cells })
+    Ok(ListRow { text: description, href: Some(href(id)), notes, rule: Some(fields.rule), cells })
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

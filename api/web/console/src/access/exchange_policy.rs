@@ -6,15 +6,15 @@ use axum::response::Response;
 use raft_store_core::View;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services, WithPath};
-use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::protocols::oauth::exchange::policy::{
     self, ClientSelector, CreateExchangePolicyError, ExchangePolicyFields, ExchangePolicyId,
     InvalidExchangePolicyError, ScopeRule,
 };
-use woad_identity::text::trim;
+use woad_identity::text::{to_single_line, trim};
 use woad_identity::tokens::scope::Scope;
 use woad_identity::tokens::scope_policy::{MatchingPolicy, PolicyRule};
+use woad_identity::{ClientId, RecordKey as _};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -23,21 +23,21 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::html::escape_text;
 use woad_ui::i18n::Lang;
-use woad_ui::input::{FormInput, InputChoice};
+use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
+use woad_ui::picker::PickerKind;
 
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
 use super::exchange_policies::{describe, describe_scopes, href};
 use super::html::{strip_html, user_text_html};
-use super::lookup::{self, NameMatch, with_candidates};
 use super::scope_policy_form::{
-    MATCHING, NOTE, PolicyFormError, RULE, SCOPES, note_input, parse_scopes, rule_input, scope_error_message,
-    scope_inputs,
+    MATCHING, NOTE, RULE, SCOPES, note_input, parse_scopes, rule_input, scope_error_message, scope_inputs,
 };
+use crate::panel::optional_input;
 use crate::path::IdPath;
 
 const NEW_PATH: &str = "/access/exchange/new";
-const LIST_LINK: (&str, &str) = ("/access/exchange", "policy-back");
+const LIST_LINK: (&str, &str) = ("/access/exchange", "policy-tab-exchange");
 const TO: &str = "to";
 const FROM: &str = "from";
 /// The fields that select clients by an allowed scope. Only policies created outside the console use them, and the undo
@@ -47,9 +47,6 @@ const FROM_SCOPE: &str = "from-scope";
 /// The same kind of field for scopes that differ in rule or matching: each line holds a rule, a matching mode and a
 /// scope.
 const RULES: &str = "lines-rules";
-
-/// The candidate clients for the destination and the origin.
-type ClientCandidates = [Vec<InputChoice>; 2];
 
 /// Returns the form fields that would create this policy.
 fn to_form_fields(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> {
@@ -87,67 +84,37 @@ fn parse_scope_rules(form: &Form) -> Vec<ScopeRule> {
     scopes.map(|scope| ScopeRule { rule: PolicyRule::Permit, matching, scope }).collect()
 }
 
-/// Resolves the clients that one side of the form selects. The inner `Err` holds the candidates if the input is
-/// ambiguous.
-async fn resolve_clients(
-    request: &AuthenticatedRequest,
-    by_id: &str,
-    by_scope: &str,
-) -> Result<Result<ClientSelector, Vec<InputChoice>>, PageError> {
-    let form = request.form();
-    if let Some(scope) = form.get(by_scope).and_then(|scope| Scope::parse(scope).ok()) {
-        return Ok(Ok(ClientSelector::ByScope(scope)));
-    }
-    let query = lookup::submitted_name(form, by_id);
-    if query.is_empty() {
-        return Ok(Ok(ClientSelector::Any));
-    }
-    Ok(match lookup::resolve_client(request, query).await? {
-        NameMatch::Unique(client) => Ok(ClientSelector::ById(client.key.1)),
-        NameMatch::Candidates(choices) => Err(choices),
-    })
+fn unknown_client_error(lang: Lang, field: &'static str, text: &str) -> FormErrors {
+    FormErrors::single(field, lang.with("policy-no-application", "text", to_single_line(text, 80)))
 }
 
-/// Parses the policy from the form, or returns the errors for each side.
-async fn parse_form(
-    request: &AuthenticatedRequest,
-) -> Result<Result<ExchangePolicyFields, [PolicyFormError; 2]>, PageError> {
-    let lang = request.lang();
-    let form = request.form();
-    let to = resolve_clients(request, TO, TO_SCOPE).await?;
-    let from = resolve_clients(request, FROM, FROM_SCOPE).await?;
+/// Parses one side of the form. Anyone may register a client under any name, so only an ID selects a client.
+fn parse_selector(lang: Lang, form: &Form, by_id: &'static str, by_scope: &str) -> Result<ClientSelector, FormErrors> {
+    if let Some(scope) = form.get(by_scope).and_then(|scope| Scope::parse(scope).ok()) {
+        return Ok(ClientSelector::ByScope(scope));
+    }
+    match trim(form.get(by_id).unwrap_or_default()) {
+        "" => Ok(ClientSelector::Any),
+        text => ClientId::parse(text).map(ClientSelector::ById).map_err(|_| unknown_client_error(lang, by_id, text)),
+    }
+}
+
+fn parse_form(lang: Lang, form: &Form) -> Result<ExchangePolicyFields, FormErrors> {
     let rule = form.get(RULE).and_then(PolicyRule::from_name);
-    if let (Some(rule), Ok(destination), Ok(origin)) = (rule, &to, &from) {
-        return Ok(Ok(ExchangePolicyFields {
-            description: trim(form.get(NOTE).unwrap_or_default()).to_owned(),
-            rule,
-            origin: origin.clone(),
-            destination: destination.clone(),
-            scopes: parse_scope_rules(form),
-        }));
-    }
-    let to_error = |field: &'static str, selector: Result<ClientSelector, Vec<InputChoice>>| {
-        let Err(choices) = selector else { return PolicyFormError::default() };
-        let message =
-            lookup::unresolved_message(lang, lookup::submitted_name(form, field), &choices, "policy-no-application");
-        PolicyFormError { errors: FormErrors::single(field, message), choices }
-    };
-    let mut to = to_error(TO, to);
-    let from = to_error(FROM, from);
-    if rule.is_none() {
-        to.errors.push(RULE, lang.text("policy-choose"));
-    }
-    Ok(Err([to, from]))
+    Ok(ExchangePolicyFields {
+        description: trim(form.get(NOTE).unwrap_or_default()).to_owned(),
+        rule: rule.ok_or_else(|| FormErrors::single(RULE, lang.text("policy-choose")))?,
+        destination: parse_selector(lang, form, TO, TO_SCOPE)?,
+        origin: parse_selector(lang, form, FROM, FROM_SCOPE)?,
+        scopes: parse_scope_rules(form),
+    })
 }
 
 fn to_form_errors(lang: Lang, fields: &ExchangePolicyFields, error: &CreateExchangePolicyError) -> FormErrors {
     let (field, key) = match error {
         CreateExchangePolicyError::ClientNotFound(id) => {
             let field = if fields.destination == ClientSelector::ById(id.clone()) { TO } else { FROM };
-            return FormErrors::single(
-                field,
-                lookup::unresolved_message(lang, id.as_str(), &[], "policy-no-application"),
-            );
+            return unknown_client_error(lang, field, id.as_str());
         }
         CreateExchangePolicyError::Duplicate(_) => (TO, "policy-same"),
         CreateExchangePolicyError::TooMany => (TO, "policy-too-many"),
@@ -166,25 +133,16 @@ fn to_form_errors(lang: Lang, fields: &ExchangePolicyFields, error: &CreateExcha
     FormErrors::single(field, lang.text(key))
 }
 
-fn build_inputs(lang: Lang, form: &Form, [to, from]: ClientCandidates) -> Vec<FormInput> {
-    let selector_input = |id: &str, label_key: &str, hint_key: &str, choices: Vec<InputChoice>| {
-        let hint = lang.text(hint_key);
-        let input = FormInput { hint, required: false, ..FormInput::single_line(id, lang.text(label_key), "off") };
-        with_candidates(lang, lookup::with_submitted_name(input, form), choices)
-    };
-    let to = selector_input(TO, "policy-exchange-to", "policy-exchange-to-hint", to);
-    let from = selector_input(FROM, "policy-exchange-from", "policy-exchange-from-hint", from);
+fn build_inputs(lang: Lang, form: &Form) -> Vec<FormInput> {
+    let client_input = |id, keys| optional_input(lang, id, keys, "").into_picker(PickerKind::Application);
+    let to = client_input(TO, ["policy-exchange-to", "policy-exchange-to-hint"]);
+    let from = client_input(FROM, ["policy-exchange-from", "policy-exchange-from-hint"]);
     let [scopes, matching] = scope_inputs(lang, MatchingPolicy::Equal, &[]);
-    let others = [scopes, matching, note_input(lang, "")].map(|input| input.with_submitted(form));
-    let rule = rule_input(lang, PolicyRule::Permit).with_submitted(form);
-    std::iter::once(rule).chain(to).chain(from).chain(others).collect()
+    let inputs = [rule_input(lang, PolicyRule::Permit), to, from, scopes, matching, note_input(lang, "")];
+    inputs.map(|input| input.with_submitted(form)).into()
 }
 
-async fn render_new(
-    request: &AuthenticatedRequest,
-    errors: FormErrors,
-    choices: ClientCandidates,
-) -> Result<Response, PageError> {
+async fn render_new(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let lang = request.lang();
     let form = submitted_form(request);
     let build_detail = |view: &View<'_>, _| {
@@ -194,7 +152,7 @@ async fn render_new(
             heading: escape_text(&lang.text("policy-exchange-new-title")),
             back_link: LIST_LINK,
             action: NEW_PATH.to_owned(),
-            inputs: build_inputs(lang, &form, choices.clone()),
+            inputs: build_inputs(lang, &form),
             submit: "policy-save",
             ..DetailView::default()
         }))
@@ -226,29 +184,24 @@ async fn redirect_not_found(request: &AuthenticatedRequest) -> Result<Response, 
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
-    render_new(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty(), ClientCandidates::default())
-        .await
+    render_new(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty()).await
 }
 
 pub(super) async fn create(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     if request.is_redisplay() {
-        return render_new(&request, FormErrors::empty(), ClientCandidates::default()).await;
+        return render_new(&request, FormErrors::empty()).await;
     }
     let lang = request.lang();
-    let fields = match parse_form(&request).await? {
+    let fields = match parse_form(lang, request.form()) {
         Ok(fields) => fields,
-        Err([to, from]) => {
-            let mut errors = to.errors;
-            from.errors.iter().for_each(|error| errors.push(error.field.clone(), error.text.clone()));
-            return render_new(&request, errors, [to.choices, from.choices]).await;
-        }
+        Err(errors) => return render_new(&request, errors).await,
     };
     let created = request.transact(|tx| policy::create(tx, request.realm(), &fields, &request.caller)).await?;
     let id = match created {
         Ok((id, _)) => id,
         Err(error) => {
-            return render_new(&request, to_form_errors(lang, &fields, &error), ClientCandidates::default()).await;
+            return render_new(&request, to_form_errors(lang, &fields, &error)).await;
         }
     };
     let Some((sentence, revision, _)) = load_policy(&request, id).await? else {
@@ -282,7 +235,7 @@ pub(super) async fn show(
             notes: describe_scopes(lang, fields).into_iter().chain([user_text_html(&fields.description)]).collect(),
             back_link: LIST_LINK,
             action: href(id),
-            delete_label: can_edit.then_some("policy-delete"),
+            delete_label: can_edit.then(|| lang.text("policy-delete") + "…"),
             ..DetailView::default()
         }))
     };
@@ -312,6 +265,7 @@ pub(super) async fn delete(
             action: href(id),
             confirmation_value: confirmation,
             back_url: href(id),
+            is_destructive: true,
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::Access, prompt).await;

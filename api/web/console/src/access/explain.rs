@@ -1,16 +1,14 @@
-//! `GET /access/why`: explains why a user would or would not get a scope in a client. The result comes from the
-//! function that decides on every real token.
+//! `GET /access/why`: explains why a user would or would not get access to a client and its scopes. The result comes
+//! from the function that decides on every real token.
 
-use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
-use http::StatusCode;
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
-use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::RecordKey;
+use woad_http::page::PageCall;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::clients::client::{Client, Clients, GrantType};
+use woad_identity::protocols::forward_auth::{self, ForwardAuthDenial};
 use woad_identity::realms::realm;
 use woad_identity::tokens::scope::{ScopeList, ScopeRequestError};
 use woad_identity::tokens::scope_policy::PolicyId;
@@ -20,44 +18,27 @@ use woad_identity::tokens::token::{
 };
 use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity::users::user::Users;
+use woad_identity::{ClientId, RecordKey};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::client_summary;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::html::{isolate, message_with_html};
+use woad_ui::html::{internal_link, isolate, message_with_html, message_with_text};
 use woad_ui::i18n::Lang;
-use woad_ui::input::{FormInput, InputChoice};
-use woad_ui::layout::PageLayout;
-use woad_ui::menu::MenuSection;
-use woad_ui::{client_summary, page};
+use woad_ui::input::FormInput;
+use woad_ui::picker::PickerKind;
 
+use super::decision::{self, DecisionForm, DecisionView};
 use super::html::code_html;
-use super::lookup::{self, NameMatch, with_candidates};
 use super::policy_text;
 use super::scope_policies::href;
-use super::tabs::{AccessTab, TabLink, tabs};
+use super::tabs::AccessTab;
+use crate::panel::{optional_input, required_input};
+use crate::{clients, picker};
 
 const USER: &str = "person";
 const CLIENT: &str = "application";
 const SCOPES: &str = "scopes";
-
-#[derive(Template)]
-#[template(path = "access_explain.html")]
-struct ExplainPage {
-    layout: PageLayout,
-    tabs: Vec<TabLink>,
-    errors: FormErrors,
-    inputs: Vec<FormInput>,
-    decision: Option<DecisionView>,
-}
-
-/// The outcome that the token request would have.
-struct DecisionView {
-    heading: Safe<String>,
-    /// The reason no token would be issued, regardless of the scopes.
-    denial: Option<String>,
-    /// One sentence per scope.
-    lines: Vec<Safe<String>>,
-}
 
 /// The token request to explain.
 struct ExplainQuery {
@@ -144,149 +125,123 @@ fn describe_verdict(
     Ok(message_with_html(lang, key, &[scope, other]))
 }
 
+/// Lists the groups and roles that a restricted client admits.
+fn describe_restriction(
+    lang: Lang,
+    reader: ReadAccess<'_, View<'_>>,
+    client: &StoredRecord<Clients>,
+) -> Result<Vec<Safe<String>>, AbortError> {
+    let link = internal_link(&clients::href(client.client_id(), ""), client_summary::display_name(client)).0;
+    let describe = |key, name| message_with_html(lang, key, &[("application", link.clone()), ("name", name)]);
+    let mut lines = Vec::new();
+    for id in client.row.access_group_ids() {
+        let group = reader.full_name(id)?.map(|name| internal_link(&format!("/groups/{id}"), &name).0);
+        lines.extend(group.map(|group| describe("policy-explain-admits-group", group)));
+    }
+    lines.extend(client.row.access_roles.iter().map(|role| describe("policy-explain-admits-role", code_html(role))));
+    if lines.is_empty() {
+        lines.push(describe("policy-explain-admits-none", String::new()));
+    }
+    Ok(lines)
+}
+
+fn describe_proxy_denial(lang: Lang, denial: &ForwardAuthDenial) -> String {
+    match denial {
+        ForwardAuthDenial::UserNameWithheld => lang.text("policy-explain-proxy-name"),
+        ForwardAuthDenial::TooManyGroups => lang.text("policy-explain-proxy-groups"),
+        other => other.to_string(),
+    }
+}
+
 fn build_decision(
     request: &AuthenticatedRequest,
     view: &View<'_>,
     query: &ExplainQuery,
-) -> Result<Option<DecisionView>, AbortError> {
+) -> Result<DecisionView, AbortError> {
     let lang = request.lang();
     let reader = request.authorize_read(view, Permission::ReadRealm)?;
-    let Some(realm) = realm::get(view, request.realm())? else { return Ok(None) };
-    let ExplainQuery { user: user_id, client, scopes } = query;
-    let grant = default_grant(&client.row, user_id.is_some());
-    let user = user_id.as_ref().map(RecordKey::id);
-    let preview = PreviewRequest { client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
+    let realm = realm::get(view, request.realm())?.ok_or_else(|| AbortError::corrupt("realm of a client"))?;
+    let ExplainQuery { user, client, scopes } = query;
+    let name = user
+        .as_ref()
+        .map_or_else(|| client_summary::display_name(client).to_owned(), |user| policy_text::user_label(&user.row));
+    let user = user.as_ref().map(RecordKey::id);
+    let grant_type = default_grant(&client.row, user.is_some());
+    let preview = PreviewRequest { client, user, grant_type, scopes: scopes.as_ref(), expires_in: None };
     let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &preview)?;
-    let name = user_id.as_ref().map_or_else(
-        || client_summary::display_name(client).to_owned(),
-        |user_id| policy_text::user_label(&user_id.row),
-    );
-    let key = match &outcome {
-        Err(_) => "policy-explain-no-token",
-        Ok(granted) if granted.is_empty() => "policy-explain-nothing",
-        Ok(granted) if granted.len() < scopes.len() => "policy-explain-some",
-        Ok(_) => "policy-explain-all",
+    let denial = match (&outcome, user) {
+        (Err(error), _) => denial_message(lang, error, user.is_some()),
+        (Ok(_), Some(user)) => {
+            forward_auth::preview_denial(view, &realm, client, user)?.map(|denial| describe_proxy_denial(lang, &denial))
+        }
+        (Ok(_), None) => None,
     };
-    Ok(Some(DecisionView {
-        heading: message_with_html(lang, key, &[("name", isolate(&name))]),
-        denial: outcome.err().and_then(|error| denial_message(lang, &error, user_id.is_some())),
-        lines: scopes
-            .iter()
-            .map(|explanation| describe_verdict(lang, reader, &name, explanation))
-            .collect::<Result<_, _>>()?,
-    }))
+    let (tone, key) = match &outcome {
+        Err(_) => ("bad", "policy-explain-no-token"),
+        Ok(_) if denial.is_some() => ("bad", "policy-explain-proxy"),
+        Ok(granted) if granted.is_empty() => ("bad", "policy-explain-nothing"),
+        Ok(granted) if granted.len() < scopes.len() => ("warn", "policy-explain-some"),
+        Ok(_) => ("good", "policy-explain-all"),
+    };
+    let restricted = match &outcome {
+        Err(IssueTokenError::ClientAccessDenied(denial)) => Some(&*denial.client),
+        _ => (client.row.restrict_access && user.is_some()).then_some(client),
+    };
+    let mut lines = Vec::new();
+    if let Some(restricted) = restricted {
+        lines.extend(describe_restriction(lang, reader, restricted)?.into_iter().map(|line| ("info", line)));
+    }
+    for explanation in &scopes {
+        let tone = if matches!(explanation.verdict, ScopeVerdict::Granted(_)) { "good" } else { "bad" };
+        lines.push((tone, describe_verdict(lang, reader, &name, explanation)?));
+    }
+    Ok(DecisionView { tone, heading: message_with_text(lang, key, "name", &name), denial, lines })
 }
 
-/// The candidate users and the candidate clients for ambiguous names.
-type CandidateLists = [Vec<InputChoice>; 2];
-
-/// The parsed query string, or its errors and candidates.
-type QueryResult = Result<ExplainQuery, (FormErrors, CandidateLists)>;
-
-async fn parse_query(request: &AuthenticatedRequest) -> Result<QueryResult, PageError> {
+/// Explains the request in the query string.
+fn check(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Result<DecisionView, FormErrors>, AbortError> {
     let lang = request.lang();
-    let [user_id, client_name] = [USER, CLIENT].map(|id| lookup::submitted_name(&request.page.call.query, id));
-    let user = if user_id.is_empty() {
-        None
-    } else {
-        Some(
-            request
-                .read_listings(Permission::ReadRealm, |reader, lists| lookup::resolve_user(reader, lists, user_id))
-                .await?,
-        )
-    };
-    let client = if client_name.is_empty() {
-        NameMatch::Candidates(Vec::new())
-    } else {
-        lookup::resolve_client(request, client_name).await?
-    };
+    let reader = request.authorize_read(view, Permission::ReadRealm)?;
     let mut errors = FormErrors::empty();
-    let mut choices = CandidateLists::default();
-    let [users, clients] = &mut choices;
-    let user_id = match user {
-        None => None,
-        Some(NameMatch::Unique(user)) => Some(user),
-        Some(NameMatch::Candidates(candidates)) => {
-            errors.push(USER, lookup::unresolved_message(lang, user_id, &candidates, "policy-no-user"));
-            *users = candidates;
-            None
-        }
-    };
-    let client = match client {
-        NameMatch::Unique(client) => Some(client),
-        NameMatch::Candidates(candidates) => {
-            let not_found_key = if client_name.is_empty() { "policy-explain-which" } else { "policy-no-application" };
-            errors.push(CLIENT, lookup::unresolved_message(lang, client_name, &candidates, not_found_key));
-            *clients = candidates;
-            None
-        }
-    };
-    let scope_text = request.query_param(SCOPES).split_whitespace().collect::<Vec<_>>().join(" ");
-    let scopes = ScopeList::parse(&scope_text);
+    let user_name = request.query_param(USER);
+    let user = if user_name.is_empty() { None } else { picker::find_user(reader, user_name)? };
+    if user.is_none() && !user_name.is_empty() {
+        errors.push(USER, lang.text("policy-choose-user"));
+    }
+    let client_reader = request.authorize_read(view, Permission::ReadClients)?;
+    let client = ClientId::parse(request.query_param(CLIENT)).map_or(Ok(None), |id| client_reader.client(&id))?;
+    if client.is_none() {
+        errors.push(CLIENT, lang.text("policy-explain-which"));
+    }
+    let scopes = ScopeList::parse(&request.query_param(SCOPES).split_whitespace().collect::<Vec<_>>().join(" "));
     if scopes.is_err() {
         errors.push(SCOPES, lang.text("policy-scope-bad-value"));
     }
-    Ok(match (client, scopes) {
-        (Some(client), Ok(scopes)) if errors.is_empty() => {
-            Ok(ExplainQuery { user: user_id, client, scopes: Some(scopes).filter(|scopes| !scopes.is_empty()) })
-        }
-        _ => Err((errors, choices)),
-    })
-}
-
-fn build_inputs(request: &AuthenticatedRequest, [users, clients]: CandidateLists) -> Vec<FormInput> {
-    let lang = request.lang();
-    let optional_input = |id: &str, label_key: &str, hint_key: &str| FormInput {
-        value: lookup::submitted_name(&request.page.call.query, id).to_owned(),
-        hint: lang.text(hint_key),
-        required: false,
-        ..FormInput::single_line(id, lang.text(label_key), "off")
-    };
-    let user = optional_input(USER, "policy-explain-user", "policy-explain-user-hint");
-    let client = FormInput {
-        required: true,
-        ..optional_input(CLIENT, "policy-explain-application", "policy-explain-application-hint")
-    };
-    let scopes = optional_input(SCOPES, "policy-explain-scopes", "policy-explain-scopes-hint");
-    let user = with_candidates(lang, user, users);
-    let client = with_candidates(lang, client, clients);
-    user.into_iter().chain(client).chain([FormInput { max_length: 4096, ..scopes }]).collect()
+    let Some(client) = client.filter(|_| errors.is_empty()) else { return Ok(Err(errors)) };
+    let scopes = scopes.ok().filter(|scopes| !scopes.is_empty());
+    build_decision(request, view, &ExplainQuery { user, client, scopes }).map(Ok)
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let lang = request.lang();
-    let has_query = [USER, CLIENT, SCOPES].iter().any(|name| request.page.call.query.has(name));
-    let parsed = if has_query { Some(parse_query(&request).await?) } else { None };
-    let (query, errors, choices) = match parsed {
-        None => (None, FormErrors::empty(), CandidateLists::default()),
-        Some(Ok(query)) => (Some(query), FormErrors::empty(), CandidateLists::default()),
-        Some(Err((errors, choices))) => (None, errors, choices),
+    // Other pages link here with only a user.
+    let is_submitted = decision::is_submitted(&request, &[CLIENT, SCOPES, "check"]);
+    let result = if is_submitted { Some(request.read(|view| check(&request, view)).await?) } else { None };
+    let [user, client, scopes] = [USER, CLIENT, SCOPES].map(|field| request.query_param(field));
+    let scopes = optional_input(lang, SCOPES, ["policy-explain-scopes", "policy-explain-scopes-hint"], scopes);
+    let form = DecisionForm {
+        tab: AccessTab::Explain,
+        title: lang.text("policy-tab-explain"),
+        intro: lang.text("policy-explain-intro"),
+        client: None,
+        inputs: vec![
+            optional_input(lang, USER, ["policy-explain-user", "policy-explain-user-hint"], user)
+                .into_picker(PickerKind::User),
+            required_input(lang, CLIENT, ["policy-explain-application", ""], client)
+                .into_picker(PickerKind::Application),
+            FormInput { max_length: 4096, ..scopes },
+        ],
     };
-    let read = request.read(|view| {
-        request.authorize_read(view, Permission::ReadRealm)?;
-        let decision = query.as_ref().map(|query| build_decision(&request, view, query)).transpose()?;
-        Ok((request.layout(view, MenuSection::Access)?, decision.flatten()))
-    });
-    let (layout, decision) = read.await?;
-    if query.is_some() && decision.is_none() {
-        return Err(request.page.fail(PageErrorKind::NotFound));
-    }
-    let mut inputs = build_inputs(&request, choices);
-    // Show the resolved values: the URL may identify the user by ID, and a client may have been chosen after typing
-    // only part of its name.
-    if let Some(ExplainQuery { user, client, .. }) = query {
-        let resolved = [(USER, user.map(|user| user.row.user_name)), (CLIENT, Some(client.client_id().to_string()))];
-        for (id, value) in resolved {
-            if let (Some(input), Some(value)) = (inputs.iter_mut().find(|input| input.id == id), value) {
-                input.value = value;
-            }
-        }
-    }
-    let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let layout = PageLayout { failed: !errors.is_empty(), ..layout };
-    Ok(page::render_console(
-        status,
-        &ExplainPage { layout, tabs: tabs(lang, AccessTab::Explain), errors, inputs, decision },
-    ))
+    decision::render(&request, form, result).await
 }

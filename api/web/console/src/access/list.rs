@@ -10,6 +10,7 @@ use http::StatusCode;
 use raft_store_core::{AbortError, View};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::text::fold;
+use woad_identity::tokens::scope_policy::PolicyRule;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::html::escape_text;
@@ -31,8 +32,8 @@ pub(super) struct ListRow {
     pub(super) href: Option<String>,
     /// Additional lines of HTML. Empty ones are omitted.
     pub(super) notes: Vec<String>,
-    /// Whether the row is a policy that denies access.
-    pub(super) is_denial: bool,
+    /// The effect, if the row is a policy.
+    pub(super) rule: Option<PolicyRule>,
     /// The row as plain text, for the search and the CSV export.
     pub(super) cells: Vec<String>,
 }
@@ -77,17 +78,17 @@ struct ListRowView {
     text: Safe<String>,
     href: Option<String>,
     notes: Vec<Safe<String>>,
-    is_denial: bool,
+    rule: Option<PolicyRule>,
 }
 
 impl From<ListRow> for ListRowView {
     fn from(row: ListRow) -> Self {
-        let ListRow { text, href, notes, is_denial, .. } = row;
+        let ListRow { text, href, notes, rule, .. } = row;
         Self {
             text: Safe(text),
             href,
             notes: notes.into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
-            is_denial,
+            rule,
         }
     }
 }

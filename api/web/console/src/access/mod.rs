@@ -3,20 +3,21 @@
 
 mod application_role;
 mod application_roles;
-mod cedar_policies;
+mod cedar;
+mod decision;
 mod detail;
 mod exchange_policies;
 mod exchange_policy;
 mod explain;
 mod html;
 mod list;
-mod lookup;
 mod policy_text;
 mod scope;
 mod scope_policies;
 mod scope_policy_delete;
 mod scope_policy_edit;
 mod scope_policy_form;
+mod scope_usage;
 mod scopes;
 pub(crate) mod tabs;
 
@@ -47,7 +48,8 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/access/roles", application_roles::submit),
         Route::get("/access/role", application_role::show),
         Route::post("/access/role", application_role::submit),
-        Route::get("/access/policies", cedar_policies::show),
-        Route::post("/access/policies", cedar_policies::submit),
+        Route::get("/access/policies", cedar::editor::show),
+        Route::post("/access/policies", cedar::save::submit),
+        Route::get("/access/policies/try", cedar::trial::show),
     ]
 }

@@ -22,12 +22,12 @@ use woad_ui::input::{FormInput, InputKind};
 use woad_ui::menu::MenuSection;
 
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
-use super::html::code_html;
+use super::scope_usage::describe_usage;
 use super::scopes::{ScopeEntry, describe_flags, list_scopes};
 use crate::path::ScopePath;
 
 const NEW_PATH: &str = "/access/scopes/new";
-const LIST_LINK: (&str, &str) = ("/access/scopes", "policy-scope-back");
+const LIST_LINK: (&str, &str) = ("/access/scopes", "policy-tab-scopes");
 const SCOPE: &str = "scope";
 const DESCRIPTION: &str = "words";
 const RESTRICTED: &str = "restricted";
@@ -160,10 +160,14 @@ async fn render_existing(
         {
             description.original_value.clone_from(&concurrent_value);
         }
-        let delete = if entry.system.is_some() { "policy-scope-usual" } else { "policy-scope-delete" };
+        let delete = if entry.system.is_some() {
+            lang.text("policy-scope-usual")
+        } else {
+            lang.text("policy-scope-delete") + "…"
+        };
         Ok(Some(DetailView {
             title: entry.scope.value.clone(),
-            heading: code_html(&entry.scope.value),
+            heading: escape_text(&entry.scope.value),
             back_link: LIST_LINK,
             action: href(&entry),
             inputs,
@@ -305,14 +309,17 @@ async fn delete(request: &AuthenticatedRequest, path: &ScopePath) -> Result<Resp
     let Some(custom) = &entry.custom else { return redirect_not_found(request).await };
     let old = entry.fields();
     if entry.system.is_none() && !request.has_confirmed(&old.value) {
+        let mut text = vec![Safe(escape_text(&lang.text("policy-scope-delete-text")))];
+        text.extend(describe_usage(request, &old).await?);
         let prompt = ConfirmationPrompt {
             title: lang.with("policy-scope-delete-title", "scope", old.value.as_str()),
-            text: vec![Safe(escape_text(&lang.text("policy-scope-delete-text")))],
+            text,
             submit: lang.text("policy-scope-delete"),
             action: href(&entry),
             fields: vec![(ACTION_FIELD.to_owned(), "delete".to_owned())],
             confirmation_value: old.value,
             back_url: href(&entry),
+            is_destructive: true,
             ..ConfirmationPrompt::default()
         };
         return request.render_confirmation(MenuSection::Access, prompt).await;

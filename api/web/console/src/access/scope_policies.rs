@@ -8,7 +8,7 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RecordKey as _;
 use woad_identity::access::ReadAccess;
-use woad_identity::tokens::scope_policy::{PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
+use woad_identity::tokens::scope_policy::{PolicyFields, PolicyId, ScopePolicies, UserSelector};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
@@ -20,7 +20,7 @@ use super::tabs::AccessTab;
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::ScopePolicies,
-    title: "policy-title",
+    title: "policy-tab-rules",
     intro: "policy-intro",
     count: "policy-count",
     search: "policy-search",
@@ -65,7 +65,7 @@ fn build_row(
         text: describe_with_name(lang, &name, &fields),
         href: Some(href(id)),
         notes: vec![user_text_html(&fields.description)],
-        is_denial: fields.rule == PolicyRule::Deny,
+        rule: Some(fields.rule),
         cells: vec![
             fields.rule.name().to_owned(),
             selector_kind(fields.selector).to_owned(),

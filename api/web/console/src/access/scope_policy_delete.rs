@@ -98,6 +98,7 @@ pub(super) async fn delete(request: &AuthenticatedRequest, id: PolicyId) -> Resu
                 fields: vec![(ACTION_FIELD.to_owned(), "delete".to_owned())],
                 confirmation_value: confirmation,
                 back_url: href(id),
+                is_destructive: true,
                 ..ConfirmationPrompt::default()
             };
             return request.render_confirmation(MenuSection::Access, prompt).await;

@@ -20,12 +20,12 @@ use woad_ui::time_format;
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
 use super::html::{code_html, strip_html, user_text_html};
 use super::scope_policies::{href, selector_kind};
-use super::scope_policy_form::{self, FOR, MATCHING, NOTE, PolicyFormError, RULE, SCOPES, SUBJECT};
+use super::scope_policy_form::{self, FOR, GROUP, MATCHING, NOTE, RULE, SCOPES, USER};
 use super::{policy_text, scope_policy_delete};
 use crate::path::IdPath;
 
 const NEW_PATH: &str = "/access/rules/new";
-const LIST_LINK: (&str, &str) = ("/access", "policy-back");
+const LIST_LINK: (&str, &str) = ("/access", "policy-tab-rules");
 /// The form field with the revision on which the form is based.
 const REVISION: &str = "revision";
 
@@ -46,14 +46,14 @@ fn selector_input_value(reader: ReadAccess<'_, impl Read>, selector: UserSelecto
 /// Returns the form fields that would create this policy.
 pub(super) fn to_form_fields(fields: &PolicyFields) -> Vec<(&'static str, String)> {
     let subject = match fields.selector {
-        UserSelector::AllUsers => String::new(),
-        UserSelector::Account(id) => id.to_string(),
-        UserSelector::Group(id) => id.to_string(),
+        UserSelector::AllUsers => (GROUP, String::new()),
+        UserSelector::Account(id) => (USER, id.to_string()),
+        UserSelector::Group(id) => (GROUP, id.to_string()),
     };
     vec![
         (RULE, fields.rule.name().to_owned()),
         (FOR, selector_kind(fields.selector).to_owned()),
-        (SUBJECT, subject),
+        subject,
         (scope_policy_form::ATTRIBUTE, scope_policy_form::format_condition(fields)),
         (SCOPES, fields.scopes.clone().unwrap_or_default().join("\n")),
         (MATCHING, fields.matching.name().to_owned()),
@@ -62,10 +62,9 @@ pub(super) fn to_form_fields(fields: &PolicyFields) -> Vec<(&'static str, String
     ]
 }
 
-async fn render_new(request: &AuthenticatedRequest, invalid: PolicyFormError) -> Result<Response, PageError> {
+async fn render_new(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let lang = request.lang();
     let form = submitted_form(request);
-    let PolicyFormError { errors, choices } = invalid;
     let build_detail = |view: &View<'_>, _| {
         request.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
@@ -73,7 +72,7 @@ async fn render_new(request: &AuthenticatedRequest, invalid: PolicyFormError) ->
             heading: escape_text(&lang.text("policy-new-title")),
             back_link: LIST_LINK,
             action: NEW_PATH.to_owned(),
-            inputs: scope_policy_form::build_inputs(lang, &form, None, &choices),
+            inputs: scope_policy_form::build_inputs(lang, &form, None),
             submit: "policy-save",
             ..DetailView::default()
         }))
@@ -92,12 +91,11 @@ enum FormRevision {
 async fn render_existing(
     request: &AuthenticatedRequest,
     id: PolicyId,
-    invalid: PolicyFormError,
+    errors: FormErrors,
     form_revision: FormRevision,
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let form = submitted_form(request);
-    let PolicyFormError { errors, choices } = invalid;
     let build_detail = |view: &View<'_>, can_edit: bool| {
         let reader = request.authorize_read(view, Permission::ReadRealm)?;
         let Some(stored) = reader.policy(id)? else { return Ok(None) };
@@ -107,8 +105,8 @@ async fn render_existing(
         let day = time_format::format_date(lang, stored.row.modified_ms).text;
         let mut detail = DetailView {
             title: strip_html(&sentence),
-            heading: sentence,
-            notes: vec![escape_text(&lang.with("policy-changed-on", "day", day))],
+            heading: escape_text(&lang.with("policy-numbered", "number", id.to_string())),
+            notes: vec![sentence, escape_text(&lang.with("policy-changed-on", "day", day))],
             back_link: LIST_LINK,
             action: href(id),
             submit: "policy-save",
@@ -123,7 +121,6 @@ async fn render_existing(
             lang,
             &form,
             Some((&fields, selector_input_value(reader, fields.selector)?)),
-            &choices,
         );
         let is_rebased = form_revision == FormRevision::Rebase;
         if is_rebased && let Some(note) = detail.inputs.iter_mut().find(|input| input.id == NOTE) {
@@ -135,7 +132,7 @@ async fn render_existing(
         let revision =
             form.get(REVISION).filter(|_| !is_rebased).map_or_else(|| stored.revision.0.to_string(), str::to_owned);
         detail.hidden_fields = vec![(REVISION, revision)];
-        detail.delete_label = Some("policy-delete");
+        detail.delete_label = Some(lang.text("policy-delete") + "…");
         Ok(Some(detail))
     };
     detail::render(request, errors, build_detail).await
@@ -160,13 +157,13 @@ pub(super) async fn redirect_not_found(request: &AuthenticatedRequest) -> Result
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
-    render_new(&AuthenticatedRequest::for_page(services, call).await?, PolicyFormError::default()).await
+    render_new(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty()).await
 }
 
 pub(super) async fn create(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     if request.is_redisplay() {
-        return render_new(&request, PolicyFormError::default()).await;
+        return render_new(&request, FormErrors::empty()).await;
     }
     let lang = request.lang();
     let realm = request.realm();
@@ -178,7 +175,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     let id = match created {
         Ok((id, _)) => id,
         Err(error) => {
-            return render_new(&request, scope_policy_form::to_form_errors(lang, &fields, &error).into()).await;
+            return render_new(&request, scope_policy_form::to_form_errors(lang, &fields, &error)).await;
         }
     };
     let Some((sentence, stored)) = load_policy(&request, id).await? else { return redirect_not_found(&request).await };
@@ -196,7 +193,7 @@ pub(super) async fn show(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
-    render_existing(&request, path_id(&request, &path)?, PolicyFormError::default(), FormRevision::Keep).await
+    render_existing(&request, path_id(&request, &path)?, FormErrors::empty(), FormRevision::Keep).await
 }
 
 pub(super) async fn update(
@@ -206,7 +203,7 @@ pub(super) async fn update(
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let id = path_id(&request, &path)?;
     if request.is_redisplay() {
-        return render_existing(&request, id, PolicyFormError::default(), FormRevision::Keep).await;
+        return render_existing(&request, id, FormErrors::empty(), FormRevision::Keep).await;
     }
     if request.form().get(ACTION_FIELD) == Some("delete") {
         return scope_policy_delete::delete(&request, id).await;
@@ -249,11 +246,11 @@ async fn save(request: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields
         Err(UpdatePolicyError::NotFound) => redirect_not_found(request).await,
         Err(UpdatePolicyError::RevisionMismatch) => {
             let errors = FormErrors::single(RULE, lang.with("policy-clash", "rule", sentence));
-            render_existing(request, id, errors.into(), FormRevision::Rebase).await
+            render_existing(request, id, errors, FormRevision::Rebase).await
         }
         Err(UpdatePolicyError::Invalid(error)) => {
             let errors = scope_policy_form::to_form_errors(lang, &fields, &error);
-            render_existing(request, id, errors.into(), FormRevision::Keep).await
+            render_existing(request, id, errors, FormRevision::Keep).await
         }
     }
 }

@@ -14,31 +14,27 @@ use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::picker::PickerKind;
 
-use super::lookup::{self, NameMatch, with_candidates};
 use super::scope_policies::selector_kind;
+use crate::picker;
 
 pub(super) const RULE: &str = "rule";
 pub(super) const FOR: &str = "for";
-pub(super) const SUBJECT: &str = "whom";
+pub(super) const GROUP: &str = "for-group";
+pub(super) const USER: &str = "for-user";
+/// The field in which the form of release 0.3 specifies either a group or a user.
+const LEGACY_SUBJECT: &str = "whom";
 pub(super) const SCOPES: &str = "lines-scopes";
 pub(super) const MATCHING: &str = "matching";
 pub(super) const NOTE: &str = "note";
 pub(super) const ATTRIBUTE: &str = "attribute";
 pub(super) const BLOCK_PARENTS: &str = "block-parents";
 
-/// The validation errors of a submitted policy form.
-#[derive(Default)]
-pub(super) struct PolicyFormError {
-    pub(super) errors: FormErrors,
-    /// The users or groups that an ambiguous name may refer to.
-    pub(super) choices: Vec<InputChoice>,
-}
-
-impl From<FormErrors> for PolicyFormError {
-    fn from(errors: FormErrors) -> Self {
-        Self { errors, choices: Vec::new() }
-    }
+/// Returns the submitted value of [`GROUP`] or [`USER`].
+fn submitted_subject<'a>(form: &'a Form, field: &str) -> &'a str {
+    let legacy = form.get(LEGACY_SUBJECT).filter(|_| (form.get(FOR) == Some("person")) == (field == USER));
+    trim(form.get(field).or(legacy).unwrap_or_default())
 }
 
 /// Builds a group of radio buttons.
@@ -86,12 +82,7 @@ pub(super) fn note_input(lang: Lang, value: &str) -> FormInput {
 
 /// Builds the form's inputs from the stored policy and the name of its group or user, then applies any submitted
 /// values.
-pub(super) fn build_inputs(
-    lang: Lang,
-    form: &Form,
-    stored: Option<(&PolicyFields, String)>,
-    choices: &[InputChoice],
-) -> Vec<FormInput> {
+pub(super) fn build_inputs(lang: Lang, form: &Form, stored: Option<(&PolicyFields, String)>) -> Vec<FormInput> {
     let fallback = PolicyFields::permit_all();
     let (fields, selected, subject_name) = match stored {
         Some((fields, subject_name)) => (fields, selector_kind(fields.selector), subject_name),
@@ -101,13 +92,15 @@ pub(super) fn build_inputs(
     let subject_kinds =
         [("everybody", "policy-for-all-users"), ("group", "policy-for-group"), ("person", "policy-for-user")];
     let subject_kinds = subject_kinds.map(|(value, label_key)| InputChoice::new(value, lang.text(label_key))).into();
-    let subject = FormInput {
-        value: subject_name,
-        hint: lang.text("policy-subject-hint"),
-        required: false,
-        max_length: 512,
-        ..FormInput::single_line(SUBJECT, lang.text("policy-subject"), "off")
-    };
+    let subjects = [
+        (GROUP, "group", "policy-group", PickerKind::Group),
+        (USER, "person", "policy-explain-user", PickerKind::User),
+    ];
+    let subjects = subjects.map(|(id, selector, label_key, kind)| {
+        let is_stored = form.parameters().is_empty() && selector == selected;
+        let value = if is_stored { subject_name.clone() } else { submitted_subject(form, id).to_owned() };
+        FormInput { value, ..FormInput::single_line(id, lang.text(label_key), "off") }.into_picker(kind)
+    });
     let [scopes, matching] = scope_inputs(lang, fields.matching, fields.scopes.as_deref().unwrap_or_default());
     let selected = radio_input(FOR, lang.text("policy-for"), selected, subject_kinds);
     let attribute = FormInput {
@@ -124,26 +117,9 @@ pub(super) fn build_inputs(
         required: false,
         ..FormInput::single_line(BLOCK_PARENTS, lang.text("policy-block-parents"), "off")
     };
-    let form_inputs = [
-        rule_input(lang, fields.rule),
-        selected,
-        subject,
-        attribute,
-        scopes,
-        matching,
-        block_parents,
-        note_input(lang, &fields.description),
-    ];
-    let form_inputs = form_inputs.map(|input| input.with_submitted(form));
-    let add_candidates = |input: FormInput| {
-        let is_name = input.id == SUBJECT;
-        if is_name {
-            with_candidates(lang, lookup::with_submitted_name(input, form), choices.to_vec())
-        } else {
-            vec![input]
-        }
-    };
-    form_inputs.into_iter().flat_map(add_candidates).collect()
+    let refill = |input: FormInput| input.with_submitted(form);
+    let details = [scopes, matching, block_parents, attribute, note_input(lang, &fields.description)].map(refill);
+    [rule_input(lang, fields.rule), selected].map(refill).into_iter().chain(subjects).chain(details).collect()
 }
 
 /// Parses the submitted scopes, separated by line breaks or spaces. Patterns may contain spaces and are split by line
@@ -159,54 +135,46 @@ pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy) -> Option<Vec<
 }
 
 /// Resolves the user or group to which the submitted policy applies.
-async fn parse_selector(request: &AuthenticatedRequest) -> Result<Result<UserSelector, PolicyFormError>, PageError> {
+async fn parse_selector(request: &AuthenticatedRequest) -> Result<Result<UserSelector, FormErrors>, PageError> {
     let lang = request.lang();
     let form = request.form();
-    let invalid = |field: &'static str, key: &str| Err(FormErrors::single(field, lang.text(key)).into());
-    let subject_name = lookup::submitted_name(form, SUBJECT);
-    let is_group = match (form.get(FOR), subject_name) {
-        (Some("everybody"), "") => return Ok(Ok(UserSelector::AllUsers)),
-        (Some("everybody"), _) => return Ok(invalid(SUBJECT, "policy-both")),
-        (Some("group" | "person"), "") => return Ok(invalid(SUBJECT, "policy-no-subject")),
-        (Some("group"), _) => true,
-        (Some("person"), _) => false,
-        _ => return Ok(invalid(FOR, "policy-choose")),
+    let invalid = |field: &'static str, key: &str| FormErrors::single(field, lang.text(key));
+    let chosen = match form.get(FOR) {
+        Some("everybody") => None,
+        Some("group") => Some(GROUP),
+        Some("person") => Some(USER),
+        _ => return Ok(Err(invalid(FOR, "policy-choose"))),
     };
-    let name_match = request.read_listings(Permission::Administer, |reader, lists| {
-        Ok(if is_group {
-            match lookup::resolve_group(reader, lists, subject_name)? {
-                NameMatch::Unique(group) => Ok(UserSelector::Group(group.id())),
-                NameMatch::Candidates(choices) => Err(choices),
-            }
-        } else {
-            match lookup::resolve_user(reader, lists, subject_name)? {
-                NameMatch::Unique(user) => Ok(UserSelector::Account(user.id())),
-                NameMatch::Candidates(choices) => Err(choices),
-            }
+    let is_surplus = |field: &&str| Some(*field) != chosen && !submitted_subject(form, field).is_empty();
+    if let Some(field) = [GROUP, USER].into_iter().find(is_surplus) {
+        return Ok(Err(invalid(field, "policy-both")));
+    }
+    let Some(field) = chosen else { return Ok(Ok(UserSelector::AllUsers)) };
+    let name = submitted_subject(form, field);
+    let selector = request.read(|view| {
+        let reader = request.authorize_read(view, Permission::Administer)?;
+        Ok(match field {
+            _ if name.is_empty() => None,
+            GROUP => picker::find_group(reader, name)?.map(|group| UserSelector::Group(group.id())),
+            _ => picker::find_user(reader, name)?.map(|user| UserSelector::Account(user.id())),
         })
     });
-    Ok(name_match.await?.map_err(|choices| {
-        let fallback = if is_group { "policy-no-group" } else { "policy-no-user" };
-        PolicyFormError {
-            errors: FormErrors::single(SUBJECT, lookup::unresolved_message(lang, subject_name, &choices, fallback)),
-            choices,
-        }
-    }))
+    Ok(selector.await?.ok_or_else(|| invalid(field, "policy-no-subject")))
 }
 
 /// Parses the policy from the submitted form.
-pub(super) async fn parse(request: &AuthenticatedRequest) -> Result<Result<PolicyFields, PolicyFormError>, PageError> {
+pub(super) async fn parse(request: &AuthenticatedRequest) -> Result<Result<PolicyFields, FormErrors>, PageError> {
     let lang = request.lang();
     let form = request.form();
     let rule = form.get(RULE).and_then(PolicyRule::from_name);
     let matching = form.get(MATCHING).and_then(MatchingPolicy::from_name);
     let (selector, mut invalid) = match parse_selector(request).await? {
-        Ok(selector) => (Some(selector), PolicyFormError::default()),
+        Ok(selector) => (Some(selector), FormErrors::empty()),
         Err(invalid) => (None, invalid),
     };
     for (field, is_missing) in [(RULE, rule.is_none()), (MATCHING, matching.is_none())] {
         if is_missing {
-            invalid.errors.push(field, lang.text("policy-choose"));
+            invalid.push(field, lang.text("policy-choose"));
         }
     }
     let (Some(rule), Some(matching), Some(selector)) = (rule, matching, selector) else { return Ok(Err(invalid)) };
@@ -241,8 +209,8 @@ pub(super) fn scope_error_message(lang: Lang, scope: &str, error: PolicyScopeErr
 /// Converts a domain error to form errors.
 pub(super) fn to_form_errors(lang: Lang, fields: &PolicyFields, error: &CreatePolicyError) -> FormErrors {
     let (field, key) = match error {
-        CreatePolicyError::UserNotFound => (SUBJECT, "policy-no-user"),
-        CreatePolicyError::GroupNotFound => (SUBJECT, "policy-no-group"),
+        CreatePolicyError::UserNotFound => (USER, "policy-no-user"),
+        CreatePolicyError::GroupNotFound => (GROUP, "policy-no-group"),
         CreatePolicyError::Duplicate(_) => (SCOPES, "policy-same"),
         CreatePolicyError::TooMany | CreatePolicyError::TooManyPatterns => (SCOPES, "policy-too-many"),
         CreatePolicyError::Invalid(InvalidPolicyError::Description(_)) => (NOTE, "policy-bad-note"),

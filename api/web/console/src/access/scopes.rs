@@ -21,7 +21,7 @@ use super::tabs::AccessTab;
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::Scopes,
-    title: "policy-scopes-title",
+    title: "policy-tab-scopes",
     intro: "policy-scopes-intro",
     count: "policy-scopes-count",
     search: "policy-scopes-search",
@@ -107,7 +107,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             href: (can_edit && entry.can_change()).then(|| format!("/access/scopes/{}", entry.key())),
             cells: vec![entry.scope.value, strip_html(&description), flags.clone()],
             notes: vec![description, escape_text(&flags)],
-            is_denial: false,
+            rule: None,
         })
     };
     list::show(&request, &LIST_CONFIG, load_entries, build_row).await

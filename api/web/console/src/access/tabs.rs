@@ -1,4 +1,4 @@
-//! The tabs of the access section, which also lead to event subscriptions and organisations.
+//! The tabs of the policy pages.
 
 use woad_ui::i18n::Lang;
 
@@ -11,7 +11,6 @@ pub(crate) enum AccessTab {
     Explain,
     ApplicationRoles,
     CedarPolicies,
-    Subscriptions,
     Organisations,
 }
 
@@ -24,11 +23,8 @@ pub(crate) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
         (AccessTab::ScopePolicies, "/access", "policy-tab-rules"),
         (AccessTab::Scopes, "/access/scopes", "policy-tab-scopes"),
         (AccessTab::ExchangePolicies, "/access/exchange", "policy-tab-exchange"),
-        (AccessTab::Explain, "/access/why", "policy-tab-explain"),
-        (AccessTab::ApplicationRoles, "/access/roles", "app-roles-title"),
         (AccessTab::CedarPolicies, "/access/policies", "app-policies-title"),
-        (AccessTab::Subscriptions, "/access/receivers", "subscriptions-title"),
-        (AccessTab::Organisations, "/access/organisations", "organisations-title"),
+        (AccessTab::Explain, "/access/why", "policy-tab-explain"),
     ];
     tabs.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == current)).into()
 }

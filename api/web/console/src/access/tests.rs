@@ -177,9 +177,7 @@ async fn policy_created_in_form_applies_to_tokens_until_undone() {
     assert_eq!(token_scopes(&fixture, MIRA, requested), requested);
     let created = ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
     let list = follow_redirect(&ada, created).await;
-    assert!(
-        page_text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /secret.")
-    );
+    assert!(page_text(&list).contains("Now in effect: Members of atlas may not use storage.read below /secret."));
     assert_eq!(token_scopes(&fixture, MIRA, requested), "openid");
     assert_eq!(token_scopes(&fixture, MIRA, "storage.read:/other"), "storage.read:/other");
     assert_eq!(token_scopes(&fixture, BEN, requested), requested);
@@ -189,19 +187,17 @@ async fn policy_created_in_form_applies_to_tokens_until_undone() {
 }
 
 #[tokio::test]
-async fn ambiguous_name_offers_candidates() {
+async fn partial_name_offers_matches() {
     let fixture = setup();
     let ada = fixture.browser("ada");
-    let again = ada
-        .open_and_submit(
-            "/access/rules/new",
-            &[DENY_FORM[0], ("for", "person"), ("whom", "Mir"), DENY_FORM[3], DENY_FORM[4]],
-        )
-        .await;
+    let mira = [DENY_FORM[0], ("for", "person"), DENY_FORM[3], DENY_FORM[4]];
+    let again = ada.open_and_submit("/access/rules/new", &[mira.as_slice(), &[("for-user", "Mir")]].concat()).await;
     assert_eq!(again.status, 400);
-    assert!(again.contains_text("Whom or what do you mean by “Mir”?") && again.contains_text("Mira (mira)"));
+    assert!(again.contains_text("Choose the group or the user.") && again.contains_text("add:for-user:mira"));
     assert!(again.text.contains("storage.read:/secret"), "the entered value is preserved");
-    let mira = [DENY_FORM[0], ("for", "person"), ("whom", "Mir"), ("whom-alike", "mira"), DENY_FORM[3], DENY_FORM[4]];
+    let pick = [mira.as_slice(), &[("kept", "add:for-user:mira")]].concat();
+    let again = ada.submit_form_to("/access/rules/new", &again, "/access", &pick).await;
+    assert_eq!(ada.get("/access/rules/2").await.status, 404, "picking saves nothing");
     let created = ada.submit_form_to("/access/rules/new", &again, "/access", &mira).await;
     assert!(
         page_text(&follow_redirect(&ada, created).await)
@@ -213,7 +209,7 @@ async fn ambiguous_name_offers_candidates() {
             &[DENY_FORM[0], ("for", "everybody"), DENY_FORM[2], DENY_FORM[3], DENY_FORM[4]],
         )
         .await;
-    assert!(all_users_response.contains_text("You chose everybody, and named somebody."));
+    assert!(all_users_response.contains_text("This does not match your choice"));
 }
 
 #[tokio::test]
@@ -228,7 +224,7 @@ async fn deleting_policy_shows_number_of_affected_users() {
         .post(&rule_path(2), &[("act", "delete"), ("csrf", &ada.get(&rule_path(2)).await.field_value("csrf"))])
         .await;
     assert!(
-        prompt.contains_text("1 person can't use that any more, unless another rule allows it."),
+        prompt.contains_text("1 user can't use that any more, unless another policy allows it."),
         "{}",
         prompt.text
     );
@@ -237,10 +233,10 @@ async fn deleting_policy_shows_number_of_affected_users() {
     let first = ada
         .post(&rule_path(1), &[("act", "delete"), ("csrf", &ada.get(&rule_path(1)).await.field_value("csrf"))])
         .await;
-    assert!(first.contains_text("No rule is left then that allows anything"));
+    assert!(first.contains_text("No policy is left then that allows anything"));
     let deleted = ada.submit_form_to(&rule_path(1), &first, "/access", &[]).await;
     let list = follow_redirect(&ada, deleted).await;
-    assert!(list.contains_text("There is no rule yet"));
+    assert!(list.contains_text("There is no policy yet"));
     assert_eq!(token_scopes(&fixture, BEN, SCOPES), "openid");
     let undone = ada.submit_form_to("/access", &list, "/access/rules/new", &[]).await;
     follow_redirect(&ada, undone).await;
@@ -274,7 +270,7 @@ async fn saving_concurrently_changed_policy_reports_conflict() {
     let own_form = [own_form[0], own_form[1], own_form[2], own_form[3], own_form[4], ("note", note.as_str())];
     let saved = ada.submit_form_to(path, &clash, path, &own_form).await;
     let list = follow_redirect(&ada, saved).await;
-    assert!(page_text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /own."));
+    assert!(page_text(&list).contains("Now in effect: Members of atlas may not use storage.read below /own."));
     assert!(list.contains_text("theirs"), "the other user's change to the note is preserved");
 }
 
@@ -289,19 +285,63 @@ async fn explanation_names_deciding_policy() {
     };
     let mira = page_text(&ada.get(&explain_url("mira")).await);
     for sentence in [
-        "Mira (mira) gets a part of that.",
+        "Mira (mira) gets some of the requested scopes.",
         "openid: yes. Everybody gets it.",
         "storage.read:/secret/a: no. Members of atlas may not use storage.read below /secret.",
         "storage.read:/b: yes. Everybody may use every scope.",
     ] {
         assert!(mira.contains(sentence), "{sentence}: {mira}");
     }
-    assert!(page_text(&ada.get(&explain_url("ben@example.org")).await).contains("Ben (ben) gets that."));
+    assert!(
+        page_text(&ada.get(&explain_url("ben@example.org")).await).contains("Ben (ben) gets all requested scopes.")
+    );
     let error = ada.get("/access/why?person=ben&application=rucio&scopes=compute.read").await;
     assert!(page_text(&error).contains("compute.read: no. The application may not ask for it"));
     fixture.set_user_active(BEN, false);
     assert!(page_text(&ada.get(&explain_url("ben")).await).contains("The account is suspended."));
-    assert!(ada.get("/access/why?person=ben&application=mover&scopes=").await.contains_text("Data mover (rucio)"));
+    assert!(ada.get("/access/why?person=ben&application=mover&scopes=").await.contains_text("add:application:rucio"));
+}
+
+#[tokio::test]
+async fn explanation_covers_access_restrictions_and_forward_authentication() {
+    let fixture = setup();
+    let ada = fixture.browser("ada");
+    let patch = ClientPatch {
+        scope: Some("openid profile".into()),
+        restrict_access: Some(true),
+        access_groups: Some(vec![ATLAS.to_string()]),
+        forward_auth_origins: Some(vec!["https://portal.example".into()]),
+        ..ClientPatch::default()
+    };
+    fixture.patch_client("portal", &patch);
+    let explain =
+        async |user: &str| page_text(&ada.get(&format!("/access/why?person={user}&application=portal")).await);
+    let ben = explain("ben").await;
+    assert!(ben.contains("gets no token") && ben.contains("Portal admits members of atlas."), "{ben}");
+    assert!(explain("mira").await.contains("gets all requested scopes"));
+    let deny = [
+        DENY_FORM[0],
+        DENY_FORM[1],
+        DENY_FORM[2],
+        ("lines-scopes", "profile"),
+        ("matching", MatchingPolicy::Equal.name()),
+    ];
+    ada.open_and_submit("/access/rules/new", &deny).await;
+    let mira = explain("mira").await;
+    assert!(mira.contains("denied by forward authentication") && mira.contains("needs for the username"), "{mira}");
+}
+
+#[tokio::test]
+async fn deleting_a_scope_lists_what_uses_it() {
+    let fixture = setup();
+    let ada = fixture.browser("ada");
+    ada.open_and_submit("/access/scopes/new", &[("scope", "beam:/"), ("words", "move the beam")]).await;
+    let deny = [DENY_FORM[0], DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "beam:/north"), DENY_FORM[4]];
+    ada.open_and_submit("/access/rules/new", &deny).await;
+    fixture.patch_client("portal", &ClientPatch { scope: Some("beam:/".into()), ..ClientPatch::default() });
+    let prompt = page_text(&ada.open_and_submit("/access/scopes/1", &[("act", "delete")]).await);
+    assert!(prompt.contains("Used by: scope policy 2.") && prompt.contains("that have it: Portal."), "{prompt}");
+    assert!(!prompt.contains("also removes"));
 }
 
 #[tokio::test]
@@ -338,7 +378,7 @@ async fn exchange_policy_is_described_and_its_deletion_can_be_undone() {
     assert!(page_text(&list).contains(sentence) && page_text(&list).contains("Only for storage.read below /secret."));
     let deleted = ada.submit_form_to("/access/exchange", &list, "/access/exchange/1", &[]).await;
     let list = follow_redirect(&ada, deleted).await;
-    assert!(list.contains_text("There is no rule yet, so no token is exchanged."));
+    assert!(list.contains_text("There is no policy yet, so no token is exchanged."));
     let again = ada.submit_form_to("/access/exchange", &list, "/access/exchange/new", &[]).await;
     let list = follow_redirect(&ada, again).await;
     assert!(page_text(&list).contains(sentence) && page_text(&list).contains("Only for storage.read below /secret."));

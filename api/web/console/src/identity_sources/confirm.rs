@@ -39,6 +39,7 @@ pub(super) async fn confirm(
                 fields,
                 confirmation_value: confirmation.to_owned(),
                 back_url,
+                is_destructive: true,
                 ..ConfirmationPrompt::default()
             },
         )

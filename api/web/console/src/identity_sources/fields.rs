@@ -6,6 +6,7 @@ use woad_http::Form;
 use woad_identity_sources::source_setting::{self, SETTINGS, SettingType, SourceKind, SourceSetting};
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::picker::PickerKind;
 use zeroize::Zeroizing;
 
 /// The message keys for the labels of settings and their choices. Each ends with the name of the setting or choice.
@@ -149,7 +150,7 @@ pub(super) fn section_key(setting: &SourceSetting) -> &'static str {
     } else if is_user_setting || [source_setting::JIT, source_setting::LOCAL_PASSWORDS].contains(&setting) {
         "source-its-users"
     } else {
-        "source-connection"
+        "source-advanced"
     }
 }
 
@@ -183,6 +184,7 @@ impl InitialSettings {
                     .map(|choice| InputChoice::new(*choice, setting_text(lang, "source-choice-", choice)))
                     .collect(),
             ),
+            SettingType::Date => InputKind::Date,
             SettingType::Number(..) => InputKind::SingleLine("numeric"),
             // Use the URL input mode, so that machine-readable names are not autocorrected.
             _ if ![source_setting::NAME, source_setting::REQUIRE_MESSAGE].contains(&setting) => {
@@ -191,22 +193,20 @@ impl InitialSettings {
             _ => InputKind::SingleLine("text"),
         };
         if setting.value_type == SettingType::Secret {
-            let hint = if self.secrets.iter().any(|name| name == setting.name) {
+            let hint = if form.has(&id) {
+                lang.text("subscriptions-secret-again")
+            } else if self.secrets.iter().any(|name| name == setting.name) {
                 lang.text("source-secret-set")
             } else {
                 String::new()
             };
             return FormInput { kind: input_kind, hint, autocomplete: "new-password", ..line };
         }
-        let hint = match setting.name {
-            "servers" => "ldaps://dc1.example.org ldaps://dc2.example.org",
-            "bind_dn" => "cn=woad,ou=services,dc=example,dc=org",
-            "base" => "dc=example,dc=org",
-            "require" => r#"and(has(email), matches(hd, "example.org"))"#,
-            _ => "",
-        };
-        let hint = if hint.is_empty() { String::new() } else { lang.with("source-example", "text", hint) };
-        FormInput { kind: input_kind, hint, value: self.value(setting).to_owned(), ..line }.with_submitted(form)
+        let hint = super::hints::build_hint(lang, setting);
+        let input =
+            FormInput { kind: input_kind, hint, value: self.value(setting).to_owned(), ..line }.with_submitted(form);
+        let is_group = [source_setting::GROUP_PARENT, source_setting::DEFAULT_GROUPS].contains(&setting);
+        if is_group { input.into_picker(PickerKind::Group) } else { input }
     }
 
     /// Returns the settings that the form changes. A secret that is left empty keeps its value.

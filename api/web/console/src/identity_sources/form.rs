@@ -22,6 +22,7 @@ use woad_ui::page;
 use super::enable::with_enabled;
 use super::fields::{self, InitialSettings};
 use super::{LIST_PATH, href, request_context};
+use crate::picker;
 
 pub(super) const ID: &str = "id";
 pub(super) const PRESET: &str = "preset";
@@ -37,6 +38,8 @@ struct SourceFormPage {
     form: SourceFormView,
     inputs: Vec<FormInput>,
     collapsed_sections: Vec<(String, Vec<FormInput>)>,
+    /// Whether the form is shown again, for example by a picker's button. Its sections are then expanded.
+    is_redisplay: bool,
     skip_test_input: FormInput,
     form_errors: SourceFormErrors,
 }
@@ -145,7 +148,7 @@ impl SourceFormView {
                 && (self.is_new || setting.value_type != source_setting::SettingType::Secret);
             FormInput { required, ..self.initial.input(lang, setting, form) }
         };
-        let inputs = self
+        let mut inputs: Vec<FormInput> = self
             .is_new
             .then(|| id.with_submitted(form))
             .into_iter()
@@ -159,17 +162,21 @@ impl SourceFormView {
                 .filter(|setting| fields::section_key(setting) == key && !self.primary_settings.contains(setting));
             (lang.text(key), folded.map(|setting| self.initial.input(lang, setting, form)).collect::<Vec<_>>())
         };
+        let mut collapsed_sections =
+            Vec::from(["source-advanced", "source-its-users", "source-its-groups"].map(build_section));
+        collapsed_sections.retain(|(_, inputs)| !inputs.is_empty());
+        picker::populate(request, &mut inputs).await?;
+        for (_, inputs) in &mut collapsed_sections {
+            picker::populate(request, inputs).await?;
+        }
         let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
         let template = SourceFormPage {
             csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
             signed_in_user_id: request.user_id().to_string(),
             layout: PageLayout { failed, ..layout },
             inputs,
-            collapsed_sections: ["source-connection", "source-its-users", "source-its-groups"]
-                .map(build_section)
-                .into_iter()
-                .filter(|fold| !fold.1.is_empty())
-                .collect(),
+            collapsed_sections,
+            is_redisplay: request.is_redisplay(),
             skip_test_input: FormInput {
                 kind: InputKind::Checkbox,
                 ..FormInput::single_line(UNTESTED, lang.text("source-untested"), "off")

@@ -7,6 +7,7 @@ mod edit;
 mod enable;
 mod fields;
 mod form;
+mod hints;
 mod list;
 mod mapping_preview;
 mod scim_keys;

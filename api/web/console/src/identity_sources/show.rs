@@ -39,6 +39,8 @@ struct SourcePage {
     can_manage: bool,
     kind: String,
     warnings: Vec<String>,
+    /// The ID, label and value of each URL that is entered at the source.
+    urls: Vec<(&'static str, String, String)>,
     details: Vec<(String, String)>,
     /// The last synchronisation: a summary and its counts.
     last_sync: Option<(String, Vec<(String, String)>)>,
@@ -119,7 +121,7 @@ fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> 
     let [before, after] =
         [&preview.before, &preview.after].map(|account| account.as_ref().map(account_values).unwrap_or_default());
     let names =
-        ["account-user-name", "source-name", "account-email", "source-status", "source-attributes", "menu-groups"];
+        ["source-user-name", "source-name", "source-email", "source-status", "source-attributes", "menu-groups"];
     let rows = names
         .into_iter()
         .zip(before.into_iter().zip(after))
@@ -151,13 +153,11 @@ pub(super) async fn render(
         source_setting::ENDPOINT,
         source_setting::GROUP_PARENT,
     ];
-    let base_facts = [
-        ("source-id", Some(&source.id)),
+    let urls = [
         ("source-redirect-uri", source.redirect_uri.as_ref().filter(|_| source.metadata_url.is_none())),
         ("source-metadata-url", source.metadata_url.as_ref()),
         ("source-scim-url", source.scim_url.as_ref()),
     ];
-    let base_facts = base_facts.into_iter().filter_map(|(key, value)| Some((lang.text(key), value?.clone())));
     let template = SourcePage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
@@ -165,7 +165,8 @@ pub(super) async fn render(
         can_manage,
         kind: kind_label(lang, source.kind),
         warnings: format_warnings(lang, &source),
-        details: base_facts
+        urls: urls.into_iter().filter_map(|(key, url)| Some((key, lang.text(key), url?.clone()))).collect(),
+        details: std::iter::once((lang.text("source-id"), source.id.clone()))
             .chain(facts.into_iter().filter_map(setting_fact))
             .filter(|(_, value)| !value.is_empty())
             .collect(),

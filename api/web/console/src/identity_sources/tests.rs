@@ -101,3 +101,14 @@ async fn missing_scim_key_is_flagged_on_dashboard_and_new_key_is_shown_once() {
     ada.post(source_path, &[("csrf", &csrf), ("act", "delete"), ("sure", "hr")]).await;
     assert_eq!(ada.get(source_path).await.status, 404);
 }
+
+#[tokio::test]
+async fn group_picker_shows_the_form_again_without_saving() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    let fields = [("id", "hr"), ("enabled", "true"), ("scim", "true"), ("kept", "add:group_parent:staff")];
+    let picked = ada.open_and_submit(&format!("{NEW_PATH}?preset=scim"), &fields).await;
+    assert_eq!(ada.get("/identity-managers/hr").await.status, 404);
+    ada.submit_form_to(NEW_PATH, &picked, NEW_PATH, &fields[..3]).await;
+    assert_eq!(ada.get("/identity-managers/hr/change").await.field_value("group_parent-picked"), "staff");
+}

@@ -52,7 +52,11 @@ pub(crate) fn find_group(
 }
 
 /// Returns the name of a client, if it exists and the user may see it.
-fn find_client_name(request: &AuthenticatedRequest, view: &View<'_>, id: &str) -> Result<Option<String>, AbortError> {
+pub(crate) fn find_client_name(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    id: &str,
+) -> Result<Option<String>, AbortError> {
     let Ok(id) = ClientId::parse(id) else { return Ok(None) };
     if !request.has_permission(view, Permission::ReadClients)? {
         return Ok(None);

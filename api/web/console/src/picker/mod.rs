@@ -18,7 +18,7 @@ use woad_ui::input::{FormInput, InputKind};
 use woad_ui::page;
 use woad_ui::picker::{PickerKind, PickerMatches, requested_search, split_values};
 
-pub(crate) use lookup::{find_group, find_user, role_label};
+pub(crate) use lookup::{find_client_name, find_group, find_user, role_label};
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![Route::get("/picker", show_matches)]

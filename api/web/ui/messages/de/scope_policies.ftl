@@ -1,20 +1,19 @@
 # Scope policies, scopes, token exchange policies and the explanation of scope decisions.
-policy-title = Wer was nutzen darf
-policy-pages = Zugriffsregeln
-policy-tab-rules = Regeln
-policy-tab-scopes = Berechtigungen
+policy-pages = Richtlinien
+policy-tab-rules = Scope-Richtlinien
+policy-tab-scopes = Scopes
 policy-tab-exchange = Token-Tausch
-policy-tab-explain = Warum?
-policy-intro = Ohne Regel bekommt niemand eine Berechtigung. Was über eine Person gesagt ist, gilt vor dem, was über ihre Gruppen gesagt ist, und das vor dem, was über alle gesagt ist. Widersprechen sich zwei Regeln für dieselben Personen, gilt die, die verbietet.
-policy-add = Regel hinzufügen
+policy-tab-explain = Zugriff prüfen
+policy-intro = Ohne Richtlinie bekommt niemand eine Berechtigung. Was über eine Person gesagt ist, gilt vor dem, was über ihre Gruppen gesagt ist, und das vor dem, was über alle gesagt ist. Widersprechen sich zwei Richtlinien für dieselben Personen, gilt die, die verbietet.
+policy-add = Richtlinie hinzufügen
 policy-count =
     { $count ->
-        [0] Keine Regel enthält diese Wörter.
-        [one] 1 Regel
-       *[other] { $number } Regeln
+        [0] Keine Richtlinie enthält diese Wörter.
+        [one] 1 Richtlinie
+       *[other] { $number } Richtlinien
     }
-policy-search = Person, Gruppe oder Berechtigung
-policy-none = Es gibt noch keine Regel: Anwendungen erfahren, wer jemand ist, und sonst nichts.
+policy-search = Benutzer, Gruppe oder Scope
+policy-none = Es gibt noch keine Richtlinie: Anwendungen erfahren, wer jemand ist, und sonst nichts.
 policy-file = zugriffsregeln
 
 # Scope policy summaries. $what is a list of scopes.
@@ -38,68 +37,63 @@ policy-like = Berechtigungen nach dem Muster { $pattern }
 policy-more-scopes = { $number } weitere
 
 # The scope policy detail page and form.
-policy-back = Alle Regeln
 policy-changed-on = Geändert am { $day }
-policy-new-title = Was soll die Regel sagen?
-policy-rule = Erlaubt oder verbietet sie?
-policy-rule-permit = Sie erlaubt
-policy-rule-deny = Sie verbietet
-policy-rule-deny-hint = Gilt mehr als eine Regel, die denselben Personen dasselbe erlaubt.
-policy-for = Für wen?
-policy-for-all-users = Für alle
+policy-new-title = Neue Scope-Richtlinie
+policy-rule = Wirkung
+policy-rule-permit = Erlauben
+policy-rule-deny = Verweigern
+policy-rule-deny-hint = Gilt mehr als eine Richtlinie, die denselben Personen dasselbe erlaubt.
+policy-for = Gilt für
+policy-for-all-users = Alle Benutzer
 policy-for-group = Für die Mitglieder einer Gruppe
-policy-for-user = Für eine Person
-policy-subject = Für welche Gruppe oder Person?
-policy-subject-hint = Der ganze Name der Gruppe, zum Beispiel array/pulsars, oder ein Benutzername oder eine E-Mail-Adresse. Leer, wenn sie für alle gilt.
-policy-scopes = Welche Berechtigungen?
-policy-scopes-hint = Eine in jeder Zeile. Leer: alle.
-policy-matching = Wie sind sie gemeint?
+policy-for-user = Einen Benutzer
+policy-scopes = Scopes
+policy-scopes-hint = Einer pro Zeile, etwa storage.read:/data. Leer lassen für alle Scopes.
+policy-matching = Vergleich
 policy-matching-equal = Genau so geschrieben
 policy-matching-path = Mit allem darunter
 policy-matching-path-hint = Mit storage.read:/data ist auch /data/raw gemeint.
 policy-matching-pattern = Als Muster
 policy-matching-pattern-hint = Reguläre Ausdrücke, die auf die ganze Berechtigung passen.
 policy-note = Notiz
-policy-note-hint = Für alle, die sich um diese Regeln kümmern: warum es sie gibt.
-policy-save = Regel speichern
-policy-delete = Regel löschen
-policy-mean = Wen oder was meinen Sie mit „{ $text }“?
+policy-note-hint = Für alle, die sich um diese Richtlinien kümmern: warum es sie gibt.
+policy-save = Richtlinie speichern
+policy-delete = Richtlinie löschen
 policy-no-group = Eine solche Gruppe gibt es nicht.
 policy-no-user = Eine solche Person gibt es nicht.
-policy-no-application = Mit „{ $text }“ wurde keine Anwendung gefunden. Schreiben Sie stattdessen ihre ID.
+policy-no-application = Wählen Sie eine Anwendung aus den Treffern für „{ $text }“ oder geben Sie ihre Client-ID ein.
 policy-no-subject = Nennen Sie die Gruppe oder die Person.
-policy-both = Sie haben „Für alle“ gewählt und jemanden genannt. Lassen Sie das leer, oder wählen Sie, wen Sie meinen.
+policy-both = Das passt nicht zu Ihrer Auswahl unter „Gilt für“. Entfernen Sie es oder ändern Sie die Auswahl.
 policy-choose = Bitte wählen Sie eins davon.
 policy-bad-scope = „{ $scope }“ kann keine Berechtigung sein.
 policy-bad-path = „{ $scope }“ braucht einen Pfad, wie in storage.read:/data.
 policy-bad-pattern = „{ $scope }“ ist kein Muster, oder ein zu großes.
 policy-scopes-needed = Nennen Sie die Berechtigungen: Nur „Genau so geschrieben“ kann alle meinen.
-policy-too-many-scopes = Das sind zu viele Berechtigungen für eine Regel.
+policy-too-many-scopes = Das sind zu viele Berechtigungen für eine Richtlinie.
 policy-bad-note = Die Notiz ist zu lang oder hat Zeichen, die man nicht sieht.
-policy-same = Eine andere Regel sagt dasselbe.
-policy-too-many = Mehr Regeln, oder Muster darin, kann es nicht geben. Löschen Sie zuerst eine.
-policy-clash = Jemand anders hat diese Regel inzwischen geändert. Jetzt sagt sie: „{ $rule }“ Speichern Sie noch einmal, um sie zu ersetzen.
+policy-same = Eine andere Richtlinie sagt dasselbe.
+policy-too-many = Mehr Richtlinien, oder Muster darin, kann es nicht geben. Löschen Sie zuerst eine.
+policy-clash = Jemand anders hat diese Richtlinie inzwischen geändert. Jetzt sagt sie: „{ $rule }“ Speichern Sie noch einmal, um sie zu ersetzen.
 policy-done = Ab jetzt gilt: { $rule }
 policy-done-deleted = Gelöscht: { $rule }
 policy-gone = Das war schon gelöscht.
 
 # Confirmation before a scope policy is deleted.
-policy-delete-title = Diese Regel löschen?
+policy-delete-title = Diese Richtlinie löschen?
 policy-loses =
     { $count ->
-        [one] 1 Person kann das dann nicht mehr nutzen, wenn es keine andere Regel erlaubt.
-       *[other] { $number } Personen können das dann nicht mehr nutzen, wenn es keine andere Regel erlaubt.
+        [one] 1 Person kann das dann nicht mehr nutzen, wenn es keine andere Richtlinie erlaubt.
+       *[other] { $number } Personen können das dann nicht mehr nutzen, wenn es keine andere Richtlinie erlaubt.
     }
 policy-gains =
     { $count ->
-        [one] 1 Person kann das dann nutzen, wenn es eine andere Regel erlaubt.
-       *[other] { $number } Personen können das dann nutzen, wenn es eine andere Regel erlaubt.
+        [one] 1 Person kann das dann nutzen, wenn es eine andere Richtlinie erlaubt.
+       *[other] { $number } Personen können das dann nutzen, wenn es eine andere Richtlinie erlaubt.
     }
 policy-more-than = Mehr als { $number }
-policy-last = Dann erlaubt keine Regel mehr etwas: Anwendungen erfahren, wer jemand ist, und sonst nichts.
+policy-last = Dann erlaubt keine Richtlinie mehr etwas: Anwendungen erfahren, wer jemand ist, und sonst nichts.
 
 # Scopes.
-policy-scopes-title = Worum Anwendungen bitten können
 policy-scopes-intro = Das lesen alle, wenn eine Anwendung um die Berechtigung bittet.
 policy-scopes-add = Berechtigung hinzufügen
 policy-scopes-count =
@@ -114,11 +108,10 @@ policy-scope-restricted = Nur die Administration gibt sie Anwendungen.
 policy-scope-default = Neue Anwendungen haben sie.
 policy-scope-path = Ihr folgt ein Pfad.
 policy-scope-plain = Anwendungen haben sie, wenn jemand sie ihnen gibt.
-policy-scope-back = Alle Berechtigungen
-policy-scope-new-title = Worum sollen Anwendungen bitten können?
-policy-scope-value = Wie heißt die Berechtigung?
+policy-scope-new-title = Neuer Scope
+policy-scope-value = Name des Scopes
 policy-scope-value-hint = So, wie Anwendungen um sie bitten, zum Beispiel beam.control.
-policy-scope-text = Was kann eine Anwendung damit tun?
+policy-scope-text = Beschreibung
 policy-scope-text-hint = Das lesen alle, wenn eine Anwendung bittet. Es setzt „Die Anwendung kann“ fort, zum Beispiel: den Strahl bewegen.
 policy-scope-save = Berechtigung speichern
 policy-scope-delete = Berechtigung löschen
@@ -137,8 +130,7 @@ policy-scope-done = Gespeichert: { $scope }
 policy-scope-done-deleted = Gelöscht: { $scope }
 
 # Token exchange policies.
-policy-exchange-title = Wer Token tauschen darf
-policy-exchange-intro = Ein Dienst, dem ein Token geschickt wurde, kann es gegen ein eigenes tauschen und so für dieselbe Person weitermachen. Ohne Regel kann das niemand. Es gilt die Regel, die beide Anwendungen am genauesten nennt; von zwei gleichen die, die verbietet.
+policy-exchange-intro = Ein Dienst, dem ein Token geschickt wurde, kann es gegen ein eigenes tauschen und so für dieselbe Person weitermachen. Ohne Richtlinie kann das niemand. Es gilt die Richtlinie, die beide Anwendungen am genauesten nennt; von zwei gleichen die, die verbietet.
 policy-exchange-all-may = Jede Anwendung darf Token von { $from } tauschen.
 policy-exchange-all-not = Keine Anwendung darf Token von { $from } tauschen.
 policy-exchange-one-may = { $to } darf Token von { $from } tauschen.
@@ -151,36 +143,34 @@ policy-exchange-only = Nur für { $what }.
 policy-exchange-but = Nicht für { $what }.
 policy-exchange-nothing = Für gar keine Berechtigung.
 policy-exchange-search = Anwendung oder Berechtigung
-policy-exchange-none = Es gibt noch keine Regel, daher wird kein Token getauscht.
-policy-exchange-new-title = Wer darf wessen Token tauschen?
-policy-exchange-to = Welche Anwendung tauscht?
-policy-exchange-to-hint = Die, der die Token geschickt werden: ihre ID oder ihr Name. Leer: jede.
-policy-exchange-from = Wessen Token?
-policy-exchange-from-hint = Die Anwendung, die benutzt wird: ihre ID oder ihr Name. Leer: jede.
-policy-exchange-denied = Eine Regel, die verbietet, gilt für alle Berechtigungen: Lassen Sie das leer.
-policy-exchange-delete-may = Dann gibt es dort keine Token mehr im Tausch, wenn es keine andere Regel erlaubt. Was schon getauscht ist, bleibt.
-policy-exchange-delete-not = Dann werden dort Token getauscht, wenn es eine andere Regel erlaubt.
+policy-exchange-none = Es gibt noch keine Richtlinie, daher wird kein Token getauscht.
+policy-exchange-new-title = Neue Token-Tausch-Richtlinie
+policy-exchange-to = Tauschende Anwendung
+policy-exchange-to-hint = Der Dienst, der die Tokens erhält. Leer lassen für jede Anwendung.
+policy-exchange-from = Ursprüngliche Anwendung
+policy-exchange-from-hint = Die Anwendung, bei der sich Benutzer anmelden. Leer lassen für jede Anwendung.
+policy-exchange-denied = Eine Richtlinie, die verbietet, gilt für alle Berechtigungen: Lassen Sie das leer.
+policy-exchange-delete-may = Dann gibt es dort keine Token mehr im Tausch, wenn es keine andere Richtlinie erlaubt. Was schon getauscht ist, bleibt.
+policy-exchange-delete-not = Dann werden dort Token getauscht, wenn es eine andere Richtlinie erlaubt.
 
 # The page that explains why a user gets a scope.
-policy-explain-title = Warum bekäme jemand eine Berechtigung?
-policy-explain-user = Wer?
-policy-explain-user-hint = Ein Benutzername oder eine E-Mail-Adresse. Leer: Die Anwendung bittet für sich selbst.
-policy-explain-application = In welcher Anwendung?
-policy-explain-application-hint = Ihre ID oder ihr Name.
-policy-explain-which = Nennen Sie die Anwendung.
-policy-explain-scopes = Welche Berechtigungen?
+policy-explain-user = Benutzer
+policy-explain-user-hint = Leer lassen, wenn die Anwendung ein Token für sich selbst anfordert.
+policy-explain-application = Anwendung
+policy-explain-which = Wählen Sie eine Anwendung.
+policy-explain-scopes = Angeforderte Scopes
 policy-explain-scopes-hint = Mit Leerzeichen dazwischen. Leer: was die Anwendung bekommt, wenn sie keine nennt.
-policy-explain-submit = Grund zeigen
-policy-explain-all = { $name } bekommt das.
-policy-explain-some = { $name } bekommt einen Teil davon.
-policy-explain-nothing = { $name } bekommt nichts davon.
+policy-explain-submit = Prüfen
+policy-explain-all = { $name } erhält alle angeforderten Scopes.
+policy-explain-some = { $name } erhält einen Teil der angeforderten Scopes.
+policy-explain-nothing = { $name } erhält keinen der angeforderten Scopes.
 policy-explain-no-token = { $name } bekommt gar kein Token.
 policy-explain-yes-rule = { $scope }: ja. { $rule }
 policy-explain-no-rule = { $scope }: nein. { $rule }
 policy-explain-document = Das Metadatendokument der Anwendung ist ungültig, fehlt oder ist nicht mehr erlaubt.
 policy-explain-owner = Die Anwendung gehört niemandem oder einer Person, die nicht aktiv ist.
 policy-explain-owners-scope = { $scope }: nein. Die Anwendung gehört niemandem oder einer Person, die nicht aktiv ist.
-policy-explain-unruled = { $scope }: nein. Keine Regel erlaubt es.
+policy-explain-unruled = { $scope }: nein. Keine Richtlinie erlaubt es.
 policy-explain-openid = { $scope }: ja. Das bekommen alle.
 policy-explain-itself = { $scope }: ja. Die Anwendung hat es.
 policy-explain-role = { $scope }: nein. Das gibt Macht über die Organisation und braucht eine Rolle, die { $name } nicht hat.
@@ -193,16 +183,67 @@ policy-explain-not-itself = Diese Anwendung kann nicht für sich selbst bitten.
 policy-explain-suspended = Das Konto ist gesperrt.
 policy-explain-ended = Das Konto ist abgelaufen.
 policy-explain-password = Zuerst muss ein neues Passwort gewählt werden.
-policy-explain-unsigned = Zuerst müssen die Nutzungsregeln unterschrieben werden.
+policy-explain-unsigned = Zuerst muss die Nutzungsrichtlinie akzeptiert werden.
 policy-explain-factor = Die Person muss sich zuerst mit einem zweiten Faktor anmelden.
-policy-explain-restricted = Der Zugang zum Client ist beschränkt, und die Person hat keine der zugelassenen Gruppen oder Rollen.
+policy-explain-restricted = Der Zugriff ist beschränkt, und keine der nötigen Gruppen oder Rollen liegt vor.
 policy-explain-profile = Zuerst muss das Profil vervollständigt werden.
 policy-explain-too-large = Das Token wäre zu groß: Bitten Sie um weniger Berechtigungen.
 policy-explain-custom-claim = Ein eigener Claim kann nicht berechnet werden.
 policy-block-parents = Auch die Ordner darüber verbieten
 policy-block-parents-hint = Sonst öffnet storage.read:/ auch ein verbotenes /secret.
-policy-block-parents-unfit = Das gilt nur für eine Regel, die einen Ordner mit allem darunter verbietet.
+policy-block-parents-unfit = Das gilt nur für eine Richtlinie, die einen Ordner mit allem darunter verbietet.
 policy-parents-blocked = Auch die Ordner darüber sind verboten.
 policy-attribute = Nur mit diesem Attribut
 policy-attribute-hint = Ein Name und ein Wert, etwa site=cern.
 policy-only-with = Nur mit dem Attribut { $attribute }.
+policy-section-intro = Legen Sie fest, was Benutzer und Anwendungen dürfen.
+policy-all-roles = Alle Anwendungsrollen
+policy-danger = Gefahrenbereich
+policy-cancel = Abbrechen
+policy-group = Gruppe
+policy-scope-clients = Anwendungen, die ihn haben: { $list }.
+referrers-kept = Verwendet von: { $list }.
+policy-explain-intro = Zeigt, ob ein Benutzer eine Anwendung nutzen kann, welche Scopes er erhält und warum. Es wird kein Token ausgestellt.
+policy-explain-admits-group = { $application } lässt Mitglieder von { $name } zu.
+policy-explain-admits-role = { $application } lässt Benutzer mit der Rolle { $name } zu.
+policy-explain-admits-none = { $application } lässt noch keine Gruppe oder Rolle zu.
+policy-explain-proxy = { $name } wird von der Forward-Authentifizierung abgewiesen.
+policy-explain-proxy-name = Eine Scope-Richtlinie verweigert den Scope profile, den die Anwendung für den Benutzernamen braucht.
+policy-explain-proxy-groups = Die Gruppen des Benutzers passen nicht in einen Header. Entfernen Sie den Scope groups aus der Anwendung oder den Benutzer aus einigen Gruppen.
+app-policies-rules = Richtlinientext
+app-policies-affected =
+    { $count ->
+        [one] { $number } Benutzer würde Zugriff gewinnen oder verlieren.
+       *[other] { $number } Benutzer würden Zugriff gewinnen oder verlieren.
+    }
+app-policies-partial = Nicht alle Benutzer konnten rechtzeitig geprüft werden; es können mehr sein.
+app-policies-active = Aktiv
+app-policies-open = Richtlinien öffnen
+app-policies-none = Noch keine Anwendung hat Cedar-Richtlinien
+app-policies-none-text = Wählen Sie eine Anwendung, um mit einem funktionierenden Beispiel zu beginnen.
+app-policies-empty = Diese Anwendung hat keine Richtlinien, daher werden alle ihre Entscheidungsanfragen abgelehnt.
+app-policies-example = Der Editor beginnt mit einem funktionierenden Beispiel. Passen Sie es an: Es gilt erst nach dem Speichern.
+app-policies-names = In Richtlinien verfügbar
+app-policies-line = Die Zeile lautet: { $text }
+app-policies-try = Anfrage testen
+app-policies-try-intro = Zeigt die Entscheidung, die die Anwendung nach ihren gespeicherten Richtlinien erhält.
+app-policies-action = Ressourcentyp und Aktion
+app-policies-resource = Ressourcen-ID
+app-policies-properties = Eigenschaften der Ressource (JSON)
+app-policies-context = Kontext (JSON)
+app-policies-bad-json = Geben Sie ein JSON-Objekt ein: { $reason }
+app-policies-permitted = Erlaubt für { $name }
+app-policies-denied = Verweigert für { $name }
+app-policies-inactive = Der Benutzer kann sich nicht anmelden.
+app-policies-unfit = Die Anfrage passt nicht zum Schema.
+app-policies-forbidden = Eine forbid-Richtlinie greift.
+app-policies-forbid-failed = Eine forbid-Richtlinie ließ sich nicht auswerten.
+app-policies-not-permitted = Keine permit-Richtlinie greift.
+app-policies-forbidden-by = Verboten durch { $name }.
+app-policies-failed-policy = { $name } ließ sich nicht auswerten. Vielleicht fehlt eine Eigenschaft.
+app-policies-by-role = Die Rolle { $name } würde es erlauben.
+app-policies-by-group = Die Mitgliedschaft in { $name } würde es erlauben.
+policy-numbered = Scope-Richtlinie { $number }
+policy-choose-user = Wählen Sie einen Benutzer.
+policy-scope-many-clients = Es gibt zu viele Anwendungen, um zu prüfen, welche ihn haben.
+app-policies-roles = Rollen

@@ -1,20 +1,19 @@
 # Scope policies, scopes, token exchange policies and the explanation of scope decisions.
-policy-title = Who may use what
-policy-pages = Access rules
-policy-tab-rules = Rules
+policy-pages = Policies
+policy-tab-rules = Scope policies
 policy-tab-scopes = Scopes
 policy-tab-exchange = Token exchange
-policy-tab-explain = Why?
-policy-intro = Nobody gets a scope without a rule. What is said of a person counts before what is said of their groups, and that before what is said of everybody. Where two rules for the same people disagree, the one that forbids counts.
-policy-add = Add a rule
+policy-tab-explain = Check access
+policy-intro = A user gets a scope only if a policy permits it. Policies for a user override those for groups, which override those for all users. At the same level, deny wins.
+policy-add = Add a policy
 policy-count =
     { $count ->
-        [0] No rule has these words.
-        [one] 1 rule
-       *[other] { $number } rules
+        [0] No policy has these words.
+        [one] 1 policy
+       *[other] { $number } policies
     }
-policy-search = Person, group or scope
-policy-none = There is no rule yet: applications learn who somebody is, and nothing else.
+policy-search = User, group or scope
+policy-none = There is no policy yet, so applications learn only who a user is.
 policy-file = access-rules
 
 # Scope policy summaries. $what is a list of scopes.
@@ -38,69 +37,64 @@ policy-like = scopes that fit { $pattern }
 policy-more-scopes = { $number } more
 
 # The scope policy detail page and form.
-policy-back = All rules
 policy-changed-on = Changed on { $day }
-policy-new-title = What should the rule say?
-policy-rule = Does it allow or forbid?
-policy-rule-permit = It allows
-policy-rule-deny = It forbids
-policy-rule-deny-hint = Counts more than a rule that allows the same to the same people.
-policy-for = For whom?
-policy-for-all-users = Everybody
+policy-new-title = New scope policy
+policy-rule = Effect
+policy-rule-permit = Permit
+policy-rule-deny = Deny
+policy-rule-deny-hint = Overrides a policy that permits the same at the same level.
+policy-for = Applies to
+policy-for-all-users = All users
 policy-for-group = The members of a group
-policy-for-user = One person
-policy-subject = Which group or person?
-policy-subject-hint = A group's full name, for example array/pulsars, or a user name or e-mail address. Empty for everybody.
-policy-scopes = Which scopes?
-policy-scopes-hint = One in a line. Empty: all.
-policy-matching = How are they meant?
+policy-for-user = One user
+policy-scopes = Scopes
+policy-scopes-hint = One per line, such as storage.read:/data. Leave empty for all scopes.
+policy-matching = Matching
 policy-matching-equal = Exactly as written
 policy-matching-path = With everything below
 policy-matching-path-hint = storage.read:/data means /data/raw as well.
 policy-matching-pattern = As patterns
 policy-matching-pattern-hint = Regular expressions that fit the whole scope.
 policy-note = Note
-policy-note-hint = For those who look after these rules: why it is there.
-policy-save = Save the rule
-policy-delete = Delete the rule
-policy-mean = Whom or what do you mean by “{ $text }”?
+policy-note-hint = Tells other administrators why this policy exists.
+policy-save = Save the policy
+policy-delete = Delete the policy
 policy-no-group = There is no such group.
-policy-no-user = There is no such person.
-policy-no-application = No application was found by “{ $text }”. Write its id instead.
-policy-no-subject = Name the group or the person.
-policy-both = You chose everybody, and named somebody. Leave this empty, or choose whom you mean.
+policy-no-user = There is no such user.
+policy-no-application = Choose an application from the matches for “{ $text }”, or enter its client ID.
+policy-no-subject = Choose the group or the user.
+policy-both = This does not match your choice under “Applies to”. Remove it, or change that choice.
 policy-choose = Please choose one.
 policy-bad-scope = “{ $scope }” can't be a scope.
 policy-bad-path = “{ $scope }” needs a path, as in storage.read:/data.
 policy-bad-pattern = “{ $scope }” is no pattern, or too large a one.
 policy-scopes-needed = Name the scopes: only “exactly as written” can mean all.
-policy-too-many-scopes = These are too many scopes for one rule.
+policy-too-many-scopes = These are too many scopes for one policy.
 policy-bad-note = The note is too long, or has characters that don't show.
-policy-same = Another rule says the same.
-policy-too-many = There are as many rules, or patterns in them, as there can be. Delete one first.
-policy-clash = Somebody else has changed this rule meanwhile. It says now: “{ $rule }” Save again to replace it.
-policy-done = It counts from now on: { $rule }
+policy-same = Another policy says the same.
+policy-too-many = There are as many policies, or patterns in them, as there can be. Delete one first.
+policy-clash = Somebody else has changed this policy meanwhile. It says now: “{ $rule }” Save again to replace it.
+policy-done = Now in effect: { $rule }
 policy-done-deleted = Deleted: { $rule }
 policy-gone = It was deleted already.
 
 # Confirmation before a scope policy is deleted.
-policy-delete-title = Delete this rule?
+policy-delete-title = Delete this policy?
 policy-loses =
     { $count ->
-        [one] 1 person can't use that any more, unless another rule allows it.
-       *[other] { $number } people can't use that any more, unless another rule allows it.
+        [one] 1 user can't use that any more, unless another policy allows it.
+       *[other] { $number } users can't use that any more, unless another policy allows it.
     }
 policy-gains =
     { $count ->
-        [one] 1 person can use that then, if another rule allows it.
-       *[other] { $number } people can use that then, if another rule allows it.
+        [one] 1 user can use that then, if another policy allows it.
+       *[other] { $number } users can use that then, if another policy allows it.
     }
 policy-more-than = More than { $number }
-policy-last = No rule is left then that allows anything: applications learn who somebody is, and nothing else.
+policy-last = No policy is left then that allows anything: applications learn who somebody is, and nothing else.
 
 # Scopes.
-policy-scopes-title = What applications can ask for
-policy-scopes-intro = People read these words when an application asks for the scope.
+policy-scopes-intro = Users see these descriptions when an application requests a scope.
 policy-scopes-add = Add a scope
 policy-scopes-count =
     { $count ->
@@ -108,24 +102,23 @@ policy-scopes-count =
         [one] 1 scope
        *[other] { $number } scopes
     }
-policy-scopes-search = Name or words of a scope
+policy-scopes-search = Scope name or description
 policy-scopes-file = scopes
 policy-scope-restricted = Only administrators give it to applications.
 policy-scope-default = New applications have it.
 policy-scope-path = A path follows it.
 policy-scope-plain = Applications have it when somebody gives it to them.
-policy-scope-back = All scopes
-policy-scope-new-title = What should applications be able to ask for?
-policy-scope-value = What is the scope called?
+policy-scope-new-title = New scope
+policy-scope-value = Scope name
 policy-scope-value-hint = As applications ask for it, for example beam.control.
-policy-scope-text = What can an application do with it?
-policy-scope-text-hint = People read this when an application asks. It goes on after “It can”, for example: move the beam.
+policy-scope-text = Description
+policy-scope-text-hint = Shown on the consent page after “It can”, for example: move the beam.
 policy-scope-save = Save the scope
 policy-scope-delete = Delete the scope
-policy-scope-usual = Back to the usual words
+policy-scope-usual = Restore the defaults
 policy-scope-delete-title = Delete { $scope }?
-policy-scope-delete-text = Nobody can give it to applications any more. Those that have it keep it, and people read its name instead of your words.
-policy-scope-bad-value = A scope has letters, digits and signs, and no blanks.
+policy-scope-delete-text = It can no longer be given to applications. Those that have it keep it, and users see its name instead of the description.
+policy-scope-bad-value = A scope has letters, digits and signs, and no spaces.
 policy-scope-power = Scopes that begin so give power over accounts. Choose another name.
 policy-scope-taken = This one exists already.
 policy-scope-bad-path = Leave the path out: write only what stands before it.
@@ -137,8 +130,7 @@ policy-scope-done = Saved: { $scope }
 policy-scope-done-deleted = Deleted: { $scope }
 
 # Token exchange policies.
-policy-exchange-title = Who may exchange tokens
-policy-exchange-intro = A service that was sent a token can exchange it for one of its own, and so go on for the same person. Nobody can without a rule. The rule that names both applications most closely counts; of two that are alike, the one that forbids.
+policy-exchange-intro = A service can exchange a token that it received for its own, to act for the same user, only if a policy permits it. The most specific policy applies. Between equally specific policies, deny wins.
 policy-exchange-all-may = Every application may exchange tokens of { $from }.
 policy-exchange-all-not = No application may exchange tokens of { $from }.
 policy-exchange-one-may = { $to } may exchange tokens of { $from }.
@@ -151,36 +143,34 @@ policy-exchange-only = Only for { $what }.
 policy-exchange-but = Not for { $what }.
 policy-exchange-nothing = For no scope at all.
 policy-exchange-search = Application or scope
-policy-exchange-none = There is no rule yet, so no token is exchanged.
-policy-exchange-new-title = Who may exchange whose tokens?
-policy-exchange-to = Which application exchanges?
-policy-exchange-to-hint = The one that is sent the tokens: its id or name. Empty: any.
-policy-exchange-from = Whose tokens?
-policy-exchange-from-hint = The application that people use: its id or name. Empty: any.
-policy-exchange-denied = A rule that forbids is about all scopes: leave this empty.
-policy-exchange-delete-may = From then on it gets no tokens in exchange, unless another rule allows it. Those that it has stay.
-policy-exchange-delete-not = From then on tokens are exchanged there if another rule allows it.
+policy-exchange-none = There is no policy yet, so no token is exchanged.
+policy-exchange-new-title = New token exchange policy
+policy-exchange-to = Exchanging application
+policy-exchange-to-hint = The service that receives the tokens. Leave empty for any application.
+policy-exchange-from = Original application
+policy-exchange-from-hint = The application that users sign in to. Leave empty for any application.
+policy-exchange-denied = A policy that denies is about all scopes: leave this empty.
+policy-exchange-delete-may = From then on it gets no tokens in exchange, unless another policy allows it. Those that it has stay.
+policy-exchange-delete-not = From then on tokens are exchanged there if another policy allows it.
 
 # The page that explains why a user gets a scope.
-policy-explain-title = Why would somebody get a scope?
-policy-explain-user = Who?
-policy-explain-user-hint = A user name or e-mail address. Empty: the application asks for itself.
-policy-explain-application = In which application?
-policy-explain-application-hint = Its id or name.
-policy-explain-which = Name the application.
-policy-explain-scopes = Which scopes?
-policy-explain-scopes-hint = With blanks between them. Empty: what the application gets when it names none.
-policy-explain-submit = Show why
-policy-explain-all = { $name } gets that.
-policy-explain-some = { $name } gets a part of that.
-policy-explain-nothing = { $name } gets none of that.
+policy-explain-user = User
+policy-explain-user-hint = Leave empty if the application requests a token for itself.
+policy-explain-application = Application
+policy-explain-which = Choose an application.
+policy-explain-scopes = Requested scopes
+policy-explain-scopes-hint = Separated by spaces. Leave empty for the application's default scopes.
+policy-explain-submit = Check
+policy-explain-all = { $name } gets all requested scopes.
+policy-explain-some = { $name } gets some of the requested scopes.
+policy-explain-nothing = { $name } gets none of the requested scopes.
 policy-explain-no-token = { $name } gets no token at all.
 policy-explain-yes-rule = { $scope }: yes. { $rule }
 policy-explain-no-rule = { $scope }: no. { $rule }
 policy-explain-document = The metadata document of the application is invalid, gone or no longer allowed.
 policy-explain-owner = The application has no owner, or one who is not active.
 policy-explain-owners-scope = { $scope }: no. The application has no owner, or one who is not active.
-policy-explain-unruled = { $scope }: no. No rule allows it.
+policy-explain-unruled = { $scope }: no. No policy allows it.
 policy-explain-openid = { $scope }: yes. Everybody gets it.
 policy-explain-itself = { $scope }: yes. The application has it.
 policy-explain-role = { $scope }: no. It gives power over the organisation, and takes a role that { $name } doesn't have.
@@ -191,18 +181,69 @@ policy-explain-suspended-application = The application is suspended.
 policy-explain-no-users = Nobody can sign in to this application.
 policy-explain-not-itself = This application can't ask for itself.
 policy-explain-suspended = The account is suspended.
-policy-explain-ended = The account has ended.
+policy-explain-ended = The account has expired.
 policy-explain-password = A new password has to be chosen first.
-policy-explain-unsigned = The rules of use have to be signed first.
-policy-explain-factor = The person has to sign in with a second factor first.
-policy-explain-restricted = The client is restricted, and the user has none of its access groups or roles.
+policy-explain-unsigned = The acceptable use policy has to be signed first.
+policy-explain-factor = The user has to sign in with a second factor first.
+policy-explain-restricted = Access is restricted, and none of the required groups or roles is held.
 policy-explain-profile = The profile has to be completed first.
 policy-explain-too-large = The token would be too large: ask for fewer scopes.
 policy-explain-custom-claim = A custom claim cannot be computed.
-policy-block-parents = Also forbid the folders above
-policy-block-parents-hint = Otherwise storage.read:/ still opens a forbidden /secret.
-policy-block-parents-unfit = This applies only to a rule that forbids a folder with everything below.
-policy-parents-blocked = The folders above are forbidden too.
+policy-block-parents = Also deny the folders above
+policy-block-parents-hint = Otherwise storage.read:/ still opens a denied /secret.
+policy-block-parents-unfit = This applies only to a policy that denies a folder with everything below.
+policy-parents-blocked = The folders above are denied too.
 policy-attribute = Only with this attribute
 policy-attribute-hint = A name and a value, as site=cern.
 policy-only-with = Only with the attribute { $attribute }.
+policy-section-intro = Control what users and applications may do.
+policy-all-roles = All application roles
+policy-danger = Danger zone
+policy-cancel = Cancel
+policy-group = Group
+policy-scope-clients = Applications that have it: { $list }.
+referrers-kept = Used by: { $list }.
+policy-explain-intro = Shows whether a user can use an application, which scopes they get, and why. No token is issued.
+policy-explain-admits-group = { $application } admits members of { $name }.
+policy-explain-admits-role = { $application } admits users with the role { $name }.
+policy-explain-admits-none = { $application } admits no group or role yet.
+policy-explain-proxy = { $name } is denied by forward authentication.
+policy-explain-proxy-name = A scope policy denies the scope profile, which the application needs for the username.
+policy-explain-proxy-groups = The user's groups do not fit into a header. Remove the scope groups from the application, or the user from some groups.
+app-policies-rules = Policy text
+app-policies-affected =
+    { $count ->
+        [one] { $number } user would gain or lose access.
+       *[other] { $number } users would gain or lose access.
+    }
+app-policies-partial = Not all users could be checked in time, so there may be more.
+app-policies-active = Active
+app-policies-open = Open policies
+app-policies-none = No application has Cedar policies yet
+app-policies-none-text = Choose an application to start from a working example.
+app-policies-empty = This application has no policies, so all its requests for decisions are denied.
+app-policies-example = The editor starts with a working example. Adapt it: nothing applies until you save.
+app-policies-names = Available in policies
+app-policies-line = The line reads: { $text }
+app-policies-try = Try a request
+app-policies-try-intro = Shows the decision that the application gets from its saved policies.
+app-policies-action = Resource type and action
+app-policies-resource = Resource ID
+app-policies-properties = Resource properties (JSON)
+app-policies-context = Context (JSON)
+app-policies-bad-json = Enter a JSON object: { $reason }
+app-policies-permitted = Permitted for { $name }
+app-policies-denied = Denied for { $name }
+app-policies-inactive = The user cannot sign in.
+app-policies-unfit = The request does not match the schema.
+app-policies-forbidden = A forbid policy applies.
+app-policies-forbid-failed = A forbid policy could not be evaluated.
+app-policies-not-permitted = No permit policy applies.
+app-policies-forbidden-by = Forbidden by { $name }.
+app-policies-failed-policy = { $name } could not be evaluated. A property may be missing.
+app-policies-by-role = The role { $name } would permit it.
+app-policies-by-group = Membership of { $name } would permit it.
+policy-numbered = Scope policy { $number }
+policy-choose-user = Choose a user.
+policy-scope-many-clients = There are too many applications to check which of them have it.
+app-policies-roles = Roles

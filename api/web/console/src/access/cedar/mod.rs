@@ -1,0 +1,30 @@
+//! `/access/policies`: the Cedar policies of each client.
+
+pub(super) mod editor;
+mod example;
+mod list;
+pub(super) mod save;
+pub(super) mod trial;
+
+#[cfg(test)]
+mod tests;
+
+use woad_authorization::policy::PolicySetFiles;
+use woad_ui::urls;
+
+const PATH: &str = "/access/policies";
+/// The files that the form edits: suffix, default file name, form field, and the message keys of label and hint.
+const FILES: [(&str, &str, &str, [&str; 2]); 3] = [
+    (".cedarschema", "schema.cedarschema", "lines-schema", ["app-policies-schema", "app-policies-schema-hint"]),
+    (".cedar", "policies.cedar", "lines-policies", ["app-policies-rules", "app-policies-hint"]),
+    (".json", "tests.json", "lines-tests", ["app-policies-tests", "app-policies-tests-hint"]),
+];
+
+fn href(client_id: &str) -> String {
+    urls::build(PATH, &[("application", client_id)])
+}
+
+/// Returns the file whose name has the given suffix.
+fn find_file<'a>(stored: &'a PolicySetFiles, suffix: &str) -> Option<(&'a String, &'a String)> {
+    stored.files.iter().find(|(name, _)| name.ends_with(suffix))
+}

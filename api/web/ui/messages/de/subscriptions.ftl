@@ -1,0 +1,129 @@
+subscriptions-title = Webhooks
+subscriptions-intro = Informieren Sie andere Systeme über Änderungen. Ereignisse werden der Reihe nach zugestellt, auch nach einem Ausfall.
+subscriptions-new = Webhook hinzufügen
+subscriptions-name-hint = Verwenden Sie Kleinbuchstaben, Ziffern und Bindestriche, etwa storage-accounts. Der Name „new“ ist reserviert.
+subscriptions-webhook = Webhook
+subscriptions-ssf = Shared-Signals-Stream
+subscriptions-scim = SCIM-Ziel
+subscriptions-url = URL
+subscriptions-events = Ereignisse
+subscriptions-events-hint = Eines pro Zeile. Ein Präfix mit Punkt, etwa invitation., wählt alle Ereignisse, die so beginnen.
+subscriptions-application-hint = Benutzer mit einer Rolle in dieser Anwendung werden provisioniert.
+subscriptions-groups-hint = Mitglieder dieser Gruppen werden provisioniert.
+subscriptions-secret = Signatur-Secret
+subscriptions-secret-hint = Leer lassen, um den bisherigen Wert zu behalten.
+subscriptions-new-key = Ein neues Signatur-Secret wird erzeugt. Das bisherige signiert noch einen Tag lang mit.
+subscriptions-key-once = Kopieren Sie jetzt das Signatur-Secret. Es wird nicht noch einmal angezeigt.
+subscriptions-on = Aktiv
+subscriptions-failing = Gestört
+subscriptions-off = Pausiert
+subscriptions-restored = Die Zustellung ist pausiert, weil ein Backup wiederhergestellt wurde
+subscriptions-behind =
+    { $count ->
+        [one] { $number } Eintrag des Audit-Logs ist noch nicht verarbeitet.
+       *[other] { $number } Einträge des Audit-Logs sind noch nicht verarbeitet.
+    }
+subscriptions-position = Position
+subscriptions-delivered = Letzte Zustellung
+subscriptions-never = Nie
+subscriptions-answer = Der letzte Versuch schlug fehl: { $answer }
+subscriptions-after = Nach dieser Position fortfahren
+subscriptions-after-hint = Geben Sie eine Position im Audit-Log ein. Eine niedrigere wiederholt Ereignisse, eine höhere überspringt sie.
+subscriptions-reconcile = Alle Benutzer abgleichen
+subscriptions-resume = Fortsetzen
+subscriptions-disable = Pausieren
+subscriptions-delete-text = Wartende Ereignisse werden nicht gesendet. Das andere System behält seine Daten.
+subscriptions-send-groups = Gruppen und ihre Mitglieder senden
+subscriptions-patch = Benutzer mit PATCH aktualisieren
+subscriptions-adopt = Vorhandene Konten und Gruppen gleichen Namens übernehmen
+subscriptions-keep-deleted = Deaktivieren statt löschen
+subscriptions-email-as-user-name = E-Mail-Adresse als Benutzernamen senden
+subscriptions-test = Testereignis senden
+subscriptions-test-queued = Das Testereignis ist eingereiht. Aktualisieren Sie die Zustellungen, um die Antwort zu sehen.
+subscriptions-deliveries = Zustellungen
+subscriptions-sent = Zeit
+subscriptions-event = Ereignis
+subscriptions-accepted = Zugestellt
+subscriptions-rejected = Abgelehnt
+subscriptions-failed = Fehlgeschlagen
+subscriptions-none = Noch keine Webhooks
+subscriptions-none-text = Webhooks, Shared-Signals-Streams und SCIM-Ziele erscheinen hier mit ihrem Zustellstatus.
+subscriptions-new-ssf = Shared-Signals-Stream hinzufügen
+subscriptions-new-scim = SCIM-Ziel hinzufügen
+subscriptions-webhook-text = Erhält jedes gewählte Ereignis als signierte HTTPS-Anfrage.
+subscriptions-ssf-text = Meldet einer Anwendung widerrufene Sitzungen und geänderte Zugangsdaten.
+subscriptions-scim-text = Hält Benutzer und Gruppen in einem anderen Dienst aktuell.
+subscriptions-endpoint = Endpunkt
+subscriptions-url-hint = Geben Sie eine https-URL ohne Benutzername, Passwort oder Fragment ein.
+subscriptions-scim-url-hint = Geben Sie die https-Basis-URL ohne /Users und Query ein. Sie lässt sich später nicht ändern.
+subscriptions-token = Bearer-Token
+subscriptions-secret-new-hint = Leer lassen, um eines zu erzeugen.
+subscriptions-secret-again = Geben Sie den Wert erneut ein: Secrets werden nie in einem Formular angezeigt.
+subscriptions-signature = Signatur
+subscriptions-rotate = Secret erneuern
+subscriptions-status = Status
+subscriptions-paused = Die Zustellung ist pausiert
+subscriptions-failing-now = Die Zustellung schlägt fehl
+subscriptions-failing-since = Die Zustellung schlägt fehl seit { $time }
+subscriptions-waiting =
+    { $count ->
+        [one] { $number } Ereignis wartet.
+       *[other] { $number } Ereignisse warten und werden der Reihe nach gesendet.
+    }
+subscriptions-next = Nächster Versuch: { $time }.
+subscriptions-retry = Jetzt wiederholen
+subscriptions-resumed = Die Zustellung wird jetzt fortgesetzt.
+subscriptions-edit = Bearbeiten
+subscriptions-edit-title = { $name } bearbeiten
+subscriptions-move = Ereignisse wiederholen oder überspringen
+subscriptions-move-submit = Position setzen
+subscriptions-reconciled = Letzter vollständiger Abgleich
+subscriptions-options = Provisionierungsoptionen
+subscriptions-total =
+    { $count ->
+        [one] Bisher { $number } Anfrage angenommen.
+       *[other] Bisher { $number } Anfragen angenommen.
+    }
+subscriptions-no-deliveries = Noch keine Zustellungen
+subscriptions-no-deliveries-text = Jedes Ereignis erscheint hier mit der Antwort des Endpunkts.
+subscriptions-refresh = Aktualisieren
+subscriptions-older = Ältere Zustellungen
+subscriptions-subject = Betrifft
+subscriptions-request = Anfrage
+subscriptions-response = Antwort
+subscriptions-details = Details
+subscriptions-hide = Ausblenden
+subscriptions-queued = Wartet
+subscriptions-retrying = Wird wiederholt
+subscriptions-not-sent = Noch nicht gesendet
+subscriptions-attempts = { $count } Versuche
+subscriptions-replay = Ab hier erneut senden
+subscriptions-replay-text = Dieses und alle späteren Ereignisse werden der Reihe nach erneut gesendet.
+subscriptions-save-events = Ereignisse speichern
+subscriptions-selected = Ausgewählt: { $count }
+subscriptions-all-events = Alle Ereignisse
+subscriptions-all-events-hint = Alles aus dem Audit-Log statt einer Auswahl.
+subscriptions-choose-events = Wählen Sie entweder „Alle Ereignisse“ oder mindestens ein einzelnes Ereignis.
+subscriptions-more-events = Weitere Ereignisse
+subscriptions-add-event = Weiteres Ereignis hinzufügen
+subscriptions-other-events = Weitere gewählte Ereignisse
+subscriptions-unknown-event = Es gibt kein Ereignis „{ $name }“. Entfernen Sie es und wählen Sie eines aus der Liste.
+subscriptions-security = Sicherheit
+subscriptions-event-any = Jede Änderung
+subscriptions-event-created = Erstellt
+subscriptions-event-updated = Geändert
+subscriptions-event-suspended = Gesperrt
+subscriptions-event-resumed = Entsperrt
+subscriptions-event-expired = Abgelaufen
+subscriptions-event-deleted = Gelöscht
+subscriptions-event-moved = Verschoben
+subscriptions-event-joined = Mitglied hinzugefügt
+subscriptions-event-left = Mitglied entfernt
+subscriptions-event-lapsed = Mitgliedschaft abgelaufen
+subscriptions-event-signed-in = Angemeldet
+subscriptions-event-consent = Zustimmung erteilt
+subscriptions-event-password = Passwort geändert
+subscriptions-event-granted = Rolle vergeben
+subscriptions-event-revoked = Rolle entzogen
+subscriptions-event-secret = Secret erneuert
+subscriptions-event-token = Token widerrufen

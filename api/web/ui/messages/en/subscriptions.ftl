@@ -1,0 +1,129 @@
+subscriptions-title = Webhooks
+subscriptions-intro = Notify other systems of changes. Events are delivered in order, even after an outage.
+subscriptions-new = Add webhook
+subscriptions-name-hint = Use lower-case letters, digits and hyphens, as in storage-accounts. The name “new” is reserved.
+subscriptions-webhook = Webhook
+subscriptions-ssf = Shared Signals stream
+subscriptions-scim = SCIM target
+subscriptions-url = URL
+subscriptions-events = Events
+subscriptions-events-hint = One per line. A prefix with its dot, such as invitation., selects all events that start with it.
+subscriptions-application-hint = Users with a role in this application are provisioned.
+subscriptions-groups-hint = Members of these groups are provisioned.
+subscriptions-secret = Signing secret
+subscriptions-secret-hint = Leave empty to keep the current one.
+subscriptions-new-key = A new signing secret is generated. The previous one also signs for one more day.
+subscriptions-key-once = Copy the signing secret now. It is not shown again.
+subscriptions-on = Active
+subscriptions-failing = Failing
+subscriptions-off = Paused
+subscriptions-restored = Delivery is paused because a backup was restored
+subscriptions-behind =
+    { $count ->
+        [one] { $number } entry of the audit log is not processed yet.
+       *[other] { $number } entries of the audit log are not processed yet.
+    }
+subscriptions-position = Position
+subscriptions-delivered = Last delivery
+subscriptions-never = Never
+subscriptions-answer = The last attempt failed: { $answer }
+subscriptions-after = Continue after position
+subscriptions-after-hint = Enter a position in the audit log. A lower one replays events, and a higher one skips them.
+subscriptions-reconcile = Sync all users
+subscriptions-resume = Resume
+subscriptions-disable = Pause
+subscriptions-delete-text = Waiting events are not sent. The other system keeps its data.
+subscriptions-send-groups = Send the groups and their members
+subscriptions-patch = Update users with PATCH
+subscriptions-adopt = Take over existing accounts and groups with the same name
+subscriptions-keep-deleted = Deactivate instead of deleting
+subscriptions-email-as-user-name = Send the email address as the user name
+subscriptions-test = Send test event
+subscriptions-test-queued = The test event is queued. Refresh the deliveries to see the response.
+subscriptions-deliveries = Deliveries
+subscriptions-sent = Time
+subscriptions-event = Event
+subscriptions-accepted = Delivered
+subscriptions-rejected = Rejected
+subscriptions-failed = Failed
+subscriptions-none = No webhooks yet
+subscriptions-none-text = Webhooks, Shared Signals streams and SCIM targets appear here with their delivery status.
+subscriptions-new-ssf = Add Shared Signals stream
+subscriptions-new-scim = Add SCIM target
+subscriptions-webhook-text = Receives each selected event as a signed HTTPS request.
+subscriptions-ssf-text = Tells an application about revoked sessions and changed credentials.
+subscriptions-scim-text = Keeps users and groups up to date in another service.
+subscriptions-endpoint = Endpoint
+subscriptions-url-hint = Enter an https URL without a username, password or fragment.
+subscriptions-scim-url-hint = Enter the https base URL, without /Users or a query. It cannot be changed later.
+subscriptions-token = Bearer token
+subscriptions-secret-new-hint = Leave empty to generate one.
+subscriptions-secret-again = Enter it again: secrets are never shown in a form.
+subscriptions-signature = Signature
+subscriptions-rotate = Rotate secret
+subscriptions-status = Status
+subscriptions-paused = Delivery is paused
+subscriptions-failing-now = Delivery is failing
+subscriptions-failing-since = Delivery has been failing since { $time }
+subscriptions-waiting =
+    { $count ->
+        [one] { $number } event is waiting.
+       *[other] { $number } events are waiting and will be sent in order.
+    }
+subscriptions-next = Next attempt: { $time }.
+subscriptions-retry = Retry now
+subscriptions-resumed = Delivery continues now.
+subscriptions-edit = Edit
+subscriptions-edit-title = Edit { $name }
+subscriptions-move = Replay or skip events
+subscriptions-move-submit = Set position
+subscriptions-reconciled = Last full sync
+subscriptions-options = Provisioning options
+subscriptions-total =
+    { $count ->
+        [one] { $number } request accepted so far.
+       *[other] { $number } requests accepted so far.
+    }
+subscriptions-no-deliveries = No deliveries yet
+subscriptions-no-deliveries-text = Each event appears here with the endpoint's response.
+subscriptions-refresh = Refresh
+subscriptions-older = Older deliveries
+subscriptions-subject = Subject
+subscriptions-request = Request
+subscriptions-response = Response
+subscriptions-details = Details
+subscriptions-hide = Hide
+subscriptions-queued = Queued
+subscriptions-retrying = Retrying
+subscriptions-not-sent = Not sent yet
+subscriptions-attempts = { $count } attempts
+subscriptions-replay = Resend from here
+subscriptions-replay-text = This event and all later ones are sent again, in order.
+subscriptions-save-events = Save events
+subscriptions-selected = Selected: { $count }
+subscriptions-all-events = All events
+subscriptions-all-events-hint = Everything in the audit log, instead of a selection.
+subscriptions-choose-events = Select either “All events” or at least one individual event.
+subscriptions-more-events = More events
+subscriptions-add-event = Add another event
+subscriptions-other-events = Other selected events
+subscriptions-unknown-event = There is no event “{ $name }”. Remove it, and choose one from the list.
+subscriptions-security = Security
+subscriptions-event-any = Any change
+subscriptions-event-created = Created
+subscriptions-event-updated = Updated
+subscriptions-event-suspended = Suspended
+subscriptions-event-resumed = Resumed
+subscriptions-event-expired = Expired
+subscriptions-event-deleted = Deleted
+subscriptions-event-moved = Moved
+subscriptions-event-joined = Member added
+subscriptions-event-left = Member removed
+subscriptions-event-lapsed = Membership expired
+subscriptions-event-signed-in = Signed in
+subscriptions-event-consent = Consent given
+subscriptions-event-password = Password changed
+subscriptions-event-granted = Role granted
+subscriptions-event-revoked = Role revoked
+subscriptions-event-secret = Secret rotated
+subscriptions-event-token = Token revoked

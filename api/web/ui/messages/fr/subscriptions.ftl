@@ -1,0 +1,129 @@
+subscriptions-title = Webhooks
+subscriptions-intro = Informez d’autres systèmes des changements. Les événements sont envoyés dans l’ordre, même après une panne.
+subscriptions-new = Ajouter un webhook
+subscriptions-name-hint = Utilisez des minuscules, des chiffres et des tirets, comme storage-accounts. Le nom « new » est réservé.
+subscriptions-webhook = Webhook
+subscriptions-ssf = Flux Shared Signals
+subscriptions-scim = Cible SCIM
+subscriptions-url = URL
+subscriptions-events = Événements
+subscriptions-events-hint = Un par ligne. Un préfixe avec son point, comme invitation., choisit tous les événements qui commencent ainsi.
+subscriptions-application-hint = Les utilisateurs ayant un rôle dans cette application sont provisionnés.
+subscriptions-groups-hint = Les membres de ces groupes sont provisionnés.
+subscriptions-secret = Secret de signature
+subscriptions-secret-hint = Laissez vide pour conserver la valeur actuelle.
+subscriptions-new-key = Un nouveau secret de signature est généré. Le précédent signe encore pendant un jour.
+subscriptions-key-once = Copiez le secret de signature maintenant. Il ne sera plus affiché.
+subscriptions-on = Actif
+subscriptions-failing = En échec
+subscriptions-off = En pause
+subscriptions-restored = L’envoi est en pause car une sauvegarde a été restaurée
+subscriptions-behind =
+    { $count ->
+        [one] { $number } entrée du journal d’audit reste à traiter.
+       *[other] { $number } entrées du journal d’audit restent à traiter.
+    }
+subscriptions-position = Position
+subscriptions-delivered = Dernier envoi
+subscriptions-never = Jamais
+subscriptions-answer = La dernière tentative a échoué : { $answer }
+subscriptions-after = Reprendre après cette position
+subscriptions-after-hint = Saisissez une position du journal d’audit. Plus basse, elle rejoue des événements ; plus haute, elle en ignore.
+subscriptions-reconcile = Synchroniser tous les utilisateurs
+subscriptions-resume = Reprendre
+subscriptions-disable = Mettre en pause
+subscriptions-delete-text = Les événements en attente ne sont pas envoyés. L’autre système conserve ses données.
+subscriptions-send-groups = Envoyer les groupes et leurs membres (SCIM)
+subscriptions-patch = Mettre à jour les utilisateurs avec PATCH (SCIM)
+subscriptions-adopt = Reprendre les comptes et groupes existants de même nom (SCIM)
+subscriptions-keep-deleted = Désactiver au lieu de supprimer (SCIM)
+subscriptions-email-as-user-name = Envoyer l’adresse e-mail comme nom d’utilisateur (SCIM)
+subscriptions-test = Envoyer un événement de test
+subscriptions-test-queued = L’événement de test est en attente. Actualisez les envois pour voir la réponse.
+subscriptions-deliveries = Envois
+subscriptions-sent = Heure
+subscriptions-event = Événement
+subscriptions-accepted = Remis
+subscriptions-rejected = Refusé
+subscriptions-failed = Échec
+subscriptions-none = Aucun webhook
+subscriptions-none-text = Les webhooks, flux Shared Signals et cibles SCIM apparaissent ici avec leur état.
+subscriptions-new-ssf = Ajouter un flux Shared Signals
+subscriptions-new-scim = Ajouter une cible SCIM
+subscriptions-webhook-text = Reçoit chaque événement choisi sous forme de requête HTTPS signée.
+subscriptions-ssf-text = Signale à une application les sessions révoquées et les identifiants modifiés.
+subscriptions-scim-text = Tient à jour les utilisateurs et les groupes dans un autre service.
+subscriptions-endpoint = Point de terminaison
+subscriptions-url-hint = Saisissez une URL https sans nom d’utilisateur, mot de passe ni fragment.
+subscriptions-scim-url-hint = Saisissez l’URL de base https, sans /Users ni paramètres. Elle ne pourra plus être modifiée.
+subscriptions-token = Jeton Bearer
+subscriptions-secret-new-hint = Laissez vide pour en générer un.
+subscriptions-secret-again = Saisissez-le à nouveau : les secrets ne sont jamais affichés dans un formulaire.
+subscriptions-signature = Signature
+subscriptions-rotate = Renouveler le secret
+subscriptions-status = État
+subscriptions-paused = L’envoi est en pause
+subscriptions-failing-now = L’envoi échoue
+subscriptions-failing-since = L’envoi échoue depuis le { $time }
+subscriptions-waiting =
+    { $count ->
+        [one] { $number } événement est en attente.
+       *[other] { $number } événements sont en attente et seront envoyés dans l’ordre.
+    }
+subscriptions-next = Prochaine tentative : { $time }.
+subscriptions-retry = Réessayer
+subscriptions-resumed = L’envoi reprend maintenant.
+subscriptions-edit = Modifier
+subscriptions-edit-title = Modifier { $name }
+subscriptions-move = Rejouer ou ignorer des événements
+subscriptions-move-submit = Définir la position
+subscriptions-reconciled = Dernière synchronisation complète
+subscriptions-options = Options de provisionnement
+subscriptions-total =
+    { $count ->
+        [one] { $number } requête acceptée à ce jour.
+       *[other] { $number } requêtes acceptées à ce jour.
+    }
+subscriptions-no-deliveries = Aucun envoi
+subscriptions-no-deliveries-text = Chaque événement apparaît ici avec la réponse reçue.
+subscriptions-refresh = Actualiser
+subscriptions-older = Envois plus anciens
+subscriptions-subject = Objet
+subscriptions-request = Requête
+subscriptions-response = Réponse
+subscriptions-details = Détails
+subscriptions-hide = Masquer
+subscriptions-queued = En attente
+subscriptions-retrying = Nouvel essai
+subscriptions-not-sent = Pas encore envoyé
+subscriptions-attempts = { $count } tentatives
+subscriptions-replay = Renvoyer à partir d’ici
+subscriptions-replay-text = Cet événement et tous les suivants sont renvoyés, dans l’ordre.
+subscriptions-save-events = Enregistrer les événements
+subscriptions-selected = Sélection : { $count }
+subscriptions-all-events = Tous les événements
+subscriptions-all-events-hint = Tout le journal d’audit, au lieu d’une sélection.
+subscriptions-choose-events = Choisissez soit « Tous les événements », soit au moins un événement.
+subscriptions-more-events = Plus d’événements
+subscriptions-add-event = Ajouter un autre événement
+subscriptions-other-events = Autres événements choisis
+subscriptions-unknown-event = L’événement « { $name } » n’existe pas. Retirez-le et choisissez dans la liste.
+subscriptions-security = Sécurité
+subscriptions-event-any = Tout changement
+subscriptions-event-created = Création
+subscriptions-event-updated = Modification
+subscriptions-event-suspended = Suspension
+subscriptions-event-resumed = Réactivation
+subscriptions-event-expired = Expiration
+subscriptions-event-deleted = Suppression
+subscriptions-event-moved = Déplacement
+subscriptions-event-joined = Membre ajouté
+subscriptions-event-left = Membre retiré
+subscriptions-event-lapsed = Adhésion expirée
+subscriptions-event-signed-in = Connexion
+subscriptions-event-consent = Consentement donné
+subscriptions-event-password = Mot de passe modifié
+subscriptions-event-granted = Rôle attribué
+subscriptions-event-revoked = Rôle révoqué
+subscriptions-event-secret = Secret renouvelé
+subscriptions-event-token = Jeton révoqué

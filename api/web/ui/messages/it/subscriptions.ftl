@@ -1,0 +1,129 @@
+subscriptions-title = Webhook
+subscriptions-intro = Informi altri sistemi delle modifiche. Gli eventi sono consegnati in ordine, anche dopo un guasto.
+subscriptions-new = Aggiungi webhook
+subscriptions-name-hint = Usi minuscole, cifre e trattini, come storage-accounts. Il nome «new» è riservato.
+subscriptions-webhook = Webhook
+subscriptions-ssf = Flusso Shared Signals
+subscriptions-scim = Destinazione SCIM
+subscriptions-url = URL
+subscriptions-events = Eventi
+subscriptions-events-hint = Uno per riga. Un prefisso con il punto, come invitation., sceglie tutti gli eventi che iniziano così.
+subscriptions-application-hint = Vengono inviati gli utenti con un ruolo in questa applicazione.
+subscriptions-groups-hint = Vengono inviati i membri di questi gruppi.
+subscriptions-secret = Segreto di firma
+subscriptions-secret-hint = Lasci vuoto per mantenere il valore attuale.
+subscriptions-new-key = Viene generato un nuovo segreto di firma. Il precedente firma ancora per un giorno.
+subscriptions-key-once = Copi ora il segreto di firma. Non sarà più mostrato.
+subscriptions-on = Attivo
+subscriptions-failing = In errore
+subscriptions-off = In pausa
+subscriptions-restored = La consegna è in pausa perché è stato ripristinato un backup
+subscriptions-behind =
+    { $count ->
+        [one] { $number } voce del registro di audit è ancora da elaborare.
+       *[other] { $number } voci del registro di audit sono ancora da elaborare.
+    }
+subscriptions-position = Posizione
+subscriptions-delivered = Ultima consegna
+subscriptions-never = Mai
+subscriptions-answer = L’ultimo tentativo è fallito: { $answer }
+subscriptions-after = Riprendi dopo questa posizione
+subscriptions-after-hint = Inserisca una posizione del registro di audit. Una più bassa ripete gli eventi, una più alta li salta.
+subscriptions-reconcile = Sincronizza tutti gli utenti
+subscriptions-resume = Riprendi
+subscriptions-disable = Metti in pausa
+subscriptions-delete-text = Gli eventi in attesa non vengono inviati. L’altro sistema conserva i suoi dati.
+subscriptions-send-groups = Invia i gruppi e i loro membri
+subscriptions-patch = Aggiorna gli utenti con PATCH
+subscriptions-adopt = Rileva gli account e i gruppi esistenti con lo stesso nome
+subscriptions-keep-deleted = Disattiva invece di eliminare
+subscriptions-email-as-user-name = Invia l’indirizzo e-mail come nome utente
+subscriptions-test = Invia un evento di prova
+subscriptions-test-queued = L’evento di prova è in coda. Aggiorni le consegne per vedere la risposta.
+subscriptions-deliveries = Consegne
+subscriptions-sent = Ora
+subscriptions-event = Evento
+subscriptions-accepted = Consegnato
+subscriptions-rejected = Rifiutato
+subscriptions-failed = Non riuscito
+subscriptions-none = Nessun webhook
+subscriptions-none-text = Webhook, flussi Shared Signals e destinazioni SCIM compaiono qui con il loro stato.
+subscriptions-new-ssf = Aggiungi flusso Shared Signals
+subscriptions-new-scim = Aggiungi destinazione SCIM
+subscriptions-webhook-text = Riceve ogni evento scelto come richiesta HTTPS firmata.
+subscriptions-ssf-text = Segnala a un’applicazione le sessioni revocate e le credenziali modificate.
+subscriptions-scim-text = Mantiene aggiornati utenti e gruppi in un altro servizio.
+subscriptions-endpoint = Endpoint
+subscriptions-url-hint = Inserisca un URL https senza nome utente, password o frammento.
+subscriptions-scim-url-hint = Inserisca l’URL di base https, senza /Users né parametri. Non potrà essere modificato.
+subscriptions-token = Token Bearer
+subscriptions-secret-new-hint = Lasci vuoto per generarne uno.
+subscriptions-secret-again = Lo inserisca di nuovo: i segreti non sono mai mostrati in un modulo.
+subscriptions-signature = Firma
+subscriptions-rotate = Rinnova segreto
+subscriptions-status = Stato
+subscriptions-paused = La consegna è in pausa
+subscriptions-failing-now = La consegna non riesce
+subscriptions-failing-since = La consegna non riesce dal { $time }
+subscriptions-waiting =
+    { $count ->
+        [one] { $number } evento è in attesa.
+       *[other] { $number } eventi sono in attesa e saranno inviati in ordine.
+    }
+subscriptions-next = Prossimo tentativo: { $time }.
+subscriptions-retry = Riprova ora
+subscriptions-resumed = La consegna riprende ora.
+subscriptions-edit = Modifica
+subscriptions-edit-title = Modifica { $name }
+subscriptions-move = Ripeti o salta eventi
+subscriptions-move-submit = Imposta posizione
+subscriptions-reconciled = Ultima sincronizzazione completa
+subscriptions-options = Opzioni di provisioning
+subscriptions-total =
+    { $count ->
+        [one] { $number } richiesta accettata finora.
+       *[other] { $number } richieste accettate finora.
+    }
+subscriptions-no-deliveries = Nessuna consegna
+subscriptions-no-deliveries-text = Ogni evento compare qui con la risposta dell’endpoint.
+subscriptions-refresh = Aggiorna
+subscriptions-older = Consegne precedenti
+subscriptions-subject = Oggetto
+subscriptions-request = Richiesta
+subscriptions-response = Risposta
+subscriptions-details = Dettagli
+subscriptions-hide = Nascondi
+subscriptions-queued = In coda
+subscriptions-retrying = Nuovo tentativo
+subscriptions-not-sent = Non ancora inviato
+subscriptions-attempts = { $count } tentativi
+subscriptions-replay = Invia di nuovo da qui
+subscriptions-replay-text = Questo evento e tutti i successivi vengono inviati di nuovo, in ordine.
+subscriptions-save-events = Salva eventi
+subscriptions-selected = Selezionati: { $count }
+subscriptions-all-events = Tutti gli eventi
+subscriptions-all-events-hint = Tutto il registro di audit, invece di una selezione.
+subscriptions-choose-events = Scelga «Tutti gli eventi» oppure almeno un singolo evento.
+subscriptions-more-events = Altri eventi
+subscriptions-add-event = Aggiungi un altro evento
+subscriptions-other-events = Altri eventi scelti
+subscriptions-unknown-event = L’evento «{ $name }» non esiste. Lo rimuova e ne scelga uno dall’elenco.
+subscriptions-security = Sicurezza
+subscriptions-event-any = Qualsiasi modifica
+subscriptions-event-created = Creazione
+subscriptions-event-updated = Modifica
+subscriptions-event-suspended = Sospensione
+subscriptions-event-resumed = Riattivazione
+subscriptions-event-expired = Scadenza
+subscriptions-event-deleted = Eliminazione
+subscriptions-event-moved = Spostamento
+subscriptions-event-joined = Membro aggiunto
+subscriptions-event-left = Membro rimosso
+subscriptions-event-lapsed = Appartenenza scaduta
+subscriptions-event-signed-in = Accesso
+subscriptions-event-consent = Consenso dato
+subscriptions-event-password = Password modificata
+subscriptions-event-granted = Ruolo assegnato
+subscriptions-event-revoked = Ruolo revocato
+subscriptions-event-secret = Segreto rinnovato
+subscriptions-event-token = Token revocato
