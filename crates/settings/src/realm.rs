@@ -245,11 +245,11 @@ macro_rules! realm_settings {
             #[stored(bool, tag = "58", since = 3, limits = any, permission = Administer)]
             hide_password_form: bool = false,
 
-            /// Whether users can reset their password by email whenever an SMTP server is configured. A new realm
-            /// allows it, and so does any realm with an email language.
-            #[shown(label = "password reset by email", option = "password-reset-by-email", value = Switch)]
-            #[stored(bool, tag = "63", since = 2, limits = any, permission = Administer)]
-            password_reset_by_email: bool = false,
+            /// Password reset by email: `on` (whenever an SMTP server is configured, as in new realms) or `off`. If empty,
+            /// it is offered only if the realm has an email language.
+            #[shown(label = "password reset by email", option = "password-reset-by-email", value = Text("MODE"))]
+            #[stored(string, tag = "95", since = 4, limits = on_or_off, permission = Administer)]
+            password_reset_by_email: String = String::new(),
 
             /// Number of days after which an account created by registration or invitation expires; 0 means never.
             #[shown(label = "membership days", option = "membership-days", value = Number)]
@@ -290,8 +290,7 @@ macro_rules! realm_settings {
             requests_mail: String = String::new(),
 
             /// Default language of emails, such as de, for users who have not chosen one. If it is set, users are
-            /// notified of changes to their account and can reset their password by email. If empty, both are disabled
-            /// and other emails are in English.
+            /// notified of changes to their account. If empty, these notices are disabled and other emails are in English.
             #[shown(label = "email language", option = "email-language" | "mail-language", value = Text("LANGUAGE"))]
             #[stored(string, tag = "52", since = 2, limits = language, permission = Administer)]
             mail_language: String = String::new(),

@@ -31,8 +31,12 @@ pub struct OutboxBusyError;
 
 /// Returns whether users of this realm can reset their password by email.
 #[must_use]
-pub const fn is_available(realm: &Realm, has_mail_server: bool) -> bool {
-    is_email_enabled(realm) || (realm.password_reset_by_email && has_mail_server)
+pub fn is_available(realm: &Realm, has_mail_server: bool) -> bool {
+    match realm.password_reset_by_email.as_str() {
+        "off" => false,
+        "on" if has_mail_server => true,
+        _ => is_email_enabled(realm),
+    }
 }
 
 /// An anonymous request for a reset link.
@@ -339,6 +343,18 @@ mod tests {
         let revision = fixture.revision();
         request_reset_for(&fixture, "anna");
         assert_eq!((fixture.revision(), queued_emails(&fixture).len()), (revision, 0));
+    }
+
+    #[test]
+    fn setting_takes_precedence_over_the_email_language() {
+        for (language, mode, expected) in [("", "on", 1), ("en", "off", 0)] {
+            let fixture = new_fixture(language);
+            let settings = SettingsPatch { password_reset_by_email: Some(mode.into()), ..SettingsPatch::default() };
+            let patch = RealmPatch { settings, ..RealmPatch::default() };
+            fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+            request_reset_for(&fixture, "anna");
+            assert_eq!(queued_emails(&fixture).len(), expected, "{mode}");
+        }
     }
 
     /// Covers a user who has no password yet or has lost their first link.

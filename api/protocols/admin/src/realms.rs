@@ -87,8 +87,9 @@ pub(crate) async fn create(
     let secret: [u8; CLIENT_SECRET_KEY_LEN] = call.random_bytes()?;
     let result = call.transact(|tx| {
         // Nodes of earlier releases would not offer the reset.
-        new.settings.password_reset_by_email =
-            call.body.settings.0.password_reset_by_email.unwrap_or(tx.level() >= ClusterLevel::RELEASE_0_4);
+        if call.body.settings.0.password_reset_by_email.is_none() && tx.level() >= ClusterLevel::RELEASE_0_4 {
+            "on".clone_into(&mut new.settings.password_reset_by_email);
+        }
         let create_realm = |tx: &mut Tx<'_>| Ok(realm::create(tx, &new, &keys, &secret, &call.caller).into_result()?);
         create_once(tx, key.as_ref(), |_| new.id.to_string(), create_realm)
     });

@@ -50,12 +50,10 @@ const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "name",
         title: "settings-name",
-        content: SectionContent::Settings(&[setting(
-            DISPLAY_NAME,
-            "settings-display-name",
-            "settings-display-name-hint",
-            SettingKind::Line("text"),
-        ), setting("accent_colour", "settings-accent", "settings-accent-hint", SettingKind::Line("text"))]),
+        content: SectionContent::Settings(&[
+            setting(DISPLAY_NAME, "settings-display-name", "settings-display-name-hint", SettingKind::Line("text")),
+            setting("accent_colour", "settings-accent", "settings-accent-hint", SettingKind::Line("text")),
+        ]),
     },
     SettingsSection {
         name: "help",
@@ -111,15 +109,25 @@ const SECTIONS: &[SettingsSection] = &[
                 ]),
             ),
             setting("second_factor_groups", "settings-factor-groups", "", SettingKind::Groups),
-setting("trusted_device_days", "settings-trusted-days", "settings-trusted-days-hint", SettingKind::Number),
+            setting("trusted_device_days", "settings-trusted-days", "settings-trusted-days-hint", SettingKind::Number),
         ]),
     },
     SettingsSection {
         name: "passwords",
         title: "settings-passwords",
         content: SectionContent::Settings(&[
-setting("password_min_length", "settings-password-length", "settings-password-length-hint", SettingKind::Number),
-setting("password_pattern", "settings-password-pattern", "settings-password-pattern-hint", SettingKind::Line("text")),
+            setting(
+                "password_min_length",
+                "settings-password-length",
+                "settings-password-length-hint",
+                SettingKind::Number,
+            ),
+            setting(
+                "password_pattern",
+                "settings-password-pattern",
+                "settings-password-pattern-hint",
+                SettingKind::Line("text"),
+            ),
             setting(
                 "passwords_for_administrators_only",
                 "settings-passwords-administrators",
@@ -136,14 +144,32 @@ setting("password_pattern", "settings-password-pattern", "settings-password-patt
                 "password_reset_by_email",
                 "settings-passwords-reset",
                 "settings-passwords-reset-hint",
-                SettingKind::Checkbox,
+                SettingKind::Radio(&[
+                    ("on", "settings-reset-on", ""),
+                    ("off", "settings-reset-off", ""),
+                    ("", "settings-reset-with-language", ""),
+                ]),
             ),
         ]),
     },
-SettingsSection { name: "sessions", title: "settings-sessions", content: SectionContent::Settings(&[
-setting("session_idle_seconds", "settings-session-idle", "settings-session-idle-hint", SettingKind::Duration),
-setting("session_absolute_seconds", "settings-session-lifetime", "settings-session-lifetime-hint", SettingKind::Duration),
-]) },
+    SettingsSection {
+        name: "sessions",
+        title: "settings-sessions",
+        content: SectionContent::Settings(&[
+            setting(
+                "session_idle_seconds",
+                "settings-session-idle",
+                "settings-session-idle-hint",
+                SettingKind::Duration,
+            ),
+            setting(
+                "session_absolute_seconds",
+                "settings-session-lifetime",
+                "settings-session-lifetime-hint",
+                SettingKind::Duration,
+            ),
+        ]),
+    },
     SettingsSection { name: "fields", title: "settings-fields", content: SectionContent::ProfileRequirements },
     SettingsSection { name: "own-profile", title: "settings-own", content: SectionContent::EditableFields },
     SettingsSection {

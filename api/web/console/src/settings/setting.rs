@@ -114,7 +114,7 @@ impl RealmSetting {
             SettingKind::Groups | SettingKind::Duration => InputKind::SingleLine("text"),
             SettingKind::Radio(options) => {
                 let to_choice = |(value, parsed, hint_key): &(&str, &str, &str)| InputChoice {
-                    hint: lang.text(hint_key),
+                    hint: if hint_key.is_empty() { String::new() } else { lang.text(hint_key) },
                     ..InputChoice::new(*value, lang.text(parsed))
                 };
                 InputKind::Radio(options.iter().map(to_choice).collect())

@@ -184,7 +184,7 @@ fn realm_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
     if has_mail_server && !config.get("IAM_NOTIFICATION_DISABLE").is_some_and(|(_, value)| is_truthy(&value)) {
         argv.extend(self::to_args(&["--email-language", "en"]));
     } else if has_mail_server {
-        argv.extend(self::to_args(&["--password-reset-by-email", "false"]));
+        argv.extend(self::to_args(&["--password-reset-by-email", "off"]));
     }
     argv.extend(registration::realm_options(config, notes));
     argv.extend(login_options(config, notes));

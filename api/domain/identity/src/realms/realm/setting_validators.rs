@@ -79,6 +79,10 @@ pub(super) fn web_url(url: &str, _: &Settings) -> ValidationResult {
     require(validation::check_url("", url).is_ok(), "a URL that starts with https:// or http://")
 }
 
+pub(super) fn on_or_off(mode: &str, _: &Settings) -> ValidationResult {
+    require(matches!(mode, "" | "on" | "off"), "on, off or empty")
+}
+
 pub(super) fn colour(text: &str, _: &Settings) -> ValidationResult {
     require(text.is_empty() || Colour::parse(text).is_some(), "a hexadecimal colour, such as #1f4e86")
 }

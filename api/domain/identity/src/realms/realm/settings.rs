@@ -13,8 +13,8 @@ use super::registration_mode::RegistrationMode;
 use super::setting_type::SettingType;
 use super::setting_validators::{
     anchors, any, bounded_text, colour, document_sources, domain_name, editable_fields, email_address, entity_ids,
-    groups, language, password_pattern, profile_fields, registration_scopes, scim_include, trust_marks, up_to, urn,
-    web_url, within, zero_or_within,
+    groups, language, on_or_off, password_pattern, profile_fields, registration_scopes, scim_include, trust_marks,
+    up_to, urn, web_url, within, zero_or_within,
 };
 use crate::access::Permission;
 use crate::json::given;

@@ -107,7 +107,7 @@ fn every_setting_round_trips_through_the_record() {
         trusted_device_days: Some(14),
         passwords_for_administrators_only: Some(true),
         hide_password_form: Some(true),
-        password_reset_by_email: Some(true),
+        password_reset_by_email: Some("on".into()),
         client_document_sources: Some("app.example".into()),
         federation_anchors: Some("https://anchor.example".into()),
         federation_required_marks: Some("https://refeds.org/sirtfi".into()),
