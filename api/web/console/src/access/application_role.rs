@@ -1,81 +1,106 @@
 //! `/access/role?name=…`: an application role's holders and definition.
 
-use axum::response::Response;
-use raft_store_core::DAY_MS;
-use serde_json::Value;
-use woad_authorization::resolve_holder;
-use woad_authorization::role::{self, GrantOutcome};
-use woad_http::Services;
-use woad_http::page::PageCall;
-use woad_http::page::PageErrorKind;
-use woad_identity::access::Permission;
-use woad_identity::references::ReferenceTarget;
-use woad_identity::users::group::MembershipPeriod;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::error::PageError;
-use woad_ui::flash::FlashMessage;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::menu::MenuSection;
-use woad_ui::urls;
+use askama::{Template};
+use axum::response::{Response};
+use http::{StatusCode};
+use raft_store_core::{View, DAY_MS};
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services};
+use woad_identity::{ClientId};
+use woad_identity::access::{Permission};
+use woad_identity::references::{ReferenceTarget};
+use woad_ui::authenticated_request::{AuthenticatedRequest};
+use woad_ui::error::{PageError};
+use woad_ui::flash::{FlashMessage};
+use woad_ui::form_errors::{FormErrors};
+use woad_ui::input::{FormInput};
+use woad_ui::layout::{PageLayout};
+use woad_ui::menu::{MenuSection};
+use woad_ui::{urls, page};
+use woad_authorization::{AuthorizationResult, resolve_holder};
+use woad_authorization::role::{self, GrantOutcome, ApplicationRoleView};
+use woad_identity::users::group::{MembershipPeriod};
+use woad_ui::pagination::{Pagination};
+use woad_ui::picker::{PickerKind};
 
-use super::application_roles::{LIST_PATH, build_inputs, href, parse_fields};
-use crate::panel::{
-    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, cell_text, field_value, optional_input, optional_value,
-};
+use super::role_holders::{HolderRow, list_holders};
+use super::role_list::{INCLUDES, build_inputs, label_within, list_href, parse_fields, role_href};
+use crate::panel::{self, PanelForm, field_value, optional_input, optional_value};
+use crate::picker;
 use crate::references::DeletionNotice;
 
 const PATH: &str = "/access/role";
+/// The report steps for one page of holders. More than one is needed only until an upgrade has indexed them.
+const MAX_STEPS: usize = 400;
+
+#[derive(Template)]
+#[template(path = "role.html")]
+struct RolePage {
+    layout: PageLayout,
+    signed_in_user_id: String,
+    role: ApplicationRoleView,
+    label: String,
+    /// The labels of the included roles.
+    includes: Vec<String>,
+    list_url: String,
+    report_url: String,
+    holders: Vec<HolderRow>,
+    paging: Pagination,
+    can_manage: bool,
+    grant_fields: Vec<FormInput>,
+    definition_fields: Vec<FormInput>,
+    errors: FormErrors,
+}
+
+/// Returns the URL of the list that contains a role.
+fn parent_href(name: &str) -> String {
+    list_href(role::parse_name(name).ok().and_then(|role| ClientId::parse(role.application()).ok()).as_ref())
+}
+
+fn build_page(request: &AuthenticatedRequest, view: &View<'_>, name: &str, errors: &FormErrors) -> AuthorizationResult<Option<RolePage>> {
+    let lang = request.lang();
+    // Check the permission first, so that a caller who may not see roles learns nothing about them.
+    request.authorize_read(view, Permission::ReadRealm)?;
+    let parsed = role::parse_name(name)?;
+    let name = parsed.to_string();
+    let roles = role::list(view, request.realm(), Some(parsed.application()), &request.caller)?;
+    let Some(role) = roles.into_iter().find(|other| other.role == name) else { return Ok(None) };
+    let (holders, next) = list_holders(request, view, &name, request.query_param("after"), MAX_STEPS)?;
+    let grantee = vec![
+        optional_input(lang, "user", ["app-roles-user", ""], "").into_picker(PickerKind::User),
+        optional_input(lang, "group", ["app-roles-group", ""], "").into_picker(PickerKind::Group),
+        optional_input(lang, "starts", ["app-roles-first-day", ""], "").into_date(),
+        optional_input(lang, "ends", ["panel-last-day", ""], "").into_date(),
+    ];
+    let includes = role.fields.includes.iter().map(|other| label_within(request, view, other, parsed.application()));
+    let section = if parsed.application().is_empty() { MenuSection::Access } else { MenuSection::Applications };
+    Ok(Some(RolePage {
+        layout: PageLayout { failed: !errors.is_empty(), ..request.layout(view, section)? },
+        signed_in_user_id: request.user_id().to_string(),
+        label: picker::role_label(request, view, &parsed)?,
+        includes: includes.collect::<Result<_, _>>()?,
+        list_url: parent_href(&name),
+        report_url: urls::build("/reports/access", &[("role", &name)]),
+        holders,
+        paging: Pagination {
+            // After a submission, the role's name is not in the request's URL.
+            next: next.map(|after| urls::build(PATH, &[("name", &name), ("after", &after)])),
+            ..Pagination::from_cursor(&request.page.call, None)
+        },
+        can_manage: request.has_permission(view, Permission::Administer)?,
+        grant_fields: PanelForm::post(request, "grant", grantee, "app-roles-give").inputs,
+        definition_fields: PanelForm::post(request, "define", build_inputs(lang, &role.fields), "clients-save").inputs,
+        role,
+        errors: errors.clone(),
+    }))
+}
 
 async fn render(request: &AuthenticatedRequest, name: &str, errors: FormErrors) -> Result<Response, PageError> {
-    let lang = request.lang();
-    let query_result = panel::query(request, |view| {
-        let role_name = role::parse_name(name)?;
-        Ok(role::list(view, request.realm(), Some(role_name.application()), &request.caller)?
-            .into_iter()
-            .find(|role_view| role_view.role == role_name.to_string()))
-    });
-    // Check the permission first, so that a caller who may not see roles learns nothing about them.
-    request.read(|view| request.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
-    let role_view = query_result.await?.ok().flatten().ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
-    let holders = panel::run_report(request, "assignments", &[("role", name)].into_iter().collect()).await?;
-    let holders = holders.map_err(|_| request.page.fail(PageErrorKind::NotFound))?;
-    let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
-    let mut parts = vec![PanelPart::Heading(lang.text("app-roles-given"))];
-    {
-        let revoke_button = |row: &[Value]| {
-            let [kind, id, grantee] = ["holder", "id", "name"].map(|column| cell_text(&holders, row, column));
-            let field = if kind == "user" { "user" } else { "group" };
-            TableCell::buttons(vec![
-                ActionButton::new(lang.text("app-roles-revoke"), "withdraw", name)
-                    .with_target(&grantee, &[(field, &id)]),
-            ])
-        };
-        parts.extend(panel::render_table(lang, &holders, &["role"], can_manage.then_some(&revoke_button)));
-    }
-    parts.push(PanelPart::Links(vec![(urls::build("/reports/access", &[("role", name)]), lang.text("app-roles-who"))]));
-    if can_manage {
-        let grantee = vec![
-            optional_input(lang, "user", ["panel-user", "app-roles-subject-hint"], ""),
-            optional_input(lang, "group", ["panel-group", ""], ""),
-            optional_input(lang, "starts", ["app-roles-first-day", "panel-day-hint"], ""),
-            optional_input(lang, "ends", ["panel-last-day", ""], ""),
-        ];
-        parts.extend([
-            PanelPart::Heading(lang.text("app-roles-give")),
-            PanelPart::Form(PanelForm::post(request, "grant", grantee, "app-roles-give").with_hidden("name", name)),
-            PanelPart::Heading(lang.text("panel-settings")),
-            PanelPart::Form(
-                PanelForm::post(request, "define", build_inputs(lang, &role_view.fields), "panel-save")
-                    .with_hidden("name", name),
-            ),
-            PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", name)]),
-        ]);
-    }
-    let back_link = Some((LIST_PATH, lang.text("app-roles-title")));
-    let notes = [role_view.fields.description].into_iter().filter(|text| !text.is_empty()).collect();
-    Panel { title: role_view.role, back_link, notes, action: PATH.to_owned(), parts, errors, ..Panel::default() }
-        .render(request, MenuSection::Access)
-        .await
+    let found = panel::query(request, |view| build_page(request, view, name, &errors)).await?;
+    let mut template = found.ok().flatten().ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
+    picker::populate(request, &mut template.grant_fields).await?;
+    picker::populate(request, &mut template.definition_fields).await?;
+    Ok(page::render_console(if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST }, &template))
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -93,6 +118,15 @@ async fn grant(request: &AuthenticatedRequest, name: &str) -> Result<Result<Flas
     };
     let user = optional_value(request, "user");
     let group = optional_value(request, "group");
+    if user.is_some() == group.is_some() {
+        return Ok(Err(FormErrors::single("user", lang.text("app-roles-subject-hint"))));
+    }
+    // The picker also accepts an email address.
+    let found = request.read(|view| {
+        let reader = request.authorize_read(view, Permission::ReadRealm)?;
+        user.as_deref().map_or(Ok(None), |text| picker::find_user(reader, text))
+    });
+    let user = found.await?.map(|found| found.key.1.to_string()).or(user);
     let result = panel::transact(request, |tx| {
         let grantee = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), caller)?;
         role::grant(tx, realm, &role::parse_name(name)?, grantee, period, caller)
@@ -101,7 +135,7 @@ async fn grant(request: &AuthenticatedRequest, name: &str) -> Result<Result<Flas
         Ok(GrantOutcome::Given) => Ok(FlashMessage::success(lang.text("app-roles-is-given"))),
         Ok(GrantOutcome::Proposed) => Ok(FlashMessage::success(lang.text("app-roles-is-proposed"))),
         Err(error) => Err(FormErrors::single(
-            if user.is_none() && group.is_some() { "group" } else { "user" },
+            if group.is_some() { "group" } else { "user" },
             panel::error_message(lang, &error),
         )),
     })
@@ -122,7 +156,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             .await?
             {
                 Ok(()) => Ok(FlashMessage::success(lang.text("panel-saved"))),
-                Err(error) => Err(FormErrors::single("lines-includes", panel::error_message(lang, &error))),
+                Err(error) => Err(FormErrors::single(INCLUDES, panel::error_message(lang, &error))),
             }
         }
         "withdraw" => {
@@ -136,22 +170,23 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         "delete" if request.has_confirmed(name) => {
             let result =
                 panel::transact(&request, |tx| role::delete(tx, realm, &role::parse_name(name)?, caller)).await?;
-            return request.redirect_with_outcome(LIST_PATH, panel::to_outcome(lang, result)).await;
+            return request.redirect_with_outcome(&parent_href(name), panel::to_outcome(lang, result)).await;
         }
         "delete" => {
             let targets = Vec::from_iter(role::parse_name(name).ok().map(ReferenceTarget::Role));
             let notice = DeletionNotice::read(&request, Permission::ReadRealm, &targets).await?;
             if let Some(rejection) = notice.error {
-                return request.redirect_with_outcome(&href(name), FlashMessage::failure(rejection)).await;
+                return request.redirect_with_outcome(&role_href(name), FlashMessage::failure(rejection)).await;
             }
             let effects: Vec<String> = [lang.text("app-roles-delete-text")].into_iter().chain(notice.cascade).collect();
-            let message = [lang.with("panel-delete-title", "name", name), lang.text("panel-delete")];
-            return panel::confirm(&request, MenuSection::Access, PATH, href(name), message, &effects, name).await;
+            let label = panel::query(&request, |view| label_within(&request, view, name, "")).await?;
+            let message = [lang.with("panel-delete-title", "name", label.as_deref().unwrap_or(name)), lang.text("panel-delete")];
+            return panel::confirm(&request, MenuSection::Access, PATH, role_href(name), message, &effects, name).await;
         }
         _ => Err(FormErrors::empty()),
     };
     match result {
-        Ok(outcome) => request.redirect_with_outcome(&href(name), outcome).await,
+        Ok(outcome) => request.redirect_with_outcome(&role_href(name), outcome).await,
         Err(errors) => render(&request, name, errors).await,
     }
 }

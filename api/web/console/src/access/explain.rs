@@ -60,7 +60,7 @@ fn default_grant(client: &Client, for_user: bool) -> GrantType {
 }
 
 /// Returns the reason no token would be issued, or `None` if a scope is the cause, since its own line explains that.
-fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option<String> {
+pub(crate) fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option<String> {
     let key = match error {
         // Only a real request can lack its proof of possession.
         IssueTokenError::Scope(_) | IssueTokenError::MissingBinding(_) => return None,

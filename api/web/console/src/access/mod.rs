@@ -12,6 +12,8 @@ mod explain;
 mod html;
 mod list;
 mod policy_text;
+mod role_holders;
+pub(crate) mod role_list;
 mod scope;
 mod scope_policies;
 mod scope_policy_delete;
@@ -25,6 +27,8 @@ pub(crate) mod tabs;
 mod tests;
 
 use woad_http::{Route, Services};
+
+pub(crate) use explain::denial_message;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![

@@ -1,33 +1,32 @@
-//! `/applications/new`: creates a client from a form with five fields.
+//! `/applications/new`: creates a client, and shows its credentials with settings to paste.
 
-use askama::Template;
-use axum::response::Response;
-use http::StatusCode;
-use raft_store_core::{AbortError, ClusterLevel, Read, TxDecision, View};
-use serde_json::Value;
-use woad_admin_api::client::ClientTemplate;
-use woad_http::page::PageCall;
-use woad_http::{Form, Services};
-use woad_identity::ClientId;
-use woad_identity::access::{self, Permission};
-use woad_identity::clients::client::{self, ClientPatch, ClientSecret, CreateClientError, CreatedClient, NewClient};
-use woad_identity::realms::realm;
-use woad_identity::tokens::discovery::DISCOVERY_PATH;
-use woad_identity::tokens::token::JwtProfile;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::error::PageError;
-use woad_ui::flash::FlashMessage;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::html::message_with_text;
-use woad_ui::input::FormInput;
-use woad_ui::layout::PageLayout;
-use woad_ui::menu::MenuSection;
-use woad_ui::{page, time_format};
+use askama::{Template};
+use axum::response::{Response};
+use http::{StatusCode};
+use raft_store_core::{AbortError, ClusterLevel, View, Read};
+use serde_json::{Value};
+use woad_http::page::{PageCall};
+use woad_http::{Services, Form};
+use woad_identity::{ClientId};
+use woad_identity::access::{Permission, self};
+use woad_identity::clients::client::{ClientPatch, ClientSecret, CreatedClient};
+use woad_identity::tokens::token::{JwtProfile};
+use woad_ui::authenticated_request::{AuthenticatedRequest};
+use woad_ui::error::{PageError};
+use woad_ui::form_errors::{FormErrors};
+use woad_ui::input::{FormInput};
+use woad_ui::layout::{PageLayout};
+use woad_ui::menu::{MenuSection};
+use woad_ui::{time_format, page};
+use woad_admin_api::client::{ClientTemplate};
+use woad_identity::tokens::discovery::{DISCOVERY_PATH, endpoint_url};
+use woad_ui::html::{message_with_text};
 
+use super::client_id::{self, CreationError};
 use super::href;
-use super::kind::ClientKind;
+use super::integration::build_snippets;
 use super::setting::{ClientJson, ClientSetting};
-use super::settings_catalogue::{advanced_settings, claim_settings, other_scopes_setting};
+use super::settings_catalogue::{advanced_settings, claim_settings, other_scopes_setting, pkce_setting};
 use crate::client_form::{self, ClientCredentialsPage, ClientFormInputs, FORM, SCOPE};
 
 const APPROVED: &str = "approved_for_everybody";
@@ -38,7 +37,6 @@ const INITIAL_SETTINGS: [&str; 3] = [APPROVED, "scope-offline_access", "lines-po
 #[template(path = "client_create.html")]
 struct CreateClientPage {
     layout: PageLayout,
-    csrf: String,
     signed_in_user_id: String,
     id_seed: String,
     primary_inputs: Vec<FormInput>,
@@ -47,6 +45,24 @@ struct CreateClientPage {
     /// A summary of the collapsed settings' defaults.
     collapsed_summary: String,
     errors: FormErrors,
+}
+
+/// The credentials page, extended by the settings to paste.
+#[derive(Template)]
+#[template(path = "client_created.html")]
+struct CreatedClientPage {
+    credentials: ClientCredentialsPage,
+    discovery_url: String,
+    snippets: Vec<(String, String)>,
+}
+
+// The parent template reads the fields of the credentials page.
+impl std::ops::Deref for CreatedClientPage {
+    type Target = ClientCredentialsPage;
+
+    fn deref(&self) -> &ClientCredentialsPage {
+        &self.credentials
+    }
 }
 
 /// `GET /applications/new`.
@@ -60,20 +76,11 @@ fn extra_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetti
     let initial = advanced_settings(can_preapprove)
         .into_iter()
         .filter(|setting| INITIAL_SETTINGS.contains(&setting.id().as_str()));
-    (claim_settings(profile).collect(), initial.chain([other_scopes_setting()]).collect())
-}
-
-/// Returns the seed of the new client's ID. The form carries it, so that submitting twice creates only one client. It
-/// does not carry the ID itself, which the user could then choose.
-pub(super) fn read_id_seed(request: &AuthenticatedRequest) -> Result<String, PageError> {
-    match request.form().get("id") {
-        Some(seed) if !seed.is_empty() => Ok(seed.to_owned()),
-        _ => Ok(ClientId::from_random(request.page.random()?).to_string()),
-    }
+    (claim_settings(profile).collect(), initial.chain([pkce_setting(), other_scopes_setting()]).collect())
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let id_seed = read_id_seed(request)?;
+    let id_seed = client_id::read_seed(request)?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let template = request.read(|view| build_page(request, view, &id_seed, errors.clone())).await?;
     Ok(page::render_console(status, &template))
@@ -93,12 +100,14 @@ fn build_page(
     let can_preapprove =
         view.level() >= ClusterLevel::RELEASE_0_3 && request.has_permission(view, Permission::Administer)?;
     let (disclosure_settings, advanced_settings) = extra_settings(profile, can_preapprove);
-    let defaults = ClientTemplate::Web.default_fields();
+    let mut defaults = ClientTemplate::Web.default_fields();
+    defaults.insert(pkce_setting().id(), "S256".into());
     let build_input = |setting: ClientSetting| {
         let input = setting.input(lang, &setting.value(&defaults, profile));
         FormInput { original_value: None, ..input }.with_submitted(form)
     };
-    let client_form_inputs = ClientFormInputs::new(lang, form);
+    let mut client_form_inputs = ClientFormInputs::new(lang, form);
+    client_form_inputs.primary_inputs.insert(1, client_id::build_input(request));
     let mut advanced_inputs: Vec<FormInput> = advanced_settings.into_iter().map(build_input).collect();
     advanced_inputs.extend(client_form_inputs.collapsed_inputs.into_iter().filter(|input| input.id != SCOPE));
     if form.parameters().is_empty() {
@@ -111,7 +120,6 @@ fn build_page(
     let layout = PageLayout { failed: !errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
     let lifetime = time_format::format_duration(lang, u64::from(realm.refresh_token_seconds));
     Ok(CreateClientPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
         signed_in_user_id: request.user_id().to_string(),
         id_seed: id_seed.to_owned(),
@@ -158,7 +166,6 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&request, FormErrors::empty()).await;
     }
     let profile = request.read(|_| request.page.call.realm.row.default_profile()).await?;
-    let id = ClientId::from_seed(&read_id_seed(&request)?);
     let fields: ClientPatch = match serde_json::from_value(Value::Object(parse_fields(form, profile))) {
         Ok(fields) => fields,
         Err(error) => {
@@ -166,26 +173,12 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             return render(&request, FormErrors::single(FORM, message)).await;
         }
     };
-    let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
     let secret = ClientSecret::from_random(&request.page.random()?);
-    let result = request.transact(|tx| {
-        let Some(realm) = realm::get(tx, request.realm())? else {
-            return Ok(TxDecision::NoWrite(Err(CreateClientError::AlreadyExists)));
-        };
-        client::create(tx, &realm, &new, &secret, &request.caller)
-    });
-    match result.await? {
-        Ok(created) => render_credentials(&request, &id, &created, secret).await,
-        Err(error @ CreateClientError::IdTakenByUser) => {
-            let message = lang.with("client-form-wrong", "what", error.to_string());
-            render(&request, FormErrors::single(FORM, message)).await
-        }
-        Err(CreateClientError::AlreadyExists) => {
-            request
-                .redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("clients-created-before")))
-                .await
-        }
-        Err(CreateClientError::Invalid(invalid)) => {
+    match client_id::create_client(&request, &fields, &secret).await? {
+        Ok((id, created)) => render_credentials(&request, &id, &created, secret).await,
+        Err(CreationError::Resubmitted(id)) => client_id::redirect_to_existing(&request, &id).await,
+        Err(CreationError::UnusableId(errors)) => render(&request, errors).await,
+        Err(CreationError::InvalidField(invalid)) => {
             let errors = match invalid.field {
                 "scope" => FormErrors::single(other_scopes_setting().id(), lang.text("client-form-wrong-scope")),
                 _ => client_form::to_form_errors(lang, form, &invalid),
@@ -205,14 +198,14 @@ async fn render_credentials(
     let lang = request.lang();
     let realm = &request.page.call.realm.row;
     let name = &created.client.client_name;
-    let next = request.read(|view| {
-        let next = ClientKind::from_client(&created.client)?
-            .next_step(lang, &format!("{}{DISCOVERY_PATH}", realm.issuer.trim_end_matches('/')));
-        Ok((next, request.layout(view, MenuSection::Applications)?))
+    let random = request.page.random()?;
+    let parts = request.read(|view| {
+        let snippets = build_snippets(request, id, &created.client, Some(&secret), random)?;
+        Ok((snippets, request.layout(view, MenuSection::Applications)?))
     });
-    let (next, layout) = next.await?;
+    let (snippets, layout) = parts.await?;
     let credentials = ClientCredentialsPage {
-        layout: PageLayout { outcome: Some(FlashMessage::success(next)), languages: Vec::new(), ..layout },
+        layout: PageLayout { languages: Vec::new(), ..layout },
         title: lang.text("clients-created-title"),
         heading: message_with_text(lang, "clients-created", "name", name),
         id: id.to_string(),
@@ -220,5 +213,6 @@ async fn render_credentials(
         issuer: realm.issuer.clone(),
         next: href(id, ""),
     };
-    Ok(page::render_console(StatusCode::OK, &credentials))
+    let discovery_url = endpoint_url(&realm.issuer, DISCOVERY_PATH);
+    Ok(page::render_console(StatusCode::OK, &CreatedClientPage { credentials, discovery_url, snippets }))
 }

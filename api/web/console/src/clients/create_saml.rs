@@ -8,9 +8,8 @@ use serde_json::Value;
 use woad_admin_api::client::ClientTemplate;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::ClientId;
 use woad_identity::access::{self, Permission};
-use woad_identity::clients::client::{self, ClientSecret, CreateClientError, NewClient};
+use woad_identity::clients::client::{ClientPatch, ClientSecret};
 use woad_identity::protocols::saml_idp::METADATA_PATH;
 use woad_identity::tokens::discovery::endpoint_url;
 use woad_identity::tokens::token::JwtProfile;
@@ -23,8 +22,8 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
-use super::create::read_id_seed;
-use super::href;
+use super::client_id::{self, CreationError};
+use super::tabs::ClientTab;
 use super::setting::{ClientJson, ClientSetting, SettingTarget};
 use super::settings_catalogue::saml_settings;
 use crate::client_form::FORM;
@@ -33,7 +32,6 @@ use crate::client_form::FORM;
 #[template(path = "client_create_saml.html")]
 struct CreateSamlClientPage {
     layout: PageLayout,
-    csrf: String,
     signed_in_user_id: String,
     id_seed: String,
     /// The URL of the realm's own SAML metadata.
@@ -55,7 +53,7 @@ fn load_settings(
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let id_seed = read_id_seed(request)?;
+    let id_seed = client_id::read_seed(request)?;
     let defaults = ClientTemplate::Web.default_fields();
     let template = request.read(|view| {
         let (profile, first, advanced_settings) = load_settings(request, view)?;
@@ -70,15 +68,14 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             }
             .with_submitted(request.form())
         };
-        let [primary_inputs, disclosure_inputs, advanced_inputs] = [first, disclosure_settings, advanced_settings]
+        let [mut primary_inputs, disclosure_inputs, advanced_inputs]: [Vec<_>; 3] = [first, disclosure_settings, advanced_settings]
             .map(|settings: Vec<_>| settings.into_iter().map(build_input).collect());
+        primary_inputs.insert(1, client_id::build_input(request));
         let layout = PageLayout { failed: !errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
-        let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let user_id = request.user_id().to_string();
         let metadata_url = endpoint_url(&request.page.call.realm.row.issuer, METADATA_PATH);
         Ok(CreateSamlClientPage {
             layout,
-            csrf,
             signed_in_user_id: user_id,
             id_seed: id_seed.clone(),
             idp_metadata_url: metadata_url,
@@ -114,25 +111,20 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             return render(&request, FormErrors::single(setting.id(), lang.text(setting.parse_error_key()))).await;
         }
     }
-    let fields =
+    let fields: ClientPatch =
         serde_json::from_value(Value::Object(fields)).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
-    let new = NewClient { id: ClientId::from_seed(&read_id_seed(&request)?), fields, dynamically_registered: false };
     let unused = ClientSecret::from_random(&request.page.random()?);
-    let result = request.transact(|tx| client::create(tx, &request.page.call.realm, &new, &unused, &request.caller));
-    let message_key = match result.await? {
-        Ok(_) => "clients-saml-created",
-        Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => "clients-created-before",
-        Err(CreateClientError::Invalid(invalid)) => {
-            let field = settings
-                .iter()
-                .find(|setting| setting.matches_field(invalid.field))
-                .map_or_else(|| FORM.to_owned(), ClientSetting::id);
-            return render(
-                &request,
-                FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string())),
-            )
-            .await;
+    match client_id::create_client(&request, &fields, &unused).await? {
+        Ok((id, _)) => {
+            let outcome = FlashMessage::success(lang.text("clients-saml-created"));
+            request.redirect_with_outcome(&ClientTab::Integration.href(&id), outcome).await
         }
-    };
-    request.redirect_with_outcome(&href(&new.id, ""), FlashMessage::success(lang.text(message_key))).await
+        Err(CreationError::Resubmitted(id)) => client_id::redirect_to_existing(&request, &id).await,
+        Err(CreationError::UnusableId(errors)) => render(&request, errors).await,
+        Err(CreationError::InvalidField(invalid)) => {
+            let setting = settings.iter().find(|setting| setting.matches_field(invalid.field));
+            let field = setting.map_or_else(|| FORM.to_owned(), ClientSetting::id);
+            render(&request, FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string()))).await
+        }
+    }
 }

@@ -1,56 +1,63 @@
-//! `/applications/{id}/change`: edits a client's settings. A form updates only the fields that were changed in it.
+//! The Settings tab of a client. A form updates only the fields that were changed in it.
 
-use askama::Template;
-use axum::response::Response;
-use http::StatusCode;
-use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRecord, TxDecision, View};
-use serde_json::Value;
-use woad_http::page::PageCall;
+use askama::{Template};
+use axum::response::{Response};
+use raft_store_core::{AbortError, ClusterLevel, StoredRecord, PermissionDenial, Read, TxDecision};
+use serde_json::{Value};
+use woad_http::page::{PageCall};
 use woad_http::{Services, WithPath};
-use woad_identity::ClientId;
+use woad_identity::{ClientId};
 use woad_identity::access::{Permission, can_manage_client};
-use woad_identity::clients::client::{
-    self, ClientOperationError, ClientPatch, Clients, InvalidClientError, is_redirect_uri, to_object,
-};
-use woad_identity::realms::realm;
-use woad_identity::tokens::token::JwtProfile;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::error::PageError;
-use woad_ui::field_change::FieldChange;
-use woad_ui::flash::FlashMessage;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::i18n::Lang;
-use woad_ui::input::FormInput;
-use woad_ui::layout::PageLayout;
-use woad_ui::menu::MenuSection;
-use woad_ui::{client_summary, page};
+use woad_identity::clients::client::{Clients, ClientPatch, ClientOperationError, self, InvalidClientError, is_redirect_uri, to_object};
+use woad_identity::tokens::token::{JwtProfile};
+use woad_identity::references::{ReferenceTarget};
+use woad_ui::authenticated_request::{AuthenticatedRequest};
+use woad_ui::error::{PageError};
+use woad_ui::flash::{FlashMessage};
+use woad_ui::form_errors::{FormErrors};
+use woad_ui::field_change::{FieldChange};
+use woad_ui::i18n::{Lang};
+use woad_ui::input::{FormInput, InputKind, InputChoice};
+use woad_ui::layout::{PageLayout};
+use woad_ui::{urls};
+use woad_identity::realms::{realm};
+use woad_identity::clients::{workload};
 
+use super::owner_list::OwnerList;
 use super::setting::{ClientJson, ClientSetting, SettingTarget};
 use super::settings_catalogue::{SettingsSection, saml_settings};
-use super::{find_client, href, not_found_error, path_client_id};
+use super::tabs::{ClientHeader, ClientTab, TabPage};
+use super::{find_client, href, not_found_error, path_client_id, token_profile};
 use crate::client_form::FORM;
 use crate::path::IdPath;
+use crate::references::DeletionNotice;
 
 /// The form field that selects the settings section.
 const SECTION: &str = "part";
+/// The form field that is present if the form is on the Claims tab.
+const FROM_CLAIMS: &str = "from-claims";
 
 #[derive(Template)]
 #[template(path = "client_edit.html")]
 struct EditClientPage {
     layout: PageLayout,
-    csrf: String,
-    signed_in_user_id: String,
-    title: String,
-    name: String,
-    /// The URL of the client's page.
-    back_url: String,
-    section: &'static str,
+    header: ClientHeader,
+    section: SettingsSection,
     primary_inputs: Vec<FormInput>,
     scope_inputs: Vec<FormInput>,
     collapsed_inputs: Vec<FormInput>,
-    /// Links to the other settings sections.
-    other_sections: Vec<(String, String)>,
+    /// The URL and title of each section, and whether it is shown.
+    sections: Vec<(String, String, bool)>,
+    owners: OwnerList,
+    /// The sentence about the references that are removed with the client.
+    used_by: Option<String>,
     errors: FormErrors,
+}
+
+impl TabPage for EditClientPage {
+    fn pickers(&mut self) -> Vec<&mut FormInput> {
+        self.owners.picker.iter_mut().collect()
+    }
 }
 
 /// The reasons a submitted form was not saved.
@@ -65,7 +72,6 @@ struct ClientFormError {
 
 /// A client, with those settings of one section that have an effect on it.
 struct EditableClient {
-    client: StoredRecord<Clients>,
     fields: ClientJson,
     profile: JwtProfile,
     primary_settings: Vec<ClientSetting>,
@@ -76,12 +82,13 @@ impl EditableClient {
     fn load(
         request: &AuthenticatedRequest,
         read: &impl Read,
-        id: &ClientId,
+        client: &StoredRecord<Clients>,
         section: SettingsSection,
-    ) -> Result<Option<Self>, AbortError> {
-        let Some(client) = find_client(request, read, id)? else { return Ok(None) };
-        let Ok(Value::Object(fields)) = serde_json::to_value(to_object(id, &client.row)?) else { return Ok(None) };
-        let profile = JwtProfile::choose(&client.row.scopes()?, request.page.call.realm.row.default_profile()?);
+    ) -> Result<Self, AbortError> {
+        let Ok(Value::Object(fields)) = serde_json::to_value(to_object(&client.key.1, &client.row)?) else {
+            return Err(AbortError::corrupt("client"));
+        };
+        let profile = token_profile(request, &client.row)?;
         let can_preapprove =
             read.level() >= ClusterLevel::RELEASE_0_3 && request.has_permission(read, Permission::Administer)?;
         let (mut primary_settings, mut advanced_settings) = if client.row.saml.is_some() {
@@ -91,7 +98,7 @@ impl EditableClient {
         };
         primary_settings.retain(|setting| (setting.applies_to)(&client.row));
         advanced_settings.retain(|setting| (setting.applies_to)(&client.row));
-        Ok(Some(Self { client, fields, profile, primary_settings, collapsed_settings: advanced_settings }))
+        Ok(Self { fields, profile, primary_settings, collapsed_settings: advanced_settings })
     }
 
     fn settings(&self) -> impl Iterator<Item = &ClientSetting> {
@@ -144,7 +151,25 @@ impl EditableClient {
     }
 }
 
-/// `GET /applications/{id}/change`.
+/// `GET /applications/{id}/change`: the same page, only for callers who may edit the client.
+pub(super) async fn show_form(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+    let request = AuthenticatedRequest::for_page(services, call).await?;
+    let id = path_client_id(&request, &path)?;
+    let check = request.read(|view| {
+        let is_missing = find_client(&request, view, &id)?.is_none();
+        let is_allowed = is_missing || can_manage_client(view, request.realm(), &request.caller, &id)?;
+        if is_allowed { Ok(()) } else { Err(AbortError::denied(PermissionDenial::Outranked)) }
+    });
+    check.await?;
+    render(&request, &id, SettingsSection::from_name(request.query_param(SECTION)), &ClientFormError::default()).await
+}
+
+/// Renders the general section after its form for owners was submitted.
+pub(super) async fn render_general(request: &AuthenticatedRequest, id: &ClientId, errors: FormErrors) -> Result<Response, PageError> {
+    render(request, id, SettingsSection::General, &ClientFormError { errors, ..ClientFormError::default() }).await
+}
+
+/// `GET /applications/{id}/settings`.
 pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
@@ -160,60 +185,46 @@ async fn render(
     section: SettingsSection,
     form_error: &ClientFormError,
 ) -> Result<Response, PageError> {
-    let status = if form_error.errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let template = request.read(|view| build_page(request, view, id, section, form_error)).await?;
-    Ok(page::render_console(status, &template.ok_or_else(|| not_found_error(request))?))
-}
-
-fn build_page(
-    request: &AuthenticatedRequest,
-    view: &View<'_>,
-    id: &ClientId,
-    section: SettingsSection,
-    form_error: &ClientFormError,
-) -> Result<Option<EditClientPage>, AbortError> {
-    let Some(editable) = EditableClient::load(request, view, id, section)? else { return Ok(None) };
-    if !can_manage_client(view, request.realm(), &request.caller, id)? {
-        return Err(AbortError::denied(PermissionDenial::Outranked));
-    }
-    let lang = request.lang();
-    let build_input = |setting: &ClientSetting| {
-        let mut input =
-            setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(request.form());
-        // A user who saves again has seen the conflicting value and may overwrite it.
-        if let Some((_, concurrent_value)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
-            input.original_value = Some(concurrent_value.clone());
-        }
-        input
-    };
-    let is_scope = |setting: &&ClientSetting| matches!(setting.target, SettingTarget::Scope(_));
-    let layout =
-        PageLayout { failed: !form_error.errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
-    let others = SettingsSection::OTHERS
-        .into_iter()
-        .filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
-    let section_link = |(_, name, message_key): (SettingsSection, &str, &str)| {
-        (href(id, &format!("/change?{SECTION}={name}")), lang.text(message_key))
-    };
-    Ok(Some(EditClientPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        layout,
-        signed_in_user_id: request.user_id().to_string(),
-        title: lang.text(section.title()),
-        name: client_summary::display_name(&editable.client).to_owned(),
-        back_url: href(id, ""),
-        section: section.name(),
-        primary_inputs: editable
-            .primary_settings
-            .iter()
-            .filter(|setting| !is_scope(setting))
-            .map(build_input)
-            .collect(),
-        scope_inputs: editable.primary_settings.iter().filter(is_scope).map(build_input).collect(),
-        collapsed_inputs: editable.collapsed_settings.iter().map(build_input).collect(),
-        other_sections: others.map(section_link).collect(),
-        errors: form_error.errors.clone(),
-    }))
+    let (lang, form) = (request.lang(), request.form());
+    let notice = DeletionNotice::read(request, Permission::ReadClients, &[ReferenceTarget::Client(id.to_string())]).await?;
+    ClientTab::Settings.render(request, id, &form_error.errors, |view, client, layout, header| {
+        let editable = EditableClient::load(request, view, client, section)?;
+        let issuers = workload::list(view, request.realm(), &request.caller)?;
+        let build_input = |setting: &ClientSetting| {
+            let mut input = setting.input(lang, &setting.value(&editable.fields, editable.profile));
+            if setting.matches_field("workload_issuer") {
+                let none = InputChoice::new("", lang.text("client-tab-none"));
+                let names = issuers.iter().map(|(name, _)| InputChoice::new(name, name));
+                input.kind = InputKind::Select(std::iter::once(none).chain(names).collect());
+            }
+            // The submitted form may be another one, without this field.
+            if FieldChange::from_form(form, &input.id, &input.value) != FieldChange::Unchanged {
+                input = input.with_submitted(form);
+            }
+            // A user who saves again has seen the conflicting value and may overwrite it.
+            if let Some((_, concurrent_value)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
+                input.original_value = Some(concurrent_value.clone());
+            }
+            input
+        };
+        let (scopes, primary): (Vec<&ClientSetting>, Vec<_>) =
+            editable.primary_settings.iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
+        let path = href(id, if header.can_manage { "/change" } else { "/settings" });
+        let links = SettingsSection::ALL
+            .map(|(other, name, title)| (urls::build(&path, &[(SECTION, name)]), lang.text(title), other == section));
+        Ok(EditClientPage {
+            section,
+            primary_inputs: primary.into_iter().map(build_input).collect(),
+            scope_inputs: scopes.into_iter().map(build_input).collect(),
+            collapsed_inputs: editable.collapsed_settings.iter().map(build_input).collect(),
+            sections: if header.kind.is_saml() { Vec::new() } else { links.into() },
+            owners: OwnerList::load(request, view, client, header.can_manage)?,
+            used_by: notice.cascade.clone(),
+            errors: form_error.errors.clone(),
+            layout,
+            header,
+        })
+    }).await
 }
 
 /// `POST /applications/{id}/change`.
@@ -232,7 +243,8 @@ pub(super) async fn submit(
     let not_found = || ClientFormError { not_found: true, ..ClientFormError::default() };
     let result = request.transact(|tx| {
         let Some(realm) = realm::get(tx, request.realm())? else { return reject(not_found()) };
-        let Some(editable) = EditableClient::load(&request, tx, &id, section)? else { return reject(not_found()) };
+        let Some(stored) = find_client(&request, tx, &id)? else { return reject(not_found()) };
+        let editable = EditableClient::load(&request, tx, &stored, section)?;
         let changed = match editable.changed_fields(&request) {
             Ok(changed) => changed,
             Err(form_error) => return reject(form_error),
@@ -257,7 +269,9 @@ pub(super) async fn submit(
     });
     match result.await? {
         Ok(()) => {
-            request.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("clients-saved"))).await
+            let tab = if request.form().has(FROM_CLAIMS) { ClientTab::Claims } else { ClientTab::Settings };
+            let url = urls::build(&tab.href(&id), &[(SECTION, section.name())]);
+            request.redirect_with_outcome(&url, FlashMessage::success(lang.text("clients-saved"))).await
         }
         Err(form_error) if form_error.not_found => Err(not_found_error(&request)),
         Err(form_error) => render(&request, &id, section, &form_error).await,

@@ -37,7 +37,12 @@ use super::tests::save;
 use crate::testing::{ConsoleFixture, MIRA, vo};
 
 /// Settings that affect only the token endpoint or the outbox. Those crates have their own tests for them.
-const TESTED_ELSEWHERE: [&str; 10] = [
+/// The first four are covered by `tabs_test.rs`.
+const TESTED_ELSEWHERE: [&str; 14] = [
+    "lines-client_description",
+    "lines-forward_auth_origins",
+    "workload_issuer",
+    "lines-workload_claims",
     "owner_scope",
     "lines-locked_fields",
     "lines-role_audiences",
@@ -266,6 +271,8 @@ fn different_value(setting: &ClientSetting, current: &str) -> &'static str {
         "lines-contacts" => "help@sky.example",
         "lines-scope" => "storage.read:/observations",
         "token_endpoint_auth_method" => "none",
+        "code_challenge_method" => "S256",
+        "lines-default_audiences" => "https://api.example",
         "id_token_signed_response_alg" => "ES256",
         _ if id.ends_with("_uri") => "https://sky.example/about",
         _ if id.ends_with("_seconds") || id.ends_with("_age") => "5m",

@@ -20,7 +20,7 @@ pub(super) enum ClientKind {
 }
 
 /// The grant types that yield tokens for users.
-const USER_GRANTS: [GrantType; 4] =
+pub(super) const USER_GRANTS: [GrantType; 4] =
     [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::Password, GrantType::Implicit];
 
 impl ClientKind {
@@ -56,15 +56,11 @@ impl ClientKind {
         })
     }
 
-    /// Returns instructions for using the ID and secret of a new client.
-    pub(super) fn next_step(self, lang: Lang, discovery: &str) -> String {
-        let key = match self {
-            Self::Website => "clients-next-website",
-            Self::BrowserApp => "clients-next-page",
-            Self::NativeApp => "clients-next-program",
-            Self::Service => "clients-next-service",
-            Self::Saml => "clients-saml-created",
-        };
-        lang.with(key, "discovery", discovery)
+    pub(super) fn is_saml(self) -> bool {
+        self == Self::Saml
+    }
+
+    pub(super) fn is_service(self) -> bool {
+        self == Self::Service
     }
 }

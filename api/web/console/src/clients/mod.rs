@@ -1,6 +1,16 @@
 //! `/applications`: administration of clients, both those that users sign in to and services that act without a user.
 
+mod access;
 mod claim_scopes;
+mod claims;
+mod client_id;
+mod credentials;
+mod custom_claim;
+mod guides;
+mod integration;
+mod roles;
+mod tabs;
+mod user_check;
 mod create;
 mod create_saml;
 mod delete;
@@ -8,17 +18,19 @@ pub(crate) mod duration;
 mod edit;
 mod kind;
 mod list;
+mod owner_list;
 mod owners;
 mod revoke_tokens;
 pub(crate) mod search;
 mod secret;
 mod setting;
 mod settings_catalogue;
-mod show;
 mod suspend_resume;
 
 #[cfg(test)]
 mod effects_test;
+#[cfg(test)]
+mod tabs_test;
 #[cfg(test)]
 mod tests;
 
@@ -28,7 +40,8 @@ use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::clients::client::Clients;
+use woad_identity::clients::client::{Client, Clients};
+use woad_identity::tokens::token::JwtProfile;
 use woad_identity::tokens::consent::{ClientUserCount, MAX_COUNTED_USERS};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
@@ -46,8 +59,17 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/applications/new", create::submit),
         Route::get("/applications/new/saml", create_saml::show),
         Route::post("/applications/new/saml", create_saml::submit),
-        Route::get("/applications/{id}", show::show),
-        Route::get("/applications/{id}/change", edit::show),
+        Route::get("/applications/{id}", access::show),
+        Route::post("/applications/{id}", access::submit),
+        Route::get("/applications/{id}/roles", roles::show),
+        Route::post("/applications/{id}/roles", roles::submit),
+        Route::get("/applications/{id}/claims", claims::show),
+        Route::get("/applications/{id}/claim", custom_claim::show),
+        Route::post("/applications/{id}/claim", custom_claim::submit),
+        Route::get("/applications/{id}/credentials", credentials::show),
+        Route::get("/applications/{id}/integration", integration::show),
+        Route::get("/applications/{id}/settings", edit::show),
+        Route::get("/applications/{id}/change", edit::show_form),
         Route::post("/applications/{id}/change", edit::submit),
         Route::post("/applications/{id}/secret", secret::submit),
         Route::post("/applications/{id}/owners", owners::submit),
@@ -85,6 +107,11 @@ fn find_client(
     request.authorize_read(read, Permission::ReadClients)?.client(id)
 }
 
+/// Returns the profile of a client's tokens.
+fn token_profile(request: &AuthenticatedRequest, client: &Client) -> Result<JwtProfile, AbortError> {
+    Ok(JwtProfile::choose(&client.scopes()?, request.page.call.realm.row.default_profile()?))
+}
+
 /// The facts that a confirmation page shows before an action on a client.
 struct ClientImpact {
     /// The client's display name.
@@ -115,7 +142,8 @@ impl ClientImpact {
             submit: lang.text(submit),
             action: href(id, suffix),
             confirmation_value: self.confirmation_token(),
-            back_url: href(id, ""),
+            back_url: href(id, "/settings"),
+            is_destructive: true,
             ..ConfirmationPrompt::default()
         }
     }

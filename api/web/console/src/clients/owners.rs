@@ -11,13 +11,14 @@ use woad_identity::users::user::Users;
 use woad_identity::{RecordKey as _, TxResult, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_enrolment::group_request::display_name;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::flash::FlashMessage;
 
-use super::{href, not_found_error, path_client_id};
+use super::owner_list::USER;
+use super::{edit, href, not_found_error, path_client_id};
 use crate::path::IdPath;
 
-/// The form field with a username or an email address.
-const USER: &str = "person";
 /// The form field with the ID of the owner to remove.
 const REMOVE: &str = "remove";
 /// The form field with the ID of a removed owner to restore.
@@ -37,13 +38,6 @@ fn resolve_user(
     Ok(if found.len() == 1 { found.pop() } else { None })
 }
 
-fn display_name(user: &StoredRecord<Users>) -> String {
-    match user.row.display_name.as_str() {
-        "" => user.row.user_name.clone(),
-        name => name.to_owned(),
-    }
-}
-
 /// Adds, removes or restores an owner.
 pub(super) async fn submit(
     services: Services,
@@ -52,8 +46,11 @@ pub(super) async fn submit(
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let lang = request.lang();
     let id = path_client_id(&request, &path)?;
+    if request.is_redisplay() {
+        return edit::render_general(&request, &id, FormErrors::empty()).await;
+    }
     let form = request.form();
-    let back_url = href(&id, "");
+    let back_url = href(&id, "/settings");
     let action_url = href(&id, "/owners");
     let user_id_field = |field: &str| form.get(field).and_then(|id| UserId::parse(id).ok());
     if let Some(user) = user_id_field(REMOVE) {
@@ -73,7 +70,7 @@ pub(super) async fn submit(
         };
         let Some(user) = owner else { return Ok(TxDecision::NoWrite(Err(OwnerError::UserNotFound))) };
         let result = registration::add_owner(tx, request.realm(), &id, user.id(), &request.caller)?;
-        Ok(result.map(|result| result.map(|()| (user.id(), display_name(&user)))))
+        Ok(result.map(|result| result.map(|()| (user.id(), display_name(&user.row)))))
     };
     let outcome = match request.transact(add).await? {
         Ok((user, name)) => {
@@ -81,7 +78,10 @@ pub(super) async fn submit(
             FlashMessage::success(message).with_undo(action_url, &[(REMOVE, &user.to_string())])
         }
         Err(OwnerError::ClientNotFound(_)) => return Err(not_found_error(&request)),
-        Err(OwnerError::UserNotFound) => FlashMessage::failure(lang.with("clients-owner-unknown", "text", text)),
+        Err(OwnerError::UserNotFound) => {
+            let errors = FormErrors::single(USER, lang.with("clients-owner-unknown", "text", text));
+            return edit::render_general(&request, &id, errors).await;
+        }
         Err(OwnerError::TooManyOwners) => FlashMessage::failure(lang.with("clients-owners-many", "count", MAX_OWNERS)),
         Err(OwnerError::TooManyClients) => {
             FlashMessage::failure(lang.with("clients-owner-has-many", "count", MAX_CLIENTS_PER_USER))

@@ -29,5 +29,5 @@ pub(super) async fn submit(
     let result = request.transact(|tx| client::revoke_tokens(tx, request.realm(), &id, &request.caller)).await?;
     result.map_err(|_| not_found_error(&request))?;
     let outcome = FlashMessage::success(lang.with("clients-tokens-ended", "name", impact.name.as_str()));
-    request.redirect_with_outcome(&href(&id, ""), outcome).await
+    request.redirect_with_outcome(&href(&id, "/settings"), outcome).await
 }

@@ -36,6 +36,8 @@ pub(super) enum SettingInputKind {
     /// A single multi-line text.
     Document,
     Urls,
+    /// URLs without a path.
+    Origins,
     Checkbox,
     Duration,
     Number,
@@ -59,12 +61,18 @@ const MAX_TEXT_LENGTH: usize = 8 * 1024;
 /// The scope that lets a client keep its access while the user is away.
 const OFFLINE: &str = "offline_access";
 
-use SettingInputKind::{Checkbox, Document, Duration, Line, Lines, Number, Select, Urls};
+use SettingInputKind::{Checkbox, Document, Duration, Line, Lines, Number, Origins, Select, Urls};
 use SettingTarget::{Field, OtherScopes, Scope};
 
 /// Returns whether a scope has its own checkbox.
 fn has_checkbox(scope: &str, profile: JwtProfile) -> bool {
     scope == OFFLINE || scope == "openid" || scopes_for_profile(profile).iter().any(|(known, _)| *known == scope)
+}
+
+/// Removes a trailing slash and the default port. A URL with a path stays as it is, and is rejected later.
+fn to_origin(mut url: String) -> String {
+    url.truncate(url.trim_end_matches('/').trim_end_matches(":443").len());
+    url
 }
 
 fn string_items(value: Option<&Value>) -> Vec<&str> {
@@ -90,7 +98,7 @@ impl ClientSetting {
     /// Returns the name of the form field.
     pub(super) fn id(&self) -> String {
         match (self.target, self.kind) {
-            (Field(name), Lines | Document | Urls) => format!("lines-{name}"),
+            (Field(name), Lines | Document | Urls | Origins) => format!("lines-{name}"),
             (Field(name), _) => name.to_owned(),
             (Scope(scope), _) => format!("scope-{scope}"),
             (OtherScopes, _) => "lines-scope".to_owned(),
@@ -178,6 +186,7 @@ impl ClientSetting {
                 let value = match self.kind {
                     Checkbox => json!(is_set),
                     Urls => json!(parse_urls(entered_text)),
+                    Origins => json!(parse_urls(entered_text).into_iter().map(to_origin).collect::<Vec<_>>()),
                     Lines => json!(non_empty_lines(entered_text)),
                     Duration => json!(parse_duration(entered_text)?),
                     Number => json!(if is_set { entered_text.parse::<u32>().ok()? } else { 0 }),
@@ -194,7 +203,7 @@ impl ClientSetting {
         let to_choice = |(value, label_key): &(&str, &str)| InputChoice::new(*value, lang.text(label_key));
         let (input_kind, max_length) = match self.kind {
             Line(mode) => (InputKind::SingleLine(mode), 2048),
-            Lines | Urls => (InputKind::TextArea, MAX_TEXT_LENGTH),
+            Lines | Urls | Origins => (InputKind::TextArea, MAX_TEXT_LENGTH),
             Document => (InputKind::TextArea, 6 * MAX_TEXT_LENGTH),
             Checkbox => (InputKind::Checkbox, 8),
             Duration => (InputKind::SingleLine("text"), 32),

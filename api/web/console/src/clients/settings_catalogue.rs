@@ -7,7 +7,7 @@ use woad_identity::tokens::token::JwtProfile;
 
 use super::claim_scopes::scopes_for_profile;
 use super::setting::ClientSetting;
-use super::setting::SettingInputKind::{Checkbox, Document, Duration, Line, Lines, Number, Select, Urls};
+use super::setting::SettingInputKind::{Checkbox, Document, Duration, Line, Lines, Number, Origins, Select, Urls};
 use super::setting::SettingTarget::{self, Field, OtherScopes, Scope};
 
 /// A group of settings that share one page.
@@ -24,29 +24,25 @@ pub(super) enum SettingsSection {
 }
 
 impl SettingsSection {
-    /// The sections linked from the general page, with their names in the query string.
-    pub(super) const OTHERS: [(Self, &'static str, &'static str); 3] = [
+    /// All sections, with their names in the query string and the message keys of their headings.
+    pub(super) const ALL: [(Self, &'static str, &'static str); 4] = [
+        (Self::General, "", "clients-part-general"),
         (Self::Access, "access", "clients-part-access"),
         (Self::Tokens, "tokens", "clients-part-tokens"),
         (Self::Authentication, "proof", "clients-part-proof"),
     ];
 
     pub(super) fn from_name(name: &str) -> Self {
-        Self::OTHERS.into_iter().find(|(_, known, _)| *known == name).map_or(Self::General, |(section, ..)| section)
+        Self::ALL.into_iter().find(|(_, known, _)| *known == name).map_or(Self::General, |(section, ..)| section)
     }
 
     pub(super) fn name(self) -> &'static str {
-        Self::OTHERS.into_iter().find(|(section, ..)| *section == self).map_or("", |(_, name, _)| name)
+        Self::ALL.into_iter().find(|(section, ..)| *section == self).map_or("", |(_, name, _)| name)
     }
 
     /// Returns the message key for the section's heading.
-    pub(super) const fn title(self) -> &'static str {
-        match self {
-            Self::General => "clients-change",
-            Self::Access => "clients-part-access",
-            Self::Tokens => "clients-part-tokens",
-            Self::Authentication => "clients-part-proof",
-        }
+    pub(super) fn title(self) -> &'static str {
+        Self::ALL.into_iter().find(|(section, ..)| *section == self).map_or("", |(.., title)| title)
     }
 
     /// Returns the section's primary and collapsed settings. `can_preapprove` is whether the caller may approve a
@@ -63,7 +59,7 @@ impl SettingsSection {
             ),
             Self::Access => (access_settings(can_preapprove), Vec::new()),
             Self::Tokens => (token_settings(), Vec::new()),
-            Self::Authentication => (authentication_settings(), Vec::new()),
+            Self::Authentication => ([authentication_settings(), vec![pkce_setting()]].concat(), Vec::new()),
         }
     }
 }
@@ -107,7 +103,10 @@ const fn always(_: &Client) -> bool {
 fn general_settings() -> Vec<ClientSetting> {
     settings! {
         Field("client_name"), Line("text"), "client-form-name", "client-form-name-hint", always;
+        Field("client_uri"), Line("url"), "client-form-home", "client-form-home-hint", has_interactive_grant;
+        Field("client_description"), Document, "clients-description", "", always;
         Field("redirect_uris"), Urls, "client-form-addresses", "client-form-addresses-hint", uses_code_flow;
+        Field("forward_auth_origins"), Origins, "clients-origins", "clients-origins-hint", uses_code_flow;
     }
 }
 
@@ -130,9 +129,8 @@ pub(super) fn advanced_settings(can_preapprove: bool) -> Vec<ClientSetting> {
         Field("require_second_factor"), Checkbox, "clients-factor", "clients-factor-hint", has_interactive_grant;
         Scope("offline_access"), Checkbox, "clients-stays", "clients-stays-hint", has_interactive_grant;
         Field("contacts"), Lines, "client-form-contacts", "client-form-contacts-hint", has_interactive_grant;
-        Field("client_uri"), Line("url"), "client-form-home", "client-form-home-hint", has_interactive_grant;
         Field("policy_uri"), Line("url"), "clients-policy", "clients-policy-hint", has_interactive_grant;
-        Field("tos_uri"), Line("url"), "clients-terms", "clients-terms-hint", has_interactive_grant;
+        Field("tos_uri"), Line("url"), "clients-terms", "clients-policy-hint", has_interactive_grant;
         Field("post_logout_redirect_uris"), Urls, "clients-signed-out", "clients-signed-out-hint", uses_code_flow;
         Field("backchannel_logout_uri"), Line("url"), "clients-told", "clients-told-hint", uses_code_flow;
         Field("default_max_age"), Duration, "clients-max-age", "clients-max-age-hint", uses_code_flow;
@@ -156,6 +154,7 @@ pub(super) fn saml_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<C
         Field("saml_metadata"), Document, "clients-saml-metadata", "clients-saml-metadata-hint", always;
     };
     let saml_only = settings! {
+        Field("client_uri"), Line("url"), "client-form-home", "client-form-home-hint", always;
         Field("saml_name_id"), Select(NAME_IDS), "clients-saml-name", "clients-saml-name-hint", always;
         Field("saml_attributes"), Lines, "clients-saml-attributes", "clients-saml-attributes-hint", always;
         Field("saml_encrypt"), Checkbox, "clients-saml-encrypt", "clients-saml-encrypt-hint", always;
@@ -210,11 +209,12 @@ const SIGNATURES: &[(&str, &str)] =
 
 fn token_settings() -> Vec<ClientSetting> {
     settings! {
-        Field("access_token_validity_seconds"), Duration, "clients-access-life", "clients-access-life-hint", always;
-        Field("refresh_token_validity_seconds"), Duration, "clients-refresh-life", "clients-refresh-life-hint", uses_refresh_tokens;
-        Field("id_token_validity_seconds"), Duration, "clients-id-life", "clients-id-life-hint", has_interactive_grant;
-        Field("device_code_validity_seconds"), Duration, "clients-device-life", "clients-device-life-hint",
+        Field("access_token_validity_seconds"), Duration, "clients-access-life", "clients-lifetime-hint", always;
+        Field("refresh_token_validity_seconds"), Duration, "clients-refresh-life", "clients-lifetime-hint", uses_refresh_tokens;
+        Field("id_token_validity_seconds"), Duration, "clients-id-life", "clients-lifetime-hint", has_interactive_grant;
+        Field("device_code_validity_seconds"), Duration, "clients-device-life", "clients-lifetime-hint",
             |client| client.allows_grant(GrantType::DeviceCode);
+        Field("default_audiences"), Lines, "clients-audiences", "clients-audiences-hint", always;
         Field("reuse_refresh_token"), Checkbox, "clients-reuse", "clients-reuse-hint",
             |client| uses_refresh_tokens(client) && is_confidential(client);
         Field("clear_access_tokens_on_refresh"), Checkbox, "clients-clear", "clients-clear-hint", uses_refresh_tokens;
@@ -229,14 +229,28 @@ const METHODS: &[(&str, &str)] = &[
     ("client_secret_basic", "clients-method-basic"),
     ("client_secret_jwt", "clients-method-secret-jwt"),
     ("private_key_jwt", "clients-method-key"),
+    ("workload_identity", "clients-workload"),
     ("none", "clients-method-none"),
 ];
+
+/// Returns the setting that requires PKCE. Public clients always need it.
+pub(super) fn pkce_setting() -> ClientSetting {
+    ClientSetting {
+        target: Field("code_challenge_method"),
+        kind: Select(&[("S256", "clients-pkce-required"), ("", "clients-pkce-optional")]),
+        label: "clients-pkce",
+        hint: "clients-pkce-hint",
+        applies_to: |client| uses_code_flow(client) && is_confidential(client),
+    }
+}
 
 fn authentication_settings() -> Vec<ClientSetting> {
     settings! {
         Field("token_endpoint_auth_method"), Select(METHODS), "clients-method", "clients-method-hint", always;
         Field("jwk"), Document, "clients-keys", "clients-keys-hint", always;
         Field("jwks_uri"), Line("url"), "clients-keys-at", "clients-keys-at-hint", always;
+        Field("workload_issuer"), Line("url"), "clients-workload-issuer", "clients-workload-issuer-hint", always;
+        Field("workload_claims"), Lines, "clients-workload-claims", "clients-workload-claims-hint", always;
         Field("require_pushed_authorization_requests"), Checkbox, "clients-pushes", "clients-pushes-hint", uses_code_flow;
         Field("require_signed_request_object"), Checkbox, "clients-signs", "clients-signs-hint", uses_code_flow;
         Field("dpop_bound_access_tokens"), Checkbox, "clients-dpop", "clients-dpop-hint", always;

@@ -40,5 +40,5 @@ pub(super) async fn submit(
         FlashMessage::success(lang.with("clients-suspended-now", "name", name))
             .with_undo(action_url, &[(ACTIVE, "true")])
     };
-    request.redirect_with_outcome(&href(&id, ""), outcome).await
+    request.redirect_with_outcome(&href(&id, "/settings"), outcome).await
 }

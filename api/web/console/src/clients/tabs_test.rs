@@ -1,0 +1,245 @@
+//! Tests of a client's tabs, and of readable client IDs.
+
+use std::time::Duration;
+
+use serde_json::json;
+use woad_identity::clients::client::{self, AuthMethod, ClientProof, PresentedCredentials, authenticate};
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::{Caller, ClientId, UserId};
+use woad_test_realm::client_secret;
+
+use super::tests::{SETTINGS, SKY, create_client, load_client, save};
+use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
+
+const NEW: &str = "/applications/new";
+const CLAIM: &str = "/applications/sky/claim";
+const METADATA: &str = r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" entityID="urn:library">
+<SPSSODescriptor protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol"><AssertionConsumerService index="0"
+Binding="urn:oasis:names:tc:SAML:2.0:bindings:HTTP-POST" Location="https://library.example/acs"/>
+</SPSSODescriptor></EntityDescriptor>"#;
+
+fn fixture_with_sky() -> ConsoleFixture {
+    let fixture = ConsoleFixture::new();
+    create_client(&fixture, "sky", json!({}));
+    fixture
+}
+
+fn grant_to_ben(fixture: &ConsoleFixture, role: Role) -> Browser<'_> {
+    fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(BEN), None, &Caller::system()));
+    fixture.browser("ben")
+}
+
+async fn edit(browser: &Browser<'_>, path: &str, changes: &[(&str, &str)]) -> TestResponse {
+    save(browser, path, &browser.get(path).await, changes).await
+}
+
+/// Posts only these fields and the CSRF token.
+async fn post(browser: &Browser<'_>, path: &str, fields: &[(&str, &str)]) -> TestResponse {
+    let csrf = browser.get("/home").await.field_value("csrf");
+    browser.post(path, &[fields, &[("csrf", csrf.as_str())]].concat()).await
+}
+
+async fn assign_editor(ada: &Browser<'_>, user: &str) -> TestResponse {
+    post(ada, "/access/role", &[("act", "grant"), ("name", "sky/editor"), ("user", user)]).await
+}
+
+async fn make_mira_editor(ada: &Browser<'_>) {
+    assert_eq!(edit(ada, "/applications/sky/roles", &[("name", "editor")]).await.status, 303);
+    assert_eq!(assign_editor(ada, "mira@example.org").await.status, 303);
+}
+
+#[tokio::test]
+async fn every_tab_renders_for_every_kind_and_offers_readers_no_changes() {
+    let fixture = fixture_with_sky();
+    fixture.insert_robot_client();
+    let (ada, mira, reader) = (fixture.browser("ada"), fixture.browser("mira"), grant_to_ben(&fixture, Role::Reader));
+    let saml = [("client_name", "Library"), ("lines-saml_metadata", METADATA)];
+    assert!(edit(&ada, "/applications/new/saml", &saml).await.location().contains("/library/integration?"));
+    assert!(edit(&ada, "/applications/new/saml", &saml).await.location().contains("/library?"));
+    for id in ["sky", "robot", "library"] {
+        for tab in ["", "/roles", "/claims", "/credentials", "/integration", "/settings"] {
+            let path = format!("/applications/{id}{tab}?user=mira");
+            assert!(ada.get(&path).await.contains_text("Client ID"), "{path}");
+            let page = reader.get(&path).await;
+            assert!(page.contains_text("Client ID") && !page.text.contains("/change"), "{path}");
+            assert!(!page.text.contains("method=\"post\" action=\"/applications"), "{path}");
+            assert_eq!(mira.get(&path).await.status, 403, "{path}");
+            assert_eq!(ada.get(&format!("/applications/none{tab}")).await.status, 404);
+        }
+    }
+    let attributes = ada.get("/applications/library/claims?user=mira").await;
+    assert!(attributes.contains_text("\"mira\"") && !attributes.contains_text("ID token"));
+    assert_eq!(post(&reader, SKY, &[("was-who", "all"), ("who", "selected")]).await.status, 403);
+    assert_eq!(post(&reader, "/applications/sky/roles", &[("act", "new"), ("name", "x")]).await.status, 403);
+}
+
+#[tokio::test]
+async fn access_is_restricted_checked_and_opened_again() {
+    let fixture = fixture_with_sky();
+    let ada = fixture.browser("ada");
+    make_mira_editor(&ada).await;
+    assert_eq!(post(&ada, "/groups/new", &[("name", "cms")]).await.status, 303);
+    let stale = ada.get(SKY).await;
+    for (who, field, value, error) in [
+        ("all", "lines-groups", "cms", "To admit only these groups and roles"),
+        ("selected", "lines-groups", "atlas", "There is no group “atlas”."),
+        ("selected", "lines-roles", "wiki/editor", "has no role “wiki/editor”"),
+    ] {
+        assert!(edit(&ada, SKY, &[("who", who), (field, value)]).await.contains_text(error), "{error}");
+    }
+    let search = edit(&ada, SKY, &[("who", "selected"), ("lines-roles", "edi"), ("kept", "find:lines-roles:")]).await;
+    assert!(search.contains_text("Sky viewer: editor") && !load_client(&fixture, "sky").restrict_access);
+
+    let lists = [("who", "selected"), ("lines-groups", "cms"), ("lines-roles", "sky/editor")];
+    assert_eq!(edit(&ada, SKY, &lists).await.status, 303);
+    // A form from before the restriction does not lift it.
+    assert_eq!(save(&ada, SKY, &stale, &[("require_second_factor", "true")]).await.status, 303);
+    let row = load_client(&fixture, "sky");
+    assert!(row.restrict_access && row.require_second_factor && row.access_groups.len() == 1);
+    assert!(ada.get("/applications/sky?user=mira").await.contains_text("Mira has access"));
+    assert!(ada.get("/applications/sky?user=ben").await.contains_text("Ben has no access"));
+    fixture.set_user_active(MIRA, false);
+    assert!(ada.get("/applications/sky?user=mira").await.contains_text("Mira has no access"));
+
+    assert_eq!(edit(&ada, SKY, &[("who", "all")]).await.status, 303);
+    assert!(ada.get("/applications/sky?user=ben").await.contains_text("Ben has access"));
+}
+
+#[tokio::test]
+async fn role_holders_are_named_paged_and_revoked() {
+    let fixture = fixture_with_sky();
+    let ada = fixture.browser("ada");
+    make_mira_editor(&ada).await;
+    let list = ada.get("/access/roles").await;
+    assert!(list.contains_text("Sky viewer: editor") && list.contains_text("Mira"));
+    for name in ["editor", "wiki/editor", ""] {
+        assert_eq!(edit(&ada, "/applications/sky/roles", &[("name", name)]).await.status, 400, "{name}");
+    }
+    assert_eq!(assign_editor(&ada, "unknown").await.status, 400);
+    for number in 1..=25 {
+        fixture.create_user(&format!("user{number}"), UserId([number; 16]));
+        assign_editor(&ada, &format!("user{number}")).await;
+    }
+    let first = ada.get("/access/role?name=sky/editor").await;
+    let next = first.elements().into_iter().find(|element| element.get("rel") == Some("next")).unwrap();
+    let next = next.get("href").unwrap();
+    assert!(!first.contains_text("Mira") && ada.get(next).await.contains_text("Mira"));
+    ada.open_and_submit(next, &[]).await;
+    assert!(!ada.get(next).await.contains_text("Mira"));
+}
+
+#[tokio::test]
+async fn custom_claim_is_added_previewed_edited_and_deleted() {
+    let fixture = fixture_with_sky();
+    let ada = fixture.browser("ada");
+    let claim = |name, expression| [("act", "save"), ("name", name), ("lines-expression", expression)];
+    assert_eq!(edit(&ada, CLAIM, &claim("login", "user.username\r\n| upper")).await.status, 303);
+    for (name, expression) in [("login", "'other'"), ("sub", "'x'"), ("broken", "groups |")] {
+        let page = edit(&ada, CLAIM, &claim(name, expression)).await;
+        assert!(page.status == 400 && page.contains_text(expression), "{name}");
+    }
+    let revision = fixture.revision();
+    let preview = ada.get("/applications/sky/claims?user=mira").await;
+    assert!(preview.contains_text("\"login\": \"MIRA\"") && !preview.text.contains("eyJ"));
+    assert_eq!(fixture.revision(), revision);
+
+    let form = ada.get("/applications/sky/claim?name=login").await;
+    assert_eq!(save(&ada, CLAIM, &form, &claim("login", "'first'")).await.status, 303);
+    assert!(save(&ada, CLAIM, &form, &claim("login", "'second'")).await.contains_text("changed this meanwhile"));
+    let prompt = save(&ada, CLAIM, &form, &[("act", "delete")]).await;
+    assert!(load_client(&fixture, "sky").has_custom_claims);
+    ada.submit_form_to(CLAIM, &prompt, CLAIM, &[]).await;
+    assert!(!load_client(&fixture, "sky").has_custom_claims);
+
+    ada.open_and_submit("/applications/sky/claims", &[("scope-profile", "true")]).await;
+    assert_eq!(load_client(&fixture, "sky").scope, "openid profile offline_access");
+}
+
+#[tokio::test]
+async fn client_administrator_learns_nothing_about_other_users() {
+    let fixture = fixture_with_sky();
+    let ben = grant_to_ben(&fixture, Role::ClientAdministrator);
+    assert!(ben.get("/applications/sky/claims").await.contains_text("ben@example.org"));
+    for suffix in ["?user=mira", "?user=unknown", "/claims?user=mira", "/roles", "/claim"] {
+        assert_eq!(ben.get(&format!("{SKY}{suffix}")).await.status, 403, "{suffix}");
+    }
+    let claim = [("act", "save"), ("name", "x"), ("lines-expression", "user.email"), ("userinfo", "true")];
+    assert_eq!(post(&ben, CLAIM, &claim).await.status, 403);
+    // A UUID could pass for a user's subject, whether it is entered or derived.
+    let uuid = UserId([7; 16]).to_string();
+    for (name, id) in [("Robot", uuid.as_str()), (uuid.as_str(), "")] {
+        assert_eq!(edit(&ben, NEW, &[("kind", "service"), ("name", name), ("client_id", id)]).await.status, 403);
+    }
+}
+
+#[tokio::test]
+async fn old_secret_works_until_it_is_revoked_unless_it_leaked() {
+    let fixture = fixture_with_sky();
+    create_client(&fixture, "wiki", json!({}));
+    fixture.advance_time(Duration::from_secs(1));
+    let ada = fixture.browser("ada");
+    let old_works = |client_id: &str| {
+        let secret = client_secret(client_id);
+        let proof = ClientProof::Secret(secret.reveal(), AuthMethod::ClientSecretBasic);
+        let presented = PresentedCredentials { client_id, proof };
+        fixture.memory_store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok()
+    };
+    let confirm = async |path: &str, fields: &[(&str, &str)]| save(&ada, path, &post(&ada, path, fields).await, fields).await;
+    confirm("/applications/wiki/secret", &[("leaked", "true")]).await;
+    confirm("/applications/sky/secret", &[]).await;
+    assert!(old_works("sky") && !old_works("wiki"));
+    assert!(ada.get("/applications/sky/credentials").await.contains_text("Rotation in progress"));
+    confirm("/applications/sky/secret", &[("revoke-old", "true")]).await;
+    assert!(!old_works("sky"));
+}
+
+#[tokio::test]
+async fn settings_take_origins_and_survive_a_search_for_owners() {
+    let fixture = fixture_with_sky();
+    let ada = fixture.browser("ada");
+    let changes = [("lines-forward_auth_origins", "App.example:443/"), ("lines-client_description", "Star maps")];
+    assert_eq!(edit(&ada, "/applications/sky/change", &changes).await.status, 303);
+    assert_eq!(load_client(&fixture, "sky").forward_auth_origins, ["https://app.example"]);
+    assert!(ada.get(SKY).await.contains_text("Star maps") && ada.get(SETTINGS).await.contains_text("Used by"));
+    let search = post(&ada, "/applications/sky/owners", &[("person", "mi"), ("kept", "find:person:")]).await;
+    assert!(search.contains_text("mira@example.org") && search.field_value("client_name") == "Sky viewer");
+    let workload = [("token_endpoint_auth_method", "workload_identity"), ("workload_issuer", "ci"), ("lines-workload_claims", "sub=a")];
+    let page = edit(&ada, "/applications/sky/change?part=proof", &workload).await;
+    assert!(page.contains_text("must be the name of a workload issuer"));
+}
+
+#[tokio::test]
+async fn new_client_has_settings_to_paste_and_no_weak_spot() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    let fields = [("name", "Étoile Hub"), ("lines-back", "hub.example/hub/oauth_callback")];
+    let created = edit(&ada, NEW, &fields).await;
+    assert!(created.contains_text("client_id = \"etoile-hub\"") && !created.contains_text("YOUR_CLIENT_SECRET"));
+    assert!(ada.get("/applications/etoile-hub/integration").await.contains_text("YOUR_CLIENT_SECRET"));
+    create_client(&fixture, "without-pkce", json!({}));
+    let findings = ada.get("/reports/weak-spots?as=csv").await.text;
+    assert!(findings.contains("without-pkce") && !findings.contains("etoile-hub"), "{findings}");
+    for (id, error) in [("", "“etoile-hub” is taken"), ("a b", "is not a valid client ID")] {
+        let other = [fields[0], ("lines-back", "other.example/cb"), ("client_id", id)];
+        assert!(edit(&ada, NEW, &other).await.contains_text(error), "{error}");
+    }
+}
+
+#[tokio::test]
+async fn id_of_a_deleted_client_is_not_derived_and_inherits_nothing() {
+    let fixture = fixture_with_sky();
+    let ada = fixture.browser("ada");
+    let id = ClientId::parse("sky").unwrap();
+    make_mira_editor(&ada).await;
+    post(&ada, "/applications/sky/owners", &[("person", "mira")]).await;
+    fixture.grant_profile_consent(MIRA, &id);
+    fixture.run_operation(|tx| client::delete(tx, &vo(), &id, &Caller::system()));
+    fixture.advance_time(Duration::from_secs(1));
+    for (entered, expected) in [("", "sky-2"), ("sky", "sky")] {
+        edit(&ada, NEW, &[("name", "Sky"), ("lines-back", "sky.example/cb"), ("client_id", entered)]).await;
+        assert_eq!(load_client(&fixture, expected).client_name, "Sky");
+    }
+    assert_eq!(edit(&ada, "/applications/sky/roles", &[("name", "editor")]).await.status, 303);
+    assert!(!ada.get("/applications/sky/claims?user=mira").await.contains_text("editor"));
+    assert!(!ada.get(SETTINGS).await.contains_text("Mira") && ada.get(SKY).await.contains_text("Nobody uses it."));
+}
