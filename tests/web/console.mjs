@@ -84,8 +84,8 @@ async function makeGroup() {
 async function addApplication() {
   await menu('Applications');
   await follow('Add an application');
-  await type('What is it called', 'Beam log');
-  await type('Where do people return', 'https://beam.example/callback');
+  await type('Name', 'Beam log');
+  await type('Redirect URIs', 'https://beam.example/callback');
   await push('Create application');
   await look('application-made');
   await follow('Done');
@@ -199,28 +199,30 @@ async function manageApplication() {
   await type('Name, id or address', 'beam');
   await enter();
   await follow(/^Beam log/);
+  await follow('Settings: Beam log');
   for (const [part, change] of [
-    ['Permissions', async () => type('What else may it ask for', 'storage.read:/beam').then(() => tick('It gets tokens for itself'))],
-    ['Tokens', async () => type('How long do access tokens last', '20m').then(() => choose('What signs ID tokens', 'ES256'))],
-    ['How it proves who it is', () => type('Or the address where it publishes them', 'https://beam.example/keys')],
+    ['Scopes and grant types', async () => type('Additional scopes', 'storage.read:/beam').then(() => tick('Client credentials grant'))],
+    ['Token settings', async () => type('Access token lifetime', '20m').then(() => choose('ID token signature algorithm', 'ES256'))],
+    ['Client authentication', () => type('JWKS URL', 'https://beam.example/keys')],
   ]) {
-    await follow('Change');
-    await unfold('More settings');
     await follow(part);
     await change();
-    await push('Save');
+    await push('Save changes');
     await says('Saved.');
   }
-  await type('User name or e-mail address', 'zoe');
+  await follow('General');
+  await type('New owner', 'zoe');
   await push('Add');
   await push('Remove Zoe Vogt');
-  await says("They don't look after it any more.");
-  await push('New secret');
-  await tick('Somebody else may know the old one');
-  await push('Make a new secret');
+  await says('The owner is removed.');
+  await follow(/^Credentials/);
+  await push('New secret…');
+  await tick('The old secret may have leaked');
+  await push('Generate secret');
   await says('Copy the secret now');
   await follow('Done');
-  await confirm('Suspend');
+  await follow('Settings: Beam log');
+  await confirm('Suspend…', 'Suspend');
   await push('Resume');
   await says('Beam log can be used again.');
 }
@@ -233,9 +235,10 @@ async function endAccess() {
   await says('All sessions and tokens are ended.');
   await menu('Applications');
   await follow(/^Data portal/);
-  await confirm('End its access');
-  await says('All access that Data portal had has ended.');
-  await confirm('Delete the application');
+  await follow('Settings: Data portal');
+  await confirm('Revoke all tokens…', 'Revoke all tokens');
+  await says('All tokens of Data portal are revoked.');
+  await confirm('Delete application…', 'Delete application');
   await says('Data portal is deleted.');
 }
 

@@ -154,14 +154,12 @@ for (const [name, address] of Object.entries(asked.console)) {
 }
 await rut.goto(at(`/try?client=${asked.reader.id}`));
 await look(rut, 'console-try');
-await pressed(rut, 'main details.more > summary');
-await look(rut, 'console-try-tokens');
 // Confirmation pages, and the messages shown after an action.
 for (const [name, page, button] of [
   ['suspend', 'people-one', 'Suspend'],
   ['erase', 'people-one', 'Erase all data'],
   ['join', 'people-one', 'Add to a group'],
-  ['end-access', 'applications-one', 'End its access'],
+  ['end-access', 'applications-one-settings', 'Revoke all tokens…'],
 ]) {
   await rut.goto(at(asked.console[page]));
   await pressed(rut, `main button:text-is("${button}")`);

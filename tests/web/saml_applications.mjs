@@ -19,7 +19,7 @@ async function signIn() {
 async function add() {
   await page.goto(at('/applications/new'));
   await signIn();
-  await page.getByRole('link', { name: 'Add an application that speaks SAML' }).click();
+  await page.getByRole('link', { name: 'Add a SAML application' }).click();
   await page.locator('#client_name').fill('Wiki');
   await page.locator('#lines-saml_metadata').fill('<html>');
   await main.locator('form button[type=submit]').click();
@@ -29,13 +29,13 @@ async function add() {
   await main.locator('form button[type=submit]').click();
   await page.getByText('Now give it our metadata').waitFor();
   await look(page, 'application');
-  const id = new URL(page.url()).pathname.split('/').pop();
-  await page.getByRole('link', { name: 'Change', exact: true }).click();
+  const id = new URL(page.url()).pathname.split('/')[2];
+  await page.getByRole('link', { name: 'Settings: Wiki', exact: true }).click();
   await main.locator('summary').click();
   await page.locator('#lines-saml_attributes').fill('memberOf=groups\nmail=email');
   await look(page, 'change');
-  await main.locator('form button[type=submit]').click();
-  await page.waitForURL((url) => url.pathname.endsWith(id));
+  await main.getByRole('button', { name: 'Save changes' }).click();
+  await page.getByText('Saved.').waitFor();
   await page.context().clearCookies();
   return id;
 }

@@ -48,6 +48,7 @@ macro_rules! message_files {
             include_str!(concat!("../messages/", $language, "/group_tree.ftl")),
             include_str!(concat!("../messages/", $language, "/clients.ftl")),
             include_str!(concat!("../messages/", $language, "/client_form.ftl")),
+            include_str!(concat!("../messages/", $language, "/client_tabs.ftl")),
             include_str!(concat!("../messages/", $language, "/scope_policies.ftl")),
             include_str!(concat!("../messages/", $language, "/identity_sources.ftl")),
             include_str!(concat!("../messages/", $language, "/subscriptions.ftl")),

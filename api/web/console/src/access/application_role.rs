@@ -1,27 +1,27 @@
 //! `/access/role?name=…`: an application role's holders and definition.
 
-use askama::{Template};
-use axum::response::{Response};
-use http::{StatusCode};
-use raft_store_core::{View, DAY_MS};
-use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Services};
-use woad_identity::{ClientId};
-use woad_identity::access::{Permission};
-use woad_identity::references::{ReferenceTarget};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::flash::{FlashMessage};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::input::{FormInput};
-use woad_ui::layout::{PageLayout};
-use woad_ui::menu::{MenuSection};
-use woad_ui::{urls, page};
+use askama::Template;
+use axum::response::Response;
+use http::StatusCode;
+use raft_store_core::{DAY_MS, View};
+use woad_authorization::role::{self, ApplicationRoleView, GrantOutcome};
 use woad_authorization::{AuthorizationResult, resolve_holder};
-use woad_authorization::role::{self, GrantOutcome, ApplicationRoleView};
-use woad_identity::users::group::{MembershipPeriod};
-use woad_ui::pagination::{Pagination};
-use woad_ui::picker::{PickerKind};
+use woad_http::Services;
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::ClientId;
+use woad_identity::access::Permission;
+use woad_identity::references::ReferenceTarget;
+use woad_identity::users::group::MembershipPeriod;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::pagination::Pagination;
+use woad_ui::picker::PickerKind;
+use woad_ui::{page, urls};
 
 use super::role_holders::{HolderRow, list_holders};
 use super::role_list::{INCLUDES, build_inputs, label_within, list_href, parse_fields, role_href};
@@ -57,7 +57,12 @@ fn parent_href(name: &str) -> String {
     list_href(role::parse_name(name).ok().and_then(|role| ClientId::parse(role.application()).ok()).as_ref())
 }
 
-fn build_page(request: &AuthenticatedRequest, view: &View<'_>, name: &str, errors: &FormErrors) -> AuthorizationResult<Option<RolePage>> {
+fn build_page(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    name: &str,
+    errors: &FormErrors,
+) -> AuthorizationResult<Option<RolePage>> {
     let lang = request.lang();
     // Check the permission first, so that a caller who may not see roles learns nothing about them.
     request.authorize_read(view, Permission::ReadRealm)?;
@@ -134,10 +139,9 @@ async fn grant(request: &AuthenticatedRequest, name: &str) -> Result<Result<Flas
     Ok(match result.await? {
         Ok(GrantOutcome::Given) => Ok(FlashMessage::success(lang.text("app-roles-is-given"))),
         Ok(GrantOutcome::Proposed) => Ok(FlashMessage::success(lang.text("app-roles-is-proposed"))),
-        Err(error) => Err(FormErrors::single(
-            if group.is_some() { "group" } else { "user" },
-            panel::error_message(lang, &error),
-        )),
+        Err(error) => {
+            Err(FormErrors::single(if group.is_some() { "group" } else { "user" }, panel::error_message(lang, &error)))
+        }
     })
 }
 
@@ -180,7 +184,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             }
             let effects: Vec<String> = [lang.text("app-roles-delete-text")].into_iter().chain(notice.cascade).collect();
             let label = panel::query(&request, |view| label_within(&request, view, name, "")).await?;
-            let message = [lang.with("panel-delete-title", "name", label.as_deref().unwrap_or(name)), lang.text("panel-delete")];
+            let message =
+                [lang.with("panel-delete-title", "name", label.as_deref().unwrap_or(name)), lang.text("panel-delete")];
             return panel::confirm(&request, MenuSection::Access, PATH, role_href(name), message, &effects, name).await;
         }
         _ => Err(FormErrors::empty()),

@@ -1,16 +1,16 @@
 //! `/access/roles`: the roles of all applications and of the realm.
 
-use askama::{Template};
-use axum::response::{Response};
-use http::{StatusCode};
-use woad_http::page::{PageCall};
-use woad_http::{Services};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::layout::{PageLayout};
-use woad_ui::menu::{MenuSection};
-use woad_ui::{page};
+use askama::Template;
+use axum::response::Response;
+use http::StatusCode;
+use woad_http::Services;
+use woad_http::page::PageCall;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
 use super::role_list::{self, RoleList};
 use super::tabs::{AccessTab, tabs};

@@ -1,12 +1,12 @@
 //! Reads one page of the users and groups to which an application role is assigned.
 
-use raft_store_core::{View};
-use woad_identity::{UserId};
-use woad_identity::access::{Permission};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::{time_format};
+use raft_store_core::View;
 use woad_authorization::{AuthorizationResult, report};
-use woad_enrolment::group_request::{display_name};
+use woad_enrolment::group_request::display_name;
+use woad_identity::UserId;
+use woad_identity::access::Permission;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::time_format;
 
 use crate::panel::cell_text;
 
@@ -43,7 +43,8 @@ pub(super) fn list_holders(
     let reader = request.authorize_read(view, Permission::ReadRealm)?;
     let mut holders = Vec::new();
     for row in &table.rows {
-        let [kind, id, name, starts, ends] = ["holder", "id", "name", "starts", "ends"].map(|column| cell_text(&table, row, column));
+        let [kind, id, name, starts, ends] =
+            ["holder", "id", "name", "starts", "ends"].map(|column| cell_text(&table, row, column));
         let user = UserId::parse(&id).ok().filter(|_| kind == "user").map_or(Ok(None), |id| reader.user(id))?;
         holders.push(HolderRow {
             id,

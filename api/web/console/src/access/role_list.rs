@@ -1,22 +1,22 @@
 //! A list of application roles, with the assignments that await approval and the form for a new role. It shows either
 //! all roles or those of one client.
 
-use axum::response::{Response};
-use raft_store_core::{View};
-use woad_identity::{ClientId};
-use woad_identity::access::{Permission};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::flash::{FlashMessage};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::i18n::{Lang};
-use woad_ui::input::{FormInput};
-use woad_ui::{urls, time_format};
-use woad_authorization::{AuthorizationResult, resolve_holder};
+use axum::response::Response;
+use raft_store_core::View;
 use woad_authorization::role::{self, RoleProposalView, RoleSettings};
-use woad_identity::text::{to_single_line};
+use woad_authorization::{AuthorizationResult, resolve_holder};
+use woad_identity::ClientId;
+use woad_identity::access::Permission;
+use woad_identity::text::to_single_line;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::FormInput;
 use woad_ui::pagination::{self, Pagination};
-use woad_ui::picker::{PickerKind};
+use woad_ui::picker::PickerKind;
+use woad_ui::{time_format, urls};
 
 use super::role_holders::{HolderRow, list_holders};
 use crate::panel::{self, PanelForm, field_value, optional_input, prefilled_checkbox_input, required_input};
@@ -44,7 +44,12 @@ pub(super) fn build_inputs(lang: Lang, fields: &RoleSettings) -> Vec<FormInput> 
         optional_input(lang, "description", ["app-roles-description", ""], &fields.description),
         optional_input(lang, INCLUDES, ["app-roles-includes", "app-roles-includes-hint"], fields.includes.join("\n"))
             .into_picker(PickerKind::Role),
-        prefilled_checkbox_input(lang, "approval", ["app-roles-approval", "app-roles-approval-hint"], fields.needs_approval),
+        prefilled_checkbox_input(
+            lang,
+            "approval",
+            ["app-roles-approval", "app-roles-approval-hint"],
+            fields.needs_approval,
+        ),
     ]
 }
 
@@ -99,13 +104,18 @@ pub(super) fn label_within(
     Ok(if role.application() == context { role.name().to_owned() } else { picker::role_label(request, view, &role)? })
 }
 
-fn load_roles(request: &AuthenticatedRequest, view: &View<'_>, application: &str) -> AuthorizationResult<(Vec<RoleRow>, usize)> {
+fn load_roles(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    application: &str,
+) -> AuthorizationResult<(Vec<RoleRow>, usize)> {
     let roles = role::list(view, request.realm(), Some(application).filter(|id| !id.is_empty()), &request.caller)?;
     let range = pagination::row_range(&request.page.call);
     let mut rows = Vec::new();
     for definition in roles.iter().take(range.end).skip(range.start) {
         let name = role::parse_name(&definition.role)?;
-        let includes = definition.fields.includes.iter().map(|other| label_within(request, view, other, name.application()));
+        let includes =
+            definition.fields.includes.iter().map(|other| label_within(request, view, other, name.application()));
         let (mut holders, next) = list_holders(request, view, &definition.role, "", 1)?;
         let has_more_holders = next.is_some() || holders.len() > MAX_HOLDERS;
         holders.sort_by_key(|holder| holder.user_name.is_some());
@@ -123,7 +133,11 @@ fn load_roles(request: &AuthenticatedRequest, view: &View<'_>, application: &str
     Ok((rows, roles.len()))
 }
 
-fn load_proposals(request: &AuthenticatedRequest, view: &View<'_>, application: &str) -> AuthorizationResult<(Vec<ProposalRow>, usize)> {
+fn load_proposals(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    application: &str,
+) -> AuthorizationResult<(Vec<ProposalRow>, usize)> {
     let mut proposals = role::list_proposals(view, request.realm(), &request.caller)?;
     proposals.retain(|proposal| {
         application.is_empty() || role::parse_name(&proposal.role).is_ok_and(|role| role.application() == application)
@@ -140,7 +154,11 @@ fn load_proposals(request: &AuthenticatedRequest, view: &View<'_>, application: 
 
 impl RoleList {
     /// Loads the roles of a client. Without one, the query string may name it.
-    pub(crate) async fn load(request: &AuthenticatedRequest, client: Option<&ClientId>, errors: FormErrors) -> Result<Self, PageError> {
+    pub(crate) async fn load(
+        request: &AuthenticatedRequest,
+        client: Option<&ClientId>,
+        errors: FormErrors,
+    ) -> Result<Self, PageError> {
         let lang = request.lang();
         let application = client.map_or_else(|| request.query_param(APPLICATION), ClientId::as_str);
         let found = panel::query(request, |view| {
@@ -151,7 +169,8 @@ impl RoleList {
         let ((roles, total), (proposals, proposal_count)) = found.unwrap_or_default();
         let mut fields = Vec::new();
         if request.read(|view| request.has_permission(view, Permission::Administer)).await? {
-            let owner = optional_input(lang, APPLICATION, ["client-tab-label", "app-roles-application-hint"], application);
+            let owner =
+                optional_input(lang, APPLICATION, ["client-tab-label", "app-roles-application-hint"], application);
             fields.extend(client.is_none().then(|| owner.into_picker(PickerKind::Application)));
             fields.push(required_input(lang, "name", ["client-form-name", "app-roles-name-hint"], ""));
             fields.extend(build_inputs(lang, &RoleSettings::default()));
@@ -190,7 +209,9 @@ async fn create(request: &AuthenticatedRequest, application: &str) -> Result<Res
         is_new.then(|| role::define(tx, realm, &role_name, &parse_fields(request), caller)).transpose()
     });
     Ok(match created.await? {
-        Ok(Some(())) => Ok(request.redirect_with_outcome(&role_href(&name), FlashMessage::success(lang.text("clients-saved"))).await?),
+        Ok(Some(())) => Ok(request
+            .redirect_with_outcome(&role_href(&name), FlashMessage::success(lang.text("clients-saved")))
+            .await?),
         Ok(None) => Err(FormErrors::single("name", lang.text("panel-exists"))),
         Err(error) => {
             let field = match error.code {
@@ -204,9 +225,14 @@ async fn create(request: &AuthenticatedRequest, application: &str) -> Result<Res
 }
 
 /// Applies one of the list's forms. Returns a redirect, or the errors with which to show the list again.
-pub(crate) async fn apply_form(request: &AuthenticatedRequest, client: Option<&ClientId>) -> Result<Result<Response, FormErrors>, PageError> {
+pub(crate) async fn apply_form(
+    request: &AuthenticatedRequest,
+    client: Option<&ClientId>,
+) -> Result<Result<Response, FormErrors>, PageError> {
     let approves = match panel::submitted_action(request) {
-        "new" => return create(request, client.map_or_else(|| field_value(request, APPLICATION), ClientId::as_str)).await,
+        "new" => {
+            return create(request, client.map_or_else(|| field_value(request, APPLICATION), ClientId::as_str)).await;
+        }
         "approve" => true,
         "turn-down" => false,
         _ => return Ok(Err(FormErrors::empty())),

@@ -1,26 +1,26 @@
 //! `/applications/{id}`: who can sign in to a client, and a check for one user.
 
-use askama::{Template};
-use axum::response::{Response};
-use raft_store_core::{AbortError, StoredRecord, View, Read, Tx};
-use woad_http::page::{PageCall};
+use askama::Template;
+use axum::response::Response;
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, View};
+use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
+use woad_identity::access::Permission;
+use woad_identity::clients::client::{self, Client, ClientOperationError, ClientPatch, Clients};
+use woad_identity::realms::realm;
 use woad_identity::{ClientId, TxResult, fail};
-use woad_identity::access::{Permission};
-use woad_identity::clients::client::{Client, Clients, ClientPatch, ClientOperationError, self};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::flash::{FlashMessage};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::field_change::{FieldChange};
-use woad_ui::i18n::{Lang};
-use woad_ui::input::{FormInput, InputKind, InputChoice};
-use woad_ui::layout::{PageLayout};
-use woad_ui::{time_format};
-use woad_identity::realms::{realm};
-use woad_ui::client_summary::{ClientSummary};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::client_summary::ClientSummary;
+use woad_ui::error::PageError;
+use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::layout::PageLayout;
 use woad_ui::picker::{PickerKind, split_values};
-use woad_ui::scopes::{CustomScopeDescriptions};
+use woad_ui::scopes::CustomScopeDescriptions;
+use woad_ui::time_format;
 
 use super::tabs::{ClientHeader, ClientTab, TabPage};
 use super::user_check::{self, AccessVerdict};
@@ -62,8 +62,11 @@ impl TabPage for AccessPage {
 /// Builds the form's fields with the stored values.
 fn build_fields(lang: Lang, read: &impl Read, client: &StoredRecord<Clients>) -> Result<[FormInput; 4], AbortError> {
     let ((realm, id), row) = (&client.key, &client.row);
-    let choices = [(ALL, "client-gate-all", "client-gate-all-hint"), (SELECTED, "client-gate-selected", "client-gate-selected-hint")]
-        .map(|(value, label, hint)| InputChoice { hint: lang.text(hint), ..InputChoice::new(value, lang.text(label)) });
+    let choices = [
+        (ALL, "client-gate-all", "client-gate-all-hint"),
+        (SELECTED, "client-gate-selected", "client-gate-selected-hint"),
+    ]
+    .map(|(value, label, hint)| InputChoice { hint: lang.text(hint), ..InputChoice::new(value, lang.text(label)) });
     let stored = |field, label, value: &str| FormInput::from_stored(field, lang.text(label), value);
     let groups = client::access_group_names(read, realm, row)?;
     let roles: Vec<String> = row.access_roles.iter().map(|name| format!("{id}/{name}")).collect();
@@ -104,52 +107,61 @@ fn describe_usage(
 
 async fn render(request: &AuthenticatedRequest, id: &ClientId, errors: &FormErrors) -> Result<Response, PageError> {
     let lang = request.lang();
-    ClientTab::Access.render(request, id, errors, |view, client, layout, header| {
-        let row = &client.row;
-        let fields = build_fields(lang, view, client)?;
-        let [_, groups, roles, _] = &fields;
-        let is_closed = row.restrict_access && groups.value.is_empty() && roles.value.is_empty();
-        let refill = |stored: FormInput| {
-            let change = FieldChange::from_form(request.form(), &stored.id, &stored.value);
-            match change {
-                FieldChange::Unchanged => stored,
-                // A user who saves again has been told of the conflict.
-                FieldChange::Conflict(value) if errors.has(&stored.id) => {
-                    FormInput { original_value: Some(value), ..stored.with_submitted(request.form()) }
+    ClientTab::Access
+        .render(request, id, errors, |view, client, layout, header| {
+            let row = &client.row;
+            let fields = build_fields(lang, view, client)?;
+            let [_, groups, roles, _] = &fields;
+            let is_closed = row.restrict_access && groups.value.is_empty() && roles.value.is_empty();
+            let refill = |stored: FormInput| {
+                let change = FieldChange::from_form(request.form(), &stored.id, &stored.value);
+                match change {
+                    FieldChange::Unchanged => stored,
+                    // A user who saves again has been told of the conflict.
+                    FieldChange::Conflict(value) if errors.has(&stored.id) => {
+                        FormInput { original_value: Some(value), ..stored.with_submitted(request.form()) }
+                    }
+                    _ => stored.with_submitted(request.form()),
                 }
-                _ => stored.with_submitted(request.form()),
-            }
-        };
-        let user = user_check::find_chosen_user(request, view)?;
-        let descriptions = CustomScopeDescriptions::load(view, request.realm())?;
-        Ok(AccessPage {
-            fields: fields.map(refill),
-            is_closed,
-            user_picker: user_check::build_picker(request, "client-gate-check-user"),
-            verdict: user.map(|user| user_check::check_access(request, view, client, &user)).transpose()?,
-            description: row.client_description.clone(),
-            usage: describe_usage(request, view, client, !header.kind.is_service())?,
-            summary: ClientSummary::new(lang, &descriptions, &request.page.call.realm.row, client, &row.scopes()?)?,
-            role_audiences: if row.has_all_role_audiences() {
-                lang.text("consent-any-application")
-            } else {
-                row.role_audiences.join(", ")
-            },
-            errors: errors.clone(),
-            layout,
-            header,
+            };
+            let user = user_check::find_chosen_user(request, view)?;
+            let descriptions = CustomScopeDescriptions::load(view, request.realm())?;
+            Ok(AccessPage {
+                fields: fields.map(refill),
+                is_closed,
+                user_picker: user_check::build_picker(request, "client-gate-check-user"),
+                verdict: user.map(|user| user_check::check_access(request, view, client, &user)).transpose()?,
+                description: row.client_description.clone(),
+                usage: describe_usage(request, view, client, !header.kind.is_service())?,
+                summary: ClientSummary::new(lang, &descriptions, &request.page.call.realm.row, client, &row.scopes()?)?,
+                role_audiences: if row.has_all_role_audiences() {
+                    lang.text("consent-any-application")
+                } else {
+                    row.role_audiences.join(", ")
+                },
+                errors: errors.clone(),
+                layout,
+                header,
+            })
         })
-    }).await
+        .await
 }
 
-pub(super) async fn show(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let id = path_client_id(&request, &path)?;
     render(&request, &id, &FormErrors::empty()).await
 }
 
 /// Returns the changes that the user made in the form.
-fn parse_patch(request: &AuthenticatedRequest, fields: [FormInput; 4], client: &Client) -> Result<ClientPatch, FormErrors> {
+fn parse_patch(
+    request: &AuthenticatedRequest,
+    fields: [FormInput; 4],
+    client: &Client,
+) -> Result<ClientPatch, FormErrors> {
     let lang = request.lang();
     let mut errors = FormErrors::empty();
     let mut adds_entry = false;
@@ -204,7 +216,10 @@ fn save(request: &AuthenticatedRequest, tx: &mut Tx<'_>, id: &ClientId) -> TxRes
     Ok(client::update(tx, &realm, id, &patch, &request.caller)?.map(|result| result.map(drop).map_err(to_errors)))
 }
 
-pub(super) async fn submit(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let id = path_client_id(&request, &path)?;
     if request.is_redisplay() {

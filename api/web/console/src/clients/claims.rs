@@ -1,24 +1,24 @@
 //! `GET /applications/{id}/claims`: a client's claims, with a preview of its tokens.
 
-use askama::{Template};
-use axum::response::{Response};
+use askama::Template;
+use axum::response::Response;
 use raft_store_core::{AbortError, StoredRecord, View};
-use serde_json::{Value, Map};
-use woad_http::page::{PageCall};
+use serde_json::{Map, Value};
+use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::{ClientId};
-use woad_identity::access::{Permission};
-use woad_identity::clients::client::{Clients};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::i18n::{Lang};
-use woad_ui::input::{FormInput};
-use woad_ui::layout::{PageLayout};
-use woad_ui::{urls};
-use woad_identity::text::{to_single_line};
+use woad_identity::ClientId;
+use woad_identity::access::Permission;
+use woad_identity::clients::client::Clients;
+use woad_identity::text::to_single_line;
 use woad_identity::tokens::custom_claim::{self, ClaimDefinition, ClaimOwner};
 use woad_identity::tokens::token::{TokenPreview, preview_tokens};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::urls;
 
 use super::custom_claim::DESTINATIONS;
 use super::setting::ClientJson;
@@ -62,7 +62,8 @@ struct CustomClaimRow {
 
 impl CustomClaimRow {
     fn new(lang: Lang, id: &ClientId, name: String, definition: &ClaimDefinition) -> Self {
-        let destinations = DESTINATIONS.iter().filter(|(name, _)| definition.destinations.iter().any(|own| own == name));
+        let destinations =
+            DESTINATIONS.iter().filter(|(name, _)| definition.destinations.iter().any(|own| own == name));
         Self {
             href: urls::build(&href(id, "/claim"), &[("name", &name)]),
             name,
@@ -73,7 +74,8 @@ impl CustomClaimRow {
 }
 
 fn build_snippets(lang: Lang, preview: TokenPreview) -> Vec<(String, String)> {
-    let attributes: Map<_, _> = preview.saml_attributes.into_iter().map(|(name, values)| (name, values.into())).collect();
+    let attributes: Map<_, _> =
+        preview.saml_attributes.into_iter().map(|(name, values)| (name, values.into())).collect();
     let sets = [
         ("token-preview-id-token", preview.id_token),
         ("token-preview-access-token", preview.access_token),
@@ -110,27 +112,35 @@ fn load_preview(
     Ok((Some(picker), user.map_or(Ok(None), |user| user_check::preview_for_user(request, view, client, user.key.1))?))
 }
 
-pub(super) async fn show(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let id = path_client_id(&request, &path)?;
     let lang = request.lang();
-    ClientTab::Claims.render(&request, &id, &FormErrors::empty(), |view, client, layout, header| {
-        let profile = token_profile(&request, &client.row)?;
-        let fields = ClientJson::from_iter([("scope".to_owned(), client.row.scope.as_str().into())]);
-        let settings = claim_settings(profile).filter(|setting| (setting.applies_to)(&client.row));
-        let claims = custom_claim::list(view, request.realm(), &ClaimOwner::Client(id.clone()), &request.caller)?;
-        let (user_picker, preview) = load_preview(&request, view, client, &header)?;
-        let error = preview.as_ref().and_then(TokenPreview::error);
-        Ok(ClaimsPage {
-            scope_inputs: settings.map(|setting| setting.input(lang, &setting.value(&fields, profile))).collect(),
-            custom_claims: claims.into_iter().map(|(name, claim)| CustomClaimRow::new(lang, &id, name, &claim)).collect(),
-            can_edit_claims: request.has_permission(view, Permission::Administer)?,
-            user_picker,
-            denial: error.map(|error| user_check::describe_denial(lang, error, !header.kind.is_service())),
-            snippets: preview.map(|preview| build_snippets(lang, preview)).unwrap_or_default(),
-            errors: FormErrors::empty(),
-            layout,
-            header,
+    ClientTab::Claims
+        .render(&request, &id, &FormErrors::empty(), |view, client, layout, header| {
+            let profile = token_profile(&request, &client.row)?;
+            let fields = ClientJson::from_iter([("scope".to_owned(), client.row.scope.as_str().into())]);
+            let settings = claim_settings(profile).filter(|setting| (setting.applies_to)(&client.row));
+            let claims = custom_claim::list(view, request.realm(), &ClaimOwner::Client(id.clone()), &request.caller)?;
+            let (user_picker, preview) = load_preview(&request, view, client, &header)?;
+            let error = preview.as_ref().and_then(TokenPreview::error);
+            Ok(ClaimsPage {
+                scope_inputs: settings.map(|setting| setting.input(lang, &setting.value(&fields, profile))).collect(),
+                custom_claims: claims
+                    .into_iter()
+                    .map(|(name, claim)| CustomClaimRow::new(lang, &id, name, &claim))
+                    .collect(),
+                can_edit_claims: request.has_permission(view, Permission::Administer)?,
+                user_picker,
+                denial: error.map(|error| user_check::describe_denial(lang, error, !header.kind.is_service())),
+                snippets: preview.map(|preview| build_snippets(lang, preview)).unwrap_or_default(),
+                errors: FormErrors::empty(),
+                layout,
+                header,
+            })
         })
-    }).await
+        .await
 }

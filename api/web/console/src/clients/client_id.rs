@@ -94,7 +94,8 @@ pub(super) async fn create_client(
     secret: &ClientSecret,
 ) -> Result<Result<(ClientId, CreatedClient), CreationError>, PageError> {
     let seed = read_seed(request)?;
-    let reject = |key, id: &str| CreationError::UnusableId(FormErrors::single(FIELD, request.lang().with(key, "id", id)));
+    let reject =
+        |key, id: &str| CreationError::UnusableId(FormErrors::single(FIELD, request.lang().with(key, "id", id)));
     let result = request.transact(|tx| {
         access::authorize(tx, request.realm(), &request.caller, Permission::ManageClients)?;
         let realm = realm::get(tx, request.realm())?.ok_or_else(|| AbortError::corrupt("realm"))?;
@@ -136,7 +137,8 @@ mod tests {
 
     #[test]
     fn slug_is_readable_ascii() {
-        for (name, slug) in [(" Team  Wiki (2027) ", "team-wiki-2027"), ("Große Łódź", "grosse-lodz"), ("天文台", "")] {
+        for (name, slug) in [(" Team  Wiki (2027) ", "team-wiki-2027"), ("Große Łódź", "grosse-lodz"), ("天文台", "")]
+        {
             assert_eq!(to_slug(name), slug);
         }
         assert_eq!(to_slug(&"abc ".repeat(40)).len(), MAX_DERIVED_CHARS - 1);

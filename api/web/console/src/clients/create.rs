@@ -1,26 +1,26 @@
 //! `/applications/new`: creates a client, and shows its credentials with settings to paste.
 
-use askama::{Template};
-use axum::response::{Response};
-use http::{StatusCode};
-use raft_store_core::{AbortError, ClusterLevel, View, Read};
-use serde_json::{Value};
-use woad_http::page::{PageCall};
-use woad_http::{Services, Form};
-use woad_identity::{ClientId};
-use woad_identity::access::{Permission, self};
+use askama::Template;
+use axum::response::Response;
+use http::StatusCode;
+use raft_store_core::{AbortError, ClusterLevel, Read, View};
+use serde_json::Value;
+use woad_admin_api::client::ClientTemplate;
+use woad_http::page::PageCall;
+use woad_http::{Form, Services};
+use woad_identity::ClientId;
+use woad_identity::access::{self, Permission};
 use woad_identity::clients::client::{ClientPatch, ClientSecret, CreatedClient};
-use woad_identity::tokens::token::{JwtProfile};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::input::{FormInput};
-use woad_ui::layout::{PageLayout};
-use woad_ui::menu::{MenuSection};
-use woad_ui::{time_format, page};
-use woad_admin_api::client::{ClientTemplate};
 use woad_identity::tokens::discovery::{DISCOVERY_PATH, endpoint_url};
-use woad_ui::html::{message_with_text};
+use woad_identity::tokens::token::JwtProfile;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::html::message_with_text;
+use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::{page, time_format};
 
 use super::client_id::{self, CreationError};
 use super::href;

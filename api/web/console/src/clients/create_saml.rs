@@ -23,9 +23,9 @@ use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
 use super::client_id::{self, CreationError};
-use super::tabs::ClientTab;
 use super::setting::{ClientJson, ClientSetting, SettingTarget};
 use super::settings_catalogue::saml_settings;
+use super::tabs::ClientTab;
 use crate::client_form::FORM;
 
 #[derive(Template)]
@@ -68,8 +68,9 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             }
             .with_submitted(request.form())
         };
-        let [mut primary_inputs, disclosure_inputs, advanced_inputs]: [Vec<_>; 3] = [first, disclosure_settings, advanced_settings]
-            .map(|settings: Vec<_>| settings.into_iter().map(build_input).collect());
+        let [mut primary_inputs, disclosure_inputs, advanced_inputs]: [Vec<_>; 3] =
+            [first, disclosure_settings, advanced_settings]
+                .map(|settings: Vec<_>| settings.into_iter().map(build_input).collect());
         primary_inputs.insert(1, client_id::build_input(request));
         let layout = PageLayout { failed: !errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
         let user_id = request.user_id().to_string();
@@ -124,7 +125,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Err(CreationError::InvalidField(invalid)) => {
             let setting = settings.iter().find(|setting| setting.matches_field(invalid.field));
             let field = setting.map_or_else(|| FORM.to_owned(), ClientSetting::id);
-            render(&request, FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string()))).await
+            render(&request, FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string())))
+                .await
         }
     }
 }

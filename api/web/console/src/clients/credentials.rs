@@ -1,20 +1,20 @@
 //! `GET /applications/{id}/credentials`: how a client authenticates.
 
-use askama::{Template};
-use axum::response::{Response};
+use askama::Template;
+use axum::response::Response;
 use raft_store_core::{AbortError, Read as _, Timestamp};
-use serde_json::{Value};
-use woad_http::page::{PageCall};
+use serde_json::Value;
+use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::{ClientId};
-use woad_identity::clients::client::{Client, GrantType, AuthMethod, to_object};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::i18n::{Lang};
-use woad_ui::layout::{PageLayout};
-use woad_ui::{time_format};
-use woad_identity::text::{to_single_line};
+use woad_identity::ClientId;
+use woad_identity::clients::client::{AuthMethod, Client, GrantType, to_object};
+use woad_identity::text::to_single_line;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::time_format;
 
 use super::path_client_id;
 use super::tabs::{ClientHeader, ClientTab, TabPage};
@@ -73,7 +73,10 @@ fn list_facts(lang: Lang, id: &ClientId, client: &Client) -> Result<Vec<(&'stati
     if client.allows_grant(GrantType::AuthorizationCode) {
         let challenge = to_object(id, client)?.code_challenge_method;
         let is_required = method == AuthMethod::None || matches!(challenge, Some("S256" | "plain"));
-        facts.push(("clients-pkce", lang.text(if is_required { "clients-pkce-required" } else { "clients-pkce-optional" })));
+        facts.push((
+            "clients-pkce",
+            lang.text(if is_required { "clients-pkce-required" } else { "clients-pkce-optional" }),
+        ));
     }
     Ok(facts)
 }
@@ -88,20 +91,25 @@ fn list_keys(client: &Client) -> Vec<String> {
     inline.chain([client.jwks_uri.clone()]).filter(|text| !text.is_empty()).collect()
 }
 
-pub(super) async fn show(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let id = path_client_id(&request, &path)?;
-    ClientTab::Credentials.render(&request, &id, &FormErrors::empty(), |view, client, layout, header| {
-        let row = &client.row;
-        let uses_secret = row.auth_method()?.needs_secret() && row.saml.is_none();
-        let workload = std::iter::once(&row.workload_issuer).chain(&row.workload_claims);
-        Ok(CredentialsPage {
-            layout,
-            header,
-            secrets: uses_secret.then(|| list_secrets(request.lang(), row, view.now())),
-            facts: list_facts(request.lang(), &id, row)?,
-            keys: list_keys(row),
-            workload: workload.filter(|text| !text.is_empty()).cloned().collect(),
+    ClientTab::Credentials
+        .render(&request, &id, &FormErrors::empty(), |view, client, layout, header| {
+            let row = &client.row;
+            let uses_secret = row.auth_method()?.needs_secret() && row.saml.is_none();
+            let workload = std::iter::once(&row.workload_issuer).chain(&row.workload_claims);
+            Ok(CredentialsPage {
+                layout,
+                header,
+                secrets: uses_secret.then(|| list_secrets(request.lang(), row, view.now())),
+                facts: list_facts(request.lang(), &id, row)?,
+                keys: list_keys(row),
+                workload: workload.filter(|text| !text.is_empty()).cloned().collect(),
+            })
         })
-    }).await
+        .await
 }

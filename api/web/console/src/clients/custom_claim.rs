@@ -1,20 +1,20 @@
 //! `/applications/{id}/claim`: adds, edits or deletes one of a client's custom claims.
 
-use askama::{Template};
-use axum::response::{Response};
+use askama::Template;
+use axum::response::Response;
 use raft_store_core::{AbortError, Read, Tx};
-use woad_http::page::{PageCall};
+use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::{ClientId, TxResult, fail};
-use woad_identity::access::{Permission};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::flash::{FlashMessage};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::input::{FormInput, InputKind, InputChoice};
-use woad_ui::layout::{PageLayout};
-use woad_ui::menu::{MenuSection};
+use woad_identity::access::Permission;
 use woad_identity::tokens::custom_claim::{self, ClaimDefinition, ClaimOwner, CustomClaimError};
+use woad_identity::{ClientId, TxResult, fail};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
 
 use super::tabs::{ClientHeader, ClientTab, TabPage};
 use super::{href, not_found_error, path_client_id};
@@ -60,7 +60,12 @@ fn load(
 
 /// Returns one line that changes whenever the definition does.
 fn fingerprint(definition: &ClaimDefinition) -> String {
-    format!("{} {} {}", definition.value_type, definition.destinations.join(","), definition.expression.escape_default())
+    format!(
+        "{} {} {}",
+        definition.value_type,
+        definition.destinations.join(","),
+        definition.expression.escape_default()
+    )
 }
 
 /// Renders the form for the claim `name`, or for a new claim if there is no such claim.
@@ -71,35 +76,51 @@ async fn render(
     errors: &FormErrors,
 ) -> Result<Response, PageError> {
     let lang = request.lang();
-    ClientTab::Claims.render(request, id, errors, |view, _, layout, header| {
-        request.authorize_read(view, Permission::Administer)?;
-        let stored = load(request, view, id, name)?;
-        // A form that is shown again keeps its fingerprint, unless it reports the conflict.
-        let shown = request.form().get(ORIGINAL).filter(|_| !errors.has(ORIGINAL));
-        let existing = (stored.as_ref()).map(|stored| (name.to_owned(), shown.map_or_else(|| fingerprint(stored), str::to_owned)));
-        let definition = stored.unwrap_or_else(|| ClaimDefinition {
-            expression: String::new(),
-            value_type: "string".to_owned(),
-            destinations: vec!["id_token".to_owned(), "userinfo".to_owned()],
-        });
-        let name = FormInput { kind: InputKind::SingleLine("url"), ..required_input(lang, NAME, ["client-claims-name", ""], "") };
-        let texts = ["client-claims-expression", "client-claims-expression-hint"];
-        let value_type = FormInput {
-            kind: InputKind::Select(TYPES.map(|name| InputChoice::new(name, name)).into()),
-            ..required_input(lang, TYPE, ["client-claims-type", ""], definition.value_type)
-        };
-        let fields = [name, required_input(lang, EXPRESSION, texts, definition.expression), value_type];
-        let fields = fields.into_iter().filter(|input| existing.is_none() || input.id != NAME);
-        let fields = fields.map(|input| input.with_submitted(request.form())).collect();
-        let destinations = DESTINATIONS.map(|(name, label)| {
-            let is_checked = definition.destinations.iter().any(|destination| destination == name);
-            prefilled_checkbox_input(lang, name, [label, ""], is_checked).with_submitted(request.form())
-        });
-        Ok(CustomClaimPage { layout, header, existing, fields, destinations: destinations.into(), errors: errors.clone() })
-    }).await
+    ClientTab::Claims
+        .render(request, id, errors, |view, _, layout, header| {
+            request.authorize_read(view, Permission::Administer)?;
+            let stored = load(request, view, id, name)?;
+            // A form that is shown again keeps its fingerprint, unless it reports the conflict.
+            let shown = request.form().get(ORIGINAL).filter(|_| !errors.has(ORIGINAL));
+            let existing = (stored.as_ref())
+                .map(|stored| (name.to_owned(), shown.map_or_else(|| fingerprint(stored), str::to_owned)));
+            let definition = stored.unwrap_or_else(|| ClaimDefinition {
+                expression: String::new(),
+                value_type: "string".to_owned(),
+                destinations: vec!["id_token".to_owned(), "userinfo".to_owned()],
+            });
+            let name = FormInput {
+                kind: InputKind::SingleLine("url"),
+                ..required_input(lang, NAME, ["client-claims-name", ""], "")
+            };
+            let texts = ["client-claims-expression", "client-claims-expression-hint"];
+            let value_type = FormInput {
+                kind: InputKind::Select(TYPES.map(|name| InputChoice::new(name, name)).into()),
+                ..required_input(lang, TYPE, ["client-claims-type", ""], definition.value_type)
+            };
+            let fields = [name, required_input(lang, EXPRESSION, texts, definition.expression), value_type];
+            let fields = fields.into_iter().filter(|input| existing.is_none() || input.id != NAME);
+            let fields = fields.map(|input| input.with_submitted(request.form())).collect();
+            let destinations = DESTINATIONS.map(|(name, label)| {
+                let is_checked = definition.destinations.iter().any(|destination| destination == name);
+                prefilled_checkbox_input(lang, name, [label, ""], is_checked).with_submitted(request.form())
+            });
+            Ok(CustomClaimPage {
+                layout,
+                header,
+                existing,
+                fields,
+                destinations: destinations.into(),
+                errors: errors.clone(),
+            })
+        })
+        .await
 }
 
-pub(super) async fn show(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let id = path_client_id(&request, &path)?;
     render(&request, &id, request.query_param(NAME), &FormErrors::empty()).await
@@ -124,7 +145,9 @@ fn save(request: &AuthenticatedRequest, tx: &mut Tx<'_>, id: &ClientId) -> TxRes
     }
     let to_errors = |error: CustomClaimError| {
         let field = match error {
-            CustomClaimError::InvalidName | CustomClaimError::ReservedName(_) | CustomClaimError::NameConflict { .. } => NAME,
+            CustomClaimError::InvalidName
+            | CustomClaimError::ReservedName(_)
+            | CustomClaimError::NameConflict { .. } => NAME,
             CustomClaimError::ProtectedName(_) => "access_token",
             CustomClaimError::UnknownType(_) => TYPE,
             _ => EXPRESSION,
@@ -150,7 +173,10 @@ async fn delete(request: &AuthenticatedRequest, id: &ClientId, name: &str) -> Re
     request.redirect_with_outcome(&back_url, FlashMessage::success(lang.with("clients-deleted", "name", name))).await
 }
 
-pub(super) async fn submit(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let id = path_client_id(&request, &path)?;
     let lang = request.lang();

@@ -1,27 +1,29 @@
 //! The Settings tab of a client. A form updates only the fields that were changed in it.
 
-use askama::{Template};
-use axum::response::{Response};
-use raft_store_core::{AbortError, ClusterLevel, StoredRecord, PermissionDenial, Read, TxDecision};
-use serde_json::{Value};
-use woad_http::page::{PageCall};
+use askama::Template;
+use axum::response::Response;
+use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRecord, TxDecision};
+use serde_json::Value;
+use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::{ClientId};
+use woad_identity::ClientId;
 use woad_identity::access::{Permission, can_manage_client};
-use woad_identity::clients::client::{Clients, ClientPatch, ClientOperationError, self, InvalidClientError, is_redirect_uri, to_object};
-use woad_identity::tokens::token::{JwtProfile};
-use woad_identity::references::{ReferenceTarget};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::flash::{FlashMessage};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::field_change::{FieldChange};
-use woad_ui::i18n::{Lang};
-use woad_ui::input::{FormInput, InputKind, InputChoice};
-use woad_ui::layout::{PageLayout};
-use woad_ui::{urls};
-use woad_identity::realms::{realm};
-use woad_identity::clients::{workload};
+use woad_identity::clients::client::{
+    self, ClientOperationError, ClientPatch, Clients, InvalidClientError, is_redirect_uri, to_object,
+};
+use woad_identity::clients::workload;
+use woad_identity::realms::realm;
+use woad_identity::references::ReferenceTarget;
+use woad_identity::tokens::token::JwtProfile;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::layout::PageLayout;
+use woad_ui::urls;
 
 use super::owner_list::OwnerList;
 use super::setting::{ClientJson, ClientSetting, SettingTarget};
@@ -152,7 +154,10 @@ impl EditableClient {
 }
 
 /// `GET /applications/{id}/change`: the same page, only for callers who may edit the client.
-pub(super) async fn show_form(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn show_form(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let id = path_client_id(&request, &path)?;
     let check = request.read(|view| {
@@ -165,7 +170,11 @@ pub(super) async fn show_form(services: Services, WithPath(call, path): WithPath
 }
 
 /// Renders the general section after its form for owners was submitted.
-pub(super) async fn render_general(request: &AuthenticatedRequest, id: &ClientId, errors: FormErrors) -> Result<Response, PageError> {
+pub(super) async fn render_general(
+    request: &AuthenticatedRequest,
+    id: &ClientId,
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     render(request, id, SettingsSection::General, &ClientFormError { errors, ..ClientFormError::default() }).await
 }
 
@@ -186,45 +195,49 @@ async fn render(
     form_error: &ClientFormError,
 ) -> Result<Response, PageError> {
     let (lang, form) = (request.lang(), request.form());
-    let notice = DeletionNotice::read(request, Permission::ReadClients, &[ReferenceTarget::Client(id.to_string())]).await?;
-    ClientTab::Settings.render(request, id, &form_error.errors, |view, client, layout, header| {
-        let editable = EditableClient::load(request, view, client, section)?;
-        let issuers = workload::list(view, request.realm(), &request.caller)?;
-        let build_input = |setting: &ClientSetting| {
-            let mut input = setting.input(lang, &setting.value(&editable.fields, editable.profile));
-            if setting.matches_field("workload_issuer") {
-                let none = InputChoice::new("", lang.text("client-tab-none"));
-                let names = issuers.iter().map(|(name, _)| InputChoice::new(name, name));
-                input.kind = InputKind::Select(std::iter::once(none).chain(names).collect());
-            }
-            // The submitted form may be another one, without this field.
-            if FieldChange::from_form(form, &input.id, &input.value) != FieldChange::Unchanged {
-                input = input.with_submitted(form);
-            }
-            // A user who saves again has seen the conflicting value and may overwrite it.
-            if let Some((_, concurrent_value)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
-                input.original_value = Some(concurrent_value.clone());
-            }
-            input
-        };
-        let (scopes, primary): (Vec<&ClientSetting>, Vec<_>) =
-            editable.primary_settings.iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
-        let path = href(id, if header.can_manage { "/change" } else { "/settings" });
-        let links = SettingsSection::ALL
-            .map(|(other, name, title)| (urls::build(&path, &[(SECTION, name)]), lang.text(title), other == section));
-        Ok(EditClientPage {
-            section,
-            primary_inputs: primary.into_iter().map(build_input).collect(),
-            scope_inputs: scopes.into_iter().map(build_input).collect(),
-            collapsed_inputs: editable.collapsed_settings.iter().map(build_input).collect(),
-            sections: if header.kind.is_saml() { Vec::new() } else { links.into() },
-            owners: OwnerList::load(request, view, client, header.can_manage)?,
-            used_by: notice.cascade.clone(),
-            errors: form_error.errors.clone(),
-            layout,
-            header,
+    let notice =
+        DeletionNotice::read(request, Permission::ReadClients, &[ReferenceTarget::Client(id.to_string())]).await?;
+    ClientTab::Settings
+        .render(request, id, &form_error.errors, |view, client, layout, header| {
+            let editable = EditableClient::load(request, view, client, section)?;
+            let issuers = workload::list(view, request.realm(), &request.caller)?;
+            let build_input = |setting: &ClientSetting| {
+                let mut input = setting.input(lang, &setting.value(&editable.fields, editable.profile));
+                if setting.matches_field("workload_issuer") {
+                    let none = InputChoice::new("", lang.text("client-tab-none"));
+                    let names = issuers.iter().map(|(name, _)| InputChoice::new(name, name));
+                    input.kind = InputKind::Select(std::iter::once(none).chain(names).collect());
+                }
+                // The submitted form may be another one, without this field.
+                if FieldChange::from_form(form, &input.id, &input.value) != FieldChange::Unchanged {
+                    input = input.with_submitted(form);
+                }
+                // A user who saves again has seen the conflicting value and may overwrite it.
+                if let Some((_, concurrent_value)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
+                    input.original_value = Some(concurrent_value.clone());
+                }
+                input
+            };
+            let (scopes, primary): (Vec<&ClientSetting>, Vec<_>) =
+                editable.primary_settings.iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
+            let path = href(id, if header.can_manage { "/change" } else { "/settings" });
+            let links = SettingsSection::ALL.map(|(other, name, title)| {
+                (urls::build(&path, &[(SECTION, name)]), lang.text(title), other == section)
+            });
+            Ok(EditClientPage {
+                section,
+                primary_inputs: primary.into_iter().map(build_input).collect(),
+                scope_inputs: scopes.into_iter().map(build_input).collect(),
+                collapsed_inputs: editable.collapsed_settings.iter().map(build_input).collect(),
+                sections: if header.kind.is_saml() { Vec::new() } else { links.into() },
+                owners: OwnerList::load(request, view, client, header.can_manage)?,
+                used_by: notice.cascade.clone(),
+                errors: form_error.errors.clone(),
+                layout,
+                header,
+            })
         })
-    }).await
+        .await
 }
 
 /// `POST /applications/{id}/change`.

@@ -1,23 +1,23 @@
 //! `GET /applications/{id}/integration`: the settings that a client's software needs.
 
-use askama::{Template};
-use axum::response::{Response};
-use raft_store_core::{AbortError};
-use woad_http::page::{PageCall};
+use askama::Template;
+use axum::response::Response;
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use raft_store_core::AbortError;
+use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::{ClientId};
-use woad_identity::clients::client::{Client, GrantType, AuthMethod, ClientSecret};
-use woad_identity::tokens::token::{JwtProfile};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::i18n::{Lang};
-use woad_ui::layout::{PageLayout};
-use woad_ui::{time_format};
-use woad_identity::protocols::saml_idp::{METADATA_PATH};
+use woad_identity::ClientId;
+use woad_identity::clients::client::{AuthMethod, Client, ClientSecret, GrantType};
+use woad_identity::protocols::saml_idp::METADATA_PATH;
 use woad_identity::tokens::discovery::{DISCOVERY_PATH, TOKEN_PATH, endpoint_url};
-use base64::{Engine as _};
-use base64::prelude::{BASE64_URL_SAFE_NO_PAD};
+use woad_identity::tokens::token::JwtProfile;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::time_format;
 
 use super::guides::{GUIDES, Guide, GuideValues};
 use super::tabs::{ClientHeader, ClientTab, TabPage};
@@ -110,19 +110,25 @@ fn list_details(issuer: &str, id: &ClientId, client: &Client) -> Vec<(&'static s
     }
 }
 
-pub(super) async fn show(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let id = path_client_id(&request, &path)?;
     let random = request.page.random()?;
-    ClientTab::Integration.render(&request, &id, &FormErrors::empty(), |_, client, layout, header| {
-        let row = &client.row;
-        Ok(IntegrationPage {
-            layout,
-            header,
-            snippets: build_snippets(&request, &id, row, None, random)?,
-            details: list_details(&request.page.call.realm.row.issuer, &id, row),
-            redirect_uris: row.redirect_uris.clone(),
-            last_used: (row.last_used_ms != 0).then(|| time_format::format_date(request.lang(), row.last_used_ms).text),
+    ClientTab::Integration
+        .render(&request, &id, &FormErrors::empty(), |_, client, layout, header| {
+            let row = &client.row;
+            Ok(IntegrationPage {
+                layout,
+                header,
+                snippets: build_snippets(&request, &id, row, None, random)?,
+                details: list_details(&request.page.call.realm.row.issuer, &id, row),
+                redirect_uris: row.redirect_uris.clone(),
+                last_used: (row.last_used_ms != 0)
+                    .then(|| time_format::format_date(request.lang(), row.last_used_ms).text),
+            })
         })
-    }).await
+        .await
 }

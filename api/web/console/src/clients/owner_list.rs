@@ -1,13 +1,13 @@
 //! The owners of a client, as its Settings tab shows them.
 
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_identity::access::{Permission};
-use woad_identity::clients::client::{Clients};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::input::{FormInput};
-use woad_enrolment::group_request::{display_name};
-use woad_identity::clients::client::registration::{MAX_OWNERS};
-use woad_ui::picker::{PickerKind};
+use woad_enrolment::group_request::display_name;
+use woad_identity::access::Permission;
+use woad_identity::clients::client::Clients;
+use woad_identity::clients::client::registration::MAX_OWNERS;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::input::FormInput;
+use woad_ui::picker::PickerKind;
 
 use crate::panel::{field_value, required_input};
 
@@ -30,7 +30,12 @@ pub(super) struct OwnerRow {
 }
 
 impl OwnerList {
-    pub(super) fn load(request: &AuthenticatedRequest, view: &View<'_>, client: &StoredRecord<Clients>, can_manage: bool) -> Result<Self, AbortError> {
+    pub(super) fn load(
+        request: &AuthenticatedRequest,
+        view: &View<'_>,
+        client: &StoredRecord<Clients>,
+        can_manage: bool,
+    ) -> Result<Self, AbortError> {
         let reader = request.authorize_read(view, Permission::ReadClients)?;
         let can_read_users = request.has_permission(view, Permission::ReadUsers)?;
         let blocked = reader.blocked_owners(client)?;
@@ -44,7 +49,8 @@ impl OwnerList {
                 blocks_scopes: blocked.contains(&id),
             });
         }
-        let mut input = required_input(request.lang(), USER, ["client-page-page-add-owner", ""], field_value(request, USER));
+        let mut input =
+            required_input(request.lang(), USER, ["client-page-page-add-owner", ""], field_value(request, USER));
         if request.has_permission(view, Permission::SearchUsers)? {
             input = input.into_picker(PickerKind::User);
         } else {

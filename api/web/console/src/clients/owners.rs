@@ -2,6 +2,7 @@
 
 use axum::response::Response;
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
+use woad_enrolment::group_request::display_name;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
@@ -11,9 +12,8 @@ use woad_identity::users::user::Users;
 use woad_identity::{RecordKey as _, TxResult, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
-use woad_enrolment::group_request::display_name;
-use woad_ui::form_errors::FormErrors;
 use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
 
 use super::owner_list::USER;
 use super::{edit, href, not_found_error, path_client_id};

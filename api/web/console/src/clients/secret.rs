@@ -1,22 +1,24 @@
 //! `POST /applications/{id}/secret`: generates a new client secret, which is shown once, or revokes the old one.
 
-use axum::response::{Response};
-use http::{StatusCode};
+use axum::response::Response;
+use http::StatusCode;
 use raft_store_core::{ClusterLevel, Read, Tx};
-use woad_http::page::{PageCall};
+use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::{ClientId, fail, TxResult};
-use woad_identity::clients::client::{Client, ClientSecret, ClientOperationError, self, RevocationScope, SecretOverlapError};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::confirmation::{ConfirmationPrompt};
-use woad_ui::error::{PageError};
-use woad_ui::flash::{FlashMessage};
-use woad_ui::i18n::{Lang};
-use woad_ui::input::{FormInput, InputKind, InputChoice};
-use woad_ui::layout::{PageLayout};
-use woad_ui::menu::{MenuSection};
-use woad_ui::{time_format, client_summary, page};
+use woad_identity::clients::client::{
+    self, Client, ClientOperationError, ClientSecret, RevocationScope, SecretOverlapError,
+};
+use woad_identity::{ClientId, TxResult, fail};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::html::{message_with_text, plain};
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::{client_summary, page, time_format};
 
 use super::tabs::ClientTab;
 use super::{find_client, href, not_found_error, path_client_id};
@@ -82,7 +84,10 @@ fn apply(
 }
 
 /// Changes the client's secrets after confirmation.
-pub(super) async fn submit(services: Services, WithPath(call, path): WithPath<PageCall, IdPath>) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let id = path_client_id(&request, &path)?;
     let lang = request.lang();

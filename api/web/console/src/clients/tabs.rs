@@ -1,20 +1,20 @@
 //! The header and the tabs that all pages of one client share.
 
-use askama::{Template};
-use axum::response::{Response};
-use http::{StatusCode};
-use raft_store_core::{AbortError, StoredRecord, View, Read as _};
-use woad_identity::{ClientId, RecordKey as _};
+use askama::Template;
+use axum::response::Response;
+use http::StatusCode;
+use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use woad_authorization::role;
 use woad_identity::access::{Permission, can_manage_client};
-use woad_identity::clients::client::{Clients};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::error::{PageError};
-use woad_ui::form_errors::{FormErrors};
-use woad_ui::input::{FormInput};
-use woad_ui::layout::{PageLayout};
-use woad_ui::menu::{MenuSection};
-use woad_ui::{urls, time_format, client_summary, page};
-use woad_authorization::{role};
+use woad_identity::clients::client::Clients;
+use woad_identity::{ClientId, RecordKey as _};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::{client_summary, page, time_format, urls};
 
 use super::kind::ClientKind;
 use super::{find_client, href, not_found_error};
@@ -147,7 +147,8 @@ impl ClientHeader {
             kind,
             kind_label: kind.label(lang),
             base_url: href(id, ""),
-            home_url: Some(row.client_uri.clone()).filter(|url| url.starts_with("https://") || url.starts_with("http://")),
+            home_url: Some(row.client_uri.clone())
+                .filter(|url| url.starts_with("https://") || url.starts_with("http://")),
             suspended_on: (!row.active).then(|| time_format::format_date(lang, row.status_changed_ms).text),
             tabs: tabs.map(build_link).collect(),
             can_manage: can_manage_client(view, request.realm(), &request.caller, id)?,

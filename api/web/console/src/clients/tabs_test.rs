@@ -78,7 +78,7 @@ async fn access_is_restricted_checked_and_opened_again() {
     let fixture = fixture_with_sky();
     let ada = fixture.browser("ada");
     make_mira_editor(&ada).await;
-    assert_eq!(post(&ada, "/groups/new", &[("name", "cms")]).await.status, 303);
+    assert_eq!(ada.open_and_submit("/groups/new", &[("name", "cms")]).await.status, 303);
     let stale = ada.get(SKY).await;
     for (who, field, value, error) in [
         ("all", "lines-groups", "cms", "To admit only these groups and roles"),
@@ -184,7 +184,8 @@ async fn old_secret_works_until_it_is_revoked_unless_it_leaked() {
         let presented = PresentedCredentials { client_id, proof };
         fixture.memory_store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok()
     };
-    let confirm = async |path: &str, fields: &[(&str, &str)]| save(&ada, path, &post(&ada, path, fields).await, fields).await;
+    let confirm =
+        async |path: &str, fields: &[(&str, &str)]| save(&ada, path, &post(&ada, path, fields).await, fields).await;
     confirm("/applications/wiki/secret", &[("leaked", "true")]).await;
     confirm("/applications/sky/secret", &[]).await;
     assert!(old_works("sky") && !old_works("wiki"));
@@ -203,7 +204,11 @@ async fn settings_take_origins_and_survive_a_search_for_owners() {
     assert!(ada.get(SKY).await.contains_text("Star maps") && ada.get(SETTINGS).await.contains_text("Used by"));
     let search = post(&ada, "/applications/sky/owners", &[("person", "mi"), ("kept", "find:person:")]).await;
     assert!(search.contains_text("mira@example.org") && search.field_value("client_name") == "Sky viewer");
-    let workload = [("token_endpoint_auth_method", "workload_identity"), ("workload_issuer", "ci"), ("lines-workload_claims", "sub=a")];
+    let workload = [
+        ("token_endpoint_auth_method", "workload_identity"),
+        ("workload_issuer", "ci"),
+        ("lines-workload_claims", "sub=a"),
+    ];
     let page = edit(&ada, "/applications/sky/change?part=proof", &workload).await;
     assert!(page.contains_text("must be the name of a workload issuer"));
 }
@@ -217,7 +222,7 @@ async fn new_client_has_settings_to_paste_and_no_weak_spot() {
     assert!(created.contains_text("client_id = \"etoile-hub\"") && !created.contains_text("YOUR_CLIENT_SECRET"));
     assert!(ada.get("/applications/etoile-hub/integration").await.contains_text("YOUR_CLIENT_SECRET"));
     create_client(&fixture, "without-pkce", json!({}));
-    let findings = ada.get("/reports/weak-spots?as=csv").await.text;
+    let findings = ada.get("/reports/weak?as=csv").await.text;
     assert!(findings.contains("without-pkce") && !findings.contains("etoile-hub"), "{findings}");
     for (id, error) in [("", "“etoile-hub” is taken"), ("a b", "is not a valid client ID")] {
         let other = [fields[0], ("lines-back", "other.example/cb"), ("client_id", id)];

@@ -11,10 +11,11 @@ use woad_test_realm::{client_secret, encode_form, markup};
 use super::kind::ClientKind;
 use crate::testing::{Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
 
-const SKY: &str = "/applications/sky";
+pub(super) const SKY: &str = "/applications/sky";
+pub(super) const SETTINGS: &str = "/applications/sky/settings";
 
 #[expect(clippy::needless_pass_by_value, reason = "tests write the fields in place")]
-fn create_client(fixture: &ConsoleFixture, id: &str, fields: serde_json::Value) {
+pub(super) fn create_client(fixture: &ConsoleFixture, id: &str, fields: serde_json::Value) {
     let mut metadata = json!({
         "client_name": "Sky viewer", "grant_types": ["authorization_code", "refresh_token"],
         "redirect_uris": ["https://sky.example/cb"], "scope": "openid profile email offline_access",
@@ -24,7 +25,7 @@ fn create_client(fixture: &ConsoleFixture, id: &str, fields: serde_json::Value) 
     fixture.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
 }
 
-fn load_client(fixture: &ConsoleFixture, id: &str) -> Client {
+pub(super) fn load_client(fixture: &ConsoleFixture, id: &str) -> Client {
     let id = ClientId::parse(id).unwrap();
     fixture.read_as_system(|reader| reader.client(&id)).unwrap().row
 }
@@ -33,6 +34,7 @@ fn load_client(fixture: &ConsoleFixture, id: &str) -> Client {
 fn default_form_fields(page: &TestResponse) -> Vec<(String, String)> {
     let elements = page.elements();
     let is_sent = |element: &&markup::HtmlElement| match element.get("type") {
+        Some("submit") => false,
         Some("checkbox" | "radio") => element.get("checked").is_some(),
         _ => !["search", "find"].contains(&element.get("name").unwrap_or_default()),
     };
@@ -108,12 +110,12 @@ async fn client_is_created_from_five_fields() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
     let page = ada.get("/applications/new").await;
-    assert!(page.contains_text("What may it learn about them?"));
+    assert!(page.contains_text("User information that it receives"));
     let values = [("name", "Sky viewer"), ("lines-back", "sky.example/callback")];
     let created = save(&ada, "/applications/new", &page, &values).await;
     assert_eq!(created.status, 200, "{}", created.text);
     let id = fixture.read_as_system(|reader| reader.clients(None, 9))[0].key.1.to_string();
-    assert_ne!(id, page.field_value("id"), "the form must not choose the ID");
+    assert_eq!(id, "sky-viewer");
     let secret = created.text.split("id=\"client-secret\">").nth(1).unwrap().split('<').next().unwrap();
     let row = load_client(&fixture, &id);
     assert_eq!(row.redirect_uris, ["https://sky.example/callback"]);
@@ -138,7 +140,7 @@ async fn invalid_value_is_reported_at_its_field_and_preserved() {
     let values = [("name", "Sky"), ("lines-back", "http://sky.example/cb"), ("lines-scope", "storage.read:/a")];
     let error = save(&ada, "/applications/new", &page, &values).await;
     assert_eq!(error.status, 400);
-    assert!(error.contains_text("People can't be sent to “http://sky.example/cb”"));
+    assert!(error.contains_text("“http://sky.example/cb” is not a valid redirect URI"));
     assert_eq!((error.field_value("name").as_str(), error.field_value("id")), ("Sky", page.field_value("id")));
     assert!(error.contains_text("storage.read:/a"));
     assert!(fixture.read_as_system(|reader| reader.clients(None, 9)).is_empty());
@@ -210,7 +212,7 @@ async fn suspension_shows_affected_users_and_can_be_undone() {
     let fixture = ConsoleFixture::new();
     create_client(&fixture, "sky", json!({}));
     let ada = fixture.browser("ada");
-    let page = ada.get(SKY).await;
+    let page = ada.get(SETTINGS).await;
     let prompt = ada.submit_form_to(SKY, &page, &format!("{SKY}/status"), &[]).await;
     assert!(prompt.contains_text("Suspend Sky viewer?") && prompt.contains_text("Nobody uses it."));
     assert!(load_client(&fixture, "sky").active);
@@ -228,7 +230,7 @@ async fn a_new_secret_replaces_the_old_one_once() {
     create_client(&fixture, "sky", json!({}));
     let ada = fixture.browser("ada");
     let secret_path = format!("{SKY}/secret");
-    let prompt = ada.submit_form_to(SKY, &ada.get(SKY).await, &secret_path, &[]).await;
+    let prompt = ada.submit_form_to(SKY, &ada.get("/applications/sky/credentials").await, &secret_path, &[]).await;
     fixture.advance_time(Duration::from_secs(1));
     let new = ada.submit_form_to(SKY, &prompt, &secret_path, &[]).await;
     let shown_secret = |page: &TestResponse| {
@@ -261,19 +263,17 @@ async fn owners_are_added_by_username_or_email() {
     let id = ClientId::parse("sky").unwrap();
     let owners = || fixture.read_as_system(|reader| reader.owners(&id));
     for text in ["mira", " MIRA@example.org "] {
-        let page = ada.get(SKY).await;
+        let page = ada.get(SETTINGS).await;
         let result = ada.submit_form_to(SKY, &page, &owners_path, &[("person", text)]).await;
         assert_eq!(owners(), [MIRA], "{text}");
         let response = ada.get(result.location()).await;
-        assert!(response.contains_text("Mira looks after it now."));
+        assert!(response.contains_text("Mira is now an owner."));
         ada.submit_form_to(SKY, &response, &owners_path, &[]).await;
         assert_eq!(owners(), [], "undone");
     }
-    let page = ada.get(SKY).await;
+    let page = ada.get(SETTINGS).await;
     let unknown = ada.submit_form_to(SKY, &page, &owners_path, &[("person", "no-such-user")]).await;
-    assert!(
-        ada.get(unknown.location()).await.contains_text("Nobody has the user name or e-mail address “no-such-user”.")
-    );
+    assert!(unknown.contains_text("No user has the username or email address “no-such-user”."));
 }
 
 #[tokio::test]
@@ -323,9 +323,9 @@ async fn client_pages_require_permission() {
     fixture.run_operation(|tx| {
         admin_role::grant(tx, &vo(), Role::Reader, RoleHolder::User(MIRA), None, &Caller::system())
     });
-    let page = mira.get(SKY).await;
+    let page = mira.get(SETTINGS).await;
     assert_eq!(page.status, 200);
-    assert!(!page.text.contains("/applications/sky/"), "{}", page.text);
+    assert!(!page.text.contains("action=\"/applications/") && !page.text.contains("/change"), "{}", page.text);
     let body = encode_form(&[("csrf", &page.field_value("csrf")), ("active", "true")]);
     let headers = [("content-type", woad_test_realm::FORM_CONTENT_TYPE), ("sec-fetch-site", "same-origin")];
     assert_eq!(mira.send("POST", "/applications/sky/status", &headers, &body).await.status, 403);
@@ -342,10 +342,10 @@ async fn an_administrator_sees_which_owner_blocks_a_client_and_edits_its_limits(
     );
     let ada = fixture.browser("ada");
     let id = ClientId::parse("sky").unwrap();
-    ada.submit_form_to(SKY, &ada.get(SKY).await, &format!("{SKY}/owners"), &[("person", "mira")]).await;
+    ada.submit_form_to(SKY, &ada.get(SETTINGS).await, &format!("{SKY}/owners"), &[("person", "mira")]).await;
     let limits = json!({"owner_scope": "compute.read", "locked_fields": ["client_name"]});
     fixture.patch_client("sky", &serde_json::from_value(limits).unwrap());
-    let is_blocked = async || ada.get(SKY).await.contains_text("This owner can’t get tokens");
+    let is_blocked = async || ada.get(SETTINGS).await.contains_text("This owner can’t get tokens");
     assert!(!is_blocked().await && ada.get(SKY).await.contains_text("Gets the roles of other clients"));
     fixture.set_user_active(MIRA, false);
     assert!(is_blocked().await);

@@ -1,17 +1,17 @@
 //! Evaluates a client's settings for a user whom an administrator picks. Nothing is issued or written.
 
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_identity::{UserId};
-use woad_identity::access::{Permission, AccessSubject, check_client_access};
-use woad_identity::clients::client::{Clients};
-use woad_identity::users::user::{Users};
-use woad_ui::authenticated_request::{AuthenticatedRequest};
-use woad_ui::i18n::{Lang};
-use woad_ui::input::{FormInput};
-use woad_enrolment::group_request::{display_name};
-use woad_identity::tokens::audience::{Audience};
+use woad_enrolment::group_request::display_name;
+use woad_identity::UserId;
+use woad_identity::access::{AccessSubject, Permission, check_client_access};
+use woad_identity::clients::client::Clients;
+use woad_identity::tokens::audience::Audience;
 use woad_identity::tokens::token::{IssueTokenError, PreviewRequest, TokenPreview, preview_request};
-use woad_ui::picker::{PickerKind};
+use woad_identity::users::user::Users;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::i18n::Lang;
+use woad_ui::input::FormInput;
+use woad_ui::picker::PickerKind;
 
 use super::kind::USER_GRANTS;
 use crate::access::denial_message;
@@ -50,16 +50,20 @@ pub(super) fn preview_for_user(
     client: &StoredRecord<Clients>,
     user: UserId,
 ) -> Result<Option<TokenPreview>, AbortError> {
-    let Some(grant_type) = USER_GRANTS.into_iter().find(|grant| client.row.allows_grant(*grant)) else { return Ok(None) };
+    let Some(grant_type) = USER_GRANTS.into_iter().find(|grant| client.row.allows_grant(*grant)) else {
+        return Ok(None);
+    };
     let query = PreviewRequest { client, user: Some(user), grant_type, scopes: None, expires_in: None };
     let with_second_factor = false;
-    preview_request(view, &request.page.call.realm, &query, &Audience::default(), with_second_factor, &request.caller).map(Some)
+    preview_request(view, &request.page.call.realm, &query, &Audience::default(), with_second_factor, &request.caller)
+        .map(Some)
 }
 
 /// Returns the reason why no token would be issued.
 pub(super) fn describe_denial(lang: Lang, error: &IssueTokenError, for_user: bool) -> String {
     // The English text names the claim that fails.
-    let translated = denial_message(lang, error, for_user).filter(|_| !matches!(error, IssueTokenError::CustomClaim(_)));
+    let translated =
+        denial_message(lang, error, for_user).filter(|_| !matches!(error, IssueTokenError::CustomClaim(_)));
     translated.unwrap_or_else(|| lang.with("token-preview-rejected", "reason", error.to_string()))
 }
 

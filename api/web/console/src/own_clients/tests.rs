@@ -55,10 +55,10 @@ async fn invalid_redirect_uri_is_reported_at_its_field() {
     let rejected =
         mira.open_and_submit(NEW, &[("name", "Sky"), ("kind", "web"), ("lines-back", "http://sky.example/cb")]).await;
     assert_eq!(rejected.status, 400);
-    assert!(rejected.contains_text("People can't be sent to “http://sky.example/cb”"));
+    assert!(rejected.contains_text("“http://sky.example/cb” is not a valid redirect URI"));
     assert_eq!(rejected.field_value("name"), "Sky");
     let missing_uri_response = mira.open_and_submit(NEW, &[("name", "Sky"), ("kind", "web")]).await;
-    assert!(missing_uri_response.contains_text("Write the address to which people return."));
+    assert!(missing_uri_response.contains_text("Enter at least one redirect URI."));
     assert!(mira.open_and_submit(NEW, &[("kind", "service")]).await.contains_text("Write a name"));
     assert!(owned_clients(&fixture, MIRA).is_empty());
 }

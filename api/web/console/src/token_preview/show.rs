@@ -75,7 +75,7 @@ fn build_page(
         None => (lang.text("token-preview-heading"), None),
         Some(id) => {
             let own_url = || urls::with_segment("/account/applications/own", id.as_str());
-            let href = if can_read_clients { clients::href(id, "") } else { own_url() };
+            let href = if can_read_clients { clients::href(id, "/claims") } else { own_url() };
             let has_users = [GrantType::AuthorizationCode, GrantType::DeviceCode]
                 .iter()
                 .any(|grant_type| client.row.allows_grant(*grant_type));

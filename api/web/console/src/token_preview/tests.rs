@@ -14,7 +14,7 @@ async fn any_user_previews_claims_without_a_client_and_no_token_is_shown() {
     let mira = fixture.browser("mira");
     let page = mira.get("/try").await;
     assert!(page.contains_text("What an application learns when you sign in"));
-    assert!(page.contains_text("mira@example.org") && page.contains_text("your e-mail address"));
+    assert!(page.contains_text("mira@example.org") && page.contains_text("your email address"));
     assert!(!page.text.contains(JWT_PREFIX), "{}", page.text);
     let openid_only_page = mira.get("/try?scope=openid").await;
     assert!(!openid_only_page.contains_text("mira@example.org") && openid_only_page.field_value("scope") == "openid");
