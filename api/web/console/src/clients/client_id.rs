@@ -6,8 +6,7 @@ use unicode_normalization::UnicodeNormalization as _;
 use unicode_normalization::char::is_combining_mark;
 use woad_identity::access::{self, Permission};
 use woad_identity::clients::client::{
-    self, Client, ClientNotBefore, ClientPatch, ClientSecret, CreateClientError, CreatedClient, InvalidClientError,
-    NewClient,
+    self, Client, ClientPatch, ClientSecret, CreateClientError, CreatedClient, InvalidClientError, NewClient,
 };
 use woad_identity::realms::realm;
 use woad_identity::{ClientId, fail};
@@ -68,8 +67,7 @@ fn derive_id(request: &AuthenticatedRequest, read: &impl Read, name: &str) -> Re
     let slug = to_slug(name);
     let numbered = (2..=MAX_SUFFIX).map(|number| format!("{slug}-{number}"));
     for id in std::iter::once(slug.clone()).chain(numbered).map_while(|text| ClientId::parse(&text).ok()) {
-        let was_used = read.marker::<ClientNotBefore>(&(request.realm().clone(), id.clone()))?.is_some();
-        if !was_used || find_client(request, read, &id)?.is_some() {
+        if !client::was_deleted(read, request.realm(), &id)? {
             return Ok(Some(id));
         }
     }

@@ -135,6 +135,14 @@ pub fn load_name(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Opt
     Ok(get(read, realm, id)?.map(|client| client.row.client_name))
 }
 
+/// Returns whether this ID belonged to a client that was deleted, and has not been used again.
+///
+/// # Errors
+/// When storage fails.
+pub fn was_deleted(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+    Ok(get(read, realm, id)?.is_none() && read.marker::<ClientNotBefore>(&(realm.clone(), id.clone()))?.is_some())
+}
+
 /// Lists at most `limit` clients of a realm after `after`, ordered by ID, and never more than [`MAX_PAGE`].
 ///
 /// # Errors
