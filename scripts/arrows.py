@@ -125,7 +125,7 @@ def allowed(name, folder, members):
         return {STORE, CORE, ADMISSION, OUTGOING, TEXT_FILE, BACKUP} | certificates | protocols
     if folder.startswith("api/"):
         domain = {IDENTITY, ENROLMENT, DIRECTORY, AUTHORISATION, EVENTS}
-        return domain | {USER_LIST, HTTP, SOURCES, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
+        return domain | {TEXT_FILE, USER_LIST, HTTP, SOURCES, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
     return None
 
 

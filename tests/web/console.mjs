@@ -69,13 +69,12 @@ async function makeGroup() {
   await follow('New group');
   await type('Name', 'reactor');
   await push('Create group');
-  await follow('Add people');
-  await type('People to add', 'zoe');
+  await follow('Add members');
+  await type('Users to add', 'zoe');
   await push('Add');
   await says('Zoe Vogt is in reactor now.');
   await look('group');
-  await unfold('More');
-  await follow('Change name or description');
+  await follow('Edit group');
   await type('Description', 'Who measures neutrons');
   await push('Save');
   await says('Who measures neutrons');
@@ -145,28 +144,24 @@ async function changeBelongings() {
 async function manageGroup() {
   await menu('Groups');
   await follow('reactor');
-  await unfold('More');
-  await follow('New group below');
+  await follow('New subgroup');
   await type('Name', 'core');
   await push('Create group');
-  await unfold('More');
-  await follow('Change labels');
+  await follow('Edit labels');
   await type('Labels', 'wlcg.optional-group');
   await push('Save');
-  await unfold('More');
   await says('wlcg.optional-group');
   await follow('Add a manager');
-  await type('Person', 'zoe');
+  await type('User', 'zoe');
   await push('Add a manager');
   await push('Remove Zoe Vogt');
-  await says('Zoe Vogt no longer looks after the group.');
-  await follow('Add people');
-  await type('People to add', 'zoe');
+  await says('Zoe Vogt no longer manages the group.');
+  await follow('Add members');
+  await type('Users to add', 'zoe');
   await push('Add');
   await tick(/^Choose Zoe Vogt/);
   await push('Remove from core');
   await says('Zoe Vogt is no longer in');
-  await unfold('More');
   await confirm(/^Delete core/, /^Delete/);
   await says('is deleted.');
 }
@@ -178,20 +173,20 @@ async function decide() {
   await push('Approve');
   await says('Noa Lind has an account.');
   await tick(/^Choose Ole Lind/);
-  await unfold('Refuse');
+  await unfold('Reject');
   await type('Reason', 'We do not know you.');
-  await tick('Tell them by mail');
-  await push('Refuse');
-  await says('Ole Lind is refused.');
+  await tick('Notify them by email');
+  await push('Reject');
+  await says('Ole Lind was rejected.');
   await follow(/^Groups/);
   await tick(/river\/water$/);
-  await push('Let them in');
+  await push('Approve');
   await says('is in the group river/water.');
   await tick(/staff$/);
-  await unfold('Refuse');
+  await unfold('Reject');
   await type('Reason', 'It is for those who work here.');
-  await push('Refuse');
-  await says('was not let into the group staff.');
+  await push('Reject');
+  await says('was rejected for the group staff.');
 }
 
 async function manageApplication() {

@@ -60,7 +60,7 @@ const acts = {
     await look('requests');
     await page.locator('input[type=checkbox][name^=request-]').first().check();
     await clickAndLoad(page.locator('button[name=act][value=approve]').first());
-    ensure((await page.locator('.notice.good').count()) === 1, `not approved: ${await here()}`);
+    ensure((await page.locator('.callout.good').count()) === 1, `not approved: ${await here()}`);
     await look('requests-approved');
   },
 

@@ -102,7 +102,7 @@ fn parse_cell(cell: &str) -> Vec<ListEntry> {
     let trailing = words.join(" ");
     match entries.last_mut() {
         Some(last) if last.name.is_empty() && !is_identifier(&trailing) => {
-            unquote(&trailing).clone_into(&mut last.name)
+            unquote(&trailing).clone_into(&mut last.name);
         }
         _ => entries.push(ListEntry::new(unquote(&trailing), "")),
     }

@@ -12,8 +12,9 @@ use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::i18n::Lang;
-use woad_ui::input::FormInput;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 use woad_ui::menu::MenuSection;
+use woad_ui::picker::PickerKind;
 use woad_ui::urls;
 
 use crate::access::tabs::{AccessTab, tabs};
@@ -34,7 +35,15 @@ fn href(id: &str) -> String {
     urls::build(PATH, &[("name", id)])
 }
 
-fn build_inputs(lang: Lang, organisation: Option<&OrganisationView>) -> Vec<FormInput> {
+/// Loads the choices for an organisation's identity source, starting with none.
+async fn load_source_choices(request: &AuthenticatedRequest) -> Result<Vec<InputChoice>, PageError> {
+    let sources =
+        request.read(|view| woad_identity_sources::list_source_views(view, &request.page.call.realm, &request.caller));
+    let sources = sources.await?.into_iter().map(|source| InputChoice::new(source.id, source.name));
+    Ok([InputChoice::new("", request.lang().text("tree-none-chosen"))].into_iter().chain(sources).collect())
+}
+
+fn build_inputs(lang: Lang, organisation: Option<&OrganisationView>, sources: Vec<InputChoice>) -> Vec<FormInput> {
     let stored_value = |get: fn(&OrganisationView) -> String| organisation.map(get).unwrap_or_default();
     vec![
         required_input(
@@ -49,12 +58,15 @@ fn build_inputs(lang: Lang, organisation: Option<&OrganisationView>) -> Vec<Form
             ["organisations-domains", "organisations-domains-hint"],
             stored_value(|organisation| organisation.domains.join("\n")),
         ),
-        optional_input(
-            lang,
-            "manager",
-            ["organisations-manager", "organisations-manager-hint"],
-            stored_value(|organisation| organisation.identity_source.clone().unwrap_or_default()),
-        ),
+        FormInput {
+            kind: InputKind::Select(sources),
+            ..optional_input(
+                lang,
+                "manager",
+                ["organisations-manager", "organisations-manager-hint"],
+                stored_value(|organisation| organisation.identity_source.clone().unwrap_or_default()),
+            )
+        },
     ]
 }
 
@@ -64,6 +76,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         .unwrap_or_default();
     let lang = request.lang();
     let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
+    let sources = if can_manage { load_source_choices(request).await? } else { Vec::new() };
     let title = lang.text("organisations-title");
     let panel = if id.is_empty() {
         let build_row = |organisation: &OrganisationView| {
@@ -79,9 +92,9 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             organisations.iter().map(build_row),
         );
         if can_manage {
-            let form_inputs = [required_input(lang, "name", ["panel-group", ""], "")]
+            let form_inputs = [required_input(lang, "name", ["tree-group", ""], "").into_picker(PickerKind::Group)]
                 .into_iter()
-                .chain(build_inputs(lang, None))
+                .chain(build_inputs(lang, None, sources))
                 .collect();
             parts.extend([
                 PanelPart::Heading(lang.text("organisations-new")),
@@ -106,7 +119,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         )])];
         if can_manage {
             parts.push(PanelPart::Form(
-                PanelForm::post(request, "set", build_inputs(lang, Some(organisation)), "panel-save")
+                PanelForm::post(request, "set", build_inputs(lang, Some(organisation), sources), "panel-save")
                     .with_hidden("name", id),
             ));
             parts.push(PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", id)]));

@@ -67,12 +67,10 @@ async fn member_requests_to_join_and_manager_approves() {
     );
     let waiting = checkbox_names(&bob).await;
     let [request] = waiting.as_slice() else { panic!("{waiting:?}") };
-    assert!(
-        decide(&bob, &[("act", "approve")]).await.contains_text("You have chosen nobody, so nothing has happened.")
-    );
-    assert!(decide(&bob, &[(request, "true"), ("act", "refuse")]).await.contains_text("Say why: the person is told."));
+    assert!(decide(&bob, &[("act", "approve")]).await.contains_text("Select at least one row first."));
+    assert!(decide(&bob, &[(request, "true"), ("act", "refuse")]).await.contains_text("Enter a reason for the user."));
     let wrong = decide(&bob, &[(request, "true"), ("act", "approve"), ("ends", "soon")]).await;
-    assert!(wrong.status == 400 && wrong.contains_text("This is no day."));
+    assert!(wrong.status == 400 && wrong.contains_text("Enter a date such as"));
     // A user who may not decide submits the same form.
     let tried = decide(&alice, &[(request, "true"), ("act", "approve")]).await;
     assert!(alice.get(tried.location()).await.contains_text("still waits for the group"));
@@ -80,7 +78,7 @@ async fn member_requests_to_join_and_manager_approves() {
     let approval = decide(&bob, &[(request, "true"), ("act", "approve"), ("ends", "31.12.2027")]).await;
     assert_eq!(approval.status, 303, "{}", approval.text);
     let after = bob.get(approval.location()).await;
-    assert!(after.contains_text("is in the group") && after.contains_text("Nobody waits for a decision of yours."));
+    assert!(after.contains_text("is in the group") && after.contains_text("No requests need your decision."));
     let member = fixture.read_as_system(|access| access.membership(UserId([1; 16]), ATLAS)).unwrap();
     assert_eq!(member.row.expires_ms, 1_830_297_600_000);
     // Submitting again changes nothing.
@@ -132,7 +130,7 @@ async fn manager_extends_expiring_memberships() {
     let csrf = fetched.field_value("csrf");
     let user = format!("person-{alice}");
     let send = async |fields: &[(&str, &str)]| bob.post(&page, &[&[("csrf", csrf.as_str())], fields].concat()).await;
-    assert!(send(&[("ends", "2030-01-01")]).await.contains_text("You have chosen nobody"));
+    assert!(send(&[("ends", "2030-01-01")]).await.contains_text("Select at least one row"));
     assert!(send(&[(&user, "true"), ("ends", "2020-01-01")]).await.contains_text("Choose a day that is later"));
     let accepted = send(&[(&user, "true"), ("ends", "2030-01-01")]).await;
     assert_eq!(accepted.status, 303, "{}", accepted.text);

@@ -126,7 +126,7 @@ async fn invitations_can_be_resent_and_revoked() {
     let alice = fixture.signed_in("alice").await;
     let first = invite(&fixture, &alice, "bert@lab.example").await;
     let page = alice.get("/requests/invitations").await;
-    assert!(page.contains_text("Nobody is invited") || page.contains_text("bert@lab.example"));
+    assert!(page.contains_text("bert@lab.example"));
     let csrf = page.field_value("csrf");
     let id = page.field_value("invitation");
     fixture.advance_time(Duration::from_secs(1));
@@ -137,5 +137,42 @@ async fn invitations_can_be_resent_and_revoked() {
         assert_eq!(fixture.browser().get(&first).await.status, 410);
     }
     let bob = fixture.signed_in("bob").await.get("/requests/invitations").await;
-    assert!(bob.contains_text("You may invite nobody") && !bob.text.contains("bert@lab.example"));
+    assert!(bob.contains_text("You can’t invite users") && !bob.text.contains("bert@lab.example"));
+}
+
+#[tokio::test]
+async fn one_link_admits_members_and_verified_newcomers_until_it_is_revoked() {
+    const LINKS: &str = "/requests/invitation-links";
+    let fixture = fixture_with_team();
+    let alice = fixture.signed_in("alice").await;
+    let form = alice.get(&format!("{LINKS}?group=team")).await;
+    let ends = form.field_value("ends");
+    let fields = [("name", "Summer school"), ("max-uses", "3"), ("ends", ends.as_str())];
+    let created = alice.submit_form(LINKS, &form, &fields).await;
+    let token = created.text.split_once("/join/").unwrap().1.split_once('<').unwrap().0;
+    let path = format!("/join/{token}");
+    assert_eq!(alice.submit_form(LINKS, &form, &fields).await.status, 303, "a reload creates no second link");
+
+    let bob = fixture.signed_in("bob").await;
+    assert_eq!(bob.post(&path, &[("accept", "true")]).await.status, 403);
+    assert_eq!(bob.open_and_submit(&path, &[("accept", "true")]).await.status, 303);
+    assert_eq!(group_names(&fixture, "bob"), ["team"]);
+
+    let visitor = fixture.browser();
+    assert_eq!(visitor.open_and_submit(&path, &[("email", "bert")]).await.status, 400);
+    visitor.open_and_submit(&path, &[("email", "eve@lab.example")]).await;
+    let for_eve = latest_emailed_link(&fixture);
+    assert_eq!(fill_slowly(&fixture, &visitor, &for_eve, &BERT).await.status, 400, "it verifies only its own address");
+    visitor.open_and_submit(&path, &[("email", "bert@lab.example")]).await;
+    fill_slowly(&fixture, &visitor, &latest_emailed_link(&fixture), &BERT).await;
+    assert_eq!(group_names(&fixture, "blund"), ["team"]);
+
+    let page = alice.get(LINKS).await;
+    assert!(page.contains_text("2 / 3") && !page.text.contains(token), "{}", page.text);
+    let prompt =
+        alice.post(LINKS, &[("csrf", &page.field_value("csrf")), ("revoke", &page.field_value("revoke"))]).await;
+    assert_eq!(alice.submit_form(LINKS, &prompt, &[]).await.status, 303);
+    for ended in [&path, &for_eve] {
+        assert_eq!(visitor.get(ended).await.status, 410);
+    }
 }

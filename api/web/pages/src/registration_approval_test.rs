@@ -46,7 +46,7 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
         let decision = alice.post("/requests", &fields).await;
         let page = alice.get(decision.location()).await;
         assert!(
-            page.contains_text("Ann Lund</bdi> was refused by <bdi dir=\"auto\">bob <b></bdi>.")
+            page.contains_text("Ann Lund</bdi> was rejected by <bdi dir=\"auto\">bob <b></bdi>.")
                 && page.contains_text("Ben Lund</bdi> has an account."),
             "{}",
             page.text
@@ -55,7 +55,7 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
         outcomes.push(queued_emails(&fixture).len());
     }
     assert_eq!(outcomes[0], outcomes[1], "no second email is sent");
-    assert!(alice.get("/requests").await.contains_text("Nobody waits for your decision."));
+    assert!(alice.get("/requests").await.contains_text("No requests need your decision."));
 }
 
 #[tokio::test]
@@ -91,7 +91,7 @@ async fn lapsed_request_does_not_block_other_selected_requests() {
         page.text
     );
     assert!(
-        page.contains_text("Ann Lund</bdi> has an account.") && page.contains_text("Nobody waits for your decision.")
+        page.contains_text("Ann Lund</bdi> has an account.") && page.contains_text("No requests need your decision.")
     );
 }
 
@@ -104,7 +104,7 @@ async fn empty_selection_changes_nothing() {
     let response = alice.post("/requests", &[("csrf", &csrf), ("act", "approve")]).await;
     assert!(
         response.status == 400
-            && response.contains_text("You have chosen nobody")
+            && response.contains_text("Select at least one row")
             && response.contains_text("Ann Lund")
     );
 }
@@ -172,9 +172,9 @@ async fn search_finds_a_name_on_any_page() {
     assert!(alice.get("/requests").await.text.contains("id=\"search\""));
     let search_page = alice.get("/requests?search=+n11").await;
     assert!(
-        search_page.contains_text("1 person who waits")
+        search_page.contains_text("1 request matches.")
             && search_page.contains_text("N11 Lund")
             && !search_page.contains_text("N10 Lund")
     );
-    assert!(alice.get("/requests?search=zzz").await.contains_text("Nobody who waits has these words"));
+    assert!(alice.get("/requests?search=zzz").await.contains_text("No request matches."));
 }

@@ -1,4 +1,4 @@
-//! `/groups/{id}/add`: adds one user, or a list of users, to a group.
+//! `/groups/{id}/add`: adds users to a group, and invites the addresses that have no account.
 
 use std::collections::BTreeSet;
 
@@ -7,8 +7,9 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::RecordKey;
 use woad_identity::UserId;
-use woad_identity::access::Permission;
+use woad_identity::access::{self, Permission};
 use woad_identity::text::{to_single_line, trim};
+use woad_text_file::address_list::{self, ListEntry};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -16,31 +17,26 @@ use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
 use woad_ui::input::{FormInput, InputKind};
+use woad_ui::picker::{PickerKind, split_values};
 
 use super::GroupContext;
 use super::member_actions::{EXPIRY_FIELD, MemberAction, apply_to_all};
 use super::user_lookup::{self, UserMatch};
 use crate::path::IdPath;
+use crate::picker;
+use crate::requests::invitations::batch::{InvitationBatch, MAX_ENTRIES, MAX_LIST_CHARS};
+use crate::requests::invitations::nonce;
 
-/// The form field with names and email addresses, one per line.
+/// The picker for users.
+const PICKED_USERS: &str = "lines-users";
+/// The form field with a pasted list of names and email addresses.
 const USERS: &str = "lines-people";
 /// The prefix of the fields that select one user among several candidates.
 const CHOICE_PREFIX: &str = "who-";
-/// The maximum number of users added per request.
-const MAX_USERS: usize = 100;
 /// The maximum number of ambiguous names shown on one page.
 const MAX_PROMPTS: usize = 10;
 /// The maximum number of characters of an input line repeated in a message.
 const MAX_ECHO_CHARS: usize = 60;
-
-/// Splits a text into names: one per line, or several email addresses separated by commas, as email clients write them.
-fn split_names(text: &str) -> Vec<&str> {
-    let lines = text.lines().flat_map(|line| {
-        let is_list = line.matches('@').count() > 1;
-        line.split(move |c| c == ';' || (is_list && c == ','))
-    });
-    lines.map(trim).filter(|name| !name.is_empty()).collect()
-}
 
 /// The users that the form identifies, and the names that remain unresolved.
 #[derive(Default)]
@@ -49,16 +45,34 @@ struct ResolvedUsers {
     /// The inputs for choosing among candidates for ambiguous names.
     disambiguation_inputs: Vec<FormInput>,
     unknown: Vec<String>,
+    /// The addresses without an account, if the signed-in user may invite them.
+    invitees: Vec<ListEntry>,
 }
 
-async fn resolve_users(request: &AuthenticatedRequest, names: &[&str]) -> Result<ResolvedUsers, PageError> {
+impl ResolvedUsers {
+    fn format_invitees(&self) -> String {
+        self.invitees.iter().map(|entry| entry.address.as_str()).collect::<Vec<_>>().join(", ")
+    }
+}
+
+async fn can_invite(request: &AuthenticatedRequest, context: &GroupContext) -> Result<bool, PageError> {
+    request.read(|view| access::can_admit(view, request.realm(), &[context.id], &request.caller)).await
+}
+
+async fn resolve_users(
+    request: &AuthenticatedRequest,
+    context: &GroupContext,
+    entries: &[ListEntry],
+) -> Result<ResolvedUsers, PageError> {
     let lang = request.lang();
     let form = request.form();
     let selected = form.parameters().iter().filter(|(name, _)| name.starts_with(CHOICE_PREFIX));
     let selected: BTreeSet<UserId> = selected.filter_map(|(_, id)| UserId::parse(id).ok()).collect();
+    let may_invite = can_invite(request, context).await?;
     let resolved = request.read_listings(Permission::SearchUsers, |reader, lists| {
         let mut resolved = ResolvedUsers::default();
-        for name in names {
+        for entry in entries {
+            let name = entry.address.as_str();
             match user_lookup::resolve(reader, lists, name)? {
                 UserMatch::Unique(user) => drop(resolved.users.insert(user)),
                 UserMatch::Candidates(users) => {
@@ -74,6 +88,9 @@ async fn resolve_users(request: &AuthenticatedRequest, names: &[&str]) -> Result
                             &users,
                         ));
                     }
+                }
+                UserMatch::NotFound if may_invite && user_lookup::is_complete_address(name) => {
+                    resolved.invitees.push(entry.clone());
                 }
                 UserMatch::NotFound => resolved.unknown.push(to_single_line(name, MAX_ECHO_CHARS)),
             }
@@ -91,17 +108,25 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let form = request.form();
-    let users = FormInput {
-        kind: InputKind::TextArea,
-        hint: lang.text("group-page-add-hint"),
-        max_length: 20_000,
-        ..FormInput::single_line(USERS, lang.text("group-page-add-who"), "off")
+    let picked = FormInput {
+        required: false,
+        ..FormInput::single_line(PICKED_USERS, lang.text("group-page-add-who"), "off").into_picker(PickerKind::User)
     };
+    let hint_key =
+        if can_invite(request, context).await? { "group-page-add-invite-hint" } else { "group-page-add-hint" };
+    let pasted = FormInput {
+        kind: InputKind::TextArea,
+        hint: lang.text(hint_key),
+        max_length: MAX_LIST_CHARS,
+        required: false,
+        ..FormInput::single_line(USERS, lang.text("group-page-add-list"), "off")
+    };
+    let mut users = [picked.with_submitted(form), pasted.with_submitted(form)];
+    picker::populate(request, &mut users).await?;
     let ends = FormInput {
         hint: lang.text("group-requests-ends-hint"),
         required: false,
-        max_length: 20,
-        ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
+        ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off").into_date()
     };
     let parent_note = context
         .full_name
@@ -110,7 +135,7 @@ async fn render(
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-add-title", "group", context.row.name.as_str()),
         text: parent_note.iter().map(|message| plain(message)).collect(),
-        inputs: [users.with_submitted(form)].into_iter().chain(prompts).chain([ends.with_submitted(form)]).collect(),
+        inputs: users.into_iter().chain(prompts).chain([ends.with_submitted(form)]).collect(),
         errors,
         submit: lang.text("group-page-add-submit"),
         action: format!("{}/add", context.href()),
@@ -118,6 +143,52 @@ async fn render(
         ..ConfirmationPrompt::default()
     };
     request.render_confirmation(context.menu_section, prompt).await
+}
+
+/// Builds the confirmation that lists the addresses to invite, so that a mistyped one is noticed.
+fn build_invitation_prompt(
+    request: &AuthenticatedRequest,
+    context: &GroupContext,
+    resolved: &ResolvedUsers,
+) -> Result<ConfirmationPrompt, PageError> {
+    let lang = request.lang();
+    let mut fields = request.form().parameters().to_vec();
+    fields.retain(|(name, _)| name == USERS || name == PICKED_USERS || name.starts_with(CHOICE_PREFIX));
+    fields.push((nonce::FIELD.to_owned(), nonce::get_or_generate(request)?));
+    Ok(ConfirmationPrompt {
+        title: lang.with("group-page-invite-title", "group", context.row.name.as_str()),
+        text: vec![
+            plain(&lang.with("group-page-invite-text", "addresses", resolved.format_invitees())),
+            plain(&lang.with("group-page-invite-known", "count", resolved.users.len())),
+        ],
+        submit: lang.text("group-page-invite-submit"),
+        action: format!("{}/add", context.href()),
+        fields,
+        confirmation_value: resolved.invitees.len().to_string(),
+        back_url: context.href(),
+        ..ConfirmationPrompt::default()
+    })
+}
+
+/// Adds the users, sends the invitations, and reports both on the group's page.
+async fn add_and_invite(
+    request: &AuthenticatedRequest,
+    context: &GroupContext,
+    resolved: ResolvedUsers,
+    expires_ms: Option<u64>,
+) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let users: Vec<UserId> = resolved.users.into_iter().collect();
+    let mut summary = apply_to_all(request, context, &users, MemberAction::Add(expires_ms)).await?;
+    if !resolved.invitees.is_empty() {
+        let batch = InvitationBatch { request, groups: &[context.id], language: lang.tag() };
+        for (entry, outcome) in batch.send_all(resolved.invitees).await? {
+            let messages = if outcome.is_failure() { &mut summary.rejected } else { &mut summary.invited };
+            messages.push(format!("{} – {}", entry.address, lang.text(outcome.message_key())));
+        }
+    }
+    let outcome = summary.into_outcome(lang, context, "group-page-added", "group-page-was-in");
+    request.redirect_with_outcome(&context.href(), outcome).await
 }
 
 /// `GET /groups/{id}/add`.
@@ -142,13 +213,16 @@ pub(super) async fn submit(
     }
     let lang = request.lang();
     let form = request.form();
-    let names = split_names(form.get(USERS).unwrap_or_default());
+    let mut entries = address_list::parse(form.get(USERS).unwrap_or_default());
+    for name in split_values(form.get(PICKED_USERS).unwrap_or_default()) {
+        entries.push(ListEntry { address: name.to_owned(), name: String::new() });
+    }
     let mut errors = FormErrors::empty();
-    if names.is_empty() {
+    if entries.is_empty() {
         errors.push(USERS, lang.text("group-page-add-no-users"));
     }
-    if names.len() > MAX_USERS {
-        errors.push(USERS, lang.with("group-page-add-many", "count", MAX_USERS));
+    if entries.len() > MAX_ENTRIES {
+        errors.push(USERS, lang.with("group-page-add-many", "count", MAX_ENTRIES));
     }
     let expires_ms = match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
         "" => None,
@@ -163,9 +237,12 @@ pub(super) async fn submit(
     if !errors.is_empty() {
         return render(&request, &context, Vec::new(), errors).await;
     }
-    let resolved = resolve_users(&request, &names).await?;
+    let resolved = resolve_users(&request, &context, &entries).await?;
     if !resolved.unknown.is_empty() {
         errors.push(USERS, lang.with("group-page-add-unknown", "names", resolved.unknown.join(", ")));
+    }
+    if expires_ms.is_some() && !resolved.invitees.is_empty() {
+        errors.push(EXPIRY_FIELD, lang.with("group-page-invite-no-expiry", "addresses", resolved.format_invitees()));
     }
     for prompt in &resolved.disambiguation_inputs {
         errors.push(prompt.id.clone(), prompt.label.clone());
@@ -173,19 +250,9 @@ pub(super) async fn submit(
     if !errors.is_empty() {
         return render(&request, &context, resolved.disambiguation_inputs, errors).await;
     }
-    let users: Vec<UserId> = resolved.users.into_iter().collect();
-    let summary = apply_to_all(&request, &context, &users, MemberAction::Add(expires_ms)).await?;
-    let outcome = summary.into_outcome(lang, &context, "group-page-added", "group-page-was-in");
-    request.redirect_with_outcome(&context.href(), outcome).await
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn pasted_list_is_split_by_line_or_by_commas_between_emails() {
-        assert_eq!(split_names("mira\r\n Vogt, Ben \n\n"), ["mira", "Vogt, Ben"]);
-        assert_eq!(split_names("Mira <m@x.example>, b@x.example; ada"), ["Mira <m@x.example>", "b@x.example", "ada"]);
+    if !resolved.invitees.is_empty() && !request.has_confirmed(&resolved.invitees.len().to_string()) {
+        let prompt = build_invitation_prompt(&request, &context, &resolved)?;
+        return request.render_confirmation(context.menu_section, prompt).await;
     }
+    add_and_invite(&request, &context, resolved, expires_ms).await
 }

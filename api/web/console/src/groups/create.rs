@@ -15,19 +15,22 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
 
 use super::edit::{DESCRIPTION, NAME, description_input, join_lines, name_input};
-use super::picker::{self, GroupScope, GroupSelection};
+use super::parent_field::{self, PARENT};
+use super::visibility::GroupScope;
 use super::{edit, href, nav_entry};
 use crate::references::name_error_key;
 
-/// The form field for the parent group.
-const PARENT: &str = "parent";
 /// The form field with the new group's ID, so that submitting the form twice creates only one group.
 const ID: &str = "id";
 
 async fn render(request: &AuthenticatedRequest, scope: &GroupScope, errors: FormErrors) -> Result<Response, PageError> {
     let lang = request.lang();
     let form = request.form();
-    let parent_hint = GroupId::parse(request.query_param("below")).ok();
+    let only_managed = match scope {
+        GroupScope::Subtrees(roots) if roots.len() == 1 => roots.first().copied().map(GroupId),
+        _ => None,
+    };
+    let parent_hint = GroupId::parse(request.query_param("below")).ok().or(only_managed);
     let (nav, parent_hint) = request
         .read(|view| {
             let reader = request.authorize_read(view, Permission::ManageAnyGroup)?;
@@ -39,15 +42,11 @@ async fn render(request: &AuthenticatedRequest, scope: &GroupScope, errors: Form
         Some(id) => id,
         None => GroupId::from_random(request.page.random()?),
     };
-    let parent = FormInput {
-        value: parent_hint.unwrap_or_default(),
-        // Group managers may create only subgroups of the groups that they manage.
-        required: *scope != GroupScope::All,
-        ..FormInput::single_line(PARENT, lang.text("group-page-parent"), "off")
-    };
-    let mut inputs = vec![FormInput { original_value: None, ..name_input(lang, "") }.with_submitted(form)];
-    inputs.extend(picker::build_inputs(request, parent, scope).await?);
-    inputs.push(FormInput { original_value: None, ..description_input(lang, "") }.with_submitted(form));
+    let inputs = vec![
+        FormInput { original_value: None, ..name_input(lang, "") }.with_submitted(form),
+        parent_field::build_input(request, scope, &parent_hint.unwrap_or_default()).await?,
+        FormInput { original_value: None, ..description_input(lang, "") }.with_submitted(form),
+    ];
     let prompt = ConfirmationPrompt {
         title: lang.text("tree-new-title"),
         inputs,
@@ -90,12 +89,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let lang = request.lang();
     let form = request.form();
-    let parent = match picker::parse_selection(&request, PARENT, &scope).await? {
-        GroupSelection::Group { id, .. } => Some(id),
-        GroupSelection::Empty if scope == GroupScope::All => None,
-        GroupSelection::Empty | GroupSelection::Unknown => {
-            return render(&request, &scope, FormErrors::single(PARENT, lang.text("tree-unknown"))).await;
-        }
+    let parent = match parent_field::parse(&request, &scope).await? {
+        Ok(parent) => parent.map(|(id, _)| id),
+        Err(errors) => return render(&request, &scope, errors).await,
     };
     let id = form.get(ID).and_then(|id| GroupId::parse(id).ok());
     let new = NewGroup {

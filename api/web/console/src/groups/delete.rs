@@ -118,6 +118,7 @@ pub(super) async fn submit(
             title: lang.with("group-page-delete-title", "group", context.full_name.as_str()),
             text: impact.paragraphs(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
             submit: lang.with("group-page-delete", "group", context.row.name.as_str()),
+            is_destructive: true,
             action: format!("{}/delete", context.href()),
             confirmation_value: confirmation,
             back_url: context.href(),

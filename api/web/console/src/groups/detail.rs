@@ -9,7 +9,7 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
 use woad_identity::RecordKey as _;
-use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::users::group::Memberships;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -47,6 +47,8 @@ struct GroupPage {
     description: String,
     ancestors: Vec<AncestorLink>,
     permissions: GroupPermissions,
+    /// The URLs for inviting addresses and for creating an invitation link, if the caller may invite to this group.
+    invitation_urls: Option<(String, String)>,
     /// The URL and count of pending membership requests, if the caller can decide on any.
     pending_requests_link: Option<(String, String)>,
     count: String,
@@ -69,16 +71,6 @@ struct GroupPage {
     errors: FormErrors,
 }
 
-impl GroupPage {
-    fn has_start_times(&self) -> bool {
-        self.members.iter().any(|member| member.from.is_some())
-    }
-
-    fn has_end_times(&self) -> bool {
-        self.members.iter().any(|member| member.until.is_some())
-    }
-}
-
 /// The caller's permissions on the group.
 #[derive(Clone, Copy, Debug)]
 struct GroupPermissions {
@@ -95,6 +87,7 @@ struct MemberRow {
     id: String,
     name: String,
     user_name: String,
+    email: String,
     /// The first day of membership, if it is in the future.
     from: Option<FormattedTime>,
     /// The last day of membership.
@@ -139,6 +132,7 @@ fn member_row(
     let Some(user) = reader.user(id)?.map(|user| user.row) else { return Ok(None) };
     Ok(Some(MemberRow {
         name: display_name(&user),
+        email: user.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
         user_name: user.user_name,
         from: (membership.row.starts_ms > now_ms).then(|| time_format::format_date(lang, membership.row.starts_ms)),
         until: (membership.row.expires_ms != 0)
@@ -221,10 +215,12 @@ pub(super) async fn render(
             load_ancestors(request, view, context.row.parent())?,
             permissions,
             waiting,
+            access::can_admit(view, request.realm(), &[context.id], &request.caller)?,
             managers,
         ))
     });
-    let (layout, ancestors, permissions, pending_requests_link, managers) = frame.await?;
+    let (layout, ancestors, permissions, pending_requests_link, can_invite, managers) = frame.await?;
+    let with_group = |path: &str| urls::build(path, &[("group", &context.full_name)]);
     let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
     let filter_tab = |filter_value: &str, key: &str| {
         (
@@ -244,6 +240,8 @@ pub(super) async fn render(
         description: context.row.description.clone(),
         ancestors,
         permissions,
+        invitation_urls: can_invite
+            .then(|| (with_group("/requests/invitations"), with_group("/requests/invitation-links"))),
         pending_requests_link,
         count: format_count(lang, &batch, is_filtered),
         search: (!text.is_empty() || batch.group_size.is_none_or(|size| size >= SEARCH_THRESHOLD))
@@ -260,8 +258,7 @@ pub(super) async fn render(
         end_time_input: FormInput {
             hint: lang.text("group-requests-ends-hint"),
             required: false,
-            max_length: 20,
-            ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
+            ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off").into_date()
         }
         .with_submitted(request.form()),
         managers,

@@ -18,15 +18,16 @@ use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
+use woad_ui::picker::PickerKind;
 use woad_ui::time_format::{self, FormattedTime};
 
-use super::user_lookup::{self, UserMatch};
 use super::{GroupContext, with_undo_fields};
 use crate::path::IdPath;
+use crate::picker;
 
-/// The form field for a name or an email address.
+/// The picker for the new manager.
 const USER_QUERY: &str = "who";
-/// The form field that selects one user among several candidates.
+/// The field in which the form of Woad 0.3 submits a suggested user.
 const USER_ID: &str = "who-id";
 /// The form field with the role holder, in the format of [`format_holder`].
 const HOLDER: &str = "holder";
@@ -100,18 +101,16 @@ pub(super) fn list_managers(
 async fn render(
     request: &AuthenticatedRequest,
     context: &GroupContext,
-    choice: Option<FormInput>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let lang = request.lang();
-    let user_input = FormInput {
-        hint: lang.text("group-page-manager-hint"),
-        ..FormInput::single_line(USER_QUERY, lang.text("group-page-manager-who"), "off")
-    };
+    let user_input = FormInput::single_line(USER_QUERY, lang.text("group-page-manager-who"), "off");
+    let mut inputs = vec![user_input.into_picker(PickerKind::User).with_submitted(request.form())];
+    picker::populate(request, &mut inputs).await?;
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-manager-title", "group", context.row.name.as_str()),
         text: vec![plain(&lang.text("group-page-manager-text"))],
-        inputs: [user_input.with_submitted(request.form())].into_iter().chain(choice).collect(),
+        inputs,
         errors,
         submit: lang.text("group-page-manager-submit"),
         action: format!("{}/managers", context.href()),
@@ -128,7 +127,7 @@ pub(super) async fn show(
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let context = GroupContext::load(&request, &path, |_| Permission::Administer).await?;
-    render(&request, &context, None, FormErrors::empty()).await
+    render(&request, &context, FormErrors::empty()).await
 }
 
 /// Resolves the submitted manager. The inner `Err` is the form page, shown again if the name is unknown or ambiguous.
@@ -141,25 +140,12 @@ async fn resolve_holder(
     if let Some(holder) = form.get(HOLDER).and_then(parse_holder) {
         return Ok(Ok(holder));
     }
-    if let Some(user) = form.get(USER_ID).and_then(|id| UserId::parse(id).ok()) {
-        return Ok(Ok(RoleHolder::User(user)));
+    let text = trim(form.get(USER_ID).or_else(|| form.get(USER_QUERY)).unwrap_or_default());
+    let found = request.read(|view| picker::find_user(request.authorize_read(view, Permission::SearchUsers)?, text));
+    if let Some(user) = found.await? {
+        return Ok(Ok(RoleHolder::User(user.id())));
     }
-    let text = trim(form.get(USER_QUERY).unwrap_or_default());
-    let user_match = request
-        .read_listings(Permission::SearchUsers, |reader, lists| user_lookup::resolve(reader, lists, text))
-        .await?;
-    let (choice, errors) = match user_match {
-        UserMatch::Unique(user) => return Ok(Ok(RoleHolder::User(user))),
-        UserMatch::Candidates(users) => {
-            let prompt = user_lookup::candidate_input(lang, USER_ID, text, &users);
-            let errors = FormErrors::single(USER_ID, prompt.label.clone());
-            (Some(prompt), errors)
-        }
-        UserMatch::NotFound => {
-            (None, FormErrors::single(USER_QUERY, lang.with("group-page-add-unknown", "names", text)))
-        }
-    };
-    render(request, context, choice, errors).await.map(Err)
+    render(request, context, FormErrors::single(USER_QUERY, lang.text("group-page-manager-choose"))).await.map(Err)
 }
 
 fn error_message(lang: Lang, error: RoleError, name: &str) -> String {
@@ -186,7 +172,7 @@ pub(super) async fn submit(
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let context = GroupContext::load(&request, &path, |_| Permission::Administer).await?;
     if request.is_redisplay() {
-        return render(&request, &context, None, FormErrors::empty()).await;
+        return render(&request, &context, FormErrors::empty()).await;
     }
     let holder = match resolve_holder(&request, &context).await? {
         Ok(holder) => holder,

@@ -113,6 +113,8 @@ pub(super) struct MemberActionSummary {
     pub(super) unchanged: Vec<String>,
     /// A message for each user who was skipped.
     pub(super) rejected: Vec<String>,
+    /// A message for each address that was invited instead.
+    pub(super) invited: Vec<String>,
     /// The data needed to undo the action.
     pub(super) before: MembershipUndo,
 }
@@ -136,8 +138,11 @@ impl MemberActionSummary {
         let mut messages = self.rejected;
         messages.extend(self.changed.into_iter().map(|name| format_line(changed, name)));
         messages.extend(self.unchanged.into_iter().map(|name| format_line(unchanged, name)));
+        // Undo would not revoke the invitations.
+        let can_undo = self.invited.is_empty();
+        messages.extend(self.invited);
         let outcome = multiline_outcome(messages, is_success);
-        match self.before.encode().filter(|text| !text.is_empty()) {
+        match self.before.encode().filter(|text| can_undo && !text.is_empty()) {
             Some(text) => outcome.with_undo(context.href(), &[(ACTION_FIELD, "back"), (PREVIOUS, &text)]),
             None => outcome,
         }
@@ -286,6 +291,7 @@ async fn removal_prompt(
         title: lang.format_count("group-page-remove-title", users.len()),
         text: vec![plain(&lang.format_count("group-page-remove-below", subgroups))],
         submit: lang.with("group-page-remove", "group", context.row.name.as_str()),
+        is_destructive: true,
         action: return_url(&request.page.call),
         fields,
         confirmation_value: confirmation,

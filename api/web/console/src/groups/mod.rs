@@ -10,6 +10,7 @@ mod managers;
 mod member_actions;
 mod member_list;
 mod move_group;
+mod parent_field;
 pub(crate) mod picker;
 mod tree;
 pub(crate) mod undo;

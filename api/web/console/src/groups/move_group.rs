@@ -4,7 +4,6 @@ use axum::response::Response;
 use fluent_bundle::FluentArgs;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::users::group::{MAX_MOVED_MEMBERS, MoveGroupError, set_parent};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -13,15 +12,12 @@ use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
-use woad_ui::input::FormInput;
 
-use super::picker::{self, GroupScope, GroupSelection};
+use super::parent_field::{self, PARENT};
+use super::visibility::GroupScope;
 use super::{GroupContext, with_undo_fields};
 use crate::path::IdPath;
 use crate::references::name_error_key;
-
-/// The form field for the new parent group.
-const PARENT: &str = "parent";
 
 fn form_url(context: &GroupContext) -> String {
     format!("{}/move", context.href())
@@ -34,15 +30,10 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let current_parent = context.full_name.rsplit_once('/').map_or("", |(current_parent, _)| current_parent);
-    let parent = FormInput {
-        value: current_parent.to_owned(),
-        required: false,
-        ..FormInput::single_line(PARENT, lang.text("group-page-parent"), "off")
-    };
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-move-title", "group", context.row.name.as_str()),
         text: vec![plain(&lang.text("group-page-move-text"))],
-        inputs: picker::build_inputs(request, parent, &GroupScope::All).await?,
+        inputs: vec![parent_field::build_input(request, &GroupScope::All, current_parent).await?],
         errors,
         submit: lang.text("group-page-move"),
         action: form_url(context),
@@ -88,14 +79,11 @@ pub(super) async fn submit(
     }
     let lang = request.lang();
     let current_parent = context.row.parent();
-    let (parent, name): (Option<GroupId>, String) =
-        match picker::parse_selection(&request, PARENT, &GroupScope::All).await? {
-            GroupSelection::Empty => (None, String::new()),
-            GroupSelection::Group { id, full_name } => (Some(id), full_name),
-            GroupSelection::Unknown => {
-                return render(&request, &context, FormErrors::single(PARENT, lang.text("tree-unknown"))).await;
-            }
-        };
+    let (parent, name) = match parent_field::parse(&request, &GroupScope::All).await? {
+        Ok(Some((id, full_name))) => (Some(id), full_name),
+        Ok(None) => (None, String::new()),
+        Err(errors) => return render(&request, &context, errors).await,
+    };
     if parent == current_parent {
         return request
             .redirect_with_outcome(&context.href(), FlashMessage::success(lang.text("group-page-move-is")))

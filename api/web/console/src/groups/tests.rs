@@ -88,7 +88,7 @@ async fn removed_member_keeps_account_and_undo_restores_expiry() {
     assert!(fixture.read_as_system(|reader| Ok(reader.user(MIRA)?.is_some() && reader.group(id(1))?.is_some())));
 
     let (_, page) = follow_redirect(&browser, &browser.submit_form(&to, &page, &[]).await).await;
-    assert!(page.contains_text("All is as it was before."), "{}", page.text);
+    assert!(page.contains_text("The change was undone."), "{}", page.text);
     assert_eq!(membership_expiries(&fixture, MIRA), before);
 }
 
@@ -107,9 +107,9 @@ async fn manager_sees_own_group_however_many_sort_before_it() {
         list.text
     );
     let field = browser.get("/groups/new").await;
-    assert!(field.contains_text("<option value=\"zeta\"") && !field.contains_text("a group called"), "{}", field.text);
+    assert!(field.contains_text("data-value=\"zeta\"") && !field.contains_text("a group called"), "{}", field.text);
     assert_eq!(browser.get(&format!("/groups/{}", id(1))).await.status, 200);
-    assert_eq!(browser.get("/groups?search=called").await.text.matches("<tr><td>").count(), 0);
+    assert_eq!(browser.get("/groups?search=called").await.text.matches("<tr><td").count(), 0);
     assert_eq!(fixture.browser("ben").get("/groups").await.status, 403, "a user who manages no group is denied");
 }
 
@@ -144,7 +144,7 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
     );
     let last = get_page(&format!("{level}&from=500")).await;
     assert!(last.contains_text("a group called 0599"), "{}", last.text);
-    assert!(get_page(&format!("/groups/{}", id(1))).await.contains_text("All 600 groups below"));
+    assert!(get_page(&format!("/groups/{}", id(1))).await.contains_text("All 600 subgroups"));
     assert!(get_page("/groups?search=0599").await.contains_text("big/a group called 0599"));
     get_page("/groups?search=group").await;
     get_page("/groups/new").await;
@@ -153,7 +153,7 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
     assert!(search_page.contains_text("value=\"big/a group called 0599\""), "{}", search_page.text);
     let chosen = [("name", "x"), ("parent", "called 0599"), ("parent-alike", "big/a group called 0599")];
     let (_, created) = follow_redirect(&browser, &browser.open_and_submit("/groups/new", &chosen).await).await;
-    assert!(created.contains_text("The group x is there."), "{}", created.text);
+    assert!(created.contains_text("The group x was created."), "{}", created.text);
 }
 
 #[tokio::test]
@@ -164,8 +164,8 @@ async fn manager_adds_pasted_list_and_gets_result_per_user() {
     let browser = fixture.browser("mira");
     let add = format!("/groups/{}/add", id(1));
     let unclear = browser.open_and_submit(&add, &[("lines-people", "ada\r\nzoe\r\nexample.org")]).await;
-    assert!(unclear.status == 400 && unclear.contains_text("Nobody here is called: zoe"), "{}", unclear.text);
-    assert!(unclear.contains_text("Whom do you mean by “example.org”?"), "{}", unclear.text);
+    assert!(unclear.status == 400 && unclear.contains_text("No user matches: zoe"), "{}", unclear.text);
+    assert!(unclear.contains_text("Which user do you mean by “example.org”?"), "{}", unclear.text);
     assert_eq!(membership_expiries(&fixture, ADA), [], "no user is added until all names are resolved");
 
     let ben = BEN.to_string();
@@ -174,9 +174,9 @@ async fn manager_adds_pasted_list_and_gets_result_per_user() {
     assert!(page.contains_text("Ada is in zeta now.") && page.contains_text("Ben is in zeta now."), "{}", page.text);
     assert_eq!(membership_expiries(&fixture, BEN), [("zeta".to_owned(), END_OF_JANUARY_MS)]);
     let (_, page) = follow_redirect(&browser, &browser.submit_form(&to, &page, &[]).await).await;
-    assert!(page.contains_text("Nobody is in this group yet."), "{}", page.text);
+    assert!(page.contains_text("This group has no members yet."), "{}", page.text);
     assert!(
-        page.contains_text("Change description") && !page.contains_text("Change name"),
+        page.contains_text("Edit description") && !page.contains_text("Edit group"),
         "managers cannot rename a group: {}",
         page.text
     );
@@ -216,7 +216,7 @@ async fn removing_many_members_requires_confirmation_with_counts() {
     fields.push(("act", "remove"));
     let prompt = browser.submit_form_to(&atlas, &page, &atlas, &fields).await;
     assert!(
-        prompt.contains_text("Remove 50 people from the group?") && prompt.contains_text("They leave 1 group below it"),
+        prompt.contains_text("Remove 50 users from the group?") && prompt.contains_text("They leave 1 subgroup"),
         "{}",
         prompt.text
     );
@@ -260,7 +260,7 @@ async fn expiry_changes_for_selected_members() {
     let atlas = format!("/groups/{}", id(1));
     let expiring_page = browser.get(&format!("{atlas}?only=soon")).await;
     assert!(
-        expiring_page.contains_text("1 member fits.")
+        expiring_page.contains_text("1 member matches.")
             && expiring_page.contains_text("Mira")
             && !expiring_page.contains_text(">Ben<"),
         "{}",
@@ -272,7 +272,7 @@ async fn expiry_changes_for_selected_members() {
     let both_members_form = [(&*mira, "true"), (&*ben, "true"), ("ends", "28.2.2027"), ("act", "end")];
     let (to, page) =
         follow_redirect(&browser, &browser.submit_form_to(&atlas, &page, &atlas, &both_members_form).await).await;
-    assert!(page.contains_text("Mira has a new last day in atlas."), "{}", page.text);
+    assert!(page.contains_text("Mira has a new expiry date in atlas."), "{}", page.text);
     let february = END_OF_JANUARY_MS + 28 * DAY_MS;
     assert_eq!(
         (membership_expiries(&fixture, MIRA)[0].1, membership_expiries(&fixture, BEN)[0].1),
@@ -286,7 +286,7 @@ async fn expiry_changes_for_selected_members() {
 
     let page = browser.get(&atlas).await;
     let unknown = browser.submit_form_to(&atlas, &page, &atlas, &[("act", "remove")]).await;
-    assert!(unknown.status == 400 && unknown.contains_text("You have chosen nobody"), "{}", unknown.text);
+    assert!(unknown.status == 400 && unknown.contains_text("Select at least one row"), "{}", unknown.text);
     let file = browser.get(&format!("{atlas}?as=csv")).await;
     let rows = "ben,,,Ben,ben@example.org,atlas,\r\nmira,,,Mira,mira@example.org,atlas,2027-01-31\r\n";
     assert!(file.text.ends_with(rows), "{}", file.text);
@@ -311,7 +311,7 @@ async fn group_is_renamed_moved_and_deleted_after_confirmation() {
 
     let move_path = format!("{pulsars}/move");
     let prompt = browser.open_and_submit(&move_path, &[("parent", "atlas")]).await;
-    assert!(prompt.contains_text("Its member comes into atlas as well"), "{}", prompt.text);
+    assert!(prompt.contains_text("Its member joins atlas as well"), "{}", prompt.text);
     follow_redirect(&browser, &browser.submit_form(&move_path, &prompt, &[]).await).await;
     assert_eq!(group_name(), "atlas/pulsars");
 
@@ -321,12 +321,12 @@ async fn group_is_renamed_moved_and_deleted_after_confirmation() {
     assert!(page.contains_text("x.example/a=b"), "{}", page.text);
     let managers = browser.open_and_submit(&format!("{pulsars}/managers"), &[("who", "ben@example.org")]).await;
     let (_, page) = follow_redirect(&browser, &managers).await;
-    assert!(page.contains_text("Ben looks after the group now."), "{}", page.text);
+    assert!(page.contains_text("Ben manages the group now."), "{}", page.text);
 
     let delete = format!("{pulsars}/delete");
     let prompt = browser.submit_form_to(&pulsars, &page, &delete, &[]).await;
     assert!(
-        prompt.contains_text("1 person is in it.") && prompt.contains_text("1 group below it is deleted"),
+        prompt.contains_text("It has 1 member.") && prompt.contains_text("1 subgroup is deleted"),
         "{}",
         prompt.text
     );

@@ -27,8 +27,6 @@ use super::{AncestorLink, href, load_ancestors, nav_entry};
 const DEFAULT_PAGE_SIZE: &str = "100";
 /// The maximum number of characters of a description shown in the list.
 const MAX_DESCRIPTION_CHARS: usize = 80;
-/// The list offers a search once it has this many groups.
-const SEARCH_THRESHOLD: usize = 11;
 
 #[derive(Template)]
 #[template(path = "group_tree.html")]
@@ -38,7 +36,7 @@ struct GroupTreePage {
     ancestors: Vec<AncestorLink>,
     /// The URL for creating a group; `None` if the caller may not create one here.
     create_url: Option<String>,
-    search: Option<String>,
+    search: String,
     count: String,
     rows: Vec<GroupRow>,
     paging: Pagination,
@@ -52,16 +50,6 @@ struct GroupRow {
     /// The URL and count of its subgroups.
     subgroups_link: Option<(String, String)>,
     notes: String,
-}
-
-impl GroupTreePage {
-    fn has_below(&self) -> bool {
-        self.rows.iter().any(|row| row.subgroups_link.is_some())
-    }
-
-    fn has_notes(&self) -> bool {
-        self.rows.iter().any(|row| !row.notes.is_empty())
-    }
 }
 
 /// The part of the tree, or the search, to show.
@@ -158,7 +146,6 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     });
     let (layout, ancestors, can_add) = frame.await?;
     let is_search = !tree_query.text.is_empty();
-    let can_search = is_search || total >= SEARCH_THRESHOLD || rows.iter().any(|row| row.subgroups_link.is_some());
     let paging = Pagination::new(lang, call, total).with_sizes(call, rows.len());
     let template = GroupTreePage {
         layout,
@@ -168,7 +155,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         },
         ancestors,
         create_url: can_add.then(|| urls::build("/groups/new", &[("below", request.query_param("below"))])),
-        search: can_search.then(|| tree_query.text.to_owned()),
+        search: tree_query.text.to_owned(),
         count: lang.format_count(if is_search { "tree-found" } else { "tree-count" }, total),
         rows,
         paging: if total == 0 { paging } else { paging.with_csv(call) },

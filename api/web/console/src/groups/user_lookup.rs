@@ -7,8 +7,7 @@ use woad_identity::UserId;
 use woad_identity::access::ReadAccess;
 use woad_identity::listing::RealmLists;
 use woad_identity::listing::users::UserListQuery;
-use woad_identity::text::trim;
-use woad_identity::users::user::Users;
+use woad_identity::users::user::{Users, is_email};
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 
@@ -26,16 +25,17 @@ pub(super) enum UserMatch {
     NotFound,
 }
 
+/// Returns whether a text is an email address with a full domain, and not just the beginning of one.
+pub(super) fn is_complete_address(text: &str) -> bool {
+    is_email(text) && text.rsplit_once('@').is_some_and(|(_, domain)| domain.contains('.'))
+}
+
 /// Resolves `text` to a user or to a list of candidates.
 pub(super) fn resolve(
     reader: ReadAccess<'_, View<'_>>,
     lists: &RealmLists,
     text: &str,
 ) -> Result<UserMatch, AbortError> {
-    // Accept the form that email clients copy: `Mira Vogt <mira@example.org>`.
-    let email_address =
-        text.split_once('<').and_then(|(_, rest)| rest.split_once('>')).map(|(email_address, _)| email_address);
-    let text = trim(email_address.unwrap_or(text));
     if let Some(user) = reader.user_by_name(text)? {
         return Ok(UserMatch::Unique(user.id()));
     }
@@ -43,7 +43,8 @@ pub(super) fn resolve(
     if let [user] = email_matches.as_slice() {
         return Ok(UserMatch::Unique(user.id()));
     }
-    if email_matches.is_empty() {
+    // A complete address belongs to a new user, even if it is part of another address.
+    if email_matches.is_empty() && !is_complete_address(text) {
         let terms = UserListQuery::parse_terms(text);
         if terms.is_empty() {
             return Ok(UserMatch::NotFound);

@@ -2,8 +2,7 @@
 
 mod deletions;
 mod groups;
-mod invitation_actions;
-mod invitation_list;
+pub(crate) mod invitations;
 mod registrations;
 mod tabs;
 
@@ -21,7 +20,9 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/requests/groups", groups::decide),
         Route::get("/requests/groups/{group}", groups::show_expiring),
         Route::post("/requests/groups/{group}", groups::extend),
-        Route::get("/requests/invitations", invitation_list::show),
-        Route::post("/requests/invitations", invitation_actions::submit),
+        Route::get("/requests/invitations", invitations::list::show),
+        Route::post("/requests/invitations", invitations::actions::submit),
+        Route::get("/requests/invitation-links", invitations::links::show),
+        Route::post("/requests/invitation-links", invitations::link_actions::submit),
     ]
 }

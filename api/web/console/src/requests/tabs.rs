@@ -12,14 +12,16 @@ pub(crate) enum RequestsTab {
     Registrations,
     Groups,
     Invitations,
+    InvitationLinks,
     Deletions,
 }
 
 impl RequestsTab {
-    const ALL: [(Self, &'static str, &'static str); 4] = [
+    const ALL: [(Self, &'static str, &'static str); 5] = [
         (Self::Registrations, "/requests", "requests-registrations"),
         (Self::Groups, "/requests/groups", "requests-groups"),
         (Self::Invitations, "/requests/invitations", "requests-invitations"),
+        (Self::InvitationLinks, "/requests/invitation-links", "invite-links"),
         (Self::Deletions, "/requests/deletions", "deletions-tab"),
     ];
 
@@ -28,6 +30,7 @@ impl RequestsTab {
             Self::Registrations => counts.registrations,
             Self::Groups => counts.group_requests,
             Self::Invitations => counts.claims,
+            Self::InvitationLinks => 0,
             Self::Deletions => counts.deletions,
         }
     }

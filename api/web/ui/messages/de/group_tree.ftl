@@ -1,9 +1,8 @@
 # The group tree, the group detail page and the group picker.
 tree-title = Gruppen
-tree-above = Gruppen darüber
-tree-below-title = Gruppen unter { $group }
+tree-below-title = Untergruppen von { $group }
 tree-new = Neue Gruppe
-tree-search = Gruppe nach einem Teil ihres Namens finden
+tree-search = Gruppen suchen
 tree-count =
     { $count ->
         [0] Hier gibt es noch keine Gruppe.
@@ -17,7 +16,7 @@ tree-found =
        *[other] { $number } Gruppen haben das in ihrem Namen.
     }
 tree-group = Gruppe
-tree-further = Gruppen darunter
+tree-further = Untergruppen
 tree-below =
     { $count ->
         [one] 1 Gruppe
@@ -35,8 +34,8 @@ tree-choose-hint = Ihr ganzer Name, zum Beispiel array/pulsars, oder ein Teil da
 tree-alike = Meinen Sie eine von diesen?
 tree-alike-more = { $number } weitere Gruppen haben das in ihrem Namen. Schreiben Sie mehr vom Namen, um sie zu finden.
 
-group-page-add = Personen hinzufügen
-group-page-search = Mitglieder nach Name oder Adresse finden
+group-page-add = Mitglieder hinzufügen
+group-page-search = Mitglieder suchen
 group-page-filter = Welche Mitglieder
 group-page-all = Alle
 group-page-soon = Enden in den nächsten zwei Monaten
@@ -57,16 +56,16 @@ group-page-found =
        *[other] { $number } Mitglieder passen.
     }
 group-page-found-more = Noch wurden nicht alle Mitglieder durchgesehen. Auf der nächsten Seite können weitere stehen.
-group-page-from = Erster Tag
+group-page-from = Ab
 group-page-waiting =
     { $count ->
         [one] 1 Person möchte in die Gruppe
        *[other] { $number } Personen möchten in die Gruppe
     }
-group-page-decide = Entscheiden
+group-page-decide = Anfragen prüfen
 
-group-page-end-title = Letzten Tag der Ausgewählten ändern
-group-page-end = Letzten Tag festlegen
+group-page-end-title = Ablaufdatum festlegen…
+group-page-end = Ablaufdatum speichern
 group-page-remove = Aus { $group } entfernen
 group-page-no-users = Sie haben niemanden ausgewählt, daher ist nichts geschehen.
 group-page-remove-title =
@@ -101,22 +100,42 @@ group-page-not-over = { $name }: Dieser Tag ist vorbei, oder die Mitgliedschaft 
 group-page-not-many = { $name } ist in zu vielen Gruppen.
 group-page-not-outranked = { $name }: Diese Gruppe verleiht Rechte, daher entscheidet nur die Administration, wer darin ist. Eigene Rechte kann niemand verlängern.
 
-group-page-add-title = Wer soll in { $group } sein?
+group-page-add-title = Mitglieder zu { $group } hinzufügen
 group-page-add-above = Sie kommen auch in { $group }, wenn sie dort noch nicht sind.
-group-page-add-who = Neue Mitglieder
-group-page-add-hint = Benutzernamen, E-Mail-Adressen oder Teile von Namen, eine Person pro Zeile. Sie können eine Liste einfügen.
+group-page-add-who = Benutzer
+group-page-add-hint = Benutzernamen oder E-Mail-Adressen, zeilenweise oder aus einer E-Mail oder Tabelle kopiert.
 group-page-add-submit = Hinzufügen
 group-page-add-no-users = Schreiben Sie, wer hinzukommen soll.
 group-page-add-many = Höchstens { $count } Personen können auf einmal hinzukommen.
 group-page-add-unknown = So heißt hier niemand: { $names }
+tree-empty = Keine Gruppen
+tree-empty-text = Gruppen geben ihren Mitgliedern Rollen und Zugang zu Anwendungen.
+group-page-member-list = Mitglieder
+group-page-membership = Mitgliedschaft
+group-page-empty = Keine Mitglieder
+group-page-no-expiry = Unbefristet
+group-page-selected = Ausgewählte Mitglieder
+group-page-add-list = Oder eine Liste einfügen
+group-page-add-invite-hint = Benutzernamen oder E-Mail-Adressen, zeilenweise. Adressen ohne Konto werden eingeladen.
+group-page-invite = Einladen
+group-page-invite-title = Neue Benutzer in { $group } einladen?
+group-page-invite-text = Diese Adressen haben kein Konto und erhalten eine Einladung: { $addresses }
+group-page-invite-known = Bestehende Benutzer, die sofort hinzugefügt werden: { $count }
+group-page-invite-submit = Hinzufügen und einladen
+group-page-invite-no-expiry = Eine Einladung kann kein Ablaufdatum setzen. Entfernen Sie das Datum oder die Adressen ohne Konto: { $addresses }
+group-page-manager-choose = Wählen Sie einen Benutzer aus den Treffern.
+group-page-no-managers = Diese Gruppe hat keine eigenen Verwalter.
+group-page-no-subgroups = Diese Gruppe hat keine Untergruppen.
+group-page-parent-hint = Leer lassen für eine Gruppe auf oberster Ebene.
+group-page-danger = Gefahrenbereich
+group-page-delete-hint = Sie sehen zuerst, wo die Gruppe verwendet wird. Die Mitglieder behalten ihre Konten.
 group-page-subject = Wen meinen Sie mit „{ $text }“?
 
-group-page-managers = Um die Gruppe kümmern sich
+group-page-managers = Verwalter
 group-page-all-members = alle in { $group }
-group-page-manager-title = Wer soll sich um { $group } kümmern?
+group-page-manager-title = Verwalter für { $group } hinzufügen
 group-page-manager-text = Die Person entscheidet, wer in dieser Gruppe und in allen darunter ist.
-group-page-manager-who = Person
-group-page-manager-hint = Benutzername, E-Mail-Adresse oder ein Teil des Namens.
+group-page-manager-who = Benutzer
 group-page-manager-submit = Verwalter hinzufügen
 group-page-manager-remove = Entfernen
 group-page-manager-added = { $name } kümmert sich jetzt um die Gruppe.
@@ -131,12 +150,11 @@ group-page-all-below =
        *[other] Alle { $number } Gruppen darunter
     }
 group-page-more = Mehr
-group-page-more-what = Name, Beschreibung, Platz, Labels
 group-page-full-name = Ganzer Name
 group-page-name = Name
 group-page-name-hint = Ohne die Namen der Gruppen darüber.
 group-page-description = Beschreibung
-group-page-change = Name oder Beschreibung ändern
+group-page-change = Gruppe bearbeiten
 group-page-change-description = Beschreibung ändern
 group-page-change-title = { $group } ändern
 group-page-save = Speichern
@@ -146,7 +164,7 @@ group-page-name-long = Der ganze Name wäre zu lang, oder zu viele Gruppen stün
 group-page-name-below = Unter dieser Gruppe sind zu viele andere für einen längeren Namen.
 group-page-invalid-name = Das kann kein Name sein. Er enthält keinen Schrägstrich und beginnt nicht mit einem Punkt.
 group-page-invalid-description = Die Beschreibung ist zu lang oder enthält Zeichen, die sich nicht zeigen lassen.
-group-page-new-below = Neue Gruppe darunter
+group-page-new-below = Neue Untergruppe
 group-page-labels = Labels
 group-page-labels-change = Labels ändern
 group-page-labels-title = Labels von { $group }
@@ -154,9 +172,9 @@ group-page-labels-text = Diese lesen Programme. Mit wlcg.optional-group enthält
 group-page-labels-hint = Eines pro Zeile, zum Beispiel example.org/site=Bonn
 group-page-invalid-label = Eines davon kann kein Label sein oder steht doppelt da.
 
-group-page-parent = Gruppe darüber
+group-page-parent = Übergeordnete Gruppe
 group-page-move = Verschieben
-group-page-move-title = Wohin soll { $group }?
+group-page-move-title = { $group } verschieben
 group-page-move-text = Alle Gruppen darunter kommen mit. Anwendungen kennen sie danach unter ihrem neuen ganzen Namen.
 group-page-move-is = Die Gruppe war schon dort.
 group-page-move-sure = { $group } verschieben?

@@ -45,7 +45,7 @@ groups-revoke = Zurückziehen
 groups-done-asked = Wer sich um die Gruppe kümmert, wird entscheiden.
 groups-done-revoked = Die Anfrage ist zurückgezogen.
 
-group-requests-title = Wer in eine Gruppe möchte
+group-requests-title = Beitrittsanfragen
 group-requests-count =
     { $count ->
         [0] Niemand wartet auf Ihre Entscheidung.
@@ -60,12 +60,11 @@ group-requests-found =
     }
 group-requests-search = Name, Adresse oder Gruppe
 group-requests-more = Es gibt weitere. Sie erscheinen hier, wenn Sie über diese entschieden haben.
-group-requests-ends = Letzter Tag in der Gruppe
-group-requests-ends-hint = Zum Beispiel 31.1.2027. Lassen Sie es leer, wenn die Mitgliedschaft nicht endet.
+group-requests-ends = Mitgliedschaft gültig bis
+group-requests-ends-hint = Der letzte Tag in der Gruppe. Leer lassen für unbefristet.
 group-requests-invalid-date = Das ist kein Tag. Schreiben Sie ihn zum Beispiel als 31.1.2027.
 group-requests-reason-hint = Das liest die Person.
 group-requests-no-reason = Nennen Sie den Grund: Die Person erfährt ihn.
-group-requests-approve = Aufnehmen
 group-requests-approved = { $name } ist in der Gruppe { $group }.
 group-requests-rejected = { $name } wurde nicht in die Gruppe { $group } aufgenommen.
 group-requests-still = { $name } wartet weiter auf die Gruppe { $group }. Darüber entscheidet nur die Administration, oder der Tag ist vorbei.
@@ -78,8 +77,8 @@ group-ends-count =
         [one] In den nächsten zwei Monaten endet 1 Mitgliedschaft in dieser Gruppe.
        *[other] In den nächsten zwei Monaten enden { $count } Mitgliedschaften in dieser Gruppe.
     }
-group-ends-until = letzter Tag:
-group-ends-new = Neuer letzter Tag
+group-ends-until = Gültig bis
+group-ends-new = Neues Ablaufdatum
 group-ends-extend = Verlängern
 group-ends-done = Die Mitgliedschaften sind verlängert.
 group-ends-above = Niemand kann länger bleiben als in der Gruppe darüber. Dort muss zuerst verlängert werden.

@@ -16,18 +16,24 @@ requests-found =
         [one] 1 Person, die wartet, hat diese Wörter im Namen oder in der Adresse.
        *[other] { $count } Personen, die warten, haben diese Wörter im Namen oder in der Adresse.
     }
-requests-search = Name oder Adresse
-requests-next = Die nächsten
+requests-search = Name oder E-Mail
 requests-choose = Auswählen:
 requests-more = Einzelheiten
-requests-unproved = Adresse noch nicht bestätigt
+requests-unproved = E-Mail unbestätigt
 requests-waits = wartet seit { $duration }
-requests-decide = Die Ausgewählten
+requests-decide = Ausgewählte Anfragen
 requests-decide-one = Ihre Entscheidung
+requests-intro = Entscheiden Sie, wer beitritt, und laden Sie neue Benutzer ein.
+requests-request = Anfrage
+requests-status = Status
+requests-empty = Keine Anfragen
+requests-empty-text = Hier erscheinen Anfragen für ein Konto.
+group-requests-empty-text = Hier erscheinen Beitrittsanfragen für die Gruppen, die Sie verwalten.
+requests-select-hint = Wählen Sie Anfragen aus, um sie abzulehnen oder mehrere zugleich anzunehmen.
 requests-approve = Annehmen
 requests-reject-title = Ablehnen…
 requests-reason = Grund
-requests-tell = Per Mail mitteilen
+requests-tell = Per E-Mail benachrichtigen
 requests-reject = Ablehnen
 requests-none-chosen = Sie haben niemanden ausgewählt, daher ist nichts geschehen.
 
@@ -55,7 +61,6 @@ requests-invited = Wurde unter { $address } eingeladen und bewirbt sich mit eine
 requests-invited-lapsed = Wurde von jemandem eingeladen, der nicht mehr einladen darf.
 requests-invited-gone = Kam über eine Einladung, die nicht mehr gilt: Jemand anderes hat sie genutzt, oder sie wurde zurückgezogen oder ist abgelaufen.
 
-requests-back = Alle Anträge
 requests-explain = Warum die Person mitmachen möchte
 requests-since = Beantragt am
 requests-state-new = Die Adresse ist noch nicht bestätigt. Sie können trotzdem entscheiden.

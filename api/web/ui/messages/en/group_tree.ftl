@@ -1,9 +1,8 @@
 # The group tree, the group detail page and the group picker.
 tree-title = Groups
-tree-above = Groups above
-tree-below-title = Groups below { $group }
+tree-below-title = Subgroups of { $group }
 tree-new = New group
-tree-search = Find a group by a part of its name
+tree-search = Search groups
 tree-count =
     { $count ->
         [0] There is no group here yet.
@@ -17,7 +16,7 @@ tree-found =
        *[other] { $number } groups have this in their names.
     }
 tree-group = Group
-tree-further = Groups below
+tree-further = Subgroups
 tree-below =
     { $count ->
         [one] 1 group
@@ -26,7 +25,7 @@ tree-below =
 tree-below-one = below { $group }
 tree-new-title = New group
 tree-new-submit = Create group
-tree-new-done = The group { $group } is there. Add people to it next.
+tree-new-done = The group { $group } was created. You can now add members.
 
 tree-unknown = There is no group of this name that you could choose.
 tree-choose = Please choose
@@ -35,14 +34,14 @@ tree-choose-hint = Its full name, such as array/pulsars, or a part of it.
 tree-alike = Do you mean one of these?
 tree-alike-more = { $number } more groups have this in their names. Type more of the name to find them.
 
-group-page-add = Add people
-group-page-search = Find members by name or address
+group-page-add = Add members
+group-page-search = Search members
 group-page-filter = Which members
 group-page-all = All
-group-page-soon = Ending within two months
+group-page-soon = Expiring within two months
 group-page-members =
     { $count ->
-        [0] Nobody is in this group yet.
+        [0] This group has no members yet.
         [one] 1 member
        *[other] { $number } members
     }
@@ -52,145 +51,164 @@ group-page-many =
     }
 group-page-found =
     { $count ->
-        [0] No member fits.
-        [one] 1 member fits.
-       *[other] { $number } members fit.
+        [0] No member matches.
+        [one] 1 member matches.
+       *[other] { $number } members match.
     }
-group-page-found-more = Not all members have been looked at. There may be more on the next page.
-group-page-from = First day
+group-page-found-more = Not all members were searched. There may be more on the next page.
+group-page-from = Starts on
 group-page-waiting =
     { $count ->
-        [one] 1 person wants to join
-       *[other] { $number } people want to join
+        [one] 1 user wants to join
+       *[other] { $number } users want to join
     }
-group-page-decide = Decide
+group-page-decide = Review requests
 
-group-page-end-title = Change the last day of those you have chosen
-group-page-end = Set last day
+group-page-end-title = Set an expiry date…
+group-page-end = Save expiry date
 group-page-remove = Remove from { $group }
-group-page-no-users = You have chosen nobody, so nothing has happened.
+group-page-no-users = Select at least one row first.
 group-page-remove-title =
     { $count ->
-        [one] Remove 1 person from the group?
-       *[other] Remove { $number } people from the group?
+        [one] Remove 1 user from the group?
+       *[other] Remove { $number } users from the group?
     }
 group-page-remove-below =
     { $count ->
         [0] They keep their accounts. There are too many for an “Undo” afterwards.
-        [one] They leave 1 group below it as well, and keep their accounts. There are too many for an “Undo” afterwards.
-       *[other] They leave { $number } groups below it as well, and keep their accounts. There are too many for an “Undo” afterwards.
+        [one] They leave 1 subgroup as well, and keep their accounts. There are too many for an “Undo” afterwards.
+       *[other] They leave { $number } subgroups as well, and keep their accounts. There are too many for an “Undo” afterwards.
     }
 group-page-removed = { $name } is no longer in { $group }.
 group-page-was-out = { $name } was not in { $group } any more.
-group-page-ends = { $name } has a new last day in { $group }.
-group-page-was-ending = { $name } had this last day in { $group } already.
-group-page-endless = { $name } stays in { $group } without a last day.
-group-page-was-endless = { $name } had no last day in { $group }.
+group-page-ends = { $name } has a new expiry date in { $group }.
+group-page-was-ending = { $name } had this expiry date in { $group } already.
+group-page-endless = { $name } stays in { $group } without an expiry date.
+group-page-was-endless = { $name } had no expiry date in { $group }.
 group-page-added = { $name } is in { $group } now.
 group-page-was-in = { $name } was in { $group } already.
-group-page-back = All is as it was before.
+group-page-back = The change was undone.
 group-page-not-back =
     { $count ->
-        [one] One person's membership could not be brought back: something has changed since.
-       *[other] The memberships of { $number } people could not be brought back: something has changed since.
+        [one] One user’s membership could not be restored: something has changed since.
+       *[other] The memberships of { $number } users could not be restored: something has changed since.
     }
 group-page-not-gone = { $name } has left the group meanwhile.
-group-page-not-above = { $name } is not in the group above yet. Ask whoever looks after that group.
-group-page-not-longer = { $name } can't stay longer than in the group above. The last day there comes first.
-group-page-not-over = { $name }: this day has passed, or the membership in the group above ends before.
+group-page-not-above = { $name } is not in the parent group yet. Ask one of its managers.
+group-page-not-longer = { $name } can't stay longer than in the parent group. Extend that membership first.
+group-page-not-over = { $name }: this day has passed, or the membership in the parent group ends before.
 group-page-not-many = { $name } is in too many groups.
-group-page-not-outranked = { $name }: this group gives rights, so only an administrator can change who is in it. Nobody can extend their own rights.
+group-page-not-outranked = { $name }: this group grants a role, so only an administrator can change its members. You can’t extend your own role.
 
-group-page-add-title = Who should be in { $group }?
-group-page-add-above = They come into { $group } as well, if they are not in it yet.
-group-page-add-who = People to add
-group-page-add-hint = User names, e-mail addresses or parts of names, one a line. You can paste a list.
+group-page-add-title = Add members to { $group }
+group-page-add-above = They join { $group } as well, if they are not in it yet.
+group-page-add-who = Users to add
+group-page-add-hint = Usernames or email addresses, one per line, or copied from an email or a spreadsheet.
 group-page-add-submit = Add
-group-page-add-no-users = Say who should be added.
-group-page-add-many = At most { $count } people can be added at once.
-group-page-add-unknown = Nobody here is called: { $names }
-group-page-subject = Whom do you mean by “{ $text }”?
+group-page-add-no-users = Select users or paste a list.
+group-page-add-many = At most { $count } users can be added at once.
+group-page-add-unknown = No user matches: { $names }
+tree-empty = No groups to show
+tree-empty-text = Groups give their members roles and access to applications.
+group-page-member-list = Members
+group-page-membership = Membership
+group-page-empty = No members to show
+group-page-no-expiry = No expiry
+group-page-selected = Selected members
+group-page-add-list = Or paste a list
+group-page-add-invite-hint = Usernames or email addresses, one per line. Addresses without an account are invited.
+group-page-invite = Invite
+group-page-invite-title = Invite new users to { $group }?
+group-page-invite-text = These addresses have no account, and will get an invitation: { $addresses }
+group-page-invite-known = Existing users to add immediately: { $count }
+group-page-invite-submit = Add and invite
+group-page-invite-no-expiry = An invitation can’t set an expiry date. Clear the date, or remove the addresses without an account: { $addresses }
+group-page-manager-choose = Select a user from the matches.
+group-page-no-managers = This group has no managers of its own.
+group-page-no-subgroups = This group has no subgroups.
+group-page-parent-hint = Leave empty for a top-level group.
+group-page-danger = Danger zone
+group-page-delete-hint = You first see where the group is used. Its members keep their accounts.
+group-page-subject = Which user do you mean by “{ $text }”?
 
-group-page-managers = Looked after by
-group-page-all-members = everybody in { $group }
-group-page-manager-title = Who should look after { $group }?
-group-page-manager-text = They decide who is in this group and in all below it.
-group-page-manager-who = Person
-group-page-manager-hint = User name, e-mail address or a part of the name.
+group-page-managers = Managers
+group-page-all-members = All members of { $group }
+group-page-manager-title = Add a manager to { $group }
+group-page-manager-text = Managers add and remove the members of this group and its subgroups.
+group-page-manager-who = User
 group-page-manager-submit = Add a manager
 group-page-manager-remove = Remove
-group-page-manager-added = { $name } looks after the group now.
-group-page-manager-removed = { $name } no longer looks after the group.
-group-page-manager-is = { $name } looks after the group already.
-group-page-manager-is-not = { $name } did not look after the group any more, or does so by another group.
+group-page-manager-added = { $name } manages the group now.
+group-page-manager-removed = { $name } no longer manages the group.
+group-page-manager-is = { $name } manages the group already.
+group-page-manager-is-not = { $name } no longer manages the group, or manages it through another group.
 group-page-manager-gone = { $name }: something has changed meanwhile, so nothing was done.
 group-page-manager-many = The group has as many managers as it can have. Remove one first.
 
 group-page-all-below =
     { $count ->
-       *[other] All { $number } groups below
+       *[other] All { $number } subgroups
     }
 group-page-more = More
-group-page-more-what = Name, description, place, labels
 group-page-full-name = Full name
 group-page-name = Name
-group-page-name-hint = Without the names of the groups above.
+group-page-name-hint = Without the names of the parent groups.
 group-page-description = Description
-group-page-change = Change name or description
-group-page-change-description = Change description
-group-page-change-title = Change { $group }
+group-page-change = Edit group
+group-page-change-description = Edit description
+group-page-change-title = Edit { $group }
 group-page-save = Save
 group-page-saved = Saved.
 group-page-name-taken = There is a group of this name already.
 group-page-name-long = The full name would be too long, or there would be too many groups above each other.
-group-page-name-below = This group has too many others below it for a longer name.
-group-page-invalid-name = This can't be a name. It has no slash in it and no dot at its beginning.
+group-page-name-below = This group has too many subgroups for a longer name.
+group-page-invalid-name = Enter a name without a slash that does not begin with a dot.
 group-page-invalid-description = The description is too long, or has characters that can't be shown.
-group-page-new-below = New group below
+group-page-new-below = New subgroup
 group-page-labels = Labels
-group-page-labels-change = Change labels
+group-page-labels-change = Edit labels
 group-page-labels-title = Labels of { $group }
-group-page-labels-text = Programs read these. With wlcg.optional-group, the wlcg.groups claim lists the group only on request.
-group-page-labels-hint = One a line, such as example.org/site=Bonn
-group-page-invalid-label = One of these can't be a label, or stands twice.
+group-page-labels-text = Applications can read labels. With wlcg.optional-group, the wlcg.groups claim lists the group only on request.
+group-page-labels-hint = One per line, such as example.org/site=Bonn
+group-page-invalid-label = A label is invalid or appears twice.
 
-group-page-parent = Group above
+group-page-parent = Parent group
 group-page-move = Move
-group-page-move-title = Where should { $group } be?
-group-page-move-text = All groups below it move with it. Applications know it by its new full name.
+group-page-move-title = Move { $group }
+group-page-move-text = All subgroups move with it. Applications know it by its new full name.
 group-page-move-is = The group was there already.
 group-page-move-sure = Move { $group }?
 group-page-move-joins =
     { $count ->
-        [one] Its member comes into { $group } as well, and stays in the groups that are above now.
-       *[other] Its { $count } members come into { $group } as well, and stay in the groups that are above now.
+        [one] Its member joins { $group } as well, and stays in the current parent groups.
+       *[other] Its { $count } members join { $group } as well, and stay in the current parent groups.
     }
-group-page-moved = The group has its new place.
+group-page-moved = The group was moved.
 group-page-move-cycle = A group can't be below itself.
-group-page-move-below = This group has too many others below it to be moved at once. Move those first.
-group-page-move-members = This group has too many members to be moved at once, or one of them can't be in the group above.
+group-page-move-below = This group has too many subgroups to be moved at once. Move those first.
+group-page-move-members = This group has too many members to be moved at once, or one of them can't be in the parent group.
 
 group-page-delete = Delete { $group }
 group-page-delete-title = Delete { $group }?
 group-page-delete-members =
     { $count ->
-        [0] Nobody is in it.
-        [one] 1 person is in it. The account stays.
-       *[other] { $number } people are in it. Their accounts stay.
+        [0] It has no members.
+        [one] It has 1 member. The account stays.
+       *[other] It has { $number } members. Their accounts stay.
     }
 group-page-delete-many =
     { $count ->
-       *[other] More than { $number } people are in it. Their accounts stay.
+       *[other] It has more than { $number } members. Their accounts stay.
     }
 group-page-delete-below =
     { $count ->
-        [one] 1 group below it is deleted as well.
-       *[other] { $number } groups below it are deleted as well.
+        [one] 1 subgroup is deleted as well.
+       *[other] { $number } subgroups are deleted as well.
     }
 group-page-delete-policies =
     { $count ->
-        [one] 1 access rule for its members no longer has an effect.
-       *[other] { $number } access rules for its members no longer have an effect.
+        [one] 1 scope policy for its members no longer has an effect.
+       *[other] { $number } scope policies for its members no longer have an effect.
     }
 group-page-delete-roles =
     { $count ->

@@ -45,43 +45,42 @@ groups-revoke = Withdraw
 groups-done-asked = Your request was sent to the group’s managers.
 groups-done-revoked = The request is withdrawn.
 
-group-requests-title = Who wants to join a group
+group-requests-title = Membership requests
 group-requests-count =
     { $count ->
-        [0] Nobody waits for a decision of yours.
+        [0] No requests need your decision.
         [one] 1 request waits for your decision.
        *[other] { $count } requests wait for your decision.
     }
 group-requests-found =
     { $count ->
-        [0] No request that waits has these words in its name, address or group.
-        [one] 1 request that waits has these words in its name, address or group.
-       *[other] { $count } requests that wait have these words in their name, address or group.
+        [0] No request matches.
+        [one] 1 request matches.
+       *[other] { $count } requests match.
     }
-group-requests-search = Name, address or group
+group-requests-search = Name, email or group
 group-requests-more = There are more. They appear here as you decide on these.
-group-requests-ends = Last day in the group
-group-requests-ends-hint = As 2027-01-31. Leave it empty if the membership does not end.
-group-requests-invalid-date = This is no day. Write it as 2027-01-31.
-group-requests-reason-hint = The person reads this.
-group-requests-no-reason = Say why: the person is told.
-group-requests-approve = Let them in
+group-requests-ends = Membership expires on
+group-requests-ends-hint = The last day in the group. Leave empty for no expiry.
+group-requests-invalid-date = Enter a date such as 2027-01-31.
+group-requests-reason-hint = Required for a rejection. The user sees it.
+group-requests-no-reason = Enter a reason for the user.
 group-requests-approved = { $name } is in the group { $group }.
-group-requests-rejected = { $name } was not let into the group { $group }.
+group-requests-rejected = { $name } was rejected for the group { $group }.
 group-requests-still = { $name } still waits for the group { $group }. Only an administrator can decide this, or the day has passed.
 group-requests-gone = A request is gone: the person has withdrawn it.
 
-group-ends-title = Memberships that end soon
+group-ends-title = Memberships that expire soon
 group-ends-count =
     { $count ->
         [0] No membership in this group ends within two months.
         [one] 1 membership in this group ends within two months.
        *[other] { $count } memberships in this group end within two months.
     }
-group-ends-until = last day:
-group-ends-new = New last day
+group-ends-until = Expires on
+group-ends-new = New expiry date
 group-ends-extend = Extend
 group-ends-done = The memberships are extended.
-group-ends-above = Nobody can stay longer than in the group above. A membership there has to be extended first.
+group-ends-above = Nobody can stay longer than in the parent group. A membership there has to be extended first.
 group-ends-not-later = Choose a day that is later than the last day now.
-group-ends-left = Somebody has left the group meanwhile.
+group-ends-left = A user has left the group meanwhile.

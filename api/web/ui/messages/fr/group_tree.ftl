@@ -1,9 +1,8 @@
 # The group tree, the group detail page and the group picker.
 tree-title = Groupes
-tree-above = Groupes parents
 tree-below-title = Sous-groupes : { $group }
 tree-new = Nouveau groupe
-tree-search = Chercher un groupe par une partie de son nom
+tree-search = Rechercher un groupe
 tree-count =
     { $count ->
         [0] Il n’y a pas encore de groupe ici.
@@ -35,8 +34,8 @@ tree-choose-hint = Son nom complet, par exemple array/pulsars, ou une partie.
 tree-alike = Cherchez-vous l’un de ces groupes ?
 tree-alike-more = { $number } autres groupes ont ces mots dans leur nom. Précisez le nom pour les trouver.
 
-group-page-add = Ajouter des personnes
-group-page-search = Chercher des membres par nom ou adresse
+group-page-add = Ajouter des membres
+group-page-search = Rechercher un membre
 group-page-filter = Quels membres
 group-page-all = Tous
 group-page-soon = Fin d’ici deux mois
@@ -57,16 +56,16 @@ group-page-found =
        *[other] { $number } membres trouvés.
     }
 group-page-found-more = Tous les membres n’ont pas été examinés. La page suivante en contient peut-être d’autres.
-group-page-from = Premier jour
+group-page-from = À partir du
 group-page-waiting =
     { $count ->
         [one] { $number } personne veut rejoindre le groupe
        *[other] { $number } personnes veulent rejoindre le groupe
     }
-group-page-decide = Décider
+group-page-decide = Examiner les demandes
 
-group-page-end-title = Changer le dernier jour des personnes sélectionnées
-group-page-end = Fixer le dernier jour
+group-page-end-title = Définir une expiration…
+group-page-end = Enregistrer l’expiration
 group-page-remove = Retirer du groupe { $group }
 group-page-no-users = Vous n’avez sélectionné personne ; rien n’a changé.
 group-page-remove-title =
@@ -101,22 +100,42 @@ group-page-not-over = { $name } : ce jour est passé, ou l’adhésion au grou
 group-page-not-many = { $name } est dans trop de groupes.
 group-page-not-outranked = { $name } : ce groupe donne des droits ; seul un administrateur peut en changer les membres. Personne ne peut prolonger ses propres droits.
 
-group-page-add-title = Qui ajouter à { $group } ?
+group-page-add-title = Ajouter des membres à { $group }
 group-page-add-above = Ces personnes entrent aussi dans { $group }, si elles n’y sont pas encore.
-group-page-add-who = Personnes à ajouter
-group-page-add-hint = Noms d’utilisateur, adresses e-mail ou parties de noms, un par ligne. Vous pouvez coller une liste.
+group-page-add-who = Utilisateurs à ajouter
+group-page-add-hint = Noms d’utilisateur ou adresses e-mail, un par ligne, ou copiés d’un e-mail ou d’un tableur.
 group-page-add-submit = Ajouter
 group-page-add-no-users = Indiquez qui ajouter.
 group-page-add-many = On peut ajouter { $count } personnes au plus à la fois.
 group-page-add-unknown = Personne ne porte ce nom ici : { $names }
+tree-empty = Aucun groupe
+tree-empty-text = Les groupes donnent à leurs membres des rôles et l’accès aux applications.
+group-page-member-list = Membres
+group-page-membership = Adhésion
+group-page-empty = Aucun membre
+group-page-no-expiry = Sans expiration
+group-page-selected = Membres sélectionnés
+group-page-add-list = Ou collez une liste
+group-page-add-invite-hint = Noms d’utilisateur ou adresses e-mail, un par ligne. Les adresses sans compte sont invitées.
+group-page-invite = Inviter
+group-page-invite-title = Inviter de nouveaux utilisateurs dans { $group } ?
+group-page-invite-text = Ces adresses n’ont pas de compte et recevront une invitation : { $addresses }
+group-page-invite-known = Utilisateurs existants ajoutés immédiatement : { $count }
+group-page-invite-submit = Ajouter et inviter
+group-page-invite-no-expiry = Une invitation ne peut pas fixer d’expiration. Retirez la date ou les adresses sans compte : { $addresses }
+group-page-manager-choose = Sélectionnez un utilisateur parmi les résultats.
+group-page-no-managers = Ce groupe n’a pas de responsable propre.
+group-page-no-subgroups = Ce groupe n’a pas de sous-groupe.
+group-page-parent-hint = Laissez vide pour un groupe de premier niveau.
+group-page-danger = Zone de danger
+group-page-delete-hint = Vous voyez d’abord où le groupe est utilisé. Ses membres gardent leur compte.
 group-page-subject = De qui s’agit-il : « { $text } » ?
 
 group-page-managers = Responsables
 group-page-all-members = tous les membres du groupe { $group }
-group-page-manager-title = Qui doit gérer { $group } ?
+group-page-manager-title = Ajouter un responsable à { $group }
 group-page-manager-text = Les responsables décident qui est dans ce groupe et dans tous ses sous-groupes.
-group-page-manager-who = Personne
-group-page-manager-hint = Nom d’utilisateur, adresse e-mail ou partie du nom.
+group-page-manager-who = Utilisateur
 group-page-manager-submit = Ajouter un responsable
 group-page-manager-remove = Retirer
 group-page-manager-added = { $name } gère maintenant le groupe.
@@ -131,12 +150,11 @@ group-page-all-below =
        *[other] Les { $number } sous-groupes
     }
 group-page-more = Plus
-group-page-more-what = Nom, description, emplacement, étiquettes
 group-page-full-name = Nom complet
 group-page-name = Nom
 group-page-name-hint = Sans les noms des groupes parents.
 group-page-description = Description
-group-page-change = Modifier le nom ou la description
+group-page-change = Modifier le groupe
 group-page-change-description = Modifier la description
 group-page-change-title = Modifier { $group }
 group-page-save = Enregistrer
@@ -156,7 +174,7 @@ group-page-invalid-label = L’une d’elles n’est pas une étiquette possible
 
 group-page-parent = Groupe parent
 group-page-move = Déplacer
-group-page-move-title = Où placer { $group } ?
+group-page-move-title = Déplacer { $group }
 group-page-move-text = Tous ses sous-groupes le suivent. Les applications le connaîtront sous son nouveau nom complet.
 group-page-move-is = Le groupe était déjà à cet endroit.
 group-page-move-sure = Déplacer { $group } ?

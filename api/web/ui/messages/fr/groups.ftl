@@ -45,7 +45,7 @@ groups-revoke = Retirer
 groups-done-asked = Les responsables du groupe vont décider.
 groups-done-revoked = La demande est retirée.
 
-group-requests-title = Demandes pour rejoindre un groupe
+group-requests-title = Demandes d’adhésion
 group-requests-count =
     { $count ->
         [0] Aucune demande n’attend votre décision.
@@ -60,12 +60,11 @@ group-requests-found =
     }
 group-requests-search = Nom, adresse ou groupe
 group-requests-more = Il y en a d’autres. Elles apparaîtront ici à mesure que vous répondez à celles-ci.
-group-requests-ends = Dernier jour dans le groupe
-group-requests-ends-hint = Au format 2027-01-31. Laissez vide si l’adhésion n’a pas de fin.
+group-requests-ends = L’adhésion expire le
+group-requests-ends-hint = Le dernier jour dans le groupe. Laissez vide pour une durée illimitée.
 group-requests-invalid-date = Ce n’est pas une date. Écrivez-la comme ceci : 2027-01-31.
 group-requests-reason-hint = La personne lira ce texte.
 group-requests-no-reason = Indiquez le motif : il sera transmis à la personne.
-group-requests-approve = Accepter
 group-requests-approved = { $name } est dans le groupe { $group }.
 group-requests-rejected = { $name } : demande refusée pour le groupe { $group }.
 group-requests-still = { $name } attend toujours pour le groupe { $group }. Seul un administrateur peut décider, ou la date est passée.
@@ -78,8 +77,8 @@ group-ends-count =
         [one] { $count } adhésion à ce groupe prend fin d’ici deux mois.
        *[other] { $count } adhésions à ce groupe prennent fin d’ici deux mois.
     }
-group-ends-until = dernier jour :
-group-ends-new = Nouveau dernier jour
+group-ends-until = Expire le
+group-ends-new = Nouvelle date d’expiration
 group-ends-extend = Prolonger
 group-ends-done = Les adhésions sont prolongées.
 group-ends-above = Personne ne peut rester plus longtemps que dans le groupe parent. Il faut d’abord y prolonger l’adhésion.

@@ -16,14 +16,20 @@ requests-found =
         [one] { $count } personne en attente a ces mots dans son nom ou son adresse.
        *[other] { $count } personnes en attente ont ces mots dans leur nom ou leur adresse.
     }
-requests-search = Nom ou adresse
-requests-next = Les suivantes
+requests-search = Nom ou e-mail
 requests-choose = Sélectionner
 requests-more = Détails
-requests-unproved = adresse pas encore confirmée
+requests-unproved = E-mail non confirmé
 requests-waits = attend depuis { $duration }
-requests-decide = Pour les personnes sélectionnées
+requests-decide = Demandes sélectionnées
 requests-decide-one = Votre décision
+requests-intro = Décidez des adhésions et invitez de nouveaux utilisateurs.
+requests-request = Demande
+requests-status = État
+requests-empty = Aucune demande
+requests-empty-text = Les demandes de compte apparaissent ici.
+group-requests-empty-text = Les demandes d’adhésion aux groupes que vous gérez apparaissent ici.
+requests-select-hint = Sélectionnez des demandes pour les refuser ou en accepter plusieurs.
 requests-approve = Accepter
 requests-reject-title = Refuser…
 requests-reason = Motif
@@ -55,7 +61,6 @@ requests-invited = L’invitation a été envoyée à { $address }, mais la dema
 requests-invited-lapsed = L’invitation vient de quelqu’un qui n’a plus le droit d’inviter.
 requests-invited-gone = L’invitation n’est plus valable : quelqu’un d’autre l’a utilisée, ou elle a été retirée ou a expiré.
 
-requests-back = Toutes les demandes de compte
 requests-explain = Motif de la demande
 requests-since = Demande du
 requests-state-new = L’adresse n’est pas encore confirmée. Vous pouvez décider quand même.

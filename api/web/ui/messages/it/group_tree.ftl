@@ -1,9 +1,8 @@
 # The group tree, the group detail page and the group picker.
 tree-title = Gruppi
-tree-above = Gruppi superiori
 tree-below-title = Sottogruppi di { $group }
 tree-new = Nuovo gruppo
-tree-search = Cerca un gruppo con una parte del nome
+tree-search = Cerca gruppi
 tree-count =
     { $count ->
         [0] Non ci sono ancora gruppi.
@@ -35,8 +34,8 @@ tree-choose-hint = Il nome completo, per esempio array/pulsars, o una sua parte.
 tree-alike = Intende uno di questi?
 tree-alike-more = Altri { $number } gruppi hanno queste parole nel nome. Scriva una parte più lunga per trovarli.
 
-group-page-add = Aggiungi persone
-group-page-search = Cerca membri per nome o indirizzo
+group-page-add = Aggiungi membri
+group-page-search = Cerca membri
 group-page-filter = Quali membri
 group-page-all = Tutti
 group-page-soon = In scadenza entro due mesi
@@ -57,16 +56,16 @@ group-page-found =
        *[other] { $number } membri trovati.
     }
 group-page-found-more = Non tutti i membri sono stati esaminati. Nella pagina successiva potrebbero essercene altri.
-group-page-from = Primo giorno
+group-page-from = Dal
 group-page-waiting =
     { $count ->
         [one] 1 persona vuole entrare
        *[other] { $number } persone vogliono entrare
     }
-group-page-decide = Decidi
+group-page-decide = Esamina le richieste
 
-group-page-end-title = Modifica l’ultimo giorno delle persone selezionate
-group-page-end = Imposta l’ultimo giorno
+group-page-end-title = Imposta una scadenza…
+group-page-end = Salva la scadenza
 group-page-remove = Rimuovi da { $group }
 group-page-no-users = Non ha selezionato nessuno, quindi non è cambiato nulla.
 group-page-remove-title =
@@ -101,22 +100,42 @@ group-page-not-over = { $name }: questo giorno è passato, oppure l’appartenen
 group-page-not-many = { $name } fa parte di troppi gruppi.
 group-page-not-outranked = { $name }: questo gruppo dà dei diritti, perciò solo un amministratore può cambiarne i membri. Nessuno può prolungare i propri diritti.
 
-group-page-add-title = Chi aggiungere a { $group }?
+group-page-add-title = Aggiungi membri a { $group }
 group-page-add-above = Entrano anche in { $group }, se non ne fanno ancora parte.
-group-page-add-who = Persone da aggiungere
-group-page-add-hint = Nomi utente, indirizzi e-mail o parti di nomi, uno per riga. Può incollare un elenco.
+group-page-add-who = Utenti da aggiungere
+group-page-add-hint = Nomi utente o indirizzi e-mail, uno per riga o copiati da un’e-mail o da un foglio di calcolo.
 group-page-add-submit = Aggiungi
 group-page-add-no-users = Indichi chi aggiungere.
 group-page-add-many = Si possono aggiungere al massimo { $count } persone alla volta.
 group-page-add-unknown = Qui nessuno si chiama così: { $names }
+tree-empty = Nessun gruppo
+tree-empty-text = I gruppi danno ai membri ruoli e accesso alle applicazioni.
+group-page-member-list = Membri
+group-page-membership = Adesione
+group-page-empty = Nessun membro
+group-page-no-expiry = Senza scadenza
+group-page-selected = Membri selezionati
+group-page-add-list = Oppure un elenco incollato
+group-page-add-invite-hint = Nomi utente o indirizzi e-mail, uno per riga. Gli indirizzi senza account ricevono un invito.
+group-page-invite = Invita
+group-page-invite-title = Invitare nuovi utenti in { $group }?
+group-page-invite-text = Questi indirizzi non hanno un account e riceveranno un invito: { $addresses }
+group-page-invite-known = Utenti esistenti aggiunti subito: { $count }
+group-page-invite-submit = Aggiungi e invita
+group-page-invite-no-expiry = Un invito non può impostare una scadenza. Occorre togliere la data o gli indirizzi senza account: { $addresses }
+group-page-manager-choose = Occorre selezionare un utente tra i risultati.
+group-page-no-managers = Questo gruppo non ha responsabili propri.
+group-page-no-subgroups = Questo gruppo non ha sottogruppi.
+group-page-parent-hint = Vuoto per un gruppo di primo livello.
+group-page-danger = Zona di pericolo
+group-page-delete-hint = Prima viene mostrato dove è usato il gruppo. I membri mantengono l’account.
 group-page-subject = Chi intende con “{ $text }”?
 
 group-page-managers = Responsabili
 group-page-all-members = tutti i membri di { $group }
-group-page-manager-title = Chi deve gestire { $group }?
+group-page-manager-title = Aggiungi un responsabile a { $group }
 group-page-manager-text = I responsabili decidono chi fa parte di questo gruppo e di tutti i suoi sottogruppi.
-group-page-manager-who = Persona
-group-page-manager-hint = Nome utente, indirizzo e-mail o una parte del nome.
+group-page-manager-who = Utente
 group-page-manager-submit = Aggiungi un responsabile
 group-page-manager-remove = Rimuovi
 group-page-manager-added = { $name } ora gestisce il gruppo.
@@ -131,12 +150,11 @@ group-page-all-below =
        *[other] Tutti i { $number } sottogruppi
     }
 group-page-more = Altro
-group-page-more-what = Nome, descrizione, posizione, etichette
 group-page-full-name = Nome completo
 group-page-name = Nome
 group-page-name-hint = Senza i nomi dei gruppi superiori.
 group-page-description = Descrizione
-group-page-change = Modifica nome o descrizione
+group-page-change = Modifica il gruppo
 group-page-change-description = Modifica la descrizione
 group-page-change-title = Modifica { $group }
 group-page-save = Salva
@@ -156,7 +174,7 @@ group-page-invalid-label = Una di queste non può essere un’etichetta, o compa
 
 group-page-parent = Gruppo superiore
 group-page-move = Sposta
-group-page-move-title = Dove mettere { $group }?
+group-page-move-title = Sposta { $group }
 group-page-move-text = Tutti i suoi sottogruppi si spostano con esso. Le applicazioni lo conosceranno con il nuovo nome completo.
 group-page-move-is = Il gruppo era già lì.
 group-page-move-sure = Spostare { $group }?

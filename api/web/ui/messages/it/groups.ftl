@@ -45,7 +45,7 @@ groups-revoke = Ritira
 groups-done-asked = Decideranno i responsabili del gruppo.
 groups-done-revoked = La richiesta è stata ritirata.
 
-group-requests-title = Richieste di entrare in un gruppo
+group-requests-title = Richieste di adesione
 group-requests-count =
     { $count ->
         [0] Nessuna richiesta attende la Sua decisione.
@@ -60,12 +60,11 @@ group-requests-found =
     }
 group-requests-search = Nome, indirizzo o gruppo
 group-requests-more = Ce ne sono altre. Compariranno qui man mano che risponde a queste.
-group-requests-ends = Ultimo giorno nel gruppo
-group-requests-ends-hint = Nel formato 2027-01-31. Lasci vuoto se l’appartenenza non ha scadenza.
+group-requests-ends = L’adesione scade il
+group-requests-ends-hint = L’ultimo giorno nel gruppo. Vuoto per nessuna scadenza.
 group-requests-invalid-date = Questa non è una data. La scriva così: 2027-01-31.
 group-requests-reason-hint = Lo leggerà la persona interessata.
 group-requests-no-reason = Indichi il motivo: sarà comunicato alla persona.
-group-requests-approve = Approva
 group-requests-approved = { $name } fa parte del gruppo { $group }.
 group-requests-rejected = { $name }: richiesta rifiutata per il gruppo { $group }.
 group-requests-still = { $name } è ancora in attesa per il gruppo { $group }. Può decidere solo un amministratore, oppure la data è passata.
@@ -78,8 +77,8 @@ group-ends-count =
         [one] 1 appartenenza a questo gruppo scade entro due mesi.
        *[other] { $count } appartenenze a questo gruppo scadono entro due mesi.
     }
-group-ends-until = ultimo giorno:
-group-ends-new = Nuovo ultimo giorno
+group-ends-until = Scade il
+group-ends-new = Nuova scadenza
 group-ends-extend = Prolunga
 group-ends-done = Le appartenenze sono state prolungate.
 group-ends-above = Nessuno può restare più a lungo che nel gruppo superiore. Prima va prolungata l’appartenenza a quello.

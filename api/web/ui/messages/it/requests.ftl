@@ -16,14 +16,20 @@ requests-found =
         [one] 1 persona in attesa ha queste parole nel nome o nell’indirizzo.
        *[other] { $count } persone in attesa hanno queste parole nel nome o nell’indirizzo.
     }
-requests-search = Nome o indirizzo
-requests-next = Le successive
+requests-search = Nome o e-mail
 requests-choose = Seleziona
 requests-more = Dettagli
-requests-unproved = indirizzo non ancora confermato
+requests-unproved = E-mail non confermata
 requests-waits = in attesa da { $duration }
-requests-decide = Per le persone selezionate
+requests-decide = Richieste selezionate
 requests-decide-one = La Sua decisione
+requests-intro = Richieste di adesione e inviti per nuovi utenti.
+requests-request = Richiesta
+requests-status = Stato
+requests-empty = Nessuna richiesta
+requests-empty-text = Qui compaiono le richieste di account.
+group-requests-empty-text = Qui compaiono le richieste di adesione ai gruppi gestiti.
+requests-select-hint = Le richieste selezionate si possono rifiutare o approvare insieme.
 requests-approve = Approva
 requests-reject-title = Rifiuta…
 requests-reason = Motivo
@@ -55,7 +61,6 @@ requests-invited = L’invito è stato inviato a { $address }, ma la richiesta a
 requests-invited-lapsed = L’invito viene da qualcuno che non può più invitare.
 requests-invited-gone = L’invito non vale più: lo ha usato qualcun altro, oppure è stato ritirato o è scaduto.
 
-requests-back = Tutte le richieste di account
 requests-explain = Motivo della richiesta
 requests-since = Data della richiesta
 requests-state-new = L’indirizzo non è ancora confermato. Può decidere comunque.

@@ -120,8 +120,7 @@ fn build_page(
             value: form.get(EXPIRY_FIELD).unwrap_or_default().to_owned(),
             hint: lang.text("group-requests-ends-hint"),
             required: false,
-            max_length: 20,
-            ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-ends-new"), "off")
+            ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-ends-new"), "off").into_date()
         },
     }))
 }

@@ -26,7 +26,9 @@ use woad_ui::layout::PageLayout;
 use woad_ui::page_request::PageRequest;
 use woad_ui::{page, time_format};
 
-/// The number of requests on a page, which is also how many can be decided at once.
+/// The number of requests on a page. Their notes are shown in full.
+const MAX_ROWS: usize = 25;
+/// The number of requests that can be decided at once.
 pub(super) const PAGE_SIZE: usize = woad_ui::pagination::MAX_SELECTABLE_ROWS;
 /// The prefix of the checkbox names; the request's ID follows.
 pub(super) const REQUEST_FIELD_PREFIX: &str = "request-";
@@ -159,8 +161,8 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
     }
     let count =
         lang.with(if search.is_empty() { "group-requests-count" } else { "group-requests-found" }, "count", rows.len());
-    let has_more = rows.len() > PAGE_SIZE;
-    rows.truncate(PAGE_SIZE);
+    let has_more = rows.len() > MAX_ROWS;
+    rows.truncate(MAX_ROWS);
     let field_value = |name: &str| page_request.call.form.get(name).unwrap_or_default().to_owned();
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(GroupRequestsPage {
@@ -180,8 +182,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
             value: field_value(EXPIRY_FIELD),
             hint: lang.text("group-requests-ends-hint"),
             required: false,
-            max_length: 20,
-            ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
+            ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off").into_date()
         },
         reason: FormInput {
             value: field_value(REASON),

@@ -4,45 +4,46 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{AbortError, View};
 use woad_enrolment::group_request::display_name;
 use woad_enrolment::invitation::{self, ResolvedInvitation};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RecordKey as _;
+use woad_text_file::address_list::ListEntry;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::menu::MenuSection;
-
-use super::invitation_actions::InviteForm;
-use super::tabs::{RequestsTab, build_tabs};
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::message_with_text;
 use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::pagination::Pagination;
 use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::{email_status, page};
+
+use super::batch::InviteOutcome;
+use super::form::InviteForm;
+use super::paginate;
+use crate::requests::tabs::{RequestsTab, build_tabs};
 
 #[derive(Template)]
 #[template(path = "requests_invitations.html")]
 struct InvitationsPage {
     layout: PageLayout,
-    notice: Option<String>,
     error: Option<String>,
+    errors: FormErrors,
+    results: Vec<(ListEntry, InviteOutcome)>,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     signed_in_user_id: String,
     /// The invitations with a claim that awaits a decision.
     claims: Vec<InvitationRow>,
     open: Vec<InvitationRow>,
+    open_count: String,
+    paging: Pagination,
     /// The invitation form; `None` if the visitor may not invite anyone.
     form: Option<InviteForm>,
-}
-
-impl InvitationsPage {
-    fn errors(&self) -> FormErrors {
-        self.form.as_ref().map(|form| form.errors.clone()).unwrap_or_default()
-    }
 }
 
 /// An invitation, as the page shows it.
@@ -53,7 +54,6 @@ struct InvitationRow {
     groups: Vec<String>,
     /// The inviter's name; `None` for an operator or a deleted user.
     inviter: Option<String>,
-    sent: FormattedTime,
     expires_on: FormattedTime,
     /// The email's delivery problem, if any.
     delivery_problem: Option<String>,
@@ -89,7 +89,6 @@ impl InvitationRow {
             id: invitation.id().to_string(),
             groups,
             inviter: inviter.as_ref().map(display_name),
-            sent: time_format::format_date(lang, invitation.row.created_ms),
             expires_on: time_format::format_date(lang, invitation.row.link_expires_ms),
             delivery_problem: invitation_email.and_then(|mail| email_status::describe_problem(lang, &mail)),
             claim,
@@ -99,47 +98,52 @@ impl InvitationRow {
     }
 }
 
-/// The HTTP status and the messages shown with the lists.
+/// The messages shown with the lists.
 #[derive(Default)]
 pub(super) struct InvitationsPageState {
-    pub(super) status: StatusCode,
     pub(super) notice: Option<String>,
     pub(super) error: Option<String>,
     pub(super) errors: FormErrors,
+    /// The result for each entry of the list that was just submitted.
+    pub(super) results: Vec<(ListEntry, InviteOutcome)>,
 }
 
 /// Renders the page.
 pub(super) async fn render(request: &AuthenticatedRequest, state: InvitationsPageState) -> Result<Response, PageError> {
-    let nonce = request.page.random()?;
-    let template = request.read(|view| build_page(request, view, nonce)).await?;
-    let InvitationsPageState { status, notice, error, errors } = state;
-    let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
-    let form = template.form.map(|form| InviteForm { errors, ..form });
-    Ok(page::render_console(status, &InvitationsPage { layout, notice, error, form, ..template }))
-}
-
-fn build_page(request: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) -> Result<InvitationsPage, AbortError> {
+    let InvitationsPageState { notice, error, errors, results } = state;
     let lang = request.lang();
-    let page_request = &request.page;
-    let caller = &request.caller;
-    let realm = &page_request.call.realm;
-    let can_invite_to_all = invitation::can_invite_to_any_group(view, &realm.key, caller)?;
-    let groups = invitation::list_invitable_groups(view, realm, caller)?;
-    let rows = invitation::list(view, realm, caller)?.into_iter().map(|open| InvitationRow::new(lang, open));
-    let (claims, open) = rows.partition(|row| row.claim.is_some());
-    let layout = request.layout(view, MenuSection::Requests)?;
-    Ok(InvitationsPage {
-        tabs: build_tabs(request, view, Some(RequestsTab::Invitations))?,
-        notice: None,
-        error: None,
+    let form = InviteForm::load(request, &results).await?;
+    let loaded = request.read(|view| {
+        Ok((
+            request.layout(view, MenuSection::Requests)?,
+            build_tabs(request, view, Some(RequestsTab::Invitations))?,
+            invitation::list(view, &request.page.call.realm, &request.caller)?,
+        ))
+    });
+    let (mut layout, tabs, invitations) = loaded.await?;
+    let have_all_failed = !results.is_empty() && results.iter().all(|(_, outcome)| outcome.is_failure());
+    layout.failed = have_all_failed || error.is_some() || !errors.is_empty();
+    layout.outcome = notice.map(FlashMessage::success).or(layout.outcome);
+    let status = if layout.failed { StatusCode::BAD_REQUEST } else { StatusCode::OK };
+    let open_count = lang.format_number(invitations.iter().filter(|open| open.claimant.is_none()).count());
+    let (visible, paging) = paginate(request, invitations);
+    let (claims, open) =
+        visible.into_iter().map(|open| InvitationRow::new(lang, open)).partition(|row| row.claim.is_some());
+    let template = InvitationsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         signed_in_user_id: request.user_id().to_string(),
         layout,
+        error,
+        errors,
+        results,
+        tabs,
         claims,
         open,
-        form: (can_invite_to_all || !groups.is_empty())
-            .then(|| InviteForm::new(page_request, groups, can_invite_to_all, nonce)),
-    })
+        open_count,
+        paging,
+        form,
+    };
+    Ok(page::render_console(status, &template))
 }
 
 /// Handles `GET /requests/invitations`.
